@@ -101,7 +101,7 @@ export function tradeLines(block: StatementBlock, rules: StatementRules): Line[]
   return lines;
 }
 
-type Nameless = Omit<Draft, 'receiptId'>;
+type DraftWithoutId = Omit<Draft, 'receiptId'>;
 
 function announcedPayments({ sharing, incentives }: SettlementLine) {
   if (sharing === undefined || incentives === undefined) return [];
@@ -192,13 +192,13 @@ export function postingLines(
 }
 
 /** A contract or a fill of the auction. */
-function betweenMembers(trade: Trade, member: number): Nameless[] {
+function betweenMembers(trade: Trade, member: number): DraftWithoutId[] {
   const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = trade;
   const tier = { P2P: 'contract', AUCTION: 'auction', GRID_BUY: null, GRID_SELL: null }[TRADE_KINDS[kind]!];
   if (tier === null) return [];
   const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
   const common = { step, energyWh, priceMicroEurPerKwh, ...UNMETERED };
-  const lines: Nameless[] = [];
+  const lines: DraftWithoutId[] = [];
   if (buyer === member) {
     lines.push({
       kind: `${tier as 'contract' | 'auction'}-purchase`,
@@ -224,7 +224,11 @@ function betweenMembers(trade: Trade, member: number): Nameless[] {
 }
 
 /** Lines of an aggregator trade: metered energy outside agreements, or a refunded estimate. */
-function withAggregator({ receipts }: StatementBlock, index: number, rules: StatementRules): Nameless[] {
+function withAggregator(
+  { receipts }: StatementBlock,
+  index: number,
+  rules: StatementRules,
+): DraftWithoutId[] {
   const trade = receipts.trades[index]!;
   const { genesis, member } = rules;
   const { step, seller, buyer, energyWh, priceMicroEurPerKwh, penaltyNanoEur } = trade;
@@ -281,7 +285,7 @@ function negated(parts: TariffParts): TariffParts {
 }
 
 /** The block author's share of a trade's network fee, rounded down. */
-function feeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): Nameless[] {
+function feeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): DraftWithoutId[] {
   if (author !== rules.member || trade.feeNanoEur === 0n) return [];
   const { minerFeeShareBps } = rules.policyAtClearing(trade.step);
   const share = (trade.feeNanoEur * BigInt(minerFeeShareBps)) / BigInt(BPS_ONE);

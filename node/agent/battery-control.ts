@@ -46,7 +46,7 @@ export interface BatteryControlOptions {
 }
 
 /** The coming day, from the next step to be planned. */
-export interface Prospects extends Pick<PlanOptions, 'limits' | 'isTariffKnown' | 'currencyScale'> {
+export interface PlanningHorizon extends Pick<PlanOptions, 'limits' | 'isTariffKnown' | 'currencyScale'> {
   readonly firstStep: number;
   /** How many steps are planned from it before the next one replaces it. */
   readonly validSteps: number;
@@ -55,7 +55,7 @@ export interface Prospects extends Pick<PlanOptions, 'limits' | 'isTariffKnown' 
 
 /** A step that the battery plans. */
 export interface PlannedStep {
-  readonly prospects: Prospects;
+  readonly prospects: PlanningHorizon;
   /** The latest forecast of the step itself. */
   readonly forecast: StepForecast;
   /** How the member reaches its neighbours: by orders, through the pool alone, or not at all. */
@@ -100,9 +100,9 @@ interface Control extends BatteryControlOptions {
   /** Before `nextStep`; null: the home does not report it. */
   storedWh: number | null;
   nextStep: number;
-  learntHours: number;
+  trainedHours: number;
   salesShare: number;
-  valued: { readonly prospects: Prospects; readonly values: BatteryValues } | null;
+  valued: { readonly prospects: PlanningHorizon; readonly values: BatteryValues } | null;
 }
 
 export function createBatteryControl(options: BatteryControlOptions): BatteryControl {
@@ -116,7 +116,7 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
     compliance: { bid: monitor(), ask: monitor() },
     storedWh: battery.initialWh ?? 0,
     nextStep: 0,
-    learntHours: 0,
+    trainedHours: 0,
     salesShare: 1,
     valued: null,
   };
@@ -197,7 +197,7 @@ function learn(control: Control, delivered: MeteredStep): void {
   const success = expectedWh > 0 ? Math.min(2, Math.max(0, -agreedWh) / expectedWh) : 1;
   const weight = hours / (expectedWh > 0 ? SALES_HOURS : RECOVERY_HOURS);
   control.salesShare = Math.min(1, control.salesShare + weight * (success - control.salesShare));
-  control.learntHours += hours;
+  control.trainedHours += hours;
   control.storedWh = measured;
   control.nextStep = step + 1;
 }
@@ -232,8 +232,8 @@ function lookAhead(
   { prospects, forecast }: PlannedStep,
   isTrading: boolean,
 ): BatteryPlan {
-  const { genesis, battery, reserveWh, learntHours, salesShare } = control;
-  const experience = Math.max(0, Math.min(1, (learntHours - UNTRAINED_HOURS) / TRAINING_HOURS));
+  const { genesis, battery, reserveWh, trainedHours, salesShare } = control;
+  const experience = Math.max(0, Math.min(1, (trainedHours - UNTRAINED_HOURS) / TRAINING_HOURS));
   const { firstStep, validSteps, day, limits, isTariffKnown, currencyScale } = prospects;
   if (
     control.valued?.prospects !== prospects ||

@@ -9,7 +9,7 @@ import {
   type StepRates,
   SURPLUS_POSITION,
 } from './effective-prices.ts';
-import { climb, type MeterLimits, type StepForecast } from './price-ladder.ts';
+import { forEachTranche, type MeterLimits, type StepForecast } from './price-ladder.ts';
 import { ValueCurve } from './storage-value.ts';
 
 /** A later trade counts as this much worse within the band, as it may not happen. */
@@ -206,10 +206,10 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
     const highWh = Math.min(netWh + limitWh, Math.max(netWh, 0, -demandWh));
     const lowWh = Math.max(netWh - limitWh, Math.min(netWh, 0, -demandWh));
     cheapest = Number.POSITIVE_INFINITY;
-    climb(ladder, netWh, highWh, charge);
+    forEachTranche(ladder, netWh, highWh, charge);
     if (isTrading)
       store(Math.min(netWh + limitWh, limits.importWh) - highWh, gridChargePrice(planning, rates));
-    climb(ladder, lowWh, netWh, discharge);
+    forEachTranche(ladder, lowWh, netWh, discharge);
     if (isTrading && isTariffKnown) {
       discharge(lowWh - Math.max(netWh - limitWh, -limits.exportWh), rates.sell - gridMargin);
     }

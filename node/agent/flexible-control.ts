@@ -11,7 +11,7 @@ import type { Genesis } from '../protocol/types.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { localCost, localIncome, priceAt, SHORTAGE_POSITION } from './effective-prices.ts';
 import type { MeteredStep, PrivateTerms } from './interface.ts';
-import { climb, type MeterLimits, type StepForecast } from './price-ladder.ts';
+import { forEachTranche, type MeterLimits, type StepForecast } from './price-ladder.ts';
 import { ValueCurve } from './storage-value.ts';
 
 /** Exceeds the steps in a plan's one-day horizon. */
@@ -105,8 +105,8 @@ function planDevice(problem: DeviceProblem): number[] {
           ? localIncome(rates, priceAt(rates.band, SHORTAGE_POSITION))
           : localCost(rates, priceAt(rates.band, SHIFTED_POSITION));
       const ladder = { rates, limits, demandWh, localPrice };
-      climb(ladder, netWh[t]!, netWh[t]! + usualWh, offer);
-      climb(ladder, netWh[t]! + usualWh, netWh[t]! + maxWh, offerShifted);
+      forEachTranche(ladder, netWh[t]!, netWh[t]! + usualWh, offer);
+      forEachTranche(ladder, netWh[t]! + usualWh, netWh[t]! + maxWh, offerShifted);
       for (const { wh, price } of offers[t]!) curve.offerCharge(wh, price);
     }
     if (t > 0) curve.stepBack(needWh, steps[t - 1]!.slackWh);

@@ -9,7 +9,7 @@ import {
   type BatteryControlOptions,
   createBatteryControl,
   type PlannedStep,
-  type Prospects,
+  type PlanningHorizon,
   type StepPlan,
 } from './battery-control.ts';
 import type { CommunityForecast } from './community-forecast.ts';
@@ -113,7 +113,7 @@ function batteryStep(
 }
 
 /** Schedules the devices for the day from `firstStep`, and returns what that leaves to the battery. */
-function planDay(planner: Planner, firstStep: number, view: MarketView): Prospects {
+function planDay(planner: Planner, firstStep: number, view: MarketView): PlanningHorizon {
   const { options, pricing, devices, meter, isAlone } = planner;
   const { genesis, account, battery, forecast, community, supplierPrices } = options;
   const day: StepForecast[] = [];
@@ -162,7 +162,7 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
         : { loadWh: energy.loadWh + devices.expectedWh(step), pvWh: energy.pvWh };
     },
   });
-  let prospects: Prospects | null = null;
+  let prospects: PlanningHorizon | null = null;
   return {
     isAlone,
     guide: control.guide,

@@ -31,7 +31,7 @@ export interface Ladder {
 const within = (wh: number, lowWh: number, highWh: number): number => Math.max(lowWh, Math.min(highWh, wh));
 
 /** Visits the flows from `lowWh` to `highWh` (import minus export) in tranches of rising price. */
-export function climb(
+export function forEachTranche(
   { rates, limits, demandWh, localPrice }: Ladder,
   lowWh: number,
   highWh: number,

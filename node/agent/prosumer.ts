@@ -150,8 +150,8 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     const decideAtMs = fromMs + (untilMs - fromMs) / 4;
     if (nowMs < decideAtMs && view.clockMs < decideAtMs) break;
     // Wait up to half of the window for the step's oracle reports.
-    const patienceMs = fromMs + (untilMs - fromMs) / 2;
-    if (!view.references.has(step) && nowMs < patienceMs) break;
+    const waitUntilMs = fromMs + (untilMs - fromMs) / 2;
+    if (!view.references.has(step) && nowMs < waitUntilMs) break;
     prosumer.decidedUntil = step + 1;
     const decision = prosumer.trader.decide(step, view);
     if (view.suspendedUntilStep > step) continue;

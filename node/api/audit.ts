@@ -6,7 +6,7 @@ import { exportPredictions } from '../services/chain/audit-bundle.ts';
 import { verifyPredictions } from '../services/chain/verify-predictions.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
-import { newestIssues, resultsDownFrom } from './history/price-log.ts';
+import { newestPredictions, resultsDownFrom } from './history/price-log.ts';
 import { accountOf, asOf, isFinal, nameOf, type Queries } from './queries.ts';
 
 type AuditHandlers = Pick<RpcHandlers, 'audit_list' | 'audit_verify' | 'audit_export'>;
@@ -19,7 +19,7 @@ async function list(
 ): Promise<Result<'audit_list'>> {
   const { access } = queries;
   const to = toStep ?? Number.MAX_SAFE_INTEGER;
-  const issues = await newestIssues(queries, { to, count: limit + 1 });
+  const issues = await newestPredictions(queries, { to, count: limit + 1 });
   return {
     items: issues.slice(0, limit).map((issue) => ({
       issuedStep: issue.step,
@@ -85,7 +85,7 @@ async function exported(
   const { access, walk } = queries;
   const account = member === undefined ? null : accountOf(access, member);
   const bounds = issuedStep === undefined ? {} : { from: issuedStep, to: issuedStep };
-  const [issue] = await newestIssues(queries, { ...bounds, count: 1 });
+  const [issue] = await newestPredictions(queries, { ...bounds, count: 1 });
   if (issue === undefined) {
     throw notFound(
       'PREDICTION',

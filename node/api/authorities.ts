@@ -1,5 +1,5 @@
 /** Lists the authorities and builds the decrees that change them. */
-import { VOICE_REACH } from '../consensus/conflicts.ts';
+import { VOTE_WINDOW } from '../consensus/conflicts.ts';
 import { newestByAuthor, quorumOf } from '../consensus/finality.ts';
 import { type ChangedSet, heightOf, pendingSets } from '../consensus/miner-set.ts';
 import { accountName } from '../protocol/accounts.ts';
@@ -35,7 +35,7 @@ export function getAuthorities(access: NodeAccess): Result<'regulator_getAuthori
   const { chain } = access.core;
   const tip = chain.tip();
   const miners = chain.miners(tip);
-  const newest = newestByAuthor(tip, tip.height - VOICE_REACH + 1, MAX_MINERS);
+  const newest = newestByAuthor(tip, tip.height - VOTE_WINDOW + 1, MAX_MINERS);
   const heights = new Map(newest.map(({ author, height }) => [author, height]));
   const { oracles, regulators, regulatorThreshold } = tipAuthorities(access);
   return {

@@ -1,5 +1,5 @@
 /** The RPC methods of a light node: those about its own member, and headers. */
-import { notHeld } from '../core/light/proven-state.ts';
+import { notStoredError } from '../core/light/proven-state.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { findMethod, type RpcHandlers } from '../rpc/schema/methods.ts';
 import type { NodeAccess } from '../services/node-access.ts';
@@ -8,7 +8,7 @@ import { baseOf } from './history/base.ts';
 /** Methods whose schema row has `light: false` throw LIGHT_DISABLED. */
 export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers {
   const refuse = (method: string) => () => {
-    throw notHeld(`the data for ${method}`);
+    throw notStoredError(`the data for ${method}`);
   };
   const entries = Object.entries(all).map(([method, handler]) => [
     method,
@@ -18,7 +18,7 @@ export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers
   return {
     ...handlers,
     billing_getActivity(params, context) {
-      if (params.member === undefined) throw notHeld("other members' accounts");
+      if (params.member === undefined) throw notStoredError("other members' accounts");
       return all.billing_getActivity(params, context);
     },
     async chain_verify(params, context) {

@@ -8,7 +8,7 @@ import type { OrderEntry } from '../protocol/state.ts';
 import type { TransactionBody } from '../protocol/types.ts';
 import { rejected } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { foreseeReveal } from '../services/member/sealed-orders.ts';
+import { precheckReveal } from '../services/member/sealed-orders.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf, tipState } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
@@ -95,10 +95,10 @@ function freeSequence(access: NodeAccess, account: number, step: number): number
 }
 
 /** Seals the order if required. Throws the code of the rule that its reveal would violate, or SEALED_NOT_KEPT. */
-function sealWhereAsked({ core, sealed, config }: NodeAccess, order: TransactionBody): TransactionBody {
+function sealIfRequired({ core, sealed, config }: NodeAccess, order: TransactionBody): TransactionBody {
   if (sealed === undefined) return order;
   // A light node lacks the state for this check.
-  const foreseen = config.roles.includes('light') ? null : foreseeReveal(core, sealed, order);
+  const foreseen = config.roles.includes('light') ? null : precheckReveal(core, sealed, order);
   if (foreseen !== null) throw rejected(foreseen);
   return sealed.seal(order);
 }
@@ -122,7 +122,7 @@ async function submitOrder(
   const sequence = freeSequence(access, account, step);
   const payload = { side, energyWh, limitMicroEurPerKwh };
   const order = createBody({ kind: 'order', step, account, sequence, payload });
-  const body = sealWhereAsked(access, order);
+  const body = sealIfRequired(access, order);
   const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
   const id = await submitChecked(access, { body, signatures: [signer.sign(message)] });
   return { id, status: 'pending', step, account: accountName(account), sequence };

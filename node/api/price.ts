@@ -10,7 +10,7 @@ import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
-import { type Issue, newestIssues, predictionOf, realisedOf } from './history/price-log.ts';
+import { type IssuedPrediction, newestPredictions, predictionOf, realisedOf } from './history/price-log.ts';
 import { accountOf, asOf, nameOf, type Queries } from './queries.ts';
 import { deliveringStep } from './steps.ts';
 
@@ -22,7 +22,7 @@ type Point = Result<'price_getForecast'>['points'][number];
 type Explained = Result<'price_explain'>['factors'][number];
 
 /** Maximum number of issued predictions searched for a target step. */
-const MAX_TARGET_ISSUES = 128;
+const MAX_TARGET_PREDICTIONS = 128;
 
 function accountAsked({ access }: Queries, member: string | undefined): number {
   return member === undefined ? NOBODY : accountOf(access, member);
@@ -40,9 +40,12 @@ function noPrediction(message: string): Error {
   );
 }
 
-/** The newest `Issue` and an account's prediction in it. Throws PREDICTION_NOT_FOUND. */
-async function newest(queries: Queries, account: number): Promise<{ issue: Issue; prediction: Prediction }> {
-  const [issue] = await newestIssues(queries, { count: 1 });
+/** The newest `IssuedPrediction` and an account's prediction in it. Throws PREDICTION_NOT_FOUND. */
+async function newest(
+  queries: Queries,
+  account: number,
+): Promise<{ issue: IssuedPrediction; prediction: Prediction }> {
+  const [issue] = await newestPredictions(queries, { count: 1 });
   const prediction = issue === undefined ? null : await predictionOf(queries, issue, account);
   if (issue !== undefined && prediction !== null) return { issue, prediction };
   throw noPrediction(
@@ -93,9 +96,9 @@ async function findTarget(
   queries: Queries,
   account: number,
   { issuedStep, step }: Wanted,
-): Promise<{ issue: Issue; prediction: Prediction; i: number } | null> {
+): Promise<{ issue: IssuedPrediction; prediction: Prediction; i: number } | null> {
   const bounds = issuedStep === undefined ? {} : { from: issuedStep, to: issuedStep };
-  for (const issue of await newestIssues(queries, { ...bounds, count: MAX_TARGET_ISSUES })) {
+  for (const issue of await newestPredictions(queries, { ...bounds, count: MAX_TARGET_PREDICTIONS })) {
     const first = issue.community.firstTargetStep;
     const i = (step ?? first) - first;
     if (i < 0 || i >= PREDICTION_STEPS) continue;
@@ -110,7 +113,7 @@ async function targetOf(
   queries: Queries,
   account: number,
   wanted: Wanted,
-): Promise<{ issue: Issue; prediction: Prediction; i: number }> {
+): Promise<{ issue: IssuedPrediction; prediction: Prediction; i: number }> {
   const found = await findTarget(queries, account, wanted);
   if (found !== null) return found;
   const whose = account === NOBODY ? 'of the community' : `for ${nameOf(account)}`;
@@ -144,7 +147,7 @@ async function getHistory(
   const account = accountAsked(queries, member);
   const to = toStep ?? Number.MAX_SAFE_INTEGER;
   // A step is first predicted up to a day of target steps in advance.
-  const issues = await newestIssues(queries, { to, count: limit + 1 + PREDICTION_STEPS });
+  const issues = await newestPredictions(queries, { to, count: limit + 1 + PREDICTION_STEPS });
   const items: Result<'price_getHistory'>['items'] = [];
   for (const issue of issues.slice(0, limit)) {
     const { settled } = issue.inputs;
@@ -196,7 +199,7 @@ async function getAccuracy(
 ): Promise<Result<'price_getAccuracy'>> {
   const account = accountAsked(queries, member);
   const perDay = stepsPerDay(genesisOf(queries.access));
-  const issues = await newestIssues(queries, { count: steps + 2 * PREDICTION_STEPS + perDay });
+  const issues = await newestPredictions(queries, { count: steps + 2 * PREDICTION_STEPS + perDay });
   const realised = new Map<number, number>();
   for (const issue of issues) {
     const price = await realisedOf(queries, issue, account);

@@ -15,7 +15,7 @@ function refusedByPeers(network: Network): string[] {
 }
 
 /** A node is ready when it has mesh peers and is in sync with the best known header. */
-export function unready(core: Core, network: Network): string[] {
+export function notReadyReasons(core: Core, network: Network): string[] {
   const reasons: string[] = [];
   if (network.peers().length === 0) reasons.push('no peers');
   else if (network.meshPeers('block').length === 0) reasons.push('no peers in the gossip mesh');

@@ -9,7 +9,7 @@ import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { asOf } from './queries.ts';
-import { foresee } from './submit.ts';
+import { precheck } from './submit.ts';
 
 /** Remedies by violation code. */
 const NEXT: Readonly<Record<string, string>> = {
@@ -75,7 +75,7 @@ export async function sendSigned(
   given: { body: TransactionBody; signer: Signer; duplicate: string },
 ) {
   const { body, signer, duplicate } = given;
-  const foreseen = foresee(access, body);
+  const foreseen = precheck(access, body);
   if (foreseen !== null) throw refusalOf(foreseen, duplicate);
   const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
   const { idHex, violation } = await access.submit({ body, signatures: [signer.sign(message)] });

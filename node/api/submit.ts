@@ -9,7 +9,7 @@ import type { NodeAccess } from '../services/node-access.ts';
  * Validates a transaction against the next block, so that the client gets an immediate error. A window that is not open
  * now is left to the mempool: it may open before that block.
  */
-export function foresee(access: NodeAccess, body: TransactionBody): Violation | null {
+export function precheck(access: NodeAccess, body: TransactionBody): Violation | null {
   // The full node that receives it validates it.
   if (access.config.roles.includes('light')) return null;
   const refused = checkNext(access.core, body);
@@ -18,7 +18,7 @@ export function foresee(access: NodeAccess, body: TransactionBody): Violation | 
 
 /** Returns the id of the now pending transaction. Throws the violation's code if it is rejected. */
 export async function submitChecked(access: NodeAccess, transaction: Transaction): Promise<string> {
-  const foreseen = foresee(access, transaction.body);
+  const foreseen = precheck(access, transaction.body);
   if (foreseen !== null) throw rejected(foreseen);
   const { idHex, violation } = await access.submit(transaction);
   if (violation !== null) throw rejected(violation);

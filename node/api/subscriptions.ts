@@ -24,7 +24,7 @@ export function createEvents(
   const phases = new Map<number, StepPhase>();
   let queue: Promise<void> = Promise.resolve();
   // Event data is read from disk, so skip it without clients; it would slow down syncing.
-  const isHeard = () => server.stats().clients > 0;
+  const hasClients = () => server.stats().clients > 0;
 
   const announce = async (notice: Extract<Notice, { type: 'tip' }>): Promise<void> => {
     const [latest] = access.reorgs();
@@ -32,11 +32,11 @@ export function createEvents(
       server.emit('reorg', reorganisationOf(latest));
     }
     for (const { node } of notice.connected) {
-      if (!isHeard()) break;
+      if (!hasClients()) break;
       server.emit('newBlock', await readSummary(queriesOf(access), node));
     }
     for (const step of changedSteps(access, phases)) {
-      if (isHeard() && step >= (await firstListedStep(access)))
+      if (hasClients() && step >= (await firstListedStep(access)))
         server.emit('newStep', await stepStateOf(access, step));
     }
   };

@@ -1,6 +1,6 @@
 /** Converts transactions to their RPC form, and finds them on the chain. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { speakerOf } from '../market/speaker.ts';
+import { senderNameOf } from '../market/speaker.ts';
 import { encode, kindOf, transactionId } from '../protocol/codec.ts';
 import { Transaction, type Transaction as TransactionValue } from '../protocol/types.ts';
 import { jsonOf } from '../rpc/codec.ts';
@@ -20,7 +20,7 @@ export function transactionOf(transaction: TransactionValue): TransactionRow {
     id: toHex(transactionId(transaction)),
     kind: kindOf(body),
     step: body.step,
-    account: speakerOf(body),
+    account: senderNameOf(body),
     sequence: body.sequence,
     payload: jsonOf(body.payload.value) as TransactionRow['payload'],
     signatures: signatures.map((signature) => toHex(signature)),

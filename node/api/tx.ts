@@ -1,5 +1,5 @@
 /** Handlers of `tx_*`. */
-import { speakerOf } from '../market/speaker.ts';
+import { senderNameOf } from '../market/speaker.ts';
 import { accountFromName, accountName } from '../protocol/accounts.ts';
 import { decode, transactionId } from '../protocol/codec.ts';
 import { Transaction } from '../protocol/types.ts';
@@ -83,7 +83,7 @@ export function txHandlers(queries: Queries): TxHandlers {
       const speaker = number === null ? account : accountName(number);
       const entries = access.core.mempool
         .list()
-        .filter(({ transaction }) => speaker === undefined || speakerOf(transaction.body) === speaker);
+        .filter(({ transaction }) => speaker === undefined || senderNameOf(transaction.body) === speaker);
       return {
         items: entries.slice(0, limit).map(({ transaction }) => transactionOf(transaction)),
         count: entries.length,

@@ -77,7 +77,7 @@ const COMMANDS: readonly ((y: Argv) => Argv)[] = [
 ];
 
 /** Clearer replacements for yargs' error messages. */
-const CLEARER: readonly (readonly [RegExp, string])[] = [
+const MESSAGE_REWRITES: readonly (readonly [RegExp, string])[] = [
   [/^Not enough non-option arguments.*$/, 'missing argument'],
   [/^Too many non-option arguments.*$/, 'too many arguments'],
   [/^Missing required arguments?: (.*)$/, 'missing: $1'],
@@ -106,7 +106,7 @@ function usageError(message: string, argv: readonly string[]): WattmeshError {
       remedy: `See: wattmesh ${words[0]} --help`,
     });
   }
-  const clearer = CLEARER.find(([pattern]) => pattern.test(oneLine));
+  const clearer = MESSAGE_REWRITES.find(([pattern]) => pattern.test(oneLine));
   return new WattmeshError({
     code: 'USAGE',
     message: clearer === undefined ? oneLine : oneLine.replace(clearer[0], clearer[1]),

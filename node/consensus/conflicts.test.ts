@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { conflictsAt, NO_CONFLICTS, type SignedAgainst, speaksFor, VOICE_REACH } from './conflicts.ts';
+import { conflictsAt, NO_CONFLICTS, type SignedAgainst, VOTE_WINDOW, votesFor } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
 
 const HEIGHT = 1000;
@@ -11,8 +11,8 @@ const blockAt = (height: number, against: readonly SignedAgainst[]) => {
 /** The heights in the vote window for which the block casts no vote. */
 const silentAt = (...against: SignedAgainst[]) => {
   const block = blockAt(HEIGHT, against);
-  const heights = [...Array(HEIGHT).keys()].slice(HEIGHT - VOICE_REACH);
-  return heights.filter((height) => !speaksFor(block, height));
+  const heights = [...Array(HEIGHT).keys()].slice(HEIGHT - VOTE_WINDOW);
+  return heights.filter((height) => !votesFor(block, height));
 };
 
 describe('conflicts', () => {
@@ -26,9 +26,9 @@ describe('conflicts', () => {
   });
 
   it('cover the 720 blocks below, and no other height gets a vote', () => {
-    expect(VOICE_REACH).toBe(720);
+    expect(VOTE_WINDOW).toBe(720);
     const block = blockAt(HEIGHT, []);
-    expect([279, 280, 999, 1000, 1001].map((height) => speaksFor(block, height))).toEqual([
+    expect([279, 280, 999, 1000, 1001].map((height) => votesFor(block, height))).toEqual([
       ...[false, true, true, false, false],
     ]);
     expect(conflictsAt(HEIGHT, [])).toEqual(NO_CONFLICTS);
@@ -45,7 +45,7 @@ describe('conflicts', () => {
         fc.integer({ min: 280, max: 999 }),
         (against, height) => {
           const isAgainst = against.some(({ after, upTo }) => height > after && height <= upTo);
-          expect(speaksFor(blockAt(HEIGHT, against), height)).toBe(!isAgainst);
+          expect(votesFor(blockAt(HEIGHT, against), height)).toBe(!isAgainst);
         },
       ),
     );

@@ -8,7 +8,7 @@ import { Conflicts } from '../protocol/types.ts';
 import type { HeaderNode } from './header-chain.ts';
 
 /** Vote window: the number of ancestors that a block can vote for. */
-export const VOICE_REACH = 8 * Conflicts.lengthBytes;
+export const VOTE_WINDOW = 8 * Conflicts.lengthBytes;
 
 export const NO_CONFLICTS = new Uint8Array(Conflicts.lengthBytes);
 
@@ -22,15 +22,15 @@ export interface SignedAgainst {
 export function conflictsAt(height: number, against: Iterable<SignedAgainst>): Uint8Array {
   const bits = NO_CONFLICTS.slice();
   for (const { after, upTo } of against) {
-    const last = Math.min(height - 1 - after, VOICE_REACH);
+    const last = Math.min(height - 1 - after, VOTE_WINDOW);
     for (let i = Math.max(0, height - 1 - upTo); i < last; i++) bits[i >> 3]! |= 1 << (i & 7);
   }
   return bits;
 }
 
 /** Whether the author of a block votes for its ancestor at `height`. */
-export function speaksFor(block: HeaderNode, height: number): boolean {
+export function votesFor(block: HeaderNode, height: number): boolean {
   const i = block.height - 1 - height;
-  if (i < 0 || i >= VOICE_REACH || signalOf(block.signed.header.body) !== null) return false;
+  if (i < 0 || i >= VOTE_WINDOW || signalOf(block.signed.header.body) !== null) return false;
   return (block.signed.header.body.conflicts[i >> 3]! & (1 << (i & 7))) === 0;
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type SignedAgainst, VOICE_REACH } from './conflicts.ts';
+import { type SignedAgainst, VOTE_WINDOW } from './conflicts.ts';
 import { fixedFinality, quorumOf } from './finality.ts';
 import { ancestorAt, commonAncestor, type HeaderNode } from './header-chain.ts';
 import { fakeBranch, fakeNode } from './testing/helpers.ts';
@@ -60,8 +60,8 @@ describe('finality', () => {
       const long = fakeBranch(trunk, cycle(5, blocks));
       return heights(fakeNode(long, { author: 6 }))[0];
     };
-    expect(stuck(VOICE_REACH - 2)).toBe(10);
-    expect(stuck(VOICE_REACH - 1)).toBe(0);
+    expect(stuck(VOTE_WINDOW - 2)).toBe(10);
+    expect(stuck(VOTE_WINDOW - 1)).toBe(0);
   });
 
   it('scans no deeper than the vote window, however long nothing was justified', () => {

@@ -8,7 +8,7 @@
 import { NO_KEY } from '../protocol/authorities.ts';
 import type { Genesis, Miner } from '../protocol/types.ts';
 import { getOrInsert } from '../util/maps.ts';
-import { speaksFor, VOICE_REACH } from './conflicts.ts';
+import { VOTE_WINDOW, votesFor } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
 import { heightOf, initialSchedule, type MinerSchedule, nextSchedule, recoveredSet } from './miner-set.ts';
 
@@ -25,13 +25,13 @@ export interface Finality {
   finalHeight(tip: HeaderNode): number;
   /** The miners after `tip`. */
   minerSchedule(tip: HeaderNode): MinerSchedule;
-  standing(tip: HeaderNode): Standing;
+  standing(tip: HeaderNode): FinalityState;
   /** Sets the stored standing of an archived header, so that its ancestors need not be evaluated. */
-  restore(node: HeaderNode, standing: Standing): void;
+  restore(node: HeaderNode, standing: FinalityState): void;
 }
 
-/** A function of the parent's standing and of at most `VOICE_REACH` headers with their parents' standings. */
-interface Standing {
+/** A function of the parent's standing and of at most `VOTE_WINDOW` headers with their parents' standings. */
+interface FinalityState {
   readonly justified: number;
   /** The final height before the finality depth is applied. */
   readonly settled: number;
@@ -39,7 +39,7 @@ interface Standing {
 }
 
 /** An author's newest block on a branch, and the greatest height it may vote for. */
-interface Voice {
+interface Vote {
   readonly block: HeaderNode;
   readonly upTo: number;
 }
@@ -69,11 +69,11 @@ export function fixedFinality({ depth, minerCount }: { depth: number; minerCount
 }
 
 export function createFinality(given: { depth: number; miners: readonly Miner[] }): Finality {
-  const standings = new WeakMap<HeaderNode, Standing>();
+  const standings = new WeakMap<HeaderNode, FinalityState>();
   const finalAt = (tip: HeaderNode, settled: number) =>
     Math.max(0, Math.min(settled, tip.height - given.depth));
 
-  const standingOf = (tip: HeaderNode): Standing => {
+  const standingOf = (tip: HeaderNode): FinalityState => {
     const known = standings.get(tip);
     if (known !== undefined) return known;
     const path: HeaderNode[] = [];
@@ -95,7 +95,7 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
     return standing;
   };
 
-  const follow = (tip: HeaderNode, before: Standing): Standing => {
+  const follow = (tip: HeaderNode, before: FinalityState): FinalityState => {
     const { schedule } = before;
     const recovered = recoveredSet(schedule, tip.signed.header.body);
     if (recovered !== undefined) {
@@ -108,14 +108,14 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
     const minerCount = schedule.inForce.miners.length;
     const quorum = quorumOf(minerCount);
     // Only blocks authored under the set in force vote.
-    const lowest = Math.max(before.settled + 1, schedule.sinceHeight + 1, tip.height - VOICE_REACH);
+    const lowest = Math.max(before.settled + 1, schedule.sinceHeight + 1, tip.height - VOTE_WINDOW);
     // Each author's newest block votes: its declared conflicts also cover the author's older blocks.
     const newest = newestByAuthor(tip, lowest, minerCount);
     const justifying = newest.map((block) => ({ block, upTo: block.height - 1 }));
     const settling = newest.map((block) => ({ block, upTo: standings.get(block.parent!)!.justified }));
-    const settled = highestSpokenFor(settling, quorum, before.settled);
+    const settled = highestVotedFor(settling, quorum, before.settled);
     return {
-      justified: highestSpokenFor(justifying, quorum, before.justified),
+      justified: highestVotedFor(justifying, quorum, before.justified),
       settled,
       schedule: nextSchedule(schedule, tip.signed, finalAt(tip, settled)),
     };
@@ -142,17 +142,17 @@ export function newestByAuthor(tip: HeaderNode, lowest: number, minerCount: numb
 }
 
 /**
- * The greatest height above `floor` that a quorum votes for, or else `floor`. `voices` is ordered highest first.
+ * The greatest height above `floor` that a quorum votes for, or else `floor`. `votes` is ordered highest first.
  * Heights below the vote window of the first (the tip's) are skipped: a quorum there would already have existed at the
  * tip's parent, so `floor` would be at least that high.
  */
-function highestSpokenFor(voices: readonly Voice[], quorum: number, floor: number): number {
-  const highest = voices[quorum - 1]?.upTo ?? floor;
-  const lowest = Math.max(floor + 1, voices[0]!.block.height - VOICE_REACH);
+function highestVotedFor(votes: readonly Vote[], quorum: number, floor: number): number {
+  const highest = votes[quorum - 1]?.upTo ?? floor;
+  const lowest = Math.max(floor + 1, votes[0]!.block.height - VOTE_WINDOW);
   for (let height = highest; height >= lowest; height--) {
-    let speaking = 0;
-    for (const { block, upTo } of voices) if (upTo >= height && speaksFor(block, height)) speaking++;
-    if (speaking >= quorum) return height;
+    let voteCount = 0;
+    for (const { block, upTo } of votes) if (upTo >= height && votesFor(block, height)) voteCount++;
+    if (voteCount >= quorum) return height;
   }
   return floor;
 }

@@ -8,7 +8,7 @@ import {
   TEST_POLICY,
 } from '../market/testing/helpers.ts';
 import { NO_RATES } from '../protocol/incentives.ts';
-import { readState, tellState } from '../protocol/state-parts.ts';
+import { exportStateParts, readState } from '../protocol/state-parts.ts';
 import { deserializeState } from '../protocol/state-store.ts';
 import { stateVersion, stepVersion } from '../protocol/versions.ts';
 import { describeRules, marketRow } from './testing/helpers.ts';
@@ -59,7 +59,7 @@ it('a scheduled upgrade activates on time, and snapshots and light nodes then ge
   expect([restored.root(), restored.announced()]).toEqual([state.root(), [entry(5)]]);
   const scope = { account: 0, steps: { first: 0, end: 1 } };
   const members = { members: [], root: new Uint8Array(32) };
-  const facts = tellState(state.tree(), scope, { block: members.root, membersRoot: members.root });
+  const facts = exportStateParts(state.tree(), scope, { block: members.root, membersRoot: members.root });
   const parts = readState(facts, scope, { version: 7, stateRoot: state.root(), members });
   expect(parts.get('extension', 'incentives', 'announced')).toEqual([entry(5)]);
 });

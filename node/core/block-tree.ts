@@ -13,7 +13,7 @@ import { MAX_REORG_DEPTH } from './limits.ts';
 const RECENT_STATES = 64;
 const KEPT_STATE_INTERVAL = 64;
 /** Interval in blocks between scans for prunable data. */
-export const FORGOTTEN_AT_ONCE = 16;
+export const PRUNE_SCAN_INTERVAL = 16;
 
 /** A chain's starting point: genesis, or the data loaded at a restart. */
 export interface ChainStart {
@@ -271,7 +271,7 @@ export function evictBelow(tree: BlockTree, root: HeaderNode): void {
  * Returns the block with the signature that was verified with its header. The id does not cover the signature, so a
  * peer could send the body of a known header with any other signature.
  */
-export function underChecked({ signed }: HeaderNode, block: Block): Block {
+export function withVerifiedSignature({ signed }: HeaderNode, block: Block): Block {
   const isSame = equalBytes(block.signedHeader.signature, signed.signature);
   return isSame ? block : { signedHeader: signed, transactions: block.transactions };
 }
@@ -300,13 +300,13 @@ export function invalidate(tree: BlockTree, bad: HeaderNode): void {
 }
 
 /** Prunes data that no in-memory reorganisation needs: branches that fork too low, and old bodies and states. */
-export function forget(tree: BlockTree): void {
+export function pruneTree(tree: BlockTree): void {
   const { final, bodies, executions, nodes, leaves } = tree;
   const tipHeight = tipOf(tree).height;
   const oldest = tipHeight - MAX_REORG_DEPTH - RECENT_STATES;
   const kept = lastKeptHeight(tree, Math.max(oldest, Math.min(final.height, tipHeight - RECENT_STATES)));
   // Blocks above the lowest kept state may have to be re-executed.
-  if (kept >= tree.bodilessHeight + FORGOTTEN_AT_ONCE) {
+  if (kept >= tree.bodilessHeight + PRUNE_SCAN_INTERVAL) {
     for (const [idHex, { signedHeader }] of bodies) {
       if (signedHeader.header.body.height <= kept) bodies.delete(idHex);
     }

@@ -6,11 +6,18 @@ import { announce, announcedBlock, BlockAnnouncement } from '../protocol/announc
 import { blockId, decode, transactionIdHex, transactionsRoot } from '../protocol/codec.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
-import { underChecked } from './block-tree.ts';
+import { withVerifiedSignature } from './block-tree.ts';
 import { endsBelowDeepFork } from './deep-fork/search.ts';
 import { ifReadable } from './header-archive.ts';
 import type { HeaderResult } from './headers.ts';
-import { advance, emit, type Incomplete, type Machine, penalise, type Verdict } from './machine.ts';
+import {
+  advance,
+  emit,
+  type IncompleteAnnouncement,
+  type Machine,
+  penalise,
+  type Verdict,
+} from './machine.ts';
 
 export function onBlockGossip(
   machine: Machine,
@@ -67,7 +74,7 @@ function addBlock(machine: Machine, announcement: BlockAnnouncement, from: strin
         penalise(machine, from, 50, refused);
         return 'reject';
       }
-      judgeIncomplete(machine, result.node, block);
+      validateIncomplete(machine, result.node, block);
       return isSpread ? 'accept' : 'ignore';
     }
   }
@@ -80,7 +87,7 @@ function addHeader({ chain, producer, now }: Machine, signed: SignedHeader): Hea
 }
 
 /** Holds an announcement with missing transactions until its body arrives; evicts the oldest first. */
-function keepIncomplete(machine: Machine, incomplete: Incomplete): void {
+function keepIncomplete(machine: Machine, incomplete: IncompleteAnnouncement): void {
   const { incompletes, limits } = machine;
   incompletes.set(toHex(blockId(incomplete.announcement.signedHeader.header)), incomplete);
   if (incompletes.size <= limits.incompleteBlocks) return;
@@ -90,16 +97,16 @@ function keepIncomplete(machine: Machine, incomplete: Incomplete): void {
 }
 
 /** Validates a held announcement against the body, so that one listing other transactions is not relayed. */
-function judgeIncomplete(machine: Machine, node: HeaderNode, { transactions }: Block): void {
+function validateIncomplete(machine: Machine, node: HeaderNode, { transactions }: Block): void {
   const incomplete = machine.incompletes.get(node.idHex);
   if (incomplete === undefined) return;
   machine.incompletes.delete(node.idHex);
   const { announcement, messageId, from } = incomplete;
   const byId = new Map(transactions.map((transaction) => [transactionIdHex(transaction), transaction]));
-  const told = announcedBlock(announcement, (idHex) => byId.get(idHex));
+  const reconstructed = announcedBlock(announcement, (idHex) => byId.get(idHex));
   const isTrue =
-    told !== null &&
-    equalBytes(transactionsRoot(told.transactions), node.signed.header.body.transactionsRoot);
+    reconstructed !== null &&
+    equalBytes(transactionsRoot(reconstructed.transactions), node.signed.header.body.transactionsRoot);
   if (!isTrue) {
     penalise(machine, from, 50, violation('PEER_BLOCKS', 'block transactions differ from the announcement'));
   }
@@ -136,7 +143,7 @@ function repair(machine: Machine, block: Block): boolean {
   if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot))
     return false;
   machine.repairs.delete(node.idHex);
-  emit(machine, { type: 'repaired', node, block: underChecked(node, block) });
+  emit(machine, { type: 'repaired', node, block: withVerifiedSignature(node, block) });
   return true;
 }
 

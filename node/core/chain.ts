@@ -17,17 +17,17 @@ import {
   type ChainStart,
   createTree,
   evictBelow,
-  forget,
   hasChildBy,
   heldWitness,
   isOnMain,
   keepBody,
   lowestFork,
   mainAt,
+  pruneTree,
   rootOf,
   switchTo,
   tipOf,
-  underChecked,
+  withVerifiedSignature,
 } from './block-tree.ts';
 import { type Checkpoints, createCheckpoints } from './checkpoints.ts';
 import {
@@ -188,7 +188,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     keepFinal(height) {
       raiseFinal(tree, Math.min(height, tipOf(tree).height));
     },
-    forget: () => forget(tree),
+    forget: () => pruneTree(tree),
     hasChildBy: (parent, author) => hasChildBy(tree, parent, author),
   };
 }
@@ -222,7 +222,7 @@ function addBody(tree: BlockTree, node: HeaderNode, block: Block): Violation | n
   if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot)) {
     return violation('BLOCK_BODY', 'the transactions do not match the header');
   }
-  keepBody(tree, node, underChecked(node, block));
+  keepBody(tree, node, withVerifiedSignature(node, block));
   return null;
 }
 

@@ -23,13 +23,14 @@ export function chooseBranch(
   const partOf = (leaf: HeaderNode) => usable(ancestorAt(leaf, Math.min(leaf.height, highest))!);
   const justifier = highestJustifier(tree, partOf);
   const anchor = justifiedOf(tree, justifier);
-  let best: HeaderNode | null = holds(tip, anchor) ? tip : null;
+  let best: HeaderNode | null = branchContains(tip, anchor) ? tip : null;
   for (const leaf of tree.rivals) {
     // An ancestor has no more work than its leaf.
     if (best !== null && leaf.work <= best.work) continue;
     const node = partOf(leaf);
     if (node === tip || (best !== null && node.work <= best.work)) continue;
-    if (holds(node, anchor) && holds(node, tree.final) && !forksTooDeep(tree, node)) best = node;
+    if (branchContains(node, anchor) && branchContains(node, tree.final) && !forksTooDeep(tree, node))
+      best = node;
   }
   best ??= tip;
   const isJustifiedByBest = tree.finality.justifiedHeight(best) >= anchor.height;
@@ -47,8 +48,8 @@ function highestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderN
     if (leaf.height <= anchor.height || justifiedHeight(leaf) <= anchor.height) continue;
     const node = partOf(leaf);
     const justified = justifiedOf(tree, node);
-    if (justified.height <= anchor.height || !holds(node, tree.final)) continue;
-    if (!holds(tip, justified) && forksTooDeep(tree, node)) continue;
+    if (justified.height <= anchor.height || !branchContains(node, tree.final)) continue;
+    if (!branchContains(tip, justified) && forksTooDeep(tree, node)) continue;
     anchor = justified;
     justifier = node;
   }
@@ -63,7 +64,7 @@ export function lowestJustifier(tree: BlockTree, top: HeaderNode): HeaderNode {
   return node;
 }
 
-function holds(branch: HeaderNode, node: HeaderNode): boolean {
+function branchContains(branch: HeaderNode, node: HeaderNode): boolean {
   return ancestorAt(branch, node.height) === node;
 }
 

@@ -8,10 +8,10 @@ import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { encode, transactionIdHex } from '../protocol/codec.ts';
 import { FollowAnswer } from '../protocol/follow-wire.ts';
 import { State } from '../protocol/state.ts';
-import { tellState } from '../protocol/state-parts.ts';
+import { exportStateParts } from '../protocol/state-parts.ts';
 import type { Transaction } from '../protocol/types.ts';
 import { createHistory } from '../services/chain/history.ts';
-import { beginningOf, restoreChain } from '../services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
 import { ownTransactions, servedBlock } from './light/answer.ts';
@@ -46,7 +46,7 @@ const short = [mineBlock(rules, { parent: genesisNode, state: genesisState }, [o
 const full: Move = (other) => {
   const core = createCore({
     rules,
-    ...restoreChain(beginningOf(document), null),
+    ...restoreChain(genesisAnchorOf(document), null),
     ...{ snapshotHeights: [], miner: null, mining: false, rng: createRng(1n) },
   });
   const take = (blocks: readonly Mined[]): Effect[] =>
@@ -64,7 +64,7 @@ const full: Move = (other) => {
 };
 
 const light: Move = (other) => {
-  const { block, state } = beginningOf(document);
+  const { block, state } = genesisAnchorOf(document);
   const membersRoot = State.fields.members.hashTreeRoot(genesis.members);
   const core = createLightCore({
     ...{ rules, genesis: block, genesisState: state, headers: [], finalHeight: 0, rng: createRng(1n) },
@@ -81,7 +81,7 @@ const light: Move = (other) => {
         const told = servedBlock({ receipts, transactions });
         return { receipts: told.receipts, own: ownTransactions(told, MEMBER) };
       }),
-      state: [tellState(execution.state.tree(), scope, { block: tip.id, membersRoot })],
+      state: [exportStateParts(execution.state.tree(), scope, { block: tip.id, membersRoot })],
       again: [],
     });
   };

@@ -5,7 +5,7 @@ import type { Transaction } from '../protocol/types.ts';
 import type { Notice } from './events.ts';
 import type { Admission } from './mempool.ts';
 
-export interface LeftChain {
+export interface ReorgedTransactions {
   /** Records the result of re-adding a transaction to the mempool. */
   readmitted(transaction: Transaction, admission: Admission): void;
   /** Records that another block includes the transaction. */
@@ -13,7 +13,7 @@ export interface LeftChain {
   notices(): Notice[];
 }
 
-export function createLeftChain(): LeftChain {
+export function createReorgedTransactions(): ReorgedTransactions {
   const dropped = new Map<string, Notice>();
   return {
     readmitted(transaction, admission) {

@@ -25,7 +25,10 @@ export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8
  * The header after which to request a peer's headers: our best, or the last that the peer sent of another branch.
  * Responses are limited in size, so requesting from our own branch would return the same headers every time.
  */
-export function askFrom(chain: Pick<Chain, 'bestHeader' | 'node'>, reached: HeaderNode | null): HeaderNode {
+export function headerRequestStart(
+  chain: Pick<Chain, 'bestHeader' | 'node'>,
+  reached: HeaderNode | null,
+): HeaderNode {
   const best = chain.bestHeader();
   if (reached === null || chain.node(reached.idHex) !== reached) return best;
   return ancestorAt(best, reached.height) === reached ? best : reached;

@@ -6,7 +6,7 @@ import type { BlockAnnouncement } from '../protocol/announcement.ts';
 import type { Transaction } from '../protocol/types.ts';
 import type { DeepForks } from './deep-fork/downloads.ts';
 import type { Effect, Now, PersistBatch } from './events.ts';
-import { createLeftChain } from './left-chain.ts';
+import { createReorgedTransactions } from './left-chain.ts';
 import type { CoreLimits } from './limits.ts';
 import type { Admission, Mempool } from './mempool.ts';
 import type { Omissions } from './omissions.ts';
@@ -32,7 +32,7 @@ export function noStats(): CoreStats {
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
 /** A gossip message that awaits its verdict. */
-export interface Incomplete {
+export interface IncompleteAnnouncement {
   readonly announcement: BlockAnnouncement;
   readonly messageId: string;
   readonly from: string;
@@ -69,7 +69,7 @@ export interface Machine extends Persister {
   /** Blocks deferred because of a future timestamp. */
   later: { announcement: BlockAnnouncement; from: string; dueWallMs: number }[];
   /** Announced blocks with missing transactions, by id; each is relayed only after its body arrives. */
-  readonly incompletes: Map<string, Incomplete>;
+  readonly incompletes: Map<string, IncompleteAnnouncement>;
   /** The batch that switches to a deep fork. Once set, the node neither moves its tip nor mines. */
   switchBatch: number | null;
   /** Own blocks by the batch that makes them durable. */
@@ -86,7 +86,7 @@ export function penalise(machine: Machine, peer: string, points: number, broken:
 }
 
 /** Emits the safe-mode notice once: without the operator, the tip may never move again. */
-export function tellSafeMode(machine: Machine): void {
+export function emitSafeModeNotice(machine: Machine): void {
   const reason = machine.chain.safeMode();
   if (reason === null || machine.notifiedSafeMode) return;
   machine.notifiedSafeMode = true;
@@ -153,7 +153,7 @@ function updatePool(
   disconnected: readonly HeaderNode[],
 ): void {
   const { chain, mempool, omissions } = machine;
-  const left = createLeftChain();
+  const left = createReorgedTransactions();
   for (const node of disconnected) {
     for (const transaction of chain.block(node.idHex)?.transactions ?? []) {
       mempool.release(transaction);

@@ -99,7 +99,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       // Check validity first: a peer that relays the rest of a batch must not be penalised for an invalid entry.
       const signers = signersName(rules.genesis, state, transaction.body);
       const isChecked = known.get(idHex)?.signers === signers || wasChecked(rules, transaction, signers);
-      const forged = forgery(rules, transaction, isChecked ? null : state);
+      const forged = permanentViolation(rules, transaction, isChecked ? null : state);
       if (forged)
         return { outcome: mayBeAhead(state, transaction.body) ? 'refused' : 'invalid', violation: forged };
       known.set(idHex, { transaction, signers });
@@ -146,7 +146,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       return gone;
     },
     list() {
-      listed = sortAgain(listed, entries.values());
+      listed = sortPending(listed, entries.values());
       return [...listed];
     },
     stats: () => ({ count: entries.size, bytes }),
@@ -154,7 +154,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
 }
 
 /** The pending transactions in canonical order. Starting from the previous order makes the sort fast. */
-function sortAgain(
+function sortPending(
   before: readonly PendingTransaction[],
   entries: Iterable<PendingTransaction>,
 ): PendingTransaction[] {
@@ -172,7 +172,11 @@ function wasChecked(rules: ChainRules, transaction: Transaction, signers: string
 }
 
 /** Checks for violations that every node rejects at any time. A null `state` skips the signatures, verified earlier. */
-function forgery(rules: ChainRules, transaction: Transaction, state: StateStore | null): Violation | null {
+function permanentViolation(
+  rules: ChainRules,
+  transaction: Transaction,
+  state: StateStore | null,
+): Violation | null {
   const { body } = transaction;
   const quota = quotaOf(rules, kindOf(body));
   if (body.sequence >= quota) {

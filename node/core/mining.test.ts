@@ -6,7 +6,7 @@ import { createTestChain, mineBlock } from '../consensus/testing/helpers.ts';
 import { accountSigner } from '../market/testing/helpers.ts';
 import { decode, encode } from '../protocol/codec.ts';
 import { Status } from '../protocol/wire.ts';
-import { beginningOf, restoreChain } from '../services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
 import { createCore } from './node.ts';
@@ -20,7 +20,7 @@ function startDamaged() {
   const mined = mineBlock(rules, { parent: genesisNode, state: genesisState, author: 1 });
   const core = createCore({
     rules,
-    ...restoreChain(beginningOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }), {
+    ...restoreChain(genesisAnchorOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }), {
       headers: [],
       blocks: [mined.block],
       finalHeight: 0,
@@ -89,7 +89,10 @@ describe('a miner whose stored chain is shorter than its final height', () => {
   ])('signs only above the height it may have signed: %i', (signedUpTo, mines) => {
     const core = createCore({
       rules,
-      ...restoreChain(beginningOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }), null),
+      ...restoreChain(
+        genesisAnchorOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }),
+        null,
+      ),
       snapshotHeights: [],
       miner: { signer: accountSigner(0), ownBlocks: [], signedUpTo },
       mining: true,
@@ -111,7 +114,10 @@ describe('a miner before its genesis', () => {
   ])('%s', (_, lateMs, mines) => {
     const core = createCore({
       rules,
-      ...restoreChain(beginningOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }), null),
+      ...restoreChain(
+        genesisAnchorOf({ genesis: rules.genesis, nonce: block.signedHeader.header.nonce }),
+        null,
+      ),
       snapshotHeights: [],
       miner: { signer: accountSigner(0), ownBlocks: [] },
       mining: true,

@@ -14,7 +14,7 @@ import { MAX_REORG_DEPTH } from './limits.ts';
 import { advance, emit, type Machine, nextClockMs } from './machine.ts';
 
 /** Violations that may clear once a window opens or a step settles. Late transactions expire by the clock instead. */
-const MAY_PASS_LATER: ReadonlySet<string> = new Set([
+const TRANSIENT_VIOLATIONS: ReadonlySet<string> = new Set([
   'TX_WINDOW_CLOSED',
   'TX_STEP_TOO_FAR',
   'ADMIN_SEQUENCE_AHEAD',
@@ -24,7 +24,7 @@ const MAY_PASS_LATER: ReadonlySet<string> = new Set([
 /** Gives the miner a new job when the tip or the pending transactions changed. */
 export function produce(machine: Machine): void {
   const { producer, mempool, now } = machine;
-  if (!machine.mining || producer === null || isListening(machine) || isTooEarly(machine)) return;
+  if (!machine.mining || producer === null || awaitsInitialSync(machine) || isTooEarly(machine)) return;
   const { chain, upgradeFile } = machine;
   const { state } = chain.execution(chain.tip());
   const before = producer.job();
@@ -48,7 +48,7 @@ export function produce(machine: Machine): void {
   }
   const { jobId, body, earliestMs } = refreshed.job;
   for (const { transaction, violation } of refreshed.refused) {
-    if (MAY_PASS_LATER.has(violation.code)) continue;
+    if (TRANSIENT_VIOLATIONS.has(violation.code)) continue;
     mempool.remove(transactionIdHex(transaction));
     emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation } });
   }
@@ -76,7 +76,7 @@ const LISTEN_MS = 60_000;
  * Whether mining must wait. It waits until a peer has reported its status and this node lacks neither work nor a
  * justified block, on which its own lost blocks may have been built.
  */
-function isListening(machine: Machine): boolean {
+function awaitsInitialSync(machine: Machine): boolean {
   const { chain, sync, now } = machine;
   // There is nothing to build on until the snapshot has arrived.
   if (machine.transfer !== null) return true;
@@ -135,20 +135,20 @@ export function onMined(
   if (machine.minesOnce) setMining(machine, false);
   const { id, height } = added.node;
   // Build the announcement first: advancing removes the block's transactions from the mempool.
-  const announcement = announce(block, isHeardOf(machine));
+  const announcement = announce(block, isPropagated(machine));
   const batch = advance(machine, { parent: job.parent.id, id, height });
   // Published only once it is on disk: a crash must not make this node sign a second block on the same parent.
   if (batch !== null) machine.unpublished.set(batch, announcement);
 }
 
 /** Peers are assumed to have a transaction after this long; a peer that lacks it requests the block. */
-const HEARD_MS = 1000;
+const PROPAGATION_MS = 1000;
 
 /** Transactions that peers should hold by now. */
-function isHeardOf({ mempool, now }: Machine): (transaction: Transaction) => boolean {
+function isPropagated({ mempool, now }: Machine): (transaction: Transaction) => boolean {
   return (transaction) => {
     const waiting = mempool.get(transactionIdHex(transaction));
-    return waiting !== undefined && waiting.receivedMs <= now.wallMs - HEARD_MS;
+    return waiting !== undefined && waiting.receivedMs <= now.wallMs - PROPAGATION_MS;
   };
 }
 

@@ -20,11 +20,11 @@ import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 import {
   type CoreStats,
   emit,
+  emitSafeModeNotice,
   type Machine,
   nextClockMs,
   noStats,
   penalise,
-  tellSafeMode,
 } from './machine.ts';
 import { createMempool, type Mempool } from './mempool.ts';
 import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mining.ts';
@@ -122,7 +122,7 @@ export function createCore(options: CoreOptions): Core {
       for (const request of machine.sync.requests(now.monoMs, targets)) {
         emit(machine, { type: 'request', ...request });
       }
-      tellSafeMode(machine);
+      emitSafeModeNotice(machine);
       emit(machine, { type: 'wake', atMonoMs: nextWakeMs(machine) });
       return machine.effects;
     },

@@ -1,6 +1,6 @@
 /** The conflicts that a miner declares, and the signing records that it may prune. */
 import { describe, expect, it } from 'vitest';
-import { speaksFor } from '../consensus/conflicts.ts';
+import { votesFor } from '../consensus/conflicts.ts';
 import { finalityOf } from '../consensus/finality.ts';
 import { type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import { createTestChain, fakeBranch, fakeNode } from '../consensus/testing/helpers.ts';
@@ -47,7 +47,7 @@ function silentHeights(
   })!;
   const header = { body: job.body, nonce: new Uint8Array(32) };
   const next = linkHeader(tip, { header, signature: new Uint8Array(64) });
-  return main.map(({ height }) => height).filter((height) => !speaksFor(next, height));
+  return main.map(({ height }) => height).filter((height) => !votesFor(next, height));
 }
 
 describe('the conflicts field of a block', () => {

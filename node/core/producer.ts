@@ -1,7 +1,7 @@
 /** Block production: templates on the tip, at most one signed block per parent. */
 import { buildBody, type Execution, type KnownSignatures } from '../consensus/apply-block.ts';
 import { earliestAuthorMs } from '../consensus/author-spacing.ts';
-import { conflictsAt, type SignedAgainst, VOICE_REACH } from '../consensus/conflicts.ts';
+import { conflictsAt, type SignedAgainst, VOTE_WINDOW } from '../consensus/conflicts.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../consensus/header.ts';
 import { commonAncestor, type HeaderNode, marketClockMs } from '../consensus/header-chain.ts';
 import { authorsOf, changeSignal } from '../consensus/miner-set.ts';
@@ -13,10 +13,10 @@ import { headerMessage, type Signer } from '../protocol/signing.ts';
 import type { Block, HeaderBody, Transaction } from '../protocol/types.ts';
 import { stateVersion } from '../protocol/versions.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
-import { FORGOTTEN_AT_ONCE } from './block-tree.ts';
+import { PRUNE_SCAN_INTERVAL } from './block-tree.ts';
 import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from './limits.ts';
-import { type MinerKeys, type Seat, seatAfter, seatAmong } from './seat.ts';
+import { type MinerIdentity, type MinerKeys, minerIdentityAfter, minerIdentityAmong } from './seat.ts';
 
 /** A template with this many transactions is rebuilt half as often as an empty one, because building takes longer. */
 const REBUILD_TRANSACTIONS = 128;
@@ -84,7 +84,7 @@ export function createProducer(
   let forgetFrom = 0;
 
   return {
-    author: () => seatAfter(chain, chain.tip(), keys)?.member ?? null,
+    author: () => minerIdentityAfter(chain, chain.tip(), keys)?.member ?? null,
     job: () => job,
     cancel() {
       job = null;
@@ -97,7 +97,7 @@ export function createProducer(
       }
       // If the guard was lost with the disk, a peer may still deliver a block that this miner already signed.
       const isOld = parent.height < signedUpTo;
-      const seat = seatAfter(chain, parent, keys);
+      const seat = minerIdentityAfter(chain, parent, keys);
       if (seat === null || isOld || authored.has(parent.idHex) || chain.hasChildBy(parent, seat.member)) {
         job = null;
         return null;
@@ -128,14 +128,17 @@ export function createProducer(
     },
     recall({ author, parent, id, height, signed }) {
       if (parent === null) return;
-      if (author !== seatAmong(authorsOf(chain.minerSchedule(parent), signed.header.body), keys)?.member)
+      if (
+        author !==
+        minerIdentityAmong(authorsOf(chain.minerSchedule(parent), signed.header.body), keys)?.member
+      )
         return;
       authored.set(parent.idHex, { parent: parent.id, id, height });
     },
     forget(finalHeight, archivedHeight = 0) {
       const height = Math.max(finalHeight, archivedHeight);
       if (height < forgetFrom) return [];
-      forgetFrom = height + FORGOTTEN_AT_ONCE;
+      forgetFrom = height + PRUNE_SCAN_INTERVAL;
       const parents: Uint8Array[] = [];
       for (const [idHex, own] of authored) {
         if (own.height + MAX_REORG_DEPTH > height) continue;
@@ -152,7 +155,7 @@ function conflicts(chain: Chain, ownBlocks: Iterable<OwnBlock>): Uint8Array {
   const tip = chain.tip();
   const against: SignedAgainst[] = [];
   for (const { id, parent, height } of ownBlocks) {
-    if (height + VOICE_REACH <= tip.height) continue;
+    if (height + VOTE_WINDOW <= tip.height) continue;
     const held = chain.mainChainAt(height);
     if (held !== null && equalBytes(held.id, id)) continue;
     // The fork point of a pruned branch is unknown.
@@ -169,7 +172,7 @@ function build(
   chain: Chain,
   given: {
     parent: HeaderNode;
-    seat: Seat;
+    seat: MinerIdentity;
     candidates: readonly Transaction[];
     isKnown: KnownSignatures;
     nowMs: number;

@@ -13,7 +13,7 @@ export interface MinerKeys {
   readonly nextSigner?: Signer | null | undefined;
 }
 
-export interface Seat {
+export interface MinerIdentity {
   readonly member: number;
   readonly signer: Signer;
   readonly minerCount: number;
@@ -21,7 +21,7 @@ export interface Seat {
   readonly checkpoint?: Uint8Array;
 }
 
-export function seatAmong(miners: readonly Miner[], keys: MinerKeys): Seat | null {
+export function minerIdentityAmong(miners: readonly Miner[], keys: MinerKeys): MinerIdentity | null {
   for (const signer of [keys.signer, keys.nextSigner]) {
     const miner = signer && miners.find(({ key }) => equalBytes(key, signer.publicKey));
     if (miner) return { member: miner.member, signer, minerCount: miners.length };
@@ -33,16 +33,16 @@ export function seatAmong(miners: readonly Miner[], keys: MinerKeys): Seat | nul
  * A recovery is signalled by the miners that it adds, or by any if it adds none. The others can therefore accept the
  * checkpoint over days without forking away from those that have not yet.
  */
-export function seatAfter(chain: Chain, parent: HeaderNode, keys: MinerKeys): Seat | null {
+export function minerIdentityAfter(chain: Chain, parent: HeaderNode, keys: MinerKeys): MinerIdentity | null {
   const schedule = chain.minerSchedule(parent);
   const { miners } = schedule.inForce;
-  const seat = seatAmong(miners, keys);
+  const seat = minerIdentityAmong(miners, keys);
   const accepted = pendingSets(schedule).findLast(({ signed }) =>
     chain.checkpoints.has(blockId(signed.header)),
   );
   if (accepted === undefined) return seat;
   const addsKey = accepted.miners.some(({ key }) => !miners.some((old) => equalBytes(old.key, key)));
-  const recovered = seatAmong(accepted.miners, keys);
+  const recovered = minerIdentityAmong(accepted.miners, keys);
   if (recovered === null || (addsKey && recovered.signer === seat?.signer)) return seat;
   return { ...recovered, checkpoint: blockId(accepted.signed.header) };
 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { createGenesisBlock } from '../consensus/genesis.ts';
 import { createTestChain } from '../consensus/testing/helpers.ts';
-import { beginningOf, restoreChain } from '../services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { CoreEvent } from './events.ts';
 import { createCore } from './node.ts';
@@ -15,7 +15,7 @@ const ROUND_MS = Math.max(3000, rules.genesis.params.spacingMs);
 function startWith(peers: readonly string[]) {
   const core = createCore({
     rules,
-    ...restoreChain(beginningOf({ genesis: rules.genesis, nonce: header.nonce }), null),
+    ...restoreChain(genesisAnchorOf({ genesis: rules.genesis, nonce: header.nonce }), null),
     snapshotHeights: [],
     miner: null,
     mining: false,

@@ -14,7 +14,7 @@ import { toHex } from '../util/bytes.ts';
 import type { Rng } from '../util/rng.ts';
 import type { Chain } from './chain.ts';
 import type { CoreLimits } from './limits.ts';
-import { askFrom, locatorOf } from './locator.ts';
+import { headerRequestStart, locatorOf } from './locator.ts';
 import type { Refusals } from './refusals.ts';
 import type { SlowRequests } from './slow-requests.ts';
 import type { SnapshotRequestPlan } from './snapshot-transfer.ts';
@@ -74,7 +74,7 @@ export interface SyncState {
 
 const NONE: readonly never[] = [];
 
-function ask(
+function trackRequest(
   sync: SyncState,
   peer: PeerState,
   protocol: Protocol,
@@ -95,7 +95,7 @@ function statusIntervalMs({ chain, limits }: SyncState): number {
 /** Marks a peer that has not been queried since it connected. */
 export const NEVER_MS = Number.MIN_SAFE_INTEGER;
 /** Established peers queried per round. A few are representative, and each request carries the sender's status. */
-const ASKED_AT_ONCE = 3;
+const STATUS_FANOUT = 3;
 
 /** Queries new peers immediately, then those with the oldest status. */
 function statusRequests(sync: SyncState, monoMs: number): readonly OutgoingRequest[] {
@@ -107,9 +107,9 @@ function statusRequests(sync: SyncState, monoMs: number): readonly OutgoingReque
     .sort((a, b) => a.statusAskedMs - b.statusAskedMs);
   const fresh = due.filter(({ statusAskedMs }) => statusAskedMs === NEVER_MS).length;
   sync.askedMs = monoMs;
-  return due.slice(0, Math.max(ASKED_AT_ONCE, fresh)).map((peer) => {
+  return due.slice(0, Math.max(STATUS_FANOUT, fresh)).map((peer) => {
     peer.statusAskedMs = monoMs;
-    return ask(sync, peer, 'status', { bytes: ownStatus(sync.chain), ids: [] });
+    return trackRequest(sync, peer, 'status', { bytes: ownStatus(sync.chain), ids: [] });
   });
 }
 
@@ -119,7 +119,7 @@ export function nextStatusMs(sync: SyncState): number {
   for (const peer of sync.peers.values()) {
     if (!peer.pending.has('status')) oldestMs = Math.min(oldestMs, peer.statusAskedMs);
   }
-  const isInTurn = oldestMs !== NEVER_MS && sync.peers.size > ASKED_AT_ONCE;
+  const isInTurn = oldestMs !== NEVER_MS && sync.peers.size > STATUS_FANOUT;
   sync.statusDueMs = (isInTurn ? Math.max(oldestMs, sync.askedMs) : oldestMs) + statusIntervalMs(sync);
   return sync.statusDueMs;
 }
@@ -179,9 +179,9 @@ function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
     const hasTurn = source === undefined ? open < HEADER_REQUESTS : peer === source;
     if (!isWanted && !(isAhead(peer) && hasTurn)) continue;
     open++;
-    const locator = locatorOf(chain, askFrom(chain, peer.reached));
+    const locator = locatorOf(chain, headerRequestStart(chain, peer.reached));
     const bytes = encode(HeadersRequest, { locator, limit: LIMIT_WITH_WITNESS });
-    out.push(ask(sync, peer, 'headers', { bytes, ids: locator.map(toHex) }));
+    out.push(trackRequest(sync, peer, 'headers', { bytes, ids: locator.map(toHex) }));
   }
   return out;
 }
@@ -216,7 +216,7 @@ function bodyRequests(sync: SyncState, damaged: SyncTargets['damaged']): readonl
     idle.splice(idle.indexOf(peer), 1);
     const ids = batch.map((node) => node.id);
     out.push(
-      ask(sync, peer, 'blocks', {
+      trackRequest(sync, peer, 'blocks', {
         bytes: encode(BlocksRequest, ids),
         ids: batch.map((node) => node.idHex),
       }),
@@ -231,14 +231,14 @@ function snapshotRequests(sync: SyncState, { bytes, mayGive }: SnapshotRequestPl
   if (peers.some(({ pending }) => pending.has('snapshot'))) return [];
   const able = peers.filter(({ peer, status }) => status !== null && mayGive(peer));
   if (able.length === 0) return [];
-  return [ask(sync, mostReliable(able, sync.rng), 'snapshot', { bytes, ids: [] })];
+  return [trackRequest(sync, mostReliable(able, sync.rng), 'snapshot', { bytes, ids: [] })];
 }
 
 function mostReliable(peers: readonly PeerState[], rng: Rng): PeerState {
   // Prefer peers with fewer failures and pending requests.
-  const doubt = ({ failures, pending }: PeerState) => failures + pending.size;
-  const least = Math.min(...peers.map(doubt));
-  const best = peers.filter((peer) => doubt(peer) === least);
+  const unreliability = ({ failures, pending }: PeerState) => failures + pending.size;
+  const least = Math.min(...peers.map(unreliability));
+  const best = peers.filter((peer) => unreliability(peer) === least);
   return best[rng.below(best.length)]!;
 }
 

@@ -57,20 +57,20 @@ function bestOf(statuses: readonly Status[]): ReturnType<Sync['bestPeerStatus']>
   };
 }
 
-function hear(sync: SyncState, peer: PeerState, status: Status): void {
+function updatePeerStatus(sync: SyncState, peer: PeerState, status: Status): void {
   if (peer.status === status) return;
   peer.status = status;
   sync.comparedVersion = null;
 }
 
-function unhelpful({ peers }: SyncState, name: string): void {
+function clearPeerStatus({ peers }: SyncState, name: string): void {
   const peer = peers.get(name);
   if (peer !== undefined) Object.assign(peer, { status: null, announced: null });
 }
 
 function failed(sync: SyncState, name: string): void {
   if (sync.peers.has(name)) sync.peers.get(name)!.failures++;
-  unhelpful(sync, name);
+  clearPeerStatus(sync, name);
 }
 
 function takeAnswer(sync: SyncState, requestId: number, bytes: Uint8Array | null, monoMs: number): Answer {
@@ -89,7 +89,7 @@ function takeAnswer(sync: SyncState, requestId: number, bytes: Uint8Array | null
   if (isEmpty) sync.refusals.note(request, REFUSED);
   if (isEmpty || answer.kind === 'failed' || answer.kind === 'malformed') failed(sync, request.peer);
   else if (answer.kind === 'blocks' && peer !== undefined) peer.failures = 0;
-  if (answer.kind === 'status' && peer !== undefined) hear(sync, peer, answer.status);
+  if (answer.kind === 'status' && peer !== undefined) updatePeerStatus(sync, peer, answer.status);
   return answer;
 }
 
@@ -140,7 +140,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     peerCount: () => peers.size,
     pendingRequests: () => pending.size,
     bestPeerStatus: () => bestOf(peerStatuses(sync)),
-    unhelpful: (peer) => unhelpful(sync, peer),
+    unhelpful: (peer) => clearPeerStatus(sync, peer),
     failed: (peer) => failed(sync, peer),
     reached(peer, node, added) {
       const known = peers.get(peer);
@@ -165,7 +165,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     onStatus(peer, status, monoMs) {
       const known = peers.get(peer);
       if (known === undefined || !equalBytes(status.genesisId, chain.genesis.id)) return;
-      hear(sync, known, status);
+      updatePeerStatus(sync, known, status);
       // A status request carries the sender's status, so the sender need not be queried too.
       if (known.pending.has('status')) return;
       known.statusAskedMs = monoMs;

@@ -6,11 +6,11 @@ import { accountSigner, regulatorSigner } from '../market/testing/helpers.ts';
 import { upgradeFileBody } from '../market/upgrade.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { encode } from '../protocol/codec.ts';
-import { readState, tellState } from '../protocol/state-parts.ts';
+import { exportStateParts, readState } from '../protocol/state-parts.ts';
 import { deserializeState } from '../protocol/state-store.ts';
 import type { Block } from '../protocol/types.ts';
 import { stateVersion } from '../protocol/versions.ts';
-import { beginningOf, restoreChain } from '../services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../services/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { CoreEvent } from './events.ts';
 import { createCore } from './node.ts';
@@ -27,7 +27,7 @@ const activation = mineBlock(rules, { ...onGenesis, author: 1 }, [transaction]);
 const SCHEDULE = { activated: [{ version: 6, fromStep: 1 }], pending: [] };
 
 function start(blocks: Block[] = []) {
-  const beginning = beginningOf({ genesis: rules.genesis, nonce: genesisNode.signed.header.nonce });
+  const beginning = genesisAnchorOf({ genesis: rules.genesis, nonce: genesisNode.signed.header.nonce });
   const core = createCore({
     rules,
     ...restoreChain(beginning, { headers: [], blocks, finalHeight: 0, snapshot: null, baseHeight: 0 }),
@@ -89,7 +89,10 @@ it('snapshots and light nodes get the schedule with the state', () => {
   expect(deserializeState(state.serialize())!.schedule()).toEqual(SCHEDULE);
   const scope = { account: 0, steps: { first: 0, end: 1 } };
   const members = { members: [], root: new Uint8Array(32) };
-  const facts = tellState(state.tree(), scope, { block: activation.node.id, membersRoot: members.root });
+  const facts = exportStateParts(state.tree(), scope, {
+    block: activation.node.id,
+    membersRoot: members.root,
+  });
   expect(readState(facts, scope, { version: 6, stateRoot, members })!.get('extension', 'schedule')).toEqual(
     SCHEDULE,
   );

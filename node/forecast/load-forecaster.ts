@@ -12,9 +12,9 @@ const TODAY = { hours: 12, typicalHours: 6 } as const;
 /** Relative weight of the same hour on the other day type (workday or weekend). */
 const OTHER_DAYS = 0.15;
 /** Share of today's deviation, such as an empty house, that persists into the forecast. */
-const TODAY_STAYS = 0.5;
+const TODAY_PERSISTENCE = 0.5;
 /** Share of the latest hour's error that remains after each further hour. */
-const ERROR_STAYS = 0.5;
+const ERROR_PERSISTENCE = 0.5;
 
 export interface MeteredLoad {
   /** UTC ms. */
@@ -111,8 +111,8 @@ export function createLoadForecaster(options: LoadForecasterOptions): LoadForeca
       const { usualW } = usualAt(startMs, temperatureCentiC);
       const todayWh = TODAY.typicalHours * usualW;
       const deviation = todayWh === 0 ? 0 : (today.used + todayWh) / (today.expected + todayWh) - 1;
-      const todayW = usualW * TODAY_STAYS * deviation;
-      const stays = ERROR_STAYS ** (1 + Math.max(0, startMs - knownUntilMs) / HOUR_MS);
+      const todayW = usualW * TODAY_PERSISTENCE * deviation;
+      const stays = ERROR_PERSISTENCE ** (1 + Math.max(0, startMs - knownUntilMs) / HOUR_MS);
       return Math.round(Math.max(0, usualW + todayW + stays * (errorW - todayW)) * stepHours);
     },
   };

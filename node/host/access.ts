@@ -1,5 +1,5 @@
 /** Builds the view of a running node that RPC handlers and metrics use. */
-import { lacksState, unready } from '../api/readiness.ts';
+import { lacksState, notReadyReasons } from '../api/readiness.ts';
 import { verifyHeaders } from '../services/light/verify.ts';
 import { withMember } from '../services/member/member-services.ts';
 import type { NodeAccess } from '../services/node-access.ts';
@@ -42,7 +42,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     verify: isLight(node.assembly.config)
       ? ({ to }) => verifyHeaders(node.chain, { to, account: node.member.services.member })
       : node.repair.verify,
-    unready: () => (isLight(node.assembly.config) ? lacksState(core) : unready(core, parts.network)),
+    unready: () => (isLight(node.assembly.config) ? lacksState(core) : notReadyReasons(core, parts.network)),
     shutdown: node.assembly.options.onShutdown,
     ...(node.assembly.config.dev
       ? { dev: createDevControls({ clock: node.clock, log: node.assembly.log, network: parts.network }) }

@@ -5,18 +5,18 @@ import { installHasher } from '../crypto/hasher.ts';
 import { blockKey, receiptsKey } from '../storage/layout.ts';
 import { openLevelStore } from '../storage/level-store.ts';
 import { equalBytes } from '../util/bytes.ts';
-import { corruptAtRandom, createSpecimen, type Trial, tryCorruption } from './testing/corruption.ts';
-import { type Life, recordLife } from './testing/crash-world.ts';
+import { corruptAtRandom, createIntactFolder, type Trial, tryCorruption } from './testing/corruption.ts';
+import { type RecordedRun, recordRun } from './testing/crash-world.ts';
 import { SILENT } from './testing/node.ts';
 
 /** `WATTMESH_CORRUPTIONS=1000` for the long run, which prints its figures. */
 const ASKED = process.env.WATTMESH_CORRUPTIONS;
 const TRIALS = Number(ASKED ?? 30);
 
-let life: Life;
+let life: RecordedRun;
 beforeAll(async () => {
   await installHasher();
-  life = await recordLife({ blocks: 200, seed: 2n });
+  life = await recordRun({ blocks: 200, seed: 2n });
 });
 
 /** Stores one block's record under another's key: well-formed, but wrong. */
@@ -36,7 +36,7 @@ async function swap(dir: string, family: 'block' | 'receipts'): Promise<string> 
 }
 
 it.each(['block', 'receipts'] as const)('a wrong record (%s) is classified as silent', async (family) => {
-  const specimen = await createSpecimen(life);
+  const specimen = await createIntactFolder(life);
   try {
     const trial = await tryCorruption(specimen, 1, (dir) => swap(dir, family));
     expect(trial).toMatchObject({ outcome: 'silent', detail: expect.stringContaining(`${family} `) });

@@ -9,7 +9,7 @@ import type { Store } from '../storage/interface.ts';
 import { authoredKey, blockKey } from '../storage/layout.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../util/rng.ts';
-import { type Boundary, type Life, recordLife } from './testing/crash-world.ts';
+import { type Boundary, type RecordedRun, recordRun } from './testing/crash-world.ts';
 import { createTestPeer, startTestNode, until } from './testing/node.ts';
 
 const MODES: readonly CrashMode[] = ['prefix', 'subset', 'torn'];
@@ -20,10 +20,10 @@ const REORGANISATIONS = BLOCKS / 10;
 /** Number of boundaries by which the recorded run continues after a crash. */
 const AFTERLIFE = 4;
 
-let life: Life;
+let life: RecordedRun;
 beforeAll(async () => {
   await installHasher();
-  life = await recordLife({ blocks: BLOCKS, seed: 1n });
+  life = await recordRun({ blocks: BLOCKS, seed: 1n });
 }, 300_000);
 
 const figures = { trials: 0, damaged: 0, killedInRecovery: 0, lostBatches: 0 };

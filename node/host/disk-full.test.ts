@@ -15,15 +15,15 @@ import { openLevelStore } from '../storage/level-store.ts';
 import { createRetryingStore, folderHasSpace, type RetryingStore } from '../storage/retrying-store.ts';
 import { toHex } from '../util/bytes.ts';
 import { createRng } from '../util/rng.ts';
-import { createHandMiner, type Life, recordLife, type WorldBlock } from './testing/crash-world.ts';
+import { createManualMiner, type RecordedRun, recordRun, type WorldBlock } from './testing/crash-world.ts';
 import { createTestPeer, SILENT, startTestNode, until } from './testing/node.ts';
 
 const GENEROUS_MS = 60_000;
-let life: Life;
+let life: RecordedRun;
 let path: WorldBlock[];
 beforeAll(async () => {
   await installHasher();
-  life = await recordLife({ blocks: 40, seed: 3n });
+  life = await recordRun({ blocks: 40, seed: 3n });
   path = [];
   for (let node = life.tip; node.parent !== null; node = node.parent)
     path.unshift(life.blocks.get(node.idHex)!);
@@ -31,7 +31,7 @@ beforeAll(async () => {
 
 /** Runs a node into a full disk and out of it; `setFull` acts on the disk below the store. */
 async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => void): Promise<void> {
-  const { miner, find } = createHandMiner();
+  const { miner, find } = createManualMiner();
   let isPeerHeard = false;
   const node = startTestNode(await readChain(store, life.options), {
     miner,

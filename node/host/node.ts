@@ -20,7 +20,7 @@ import { type OpenChain, openChain } from '../services/chain/open-chain.ts';
 import { createRepair } from '../services/chain/repair.ts';
 import { createMeterClock } from '../services/clock/meter-clock.ts';
 import { type PeerClock, startPeerClock } from '../services/clock/peer-clock.ts';
-import { holdAccount } from '../services/keys/account-key.ts';
+import { lockAccountKey } from '../services/keys/account-key.ts';
 import { readNodeKeys } from '../services/keys/keys-file.ts';
 import { openLightChain } from '../services/light/open-light-chain.ts';
 import { createLiveMember } from '../services/member/live-member.ts';
@@ -233,7 +233,7 @@ function startClocks(
 /** Returns null if this node has no account to sign for. */
 async function takeAccount({ keys, stack }: Assembly, core: OpenChain['core']): Promise<Signer | null> {
   const next = signerFromHex(keys.nextAccount ?? null);
-  const { account, release } = await holdAccount(core, signerFromHex(keys.account), next);
+  const { account, release } = await lockAccountKey(core, signerFromHex(keys.account), next);
   stack.push({ name: 'account key', stop: release });
   return account;
 }

@@ -90,10 +90,10 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
   };
 }
 
-const LOOK_MS = 10_000;
+const POLL_MS = 10_000;
 const NOTHING = encode(TransactionBatch, []);
 
-function lightSide({ config, runtime, network, log, lookMs = LOOK_MS }: SideParts): PeerSide {
+function lightSide({ config, runtime, network, log, lookMs = POLL_MS }: SideParts): PeerSide {
   const full = new Set<string>();
   /** Light peers can fill the peer target and stop the dialler; a request forces a connection to the seeds. */
   const look = (): void => {
@@ -101,7 +101,7 @@ function lightSide({ config, runtime, network, log, lookMs = LOOK_MS }: SidePart
     for (const seed of config.p2p.seeds) {
       const [, peerId] = seed.split('/p2p/');
       if (peerId === undefined) continue;
-      const limits = { addresses: [seed], timeoutMs: LOOK_MS, maxResponseBytes: MAX_REQUEST_BYTES };
+      const limits = { addresses: [seed], timeoutMs: POLL_MS, maxResponseBytes: MAX_REQUEST_BYTES };
       network()
         .request(peerId, 'submit', NOTHING, limits)
         .catch((error: unknown) => log.debug({ peerId, err: error }, 'a full node cannot be reached'));

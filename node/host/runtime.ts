@@ -56,7 +56,7 @@ interface RuntimeState {
   /** The core's latest job, for a miner that had to pause. */
   job: Extract<Effect, { type: 'mine' }> | null;
   /** Block requests deferred until there is disk space. */
-  readonly unasked: Extract<Effect, { type: 'request' }>[];
+  readonly deferredRequests: Extract<Effect, { type: 'request' }>[];
 }
 
 export function createRuntime(parts: RuntimeParts): Runtime {
@@ -69,7 +69,7 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     writes: Promise.resolve(),
     isStopped: false,
     job: null,
-    unasked: [],
+    deferredRequests: [],
   };
   parts.store.onWaiting((cause) => onWaiting(runtime, cause));
   return {
@@ -106,7 +106,7 @@ function submit(
 }
 
 function dispatch(runtime: RuntimeState, event: CoreEvent): void {
-  if (runtime.isStopped || isHeldBack(runtime, event)) return;
+  if (runtime.isStopped || ignoreIfDiskFull(runtime, event)) return;
   if (event.type === 'mined' && event.jobId === runtime.job?.jobId) runtime.job = null;
   const now = { wallMs: runtime.parts.wallMs?.() ?? Date.now(), monoMs: performance.now() };
   for (const effect of runtime.parts.core.step(event, now)) perform(runtime, effect);
@@ -166,7 +166,7 @@ function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
   if (cause === null) {
     log.info({}, 'disk space recovered: all blocks written, mining resumed');
     if (runtime.job !== null) mine(runtime, runtime.job);
-    for (const effect of runtime.unasked.splice(0)) void request(runtime, effect);
+    for (const effect of runtime.deferredRequests.splice(0)) void request(runtime, effect);
     return;
   }
   const { code, remedy } = cause;
@@ -175,12 +175,12 @@ function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
 }
 
 /** Events ignored while the disk is full, since they would queue more writes. Sync refetches those blocks. */
-export function isMoreToWrite(event: CoreEvent): boolean {
+export function causesWrites(event: CoreEvent): boolean {
   return event.type === 'mined' || (event.type === 'gossip' && event.topic === 'block');
 }
 
-function isHeldBack({ parts }: RuntimeState, event: CoreEvent): boolean {
-  if (parts.store.waiting() === null || !isMoreToWrite(event)) return false;
+function ignoreIfDiskFull({ parts }: RuntimeState, event: CoreEvent): boolean {
+  if (parts.store.waiting() === null || !causesWrites(event)) return false;
   if (event.type === 'gossip') parts.network.report(event.messageId, event.from, 'ignore');
   return true;
 }
@@ -229,7 +229,7 @@ async function request(
 ): Promise<void> {
   const { network, log } = runtime.parts;
   let bytes: Uint8Array | null = null;
-  if (isUnasked(runtime, effect)) return;
+  if (deferIfDiskFull(runtime, effect)) return;
   try {
     bytes = await network.request(effect.peer, effect.protocol, effect.bytes, {
       timeoutMs: effect.timeoutMs,
@@ -238,17 +238,18 @@ async function request(
   } catch (error) {
     log.debug({ peer: effect.peer, protocol: effect.protocol, err: error }, 'peer request failed');
   }
-  if (!isUnasked(runtime, effect)) dispatch(runtime, { type: 'answer', requestId: effect.requestId, bytes });
+  if (!deferIfDiskFull(runtime, effect))
+    dispatch(runtime, { type: 'answer', requestId: effect.requestId, bytes });
 }
 
 /** Defers a block request while the disk is full; failing it would make the core treat the blocks as unavailable. */
-function isUnasked(
-  { parts, unasked }: RuntimeState,
+function deferIfDiskFull(
+  { parts, deferredRequests }: RuntimeState,
   effect: Extract<Effect, { type: 'request' | 'askFull' }>,
 ): boolean {
   if (effect.type !== 'request' || effect.protocol !== 'blocks' || parts.store.waiting() === null)
     return false;
-  unasked.push(effect);
+  deferredRequests.push(effect);
   return true;
 }
 

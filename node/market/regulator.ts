@@ -4,7 +4,7 @@ import { currencyScale } from '../protocol/currency-scale.ts';
 import type { Policy } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import { OBJECTIVE_RULES } from './policies/objectives.ts';
-import { isSoundSharing, isSoundTariff } from './tariff.ts';
+import { isValidSharing, isValidTariff } from './tariff.ts';
 import { type Violation, violation } from './violation.ts';
 
 /** Names of the objectives; the position is the number in a policy. */
@@ -16,7 +16,7 @@ export const MAX_ZONE_FEE_MICRO_EUR_PER_KWH = 10_000_000;
 /** Whether a policy can be applied without a negative payment or a number out of range. */
 export function checkPolicy(policy: Policy): Violation | null {
   const { sharing } = policy.tariff;
-  if (sharing !== undefined && !isSoundSharing(sharing, currencyScale(policy.tariff))) {
+  if (sharing !== undefined && !isValidSharing(sharing, currencyScale(policy.tariff))) {
     return violation(
       'POLICY_RANGE',
       'sharing needs a known key, charges in range, and static shares that sum to between 0.01 % and 100 %',
@@ -28,7 +28,7 @@ export function checkPolicy(policy: Policy): Violation | null {
     policy.objective < OBJECTIVES.length &&
     shares.every((bps) => bps <= BPS_ONE) &&
     tiers.every((tier) => tier.factorBps >= BPS_ONE) &&
-    isSoundTariff(policy.tariff) &&
+    isValidTariff(policy.tariff) &&
     policy.zoneFeeMicroEurPerKwh.every((fee) => fee <= MAX_ZONE_FEE_MICRO_EUR_PER_KWH);
   return sound
     ? null

@@ -4,7 +4,7 @@ import { isDecree } from '../protocol/kinds.ts';
 import type { TransactionBody } from '../protocol/types.ts';
 
 /** The sender's name: a member, an oracle, the regulator, or a household that asks to join. */
-export function speakerOf(body: TransactionBody): string {
+export function senderNameOf(body: TransactionBody): string {
   const kind = kindOf(body);
   if (kind === 'observation') return `oracle-${body.account}`;
   if (kind === 'register') return 'newcomer';

@@ -127,7 +127,7 @@ export function followsWholesale({ bands, local }: Tariff): boolean {
 }
 
 /** Whether the key exists, charges are in range, and shares sum to at most 1 (above 0 for a static key). */
-export function isSoundSharing(terms: SharingTerms, scale = 1): boolean {
+export function isValidSharing(terms: SharingTerms, scale = 1): boolean {
   const totalBps = terms.sharesBps.reduce((total, share) => total + share, 0);
   return (
     terms.key < SHARING_KEYS.length &&
@@ -147,7 +147,7 @@ const MAX_DAY = 2_932_896;
 const isAscending = (values: readonly number[]): boolean =>
   values.every((value, i) => i === 0 || values[i - 1]! < value);
 
-function isSoundLocal(local: LocalTerms): boolean {
+function isValidLocalTerms(local: LocalTerms): boolean {
   const { timeZone, offsets, holidays, untilDay } = local.calendar;
   const scale = currencyScale({ local });
   return (
@@ -166,7 +166,7 @@ function isSoundLocal(local: LocalTerms): boolean {
 }
 
 /** Whether a tariff has valid bands, none of which makes buying and selling back profitable. */
-export function isSoundTariff(tariff: Tariff): boolean {
+export function isValidTariff(tariff: Tariff): boolean {
   const isBuyIndexed = (tariff.local?.buyIndexBps ?? 0) > 0;
   const parts = [
     tariff.networkMicroEurPerKwh,
@@ -176,7 +176,7 @@ export function isSoundTariff(tariff: Tariff): boolean {
     ...tariff.bands.map((band) => band.energyMicroEurPerKwh),
   ];
   return (
-    (tariff.local === undefined || isSoundLocal(tariff.local)) &&
+    (tariff.local === undefined || isValidLocalTerms(tariff.local)) &&
     parts.every((part) => part <= priceLimitMicroEurPerKwh(currencyScale(tariff))) &&
     tariff.vatBps <= BPS_ONE &&
     tariff.bands.every(

@@ -1,6 +1,6 @@
 /** Picks, among the columns of one meter, those that add up to each channel. */
 import { ChoiceError } from './choices.ts';
-import { type Inquiry, isDraw, keep, namesOf, withDirections } from './directions.ts';
+import { isDraw, keep, namesOf, type ReadContext, withDirections } from './directions.ts';
 import type { Column } from './file.ts';
 import { namesPart, namesRegister, namesSubflow, namesTariff, type Role } from './headings.ts';
 import { countOf, formOf, isDisplacedBy, isSolar, isSumOf, isZero, takeTurns } from './relations.ts';
@@ -12,7 +12,7 @@ export type ChannelColumns = Record<Channel, readonly Column[]>;
 export const CHOSEN = 'it was chosen';
 
 /** Whether columns of one direction are tariffs, phases or routes of one meter. */
-export function areParts({ file }: Inquiry, columns: readonly Column[]): boolean {
+export function areParts({ file }: ReadContext, columns: readonly Column[]): boolean {
   const allNamed = columns.every(({ name }) => namesPart(name));
   if (allNamed && new Set(columns.map(({ owner }) => owner)).size === 1) return true;
   // A column of zeros counts as alternating with any other.
@@ -23,7 +23,7 @@ export function areParts({ file }: Inquiry, columns: readonly Column[]): boolean
 
 /** Keeps the columns that have a quality, if some do and others do not. */
 function prefer(
-  inquiry: Inquiry,
+  inquiry: ReadContext,
   columns: readonly Column[],
   quality: string,
   has: (column: Column) => boolean,
@@ -35,7 +35,7 @@ function prefer(
 }
 
 /** Chooses among several columns for one channel: the parts to add, or the best one. Undefined if ambiguous. */
-function summands(inquiry: Inquiry, all: readonly Column[]): readonly Column[] | undefined {
+function summands(inquiry: ReadContext, all: readonly Column[]): readonly Column[] | undefined {
   const { file } = inquiry;
   if (file.layout.summed || all.length < 2 || all.every(({ reason }) => reason === CHOSEN)) return all;
   // Faulty values cannot be compared, so only a register or power column counts as redundant beside them.
@@ -96,7 +96,7 @@ function summands(inquiry: Inquiry, all: readonly Column[]): readonly Column[] |
 }
 
 /** The channels of one meter. Throws ChoiceError. */
-export function channelsOf(inquiry: Inquiry, all: readonly Column[]): ChannelColumns {
+export function channelsOf(inquiry: ReadContext, all: readonly Column[]): ChannelColumns {
   const isWhole = (column: Column) => !namesSubflow(column.name) || column.reason === CHOSEN;
   const hasWhole = all.some((column) => isDraw(column) && isWhole(column));
   const columns = withDirections(

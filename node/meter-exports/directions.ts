@@ -25,7 +25,7 @@ import {
 import type { Channel } from './series.ts';
 
 /** The state of one reading of a file. */
-export interface Inquiry {
+export interface ReadContext {
   readonly file: ProfileFile;
   /** The user's direction for columns that state none. */
   readonly direction: Channel | undefined;
@@ -51,7 +51,7 @@ export const namesOf = (columns: readonly Column[]): string =>
 
 /** The columns for which `reasonFor` has no reason to leave them out. */
 export function keep(
-  { leftOut }: Inquiry,
+  { leftOut }: ReadContext,
   columns: readonly Column[],
   reasonFor: (column: Column) => string | undefined | false,
 ): Column[] {
@@ -65,7 +65,7 @@ export function keep(
 const inferred = (columns: readonly Column[], role: Role, reason: string): Column[] =>
   columns.map((column) => ({ ...column, role, reason, isInferred: true }));
 
-export const unknownDirection = (inquiry: Inquiry, columns: readonly Column[]): ChoiceError =>
+export const unknownDirection = (inquiry: ReadContext, columns: readonly Column[]): ChoiceError =>
   new ChoiceError(
     inquiry.file.headerLine,
     `nothing shows what ${namesOf(columns)} ${columns.length === 1 ? 'measures' : 'measure'}`,
@@ -77,7 +77,7 @@ export const unknownDirection = (inquiry: Inquiry, columns: readonly Column[]): 
   );
 
 /** Leaves out columns that repeat another as power, as a register or in longer intervals. */
-export function withoutRepetitions(inquiry: Inquiry, columns: readonly Column[]): Column[] {
+export function withoutRepetitions(inquiry: ReadContext, columns: readonly Column[]): Column[] {
   const { file } = inquiry;
   if (columns.length > MAX_COMPARED) return [...columns];
   const heirs = new Map<Column, Column>();
@@ -120,7 +120,7 @@ function isLesserForm(file: ProfileFile, column: Column, other: Column): boolean
 }
 
 /** No column names a direction. */
-function fromValuesAlone(inquiry: Inquiry, all: readonly Column[]): Column[] {
+function fromValuesAlone(inquiry: ReadContext, all: readonly Column[]): Column[] {
   const { file } = inquiry;
   const columns = keep(inquiry, all, (column) => {
     const main = all.find(
@@ -184,7 +184,7 @@ function besideNamed(
 }
 
 /** Whether leaving out an unexplained column may lose a part of the meter's energy. */
-function mayBeMissed({ file, wanted }: Inquiry, column: Column, named: readonly Column[]): boolean {
+function mayBeMissed({ file, wanted }: ReadContext, column: Column, named: readonly Column[]): boolean {
   const isTariff = named.some((other) => isDraw(other) && !isZero(other) && takeTurns(file, [other, column]));
   if (named.some(isDraw) && named.some(isFeed))
     return (
@@ -202,7 +202,7 @@ function mayBeMissed({ file, wanted }: Inquiry, column: Column, named: readonly 
 }
 
 /** Some portals head a feed-in meter's download "Consumption". */
-function checkConsumption(inquiry: Inquiry, column: Column): Column {
+function checkConsumption(inquiry: ReadContext, column: Column): Column {
   const { file, direction, wanted } = inquiry;
   if (column.role !== 'consumption' || column.isSigned || !isSolar(file, column)) return column;
   const role = direction ?? wanted;
@@ -236,7 +236,7 @@ function withGridPair(file: ProfileFile, columns: readonly Column[]): readonly C
 }
 
 /** The columns of one meter that can be used. Only a single series may stay unnamed. Throws ChoiceError. */
-export function withDirections(inquiry: Inquiry, all: readonly Column[]): readonly Column[] {
+export function withDirections(inquiry: ReadContext, all: readonly Column[]): readonly Column[] {
   const { file } = inquiry;
   const hasEnergy = all.some((column) => !isZero(column));
   const columns = all.filter(

@@ -5,11 +5,11 @@ import { getOrInsert } from '../util/maps.ts';
 import { areParts, CHOSEN, type ChannelColumns, channelsOf } from './channels.ts';
 import { ChoiceError } from './choices.ts';
 import {
-  type Inquiry,
   isDraw,
   isUnnamed,
   keep,
   namesOf,
+  type ReadContext,
   unknownDirection,
   withoutRepetitions,
 } from './directions.ts';
@@ -61,7 +61,7 @@ function noElectricity(file: ProfileFile): TableError {
 }
 
 /** The columns that may hold electrical energy, with the roles that the user chose. */
-function candidates(inquiry: Inquiry, selection: Selection): readonly Column[] {
+function candidates(inquiry: ReadContext, selection: Selection): readonly Column[] {
   const { file } = inquiry;
   const chosen = CHANNELS.flatMap((role) =>
     [selection[`${role}Column`] ?? []]
@@ -112,7 +112,7 @@ function identifiedOwners(columns: readonly Column[]): Set<string> {
 const isTotal = ({ owner, name }: Column): boolean => owner === '' && namesTotal(name);
 
 /** Whether directed columns belong to several meters, rather than to one site with tariffs, strings and appliances. */
-function areSeveralMeters(inquiry: Inquiry, all: readonly Column[]): boolean {
+function areSeveralMeters(inquiry: ReadContext, all: readonly Column[]): boolean {
   const columns = all.filter((column) => !isUnnamed(column) && !namesSubflow(column.name));
   const ownersOf = (some: readonly Column[]) => new Set(some.map(({ owner }) => owner));
   const owned = columns.filter(({ owner }) => owner !== '');
@@ -142,7 +142,7 @@ function areSeveralMeters(inquiry: Inquiry, all: readonly Column[]): boolean {
 }
 
 /** Splits columns by the rest of their headings, if that names meters. */
-function byOwner(inquiry: Inquiry, all: readonly Column[]): Map<string, Column[]> | undefined {
+function byOwner(inquiry: ReadContext, all: readonly Column[]): Map<string, Column[]> | undefined {
   const identified = identifiedOwners(all);
   if (inquiry.file.layout.states || (identified.size < 2 && !areSeveralMeters(inquiry, all)))
     return undefined;
@@ -160,7 +160,7 @@ function byOwner(inquiry: Inquiry, all: readonly Column[]): Map<string, Column[]
   return groups;
 }
 
-function directed({ direction }: Inquiry, columns: readonly Column[]): readonly Column[] {
+function directed({ direction }: ReadContext, columns: readonly Column[]): readonly Column[] {
   return columns.map((column) => {
     if (isPerKwp(column.unit) && column.reason !== CHOSEN) return { ...column, role: 'pv' };
     const isOpen = isUnnamed(column) || column.role === 'other';
@@ -171,7 +171,7 @@ function directed({ direction }: Inquiry, columns: readonly Column[]): readonly 
 }
 
 function selectMeter(
-  inquiry: Inquiry,
+  inquiry: ReadContext,
   columns: readonly Column[],
   wanted: string | undefined,
 ): readonly Column[] {
@@ -194,7 +194,7 @@ function selectMeter(
 /** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
 export function findMeters(file: ProfileFile, selection: Selection, wanted?: Channel) {
   const isChosen = CHANNELS.some((channel) => selection[`${channel}Column`] !== undefined);
-  const inquiry: Inquiry = { file, direction: selection.direction, wanted, isChosen, leftOut: new Map() };
+  const inquiry: ReadContext = { file, direction: selection.direction, wanted, isChosen, leftOut: new Map() };
   const selected = selectMeter(inquiry, candidates(inquiry, selection), selection.meter);
   const meters = new Map<string, ChannelColumns>();
   for (const [stated, all] of groupBy(selected, ({ meter }) => meter)) {

@@ -7,7 +7,7 @@ import { asError } from './frames.ts';
 import type { Membership } from './interface.ts';
 import type { Node } from './node.ts';
 import type { Settings } from './settings.ts';
-import { ask, createAnswerer } from './streams.ts';
+import { createResponder, sendRequest } from './streams.ts';
 
 export const ADMISSION_PROTOCOL_ID = '/wattmesh/admission/1';
 const LIMITS = { name: 'admission', maxRequestBytes: Hello.maxSize, maxResponseBytes: Hello.maxSize };
@@ -19,16 +19,16 @@ const MAX_NON_MEMBERS = 64;
  * `source`: holds the genesis and claims a longer chain, under keys unknown here. It may have joined while this node
  * was offline, so this node downloads from it and serves it nothing.
  */
-export type Standing = 'member' | 'source' | 'stranger';
+export type PeerStanding = 'member' | 'source' | 'stranger';
 
-const MAX_AGE_MS: Readonly<Record<Standing, number>> = {
+const MAX_AGE_MS: Readonly<Record<PeerStanding, number>> = {
   member: Number.POSITIVE_INFINITY,
   source: 300_000,
   stranger: 60_000,
 };
 
 export interface Admission {
-  standing(connection: Connection): Standing;
+  standing(connection: Connection): PeerStanding;
   /** Resolves when the handshake that this node started on the connection has ended. Never rejects. */
   settled(connection: Connection): Promise<void>;
   /** Closes connections whose standing has changed or expired. */
@@ -45,7 +45,7 @@ export const OPEN_ADMISSION: Admission = {
 };
 
 interface Session {
-  standing: Standing;
+  standing: PeerStanding;
   keys: Uint8Array[];
   readonly openedMs: number;
   handshake?: Promise<void>;
@@ -94,11 +94,11 @@ function accept(state: AdmissionState, connection: Connection, hello: Hello | nu
   return true;
 }
 
-async function greet(state: AdmissionState, connection: Connection): Promise<void> {
+async function sendHello(state: AdmissionState, connection: Connection): Promise<void> {
   const { settings, stopping } = state;
   const peerId = connection.remotePeer.toString();
   try {
-    const bytes = await ask(
+    const bytes = await sendRequest(
       connection,
       ownHello(state, connection),
       { ...LIMITS, timeoutMs: HANDSHAKE_TIMEOUT_MS },
@@ -125,7 +125,7 @@ function onOpen(state: AdmissionState, connection: Connection): void {
   if (outsiders.length >= MAX_NON_MEMBERS) outsiders[0]![0].abort(new Error('too many non-members'));
   const session: Session = { standing: 'stranger', keys: [], openedMs: state.settings.now() };
   state.sessions.set(connection, session);
-  if (connection.direction === 'outbound') session.handshake = greet(state, connection);
+  if (connection.direction === 'outbound') session.handshake = sendHello(state, connection);
 }
 
 /** A source that turns out to be a member reconnects, because gossip starts only with a connection. */
@@ -145,7 +145,7 @@ export async function createAdmission(parts: AdmissionParts): Promise<Admission>
   const { sessions } = state;
   node.addEventListener('connection:open', ({ detail }) => onOpen(state, detail));
   node.addEventListener('connection:close', ({ detail }) => void sessions.delete(detail));
-  const answerer = createAnswerer({
+  const answerer = createResponder({
     limits: LIMITS,
     handlerTimeoutMs: HANDSHAKE_TIMEOUT_MS,
     stopping,

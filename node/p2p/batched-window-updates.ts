@@ -16,28 +16,28 @@ interface FrameHeader {
 
 const WINDOW_UPDATE = 1;
 /** Half of a stream's initial window, so the sender always has the other half available. */
-const WORTH_TELLING_BYTES = 128 * 1024;
+const UPDATE_THRESHOLD_BYTES = 128 * 1024;
 
 /**
  * Batches window updates. The library sends one after every frame, which doubles the frame count when messages are
  * small; yamux only requires that a sender is never blocked needlessly.
  */
-function tellRarely(muxer: YamuxMuxer): void {
-  const untold = new Map<number, number>();
+function batchWindowUpdates(muxer: YamuxMuxer): void {
+  const unacknowledged = new Map<number, number>();
   const send = muxer.sendFrame.bind(muxer);
   const close = muxer.closeStream.bind(muxer);
   muxer.sendFrame = (header, data) => {
     if (header.type !== WINDOW_UPDATE || header.flag !== 0) return send(header, data);
-    const length = header.length + (untold.get(header.streamID) ?? 0);
-    if (length < WORTH_TELLING_BYTES) {
-      untold.set(header.streamID, length);
+    const length = header.length + (unacknowledged.get(header.streamID) ?? 0);
+    if (length < UPDATE_THRESHOLD_BYTES) {
+      unacknowledged.set(header.streamID, length);
       return undefined;
     }
-    untold.delete(header.streamID);
+    unacknowledged.delete(header.streamID);
     return send({ ...header, length });
   };
   muxer.closeStream = (streamId) => {
-    untold.delete(streamId);
+    unacknowledged.delete(streamId);
     close(streamId);
   };
 }
@@ -49,7 +49,7 @@ export function batchingYamux(): () => StreamMuxerFactory {
     const create = factory.createStreamMuxer.bind(factory);
     factory.createStreamMuxer = (connection) => {
       const muxer = create(connection);
-      tellRarely(muxer as unknown as YamuxMuxer);
+      batchWindowUpdates(muxer as unknown as YamuxMuxer);
       return muxer;
     };
     return factory;

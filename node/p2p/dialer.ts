@@ -13,9 +13,9 @@ import { PEERS_PROTOCOL } from './settings.ts';
 
 const MAX_DIALS = 8;
 const DIAL_TIMEOUT_MS = 20_000;
-const ASK_TIMEOUT_MS = 15_000;
-const ASK_WHEN_FEW_MS = 1_500;
-const ASK_WHEN_ENOUGH_MS = 60_000;
+const DISCOVERY_TIMEOUT_MS = 15_000;
+const FAST_DISCOVERY_MS = 1_500;
+const SLOW_DISCOVERY_MS = 60_000;
 
 /** Keeps `targetPeers` connected for as long as it runs. */
 export interface Dialer {
@@ -69,8 +69,8 @@ export function createDialer(parts: DialerParts): Dialer {
       run(dial(parts, entry).finally(() => dialling--));
     }
     if (now >= next.askMs && links.upPeers().length > 0) {
-      next.askMs = now + jitter(peers < settings.targetPeers ? ASK_WHEN_FEW_MS : ASK_WHEN_ENOUGH_MS);
-      run(askOne(parts));
+      next.askMs = now + jitter(peers < settings.targetPeers ? FAST_DISCOVERY_MS : SLOW_DISCOVERY_MS);
+      run(requestAddresses(parts));
     }
     if (now >= next.exploreMs) {
       next.exploreMs = now + jitter(settings.exploreMs);
@@ -153,14 +153,14 @@ async function dial(parts: DialerParts, entry: BookEntry): Promise<void> {
   }
 }
 
-async function askOne(parts: DialerParts): Promise<void> {
+async function requestAddresses(parts: DialerParts): Promise<void> {
   const { links, book, settings } = parts;
   const peers = links.upPeers();
   const peerId = peers[Math.floor(Math.random() * peers.length)];
   if (peerId === undefined) return;
   let answer: Uint8Array;
   try {
-    answer = await parts.ask(peerId, ASK_TIMEOUT_MS);
+    answer = await parts.ask(peerId, DISCOVERY_TIMEOUT_MS);
   } catch (error) {
     settings.log('debug', 'no addresses from peer', { peerId, error });
     return;

@@ -17,7 +17,7 @@ describe("fetching a peer's genesis", () => {
     const fetched = await fetchGenesis(node.address());
     expect(fetched.bytes).toEqual(bytesOf('genesis', 100_000));
     expect([fetched.address, fetched.agent]).toEqual([node.address(), 'wattmesh/9 here']);
-    expect([fetched.speaks('test'), fetched.speaks('other')]).toEqual([true, false]);
+    expect([fetched.supportsChain('test'), fetched.supportsChain('other')]).toEqual([true, false]);
     expect([node.ups, node.logs.filter(({ level }) => level === 'warn')]).toEqual([[], []]);
   });
 

@@ -14,7 +14,7 @@ import type { PeerPair } from './credentials.ts';
 import { GENESIS_PROTOCOL_ID, GUEST_PROTOCOL_ID, MAX_GENESIS_BYTES } from './genesis-protocol.ts';
 import { createNames } from './names.ts';
 import { PEERS_PROTOCOL } from './settings.ts';
-import { ask } from './streams.ts';
+import { sendRequest } from './streams.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const ASK_ADDRESS = 'on a community node, "wattmesh rpc node_info" shows the address as "listen"';
@@ -26,7 +26,7 @@ export interface FetchedGenesis {
   address: string;
   agent: string;
   /** Whether the peer supports this chain, named as in `NetworkOptions.chain`. */
-  speaks(chain: string): boolean;
+  supportsChain(chain: string): boolean;
 }
 
 type Guest = Libp2p<{ identify: Identify }>;
@@ -60,13 +60,13 @@ export async function fetchGenesis(
       throw await refusal(place.text, await identified, cause);
     });
     const identity = await identified;
-    const speaks = (chain: string) =>
+    const supportsChain = (chain: string) =>
       identity?.protocols.includes(createNames(chain).id(PEERS_PROTOCOL.name)) === true;
     return {
       bytes,
       address: place.peerId === null ? `${place.text}/p2p/${peerId}` : place.text,
       agent: identity?.agentVersion ?? '',
-      speaks,
+      supportsChain,
     };
   } finally {
     await guest.stop();
@@ -126,7 +126,7 @@ function unreachable(address: string, why: string, cause: unknown): WattmeshErro
 }
 
 function askGenesis(connection: Connection, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-  return ask(
+  return sendRequest(
     connection,
     request,
     { timeoutMs, maxResponseBytes: MAX_GENESIS_BYTES },

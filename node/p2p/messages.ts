@@ -36,15 +36,15 @@ export function createMessages(parts: MessageParts): Messages {
   const delayedRelay = new Set<string>();
   const relays = new Set<NodeJS.Timeout>();
   const report: Messages['report'] = (messageId, from, verdict) => {
-    const tell = () => gossip.reportMessageValidationResult(messageId, from, verdict);
+    const reportVerdict = () => gossip.reportMessageValidationResult(messageId, from, verdict);
     if (delayedRelay.delete(messageId) && verdict === 'accept') {
       const timer = setTimeout(() => {
         relays.delete(timer);
-        tell();
+        reportVerdict();
       }, RELAY_DELAY_MS);
       relays.add(timer);
     } else {
-      tell();
+      reportVerdict();
     }
     if (verdict === 'reject') links.penalise(from, POINTS.rejectedMessage, 'rejected message');
   };

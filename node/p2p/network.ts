@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { WattmeshError } from '../util/errors.ts';
 import type { AddressBook } from './address-book.ts';
 import { createAddressBook } from './address-book.ts';
-import { encodeAddresses, MAX_TOLD_ADDRESSES } from './address-frame.ts';
+import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from './address-frame.ts';
 import { type Admission, createAdmission, OPEN_ADMISSION } from './admission.ts';
 import { createDialer, type Dialer } from './dialer.ts';
 import type { Gate } from './gate.ts';
@@ -30,7 +30,7 @@ import type { RelayClient } from './relay.ts';
 import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL, settingsOf } from './settings.ts';
 import { guardStreams } from './stream-guard.ts';
-import { ask, createAnswerer } from './streams.ts';
+import { createResponder, sendRequest } from './streams.ts';
 import { createTrafficCounter } from './traffic.ts';
 
 interface Parts {
@@ -239,7 +239,7 @@ async function answerProtocols(parts: Parts): Promise<void> {
   ): Promise<void> => {
     const { handlerTimeoutMs, log } = settings;
     const { penalise } = links;
-    const answerer = createAnswerer({
+    const answerer = createResponder({
       limits,
       handlerTimeoutMs,
       stopping: stopping.signal,
@@ -251,7 +251,7 @@ async function answerProtocols(parts: Parts): Promise<void> {
     await node.handle(id, answerer, { maxInboundStreams: 16, maxOutboundStreams: 64 });
   };
   await register(PEERS_PROTOCOL, async (from) =>
-    encodeAddresses(book.share(MAX_TOLD_ADDRESSES, from, links.isLoopback(from))),
+    encodeAddresses(book.share(MAX_ADVERTISED_ADDRESSES, from, links.isLoopback(from))),
   );
   const { genesis, membership } = settings;
   if (genesis !== null || membership !== null) {
@@ -293,7 +293,7 @@ async function request(
     });
   }
   const maxResponseBytes = Math.min(options.maxResponseBytes, limits.maxResponseBytes);
-  return ask(
+  return sendRequest(
     connection,
     bytes,
     { timeoutMs, maxResponseBytes },

@@ -17,14 +17,20 @@ interface World {
   isConnected?: boolean;
   isDenied?: boolean;
   /** Whether a dialled peer turns out to be on our chain. */
-  speaks?: boolean;
+  supportsChain?: boolean;
   fails?: boolean;
   onLoopback?: boolean;
 }
 
 /** `reach` with stubbed links; records the dialled addresses. */
 function world(given: World = {}) {
-  const { isConnected = false, isDenied = false, speaks = true, fails = false, onLoopback = false } = given;
+  const {
+    isConnected = false,
+    isDenied = false,
+    supportsChain = true,
+    fails = false,
+    onLoopback = false,
+  } = given;
   const dialled: string[][] = [];
   let isUp = isConnected;
   const stopping = new AbortController();
@@ -33,7 +39,7 @@ function world(given: World = {}) {
       async dial(targets: { toString(): string }[]) {
         dialled.push(targets.map(String));
         if (fails) throw new Error('refused');
-        isUp = speaks;
+        isUp = supportsChain;
       },
     } as unknown as Node,
     links: {
@@ -99,8 +105,8 @@ describe('reaching a peer', () => {
 
   it('gives up when the dial fails, the peer is on another chain, or the network stops', async () => {
     expect(await world({ fails: true }).reach([AT])).toBeNull();
-    expect(await world({ speaks: false }).reach([AT], 50)).toBeNull();
-    const { reach, stop } = world({ speaks: false });
+    expect(await world({ supportsChain: false }).reach([AT], 50)).toBeNull();
+    const { reach, stop } = world({ supportsChain: false });
     const waiting = reach([AT]);
     stop();
     expect(await waiting).toBeNull();

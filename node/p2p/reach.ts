@@ -9,7 +9,7 @@ import type { Node } from './node.ts';
 import type { RelayClient } from './relay.ts';
 
 /** Interval for polling a new connection until the peer is known to be on our chain. */
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 interface ReachParts {
   node: Node;
@@ -60,7 +60,7 @@ export async function reach(
       const connection = await dialInTurn(routes, signal);
       while (!links.isUp(peerId) && connection.status === 'open') {
         signal.throwIfAborted();
-        await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+        await new Promise((resolve) => setTimeout(resolve, POLL_MS));
       }
       return links.connection(peerId);
     });

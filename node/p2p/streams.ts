@@ -8,7 +8,7 @@ import { POINTS } from './penalties.ts';
 const READ_TIMEOUT_MS = 15_000;
 const WRITE_TIMEOUT_MS = 30_000;
 
-export interface Answering {
+export interface ResponderOptions {
   limits: ProtocolLimits;
   handlerTimeoutMs: number;
   stopping: AbortSignal;
@@ -20,8 +20,8 @@ export interface Answering {
 }
 
 /** A stream handler that reads one request and writes one response. A peer's fault resets it and is penalised. */
-export function createAnswerer(
-  options: Answering,
+export function createResponder(
+  options: ResponderOptions,
 ): (stream: Stream, connection: Connection) => Promise<void> {
   const { limits, handlerTimeoutMs, stopping, log } = options;
   return async (stream, connection) => {
@@ -33,7 +33,7 @@ export function createAnswerer(
       request = (await withDeadline(READ_TIMEOUT_MS, stopping, (signal) => frames.read({ signal }))).slice();
     } catch (error) {
       stream.abort(asError(error));
-      return blame(options, connection, faultOf(error));
+      return reportRequestFault(options, connection, faultOf(error));
     }
     try {
       const reply = await withDeadline(handlerTimeoutMs, stopping, () =>
@@ -54,7 +54,7 @@ export function createAnswerer(
   };
 }
 
-function blame(options: Answering, connection: Connection, fault: Fault): void {
+function reportRequestFault(options: ResponderOptions, connection: Connection, fault: Fault): void {
   const from = connection.remotePeer.toString();
   const { log, limits } = options;
   log('debug', 'request not read', { protocol: limits.name, from, fault });
@@ -67,7 +67,7 @@ function blame(options: Answering, connection: Connection, fault: Fault): void {
   }
 }
 
-export interface Asking {
+export interface OutboundRequest {
   protocolId: string;
   stopping: AbortSignal;
   /** Called with the penalty points when the response exceeds the limits. */
@@ -75,11 +75,11 @@ export interface Asking {
 }
 
 /** Sends one request and reads one response. Errors: see `Network.request`. */
-export async function ask(
+export async function sendRequest(
   connection: Connection,
   bytes: Uint8Array,
   options: RequestOptions,
-  parts: Asking,
+  parts: OutboundRequest,
 ): Promise<Uint8Array> {
   const { protocolId, stopping } = parts;
   let stream: Stream | undefined;

@@ -28,15 +28,15 @@ export type BlockAnnouncement = ValueOf<typeof BlockAnnouncement>;
 /** Announcements are immutable, so nodes in one process that share an announcement also share its block. */
 const blocks = new WeakMap<BlockAnnouncement, Block>();
 
-/** `isHeard`: whether peers should already hold a transaction; by default all are sent in full. */
+/** `isKnownToPeers`: whether peers should already hold a transaction; by default all are sent in full. */
 export function announce(
   block: Block,
-  isHeard: (transaction: Transaction) => boolean = () => false,
+  isKnownToPeers: (transaction: Transaction) => boolean = () => false,
 ): BlockAnnouncement {
   const knownIds: Uint8Array[] = [];
   const transactions: Transaction[] = [];
   for (const transaction of block.transactions) {
-    if (isHeard(transaction)) knownIds.push(transactionId(transaction));
+    if (isKnownToPeers(transaction)) knownIds.push(transactionId(transaction));
     else transactions.push(transaction);
   }
   const announcement = { signedHeader: block.signedHeader, knownIds, transactions };

@@ -70,11 +70,11 @@ export function encodeShared<V>(type: AnyType<V>, value: V): Uint8Array {
  * untrusted input.
  */
 export function decode<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
-  return decodings.has(bytes) ? madeOnce(type, bytes, decodeShared) : decodeAnew(type, bytes);
+  return decodings.has(bytes) ? memoiseByBytes(type, bytes, decodeShared) : decodeUncached(type, bytes);
 }
 
 /** Calls `make`; for shared bytes the result is memoised per `what`, and all callers get the same value. */
-export function madeOnce<W, V>(what: W, bytes: Uint8Array, make: (what: W, bytes: Uint8Array) => V): V {
+export function memoiseByBytes<W, V>(what: W, bytes: Uint8Array, make: (what: W, bytes: Uint8Array) => V): V {
   const shared = decodings.get(bytes);
   if (shared === undefined) return make(what, bytes);
   if (!shared.has(what)) shared.set(what, make(what, bytes));
@@ -83,12 +83,12 @@ export function madeOnce<W, V>(what: W, bytes: Uint8Array, make: (what: W, bytes
 
 /** Decodes one value for all nodes: the original object, if it is known and the bytes are valid. */
 function decodeShared<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
-  const value = decodeAnew(type, bytes);
+  const value = decodeUncached(type, bytes);
   const origin = origins.get(bytes);
   return value !== null && origin?.type === type ? (origin.value as V) : value;
 }
 
-function decodeAnew<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
+function decodeUncached<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
   try {
     // // The library's copies keep the input's class. No value may hold a Buffer, whose `slice` shares memory.
     const value = type.deserialize(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));

@@ -1,7 +1,7 @@
 /** Wire types for negotiation before a step: gossiped intents and frames of direct dialogues. */
 import type { ValueOf } from '@chainsafe/ssz';
 import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
-import { rememberedMessage, type Signer, signingMessage, type Verifier, verifySignature } from './signing.ts';
+import { cachedMessage, type Signer, signingMessage, type Verifier, verifySignature } from './signing.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53 } from './ssz-basic.ts';
 import { Signature } from './types.ts';
 
@@ -88,7 +88,7 @@ export function verifyIntent(
   given: { genesisRoot: Uint8Array; publicKey: Uint8Array; intent: SignedIntent },
 ): boolean {
   const { genesisRoot, publicKey, intent } = given;
-  const message = rememberedMessage(intent.body, genesisRoot, () =>
+  const message = cachedMessage(intent.body, genesisRoot, () =>
     signingMessage('intent', genesisRoot, IntentBody.hashTreeRoot(intent.body)),
   );
   return verifySignature(verifier, { publicKey, message, signature: intent.signature });

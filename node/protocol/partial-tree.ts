@@ -5,7 +5,7 @@
 import { BranchNode, LeafNode, type Node } from '@chainsafe/persistent-merkle-tree';
 
 /** Every node between the root and a part. */
-function waysTo(parts: Iterable<bigint>): Set<bigint> {
+function ancestorsOf(parts: Iterable<bigint>): Set<bigint> {
   const ways = new Set<bigint>();
   for (const part of parts) {
     for (let at = part >> 1n; at >= 1n && !ways.has(at); at >>= 1n) ways.add(at);
@@ -14,8 +14,8 @@ function waysTo(parts: Iterable<bigint>): Set<bigint> {
 }
 
 /** Sibling hashes of the parts at these generalised indices, from left to right. Parts must not be nested. */
-export function hashesBeside(root: Node, parts: readonly bigint[]): Uint8Array[] {
-  const ways = waysTo(parts);
+export function siblingHashes(root: Node, parts: readonly bigint[]): Uint8Array[] {
+  const ways = ancestorsOf(parts);
   const wanted = new Set(parts);
   const hashes: Uint8Array[] = [];
   const walk = (node: Node, at: bigint): void => {
@@ -33,7 +33,7 @@ export function hashesBeside(root: Node, parts: readonly bigint[]): Uint8Array[]
 
 /** Rebuilds a tree from parts and sibling hashes; null if there are too few or too many hashes. */
 export function joinParts(parts: ReadonlyMap<bigint, Node>, hashes: readonly Uint8Array[]): Node | null {
-  const ways = waysTo(parts.keys());
+  const ways = ancestorsOf(parts.keys());
   let next = 0;
   const build = (at: bigint): Node | null => {
     const part = parts.get(at);

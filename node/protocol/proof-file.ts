@@ -107,7 +107,7 @@ export function proofFileToText(file: ProofFile): string {
 }
 
 /** Internal parse error, caught by `proofFileFromText`. */
-class Misread extends Error {
+class ProofParseError extends Error {
   readonly where: string;
 
   constructor(where: string, message: string) {
@@ -125,49 +125,50 @@ function objectAt(
   optional: readonly string[] = [],
 ): Fields {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new Misread(where, 'is not an object');
+    throw new ProofParseError(where, 'is not an object');
   }
-  for (const key of keys) if (!Object.hasOwn(value, key)) throw new Misread(`${where}.${key}`, 'is missing');
+  for (const key of keys)
+    if (!Object.hasOwn(value, key)) throw new ProofParseError(`${where}.${key}`, 'is missing');
   for (const key of Object.keys(value)) {
     if (!keys.includes(key) && !optional.includes(key))
-      throw new Misread(where, `has an unknown field ${JSON.stringify(key)}`);
+      throw new ProofParseError(where, `has an unknown field ${JSON.stringify(key)}`);
   }
   return value as Fields;
 }
 
 function listAt(value: unknown, where: string): readonly unknown[] {
-  if (!Array.isArray(value)) throw new Misread(where, 'is not an array');
+  if (!Array.isArray(value)) throw new ProofParseError(where, 'is not an array');
   return value;
 }
 
 function bytesAt(value: unknown, where: string, length?: number): Uint8Array {
   const bytes = typeof value === 'string' && value === value.toLowerCase() ? fromHex(value) : null;
-  if (bytes === null) throw new Misread(where, 'is not lower-case hex');
+  if (bytes === null) throw new ProofParseError(where, 'is not lower-case hex');
   if (length !== undefined && bytes.length !== length) {
-    throw new Misread(where, `has ${bytes.length} bytes, not ${length}`);
+    throw new ProofParseError(where, `has ${bytes.length} bytes, not ${length}`);
   }
   return bytes;
 }
 
 function numberAt(value: unknown, where: string): number {
   if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number;
-  throw new Misread(where, 'is not a whole number');
+  throw new ProofParseError(where, 'is not a whole number');
 }
 
 function branchAt(value: unknown, where: string): Uint8Array[] {
   const bytes = bytesAt(value, where);
-  if (bytes.length % 32 !== 0) throw new Misread(where, 'is not a sequence of 32-byte nodes');
+  if (bytes.length % 32 !== 0) throw new ProofParseError(where, 'is not a sequence of 32-byte nodes');
   return Array.from({ length: bytes.length / 32 }, (_, i) => bytes.slice(32 * i, 32 * (i + 1)));
 }
 
 function gindexAt(value: unknown, where: string): bigint {
   if (typeof value === 'string' && /^[1-9][0-9]{0,39}$/.test(value)) return BigInt(value);
-  throw new Misread(where, 'is not a generalised index');
+  throw new ProofParseError(where, 'is not a generalised index');
 }
 
 function subjectAtField(value: unknown, where: string): ProofSubject {
   const subject = PROOF_SUBJECTS.find((known) => known === value);
-  if (subject === undefined) throw new Misread(where, 'is not a known proof subject');
+  if (subject === undefined) throw new ProofParseError(where, 'is not a known proof subject');
   return subject;
 }
 
@@ -189,11 +190,11 @@ function read(text: string): ProofFile {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new Misread('file', `is not JSON: ${(error as Error).message}`);
+    throw new ProofParseError('file', `is not JSON: ${(error as Error).message}`);
   }
   const keys = ['format', 'genesisRoot', 'miners', 'headers', 'tip', 'proofs'];
   const fields = objectAt(value, 'file', keys, ['minerChanges', 'finality']);
-  if (fields.format !== PROOF_FORMAT) throw new Misread('format', `is not "${PROOF_FORMAT}"`);
+  if (fields.format !== PROOF_FORMAT) throw new ProofParseError('format', `is not "${PROOF_FORMAT}"`);
   return {
     genesisRoot: bytesAt(fields.genesisRoot, 'genesisRoot', 32),
     miners: listAt(fields.miners, 'miners').map((entry, i) => {
@@ -234,7 +235,7 @@ export function proofFileFromText(text: string): ProofFile | ProofFailure {
   try {
     return read(text);
   } catch (error) {
-    if (error instanceof Misread) return failure('format', error.where, error.message);
+    if (error instanceof ProofParseError) return failure('format', error.where, error.message);
     throw error;
   }
 }

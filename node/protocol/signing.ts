@@ -36,12 +36,12 @@ export function signingMessage(domain: SigningDomain, genesisRoot: Uint8Array, r
 }
 
 export function headerMessage(genesisRoot: Uint8Array, header: Header): Uint8Array {
-  return rememberedMessage(header, genesisRoot, () => signingMessage('header', genesisRoot, blockId(header)));
+  return cachedMessage(header, genesisRoot, () => signingMessage('header', genesisRoot, blockId(header)));
 }
 
 /** Readings are signed by the meter's key under their own domain, everything else by account keys. */
 export function transactionMessage(genesisRoot: Uint8Array, body: TransactionBody): Uint8Array {
-  return rememberedMessage(body, genesisRoot, () => {
+  return cachedMessage(body, genesisRoot, () => {
     const domain = kindOf(body) === 'reading' ? 'reading' : 'transaction';
     return signingMessage(domain, genesisRoot, bodyRoot(body));
   });
@@ -50,11 +50,7 @@ export function transactionMessage(genesisRoot: Uint8Array, body: TransactionBod
 /** Cached by the immutable signed object: a signature is checked on mempool admission and again in the block. */
 const messages = new WeakMap<object, { genesisRoot: Uint8Array; message: Uint8Array }>();
 
-export function rememberedMessage(
-  signed: object,
-  genesisRoot: Uint8Array,
-  make: () => Uint8Array,
-): Uint8Array {
+export function cachedMessage(signed: object, genesisRoot: Uint8Array, make: () => Uint8Array): Uint8Array {
   const known = messages.get(signed);
   if (known !== undefined && equalBytes(known.genesisRoot, genesisRoot)) return known.message;
   const message = make();

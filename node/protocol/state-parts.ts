@@ -4,7 +4,7 @@ import type { CompositeType } from '@chainsafe/ssz';
 import { equalBytes } from '../util/bytes.ts';
 import { decode, encodeTree } from './codec.ts';
 import type { StateFacts } from './follow-wire.ts';
-import { hashesBeside, joinParts } from './partial-tree.ts';
+import { joinParts, siblingHashes } from './partial-tree.ts';
 import {
   type Account,
   FullState,
@@ -40,7 +40,7 @@ function placeOf(...path: (string | number)[]): Place {
 }
 
 const MEMBERS = placeOf('members');
-const FOR_ALL = [
+const COMMON_PARTS = [
   placeOf('market'),
   MEMBERS,
   placeOf('policy'),
@@ -69,7 +69,7 @@ function layoutOf(tree: Node): Layout {
 
 function placesOf({ account, steps }: StateScope, layout: Layout): Place[] {
   const { hasExtensions: isExtended, announcesIncentives } = layout;
-  const places = [...FOR_ALL];
+  const places = [...COMMON_PARTS];
   if (account !== null) places.push(placeOf('accounts', account), placeOf('reservedNanoEur', account));
   for (let step = steps.first; step < steps.end; step++) {
     const slot = step % STEP_RING;
@@ -83,7 +83,7 @@ function placesOf({ account, steps }: StateScope, layout: Layout): Place[] {
 }
 
 /** The parts of a state; the members are left out where their root is the one given. */
-export function tellState(
+export function exportStateParts(
   tree: Node,
   scope: StateScope,
   given: { block: Uint8Array; membersRoot: Uint8Array },
@@ -95,7 +95,7 @@ export function tellState(
       ? new Uint8Array()
       : encodeTree(place.type, node);
   });
-  const hashes = hashesBeside(
+  const hashes = siblingHashes(
     tree,
     places.map(({ gindex }) => gindex),
   );

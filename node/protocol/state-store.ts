@@ -7,7 +7,7 @@
 import type { CompositeViewDU, ValueOf } from '@chainsafe/ssz';
 import { SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import type { Authorities } from './authority-types.ts';
-import { encodeTree, madeOnce } from './codec.ts';
+import { encodeTree, memoiseByBytes } from './codec.ts';
 import type { AnnouncedStep } from './incentives.ts';
 import { FORECAST_RING, PREDICTION_STEPS } from './prediction-params.ts';
 import {
@@ -71,10 +71,10 @@ export function createStateStore(initial: InitialState): StateStore {
 
 /** `null` unless the bytes are a canonical state. Shared bytes yield a shared state: fork it before writing. */
 export function deserializeState(bytes: Uint8Array): StateStore | null {
-  return madeOnce(State, bytes, () => deserializeAnew(bytes));
+  return memoiseByBytes(State, bytes, () => deserializeUncached(bytes));
 }
 
-function deserializeAnew(bytes: Uint8Array): StateStore | null {
+function deserializeUncached(bytes: Uint8Array): StateStore | null {
   try {
     const view = FullState.getViewDU(State.deserializeToViewDU(new Uint8Array(bytes)).node);
     const again = encodeTree(State, view.node);

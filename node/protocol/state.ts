@@ -159,7 +159,7 @@ export const PendingChange = new ContainerNodeStructType(
 );
 
 /** Offences kept per miner; more would add no information. */
-export const MAX_OFFENCES_OF_ONE = 8;
+export const MAX_OFFENCES_PER_MINER = 8;
 /** A proven equivocation: two blocks by one author on the same parent. */
 export const Offence = new ContainerNodeStructType(
   { author: Uint32, parent: Bytes32 },
@@ -291,7 +291,7 @@ export const State = extensible(
     pendingPolicies: new ListCompositeType(PendingPolicy, MAX_PENDING),
     pendingChanges: new ListCompositeType(PendingChange, MAX_PENDING),
     prediction: PredictionState,
-    offences: new ListCompositeType(Offence, MAX_MINERS * MAX_OFFENCES_OF_ONE),
+    offences: new ListCompositeType(Offence, MAX_MINERS * MAX_OFFENCES_PER_MINER),
   },
   { extension: StateExtension },
   { typeName: 'State' },

@@ -4,7 +4,7 @@ import { hasMinorUnit } from '../protocol/locale.ts';
 /** Texts by key, with `{name}` placeholders; `locale` selects the formats. */
 type Vocabulary<Key extends string> = Readonly<Record<Key | 'locale', string>>;
 
-export interface Speaker<Key extends string> {
+export interface Translator<Key extends string> {
   say(key: Key, values?: Readonly<Record<string, string | number>>): string;
   /** Up to two decimals. */
   number(value: number): string;
@@ -16,7 +16,10 @@ export interface Speaker<Key extends string> {
   date(date: string): string;
 }
 
-export function createSpeaker<Key extends string>(words: Vocabulary<Key>, currency: string): Speaker<Key> {
+export function createTranslator<Key extends string>(
+  words: Vocabulary<Key>,
+  currency: string,
+): Translator<Key> {
   const decimals = (minimumFractionDigits: number, maximumFractionDigits: number, divisor: number) => {
     const format = new Intl.NumberFormat(words.locale, { minimumFractionDigits, maximumFractionDigits });
     // Adding 0 turns -0 into 0.

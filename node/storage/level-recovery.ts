@@ -162,7 +162,7 @@ async function rebuild(folders: StoreFolders, suspects: readonly string[]): Prom
     // Opening may start a compaction, whose unfinished output reuses the names that a killed one left.
     const live = liveTables(source);
     const inUse = suspects.filter((path) => live.has(Number.parseInt(basename(path), 10)));
-    damages = (await Promise.all(inUse.map(damagesLeft))).flat();
+    damages = (await Promise.all(inUse.map(remainingDamage))).flat();
     if (damages.length === 0) return [];
     await copyInto(folders.rebuilt, source);
   } finally {
@@ -173,7 +173,7 @@ async function rebuild(folders: StoreFolders, suspects: readonly string[]): Prom
 }
 
 /** Ignores a table left half-written by a killed process: LevelDB removed or rewrote it on opening. */
-async function damagesLeft(path: string): Promise<TableDamage[]> {
+async function remainingDamage(path: string): Promise<TableDamage[]> {
   try {
     const bytes = await readFile(path);
     if (bytes.length === 0) throw folderDamagedError(dirname(path), `the table ${path} is empty`);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { toHex } from '../util/bytes.ts';
 import type { Store, StoreOp } from './interface.ts';
-import { createRetryingStore, type PatienceParts } from './retrying-store.ts';
+import { createRetryingStore, type RetryOptions } from './retrying-store.ts';
 import { storeError, writesStoppedError } from './store-errors.ts';
 import { createMemoryStore } from './testing/memory-store.ts';
 import { describeStoreContract } from './testing/store-contract.ts';
@@ -42,7 +42,7 @@ function createDisk() {
   return Object.assign(disk, { open });
 }
 
-function patient(disk: ReturnType<typeof createDisk>, parts: Partial<PatienceParts> = {}) {
+function patient(disk: ReturnType<typeof createDisk>, parts: Partial<RetryOptions> = {}) {
   const store = createRetryingStore(disk.open(), {
     reopen: async () => disk.open(),
     hasSpace: async () => disk.hasSpace,
@@ -119,7 +119,7 @@ describe('a full disk', () => {
 
   it('immediately refuses unsynced writes and writes beyond the queue limit', async () => {
     const disk = createDisk();
-    const { store } = patient(disk, { maxHeldBytes: 4 });
+    const { store } = patient(disk, { maxQueuedBytes: 4 });
     disk.failure = 'ENOSPC';
     disk.hasSpace = false;
     await expect(store.write([put(9, 9)], { sync: false })).rejects.toMatchObject({ code: 'STORE_NO_SPACE' });

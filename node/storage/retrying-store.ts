@@ -7,7 +7,7 @@ import type { CompactionSkip, Store, StoreOp } from './interface.ts';
 import { closedError, storeError } from './store-errors.ts';
 
 /** Maximum bytes of queued writes; further writes are rejected. */
-export const MAX_HELD_BYTES = 64 * 1024 * 1024;
+export const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 /** Opening a LevelDB turns its log (4 MiB) into a table and begins another. */
 const REOPEN_BYTES = 8 * 1024 * 1024;
 /** Free space required for a compaction. */
@@ -16,7 +16,7 @@ const RETRY_MS = 1000;
 const NO_SPACE: CompactionSkip = { reason: 'no-space' };
 
 /** Status and control of a store that may wait for disk space. */
-export interface Patience {
+export interface RetryControl {
   /** STORE_NO_SPACE while writes are waiting for space; otherwise null. */
   waiting(): WattmeshError | null;
   /** Registers a listener for every change of `waiting`. */
@@ -25,10 +25,10 @@ export interface Patience {
   giveUp(): void;
 }
 
-export type RetryingStore = Store & Patience;
+export type RetryingStore = Store & RetryControl;
 
 /** Dependencies and options of a retrying store. */
-export interface PatienceParts {
+export interface RetryOptions {
   /** Reopens the store after `close`. */
   reopen(): Promise<Store>;
   /** Whether this many bytes are likely to fit. */
@@ -38,12 +38,12 @@ export interface PatienceParts {
   /** Schedules a callback and returns a function that cancels it; default: the system's timers. */
   after?: (delayMs: number, action: () => void) => () => void;
   /** Default 64 MiB. */
-  maxHeldBytes?: number;
+  maxQueuedBytes?: number;
   /** Callers never modify the bytes they write, so these are queued without copying. */
   sharesBytes?: boolean;
 }
 
-interface Held {
+interface QueuedWrite {
   readonly ops: StoreOp[];
   readonly bytes: number;
   readonly sync: boolean;
@@ -52,16 +52,16 @@ interface Held {
 }
 
 interface RetryState {
-  readonly parts: PatienceParts;
+  readonly parts: RetryOptions;
   /** Null while closed: being reopened, or not reopened for lack of space. */
   store: Store | null;
   /** Pending writes, in call order. */
-  queue: Held[];
+  queue: QueuedWrite[];
   /** Number of writes in `queue` that are in flight in the store. */
-  underWay: number;
+  inFlight: number;
   cause: WattmeshError | null;
   readonly listeners: ((cause: WattmeshError | null) => void)[];
-  callOff: () => void;
+  cancelRetry: () => void;
   /** The retry in progress, and its phase during which the store is closed. */
   attempt: Promise<void> | null;
   reopening: Promise<void> | null;
@@ -73,15 +73,15 @@ interface RetryState {
  * Wraps a store to retry writes after a full disk. Any other failure, and any failure of an unsynced write, goes to the
  * caller. Queued writes are whole batches of puts and deletions, so repeating them is idempotent.
  */
-export function createRetryingStore(store: Store, parts: PatienceParts): RetryingStore {
+export function createRetryingStore(store: Store, parts: RetryOptions): RetryingStore {
   const state: RetryState = {
     parts,
     store,
     queue: [],
-    underWay: 0,
+    inFlight: 0,
     cause: null,
     listeners: [],
-    callOff: () => {},
+    cancelRetry: () => {},
     attempt: null,
     reopening: null,
     hasGivenUp: false,
@@ -124,9 +124,9 @@ export function createRetryingStore(store: Store, parts: PatienceParts): Retryin
 async function write(state: RetryState, ops: readonly StoreOp[], sync: boolean): Promise<void> {
   if (state.closing !== null) throw closedError();
   if (state.cause === null) return enqueue(state, ops, sync);
-  const { maxHeldBytes = MAX_HELD_BYTES } = state.parts;
+  const { maxQueuedBytes = MAX_QUEUED_BYTES } = state.parts;
   const held = state.queue.reduce((sum, { bytes }) => sum + bytes, 0);
-  if (!sync || state.hasGivenUp || held + bytesOf(ops) > maxHeldBytes) throw state.cause;
+  if (!sync || state.hasGivenUp || held + bytesOf(ops) > maxQueuedBytes) throw state.cause;
   return enqueue(state, ops, sync);
 }
 
@@ -158,16 +158,16 @@ function copyOf(op: StoreOp): StoreOp {
 function enqueue(state: RetryState, ops: readonly StoreOp[], sync: boolean): Promise<void> {
   return new Promise((resolve, reject) => {
     const own = state.parts.sharesBytes === true ? [...ops] : ops.map(copyOf);
-    const held: Held = { ops: own, bytes: bytesOf(ops), sync, resolve, reject };
+    const held: QueuedWrite = { ops: own, bytes: bytesOf(ops), sync, resolve, reject };
     state.queue.push(held);
-    if (state.cause === null) hand(state, held);
+    if (state.cause === null) startWrite(state, held);
   });
 }
 
-function hand(state: RetryState, held: Held): void {
-  state.underWay += 1;
+function startWrite(state: RetryState, held: QueuedWrite): void {
+  state.inFlight += 1;
   const after = (act: () => void) => {
-    state.underWay -= 1;
+    state.inFlight -= 1;
     act();
   };
   state.store!.write(held.ops, { sync: held.sync }).then(
@@ -176,13 +176,13 @@ function hand(state: RetryState, held: Held): void {
   );
 }
 
-function done(state: RetryState, held: Held): void {
+function done(state: RetryState, held: QueuedWrite): void {
   remove(state, held);
   held.resolve();
 }
 
 /** `giveUp` may already have emptied the queue. */
-function remove(state: RetryState, held: Held): void {
+function remove(state: RetryState, held: QueuedWrite): void {
   state.queue = state.queue.filter((other) => other !== held);
 }
 
@@ -192,7 +192,7 @@ export function isLackOfSpace(error: unknown): error is WattmeshError {
   return error.code === 'STORE_NO_SPACE' || error.details.failure === 'STORE_NO_SPACE';
 }
 
-function failed(state: RetryState, held: Held, error: unknown): void {
+function failed(state: RetryState, held: QueuedWrite, error: unknown): void {
   const mayWait = isLackOfSpace(error) && !state.hasGivenUp && state.closing === null;
   if (!mayWait || !held.sync) {
     remove(state, held);
@@ -203,7 +203,7 @@ function failed(state: RetryState, held: Held, error: unknown): void {
 
 function startWaiting(state: RetryState, cause: WattmeshError): void {
   setCause(state, cause);
-  lookLater(state);
+  scheduleRetry(state);
 }
 
 function setCause(state: RetryState, cause: WattmeshError | null): void {
@@ -211,11 +211,11 @@ function setCause(state: RetryState, cause: WattmeshError | null): void {
   for (const listener of state.listeners) listener(cause);
 }
 
-function lookLater(state: RetryState): void {
+function scheduleRetry(state: RetryState): void {
   if (state.hasGivenUp || state.closing !== null) return;
   const { after = afterRealTime, retryMs = RETRY_MS } = state.parts;
-  state.callOff = after(retryMs, () => {
-    state.attempt = look(state).finally(() => {
+  state.cancelRetry = after(retryMs, () => {
+    state.attempt = retryIfSpace(state).finally(() => {
       state.attempt = null;
     });
   });
@@ -227,17 +227,17 @@ function afterRealTime(delayMs: number, action: () => void): () => void {
 }
 
 /** Retries the queued writes if there is space; never rejects. */
-async function look(state: RetryState): Promise<void> {
+async function retryIfSpace(state: RetryState): Promise<void> {
   try {
     const held = state.queue.reduce((sum, { bytes }) => sum + bytes, 0);
     // // Every in-flight write must settle before the store is closed; the failed ones are retried.
-    if (state.underWay > 0 || !(await state.parts.hasSpace(2 * held))) return lookLater(state);
+    if (state.inFlight > 0 || !(await state.parts.hasSpace(2 * held))) return scheduleRetry(state);
     state.reopening = reopen(state);
     await state.reopening;
-    await writeHeld(state);
+    await flushQueue(state);
     setCause(state, null);
   } catch (error) {
-    if (isLackOfSpace(error)) return lookLater(state);
+    if (isLackOfSpace(error)) return scheduleRetry(state);
     for (const held of state.queue.splice(0)) held.reject(error);
     // Later writes are still queued, and only a retry resolves or rejects them.
     lookLater(state);
@@ -253,7 +253,7 @@ async function reopen(state: RetryState): Promise<void> {
   state.store = await state.parts.reopen();
 }
 
-async function writeHeld(state: RetryState): Promise<void> {
+async function flushQueue(state: RetryState): Promise<void> {
   for (let held = state.queue[0]; held !== undefined; held = state.queue[0]) {
     await state.store!.write(held.ops, { sync: true });
     done(state, held);
@@ -270,7 +270,7 @@ async function readable(state: RetryState): Promise<Store> {
 
 function giveUp(state: RetryState): void {
   state.hasGivenUp = true;
-  state.callOff();
+  state.cancelRetry();
   const { cause } = state;
   if (cause === null) return;
   for (const held of state.queue.splice(0)) held.reject(cause);

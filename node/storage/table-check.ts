@@ -39,20 +39,22 @@ export function checkTable(file: Uint8Array): TableDamage[] {
   let from = EVERYTHING.from;
   for (const { key, handle } of entries) {
     const to = key.slice(0, Math.max(0, key.length - INTERNAL_SUFFIX_BYTES));
-    if (!isSound(file, handle)) damages.push({ sealAt: handle.offset + handle.size, lost: { from, to } });
+    if (!hasValidChecksum(file, handle))
+      damages.push({ sealAt: handle.offset + handle.size, lost: { from, to } });
     from = to;
   }
   const metas = readBlock(file, metaindex);
   const aids = metas === null ? [metaindex] : metas.map((meta) => meta.handle);
   for (const aid of aids) {
-    if (metas === null || !isSound(file, aid)) damages.push({ sealAt: aid.offset + aid.size, lost: null });
+    if (metas === null || !hasValidChecksum(file, aid))
+      damages.push({ sealAt: aid.offset + aid.size, lost: null });
   }
   return damages;
 }
 
 /** Whether any record of a table can still be read. */
 export function hasReadableBlock(file: Uint8Array): boolean {
-  return readIndex(file)?.entries.some(({ handle }) => isSound(file, handle)) ?? false;
+  return readIndex(file)?.entries.some(({ handle }) => hasValidChecksum(file, handle)) ?? false;
 }
 
 /** A table's data block entries and metaindex handle; null if the footer or index is damaged. */
@@ -73,7 +75,7 @@ function endOf(handle: Handle): number {
   return handle.offset + handle.size + TRAILER_BYTES;
 }
 
-function isSound(file: Uint8Array, { offset, size }: Handle): boolean {
+function hasValidChecksum(file: Uint8Array, { offset, size }: Handle): boolean {
   const typeAt = offset + size;
   if (typeAt + TRAILER_BYTES > file.length) return false;
   const stored = new DataView(file.buffer, file.byteOffset, file.length).getUint32(typeAt + 1, true);
@@ -83,7 +85,7 @@ function isSound(file: Uint8Array, { offset, size }: Handle): boolean {
 
 /** We write plain blocks, but LevelDB's repair compresses. The checksum covers the stored bytes in both cases. */
 function contentOf(file: Uint8Array, handle: Handle): Uint8Array | null {
-  if (!isSound(file, handle)) return null;
+  if (!hasValidChecksum(file, handle)) return null;
   const typeAt = handle.offset + handle.size;
   const stored = file.subarray(handle.offset, typeAt);
   if (file[typeAt] === TYPE_SNAPPY) return decompressSnappy(stored);

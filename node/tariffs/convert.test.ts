@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isSoundTariff, stepPrices } from '../market/tariff.ts';
+import { isValidTariff, stepPrices } from '../market/tariff.ts';
 import { createTestGenesis } from '../market/testing/helpers.ts';
 import { offsetMsOf } from '../protocol/locale.ts';
 import { Tariff } from '../protocol/types.ts';
@@ -19,7 +19,7 @@ const convert = (spec: TariffSpec, timeZone = 'Europe/Rome') =>
 
 /** Purchase and feed-in price per kWh. */
 function pricesAt(tariff: Tariff, time: string, eurPerMwh = 100): number[] {
-  expect(isSoundTariff(tariff)).toBe(true);
+  expect(isValidTariff(tariff)).toBe(true);
   const at = { step: (Date.parse(time) - startMs) / 900_000, wholesaleMicroEurPerKwh: eurPerMwh * 1000 };
   const prices = stepPrices(genesis, { tariff, aggregatorFeeBps: 500 }, at);
   return [prices.buyMicroEurPerKwh / 1e6, prices.sellMicroEurPerKwh / 1e6];
@@ -181,7 +181,7 @@ describe('the calendar', () => {
     { timeZone: Uint8Array.of(65, 10) },
   ])('is invalid on the chain with %j', (change) => {
     const local = { ...italian.local!, calendar: { ...italian.local!.calendar, ...change } };
-    expect(isSoundTariff({ ...italian, local })).toBe(false);
+    expect(isValidTariff({ ...italian, local })).toBe(false);
   });
 
   it('maps local months and dates to steps', () => {

@@ -1,5 +1,5 @@
 /** Converts the tariff of a community file to the chain's integers. */
-import { isSoundSharing, isSoundTariff } from '../market/tariff.ts';
+import { isValidSharing, isValidTariff } from '../market/tariff.ts';
 import type { LocalCalendar, LocalTerms } from '../protocol/local-terms.ts';
 import { asciiBytes, type Locale, offsetMsOf } from '../protocol/locale.ts';
 import { DEFAULT_SHARING } from '../protocol/presets/seed-policy.ts';
@@ -42,7 +42,7 @@ export function tariffOfVersion(tariff: Tariff, version: number): Tariff {
   if (tariff.local?.pricing === undefined || rulesOfVersion(version).hasPricingTerms) return tariff;
   const { pricing, ...local } = tariff.local;
   const older = { ...tariff, local };
-  const isInRange = isSoundTariff(older) && isSoundSharing(tariff.sharing ?? DEFAULT_SHARING);
+  const isInRange = isValidTariff(older) && isValidSharing(tariff.sharing ?? DEFAULT_SHARING);
   if (isInRange && !pricing.suspendsFeedIn) return older;
   const lacking = isInRange ? 'feedInAtNegativePrices' : 'prices above 10 per kWh or exchange rates above 50';
   throw usageError(

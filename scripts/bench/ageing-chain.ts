@@ -14,7 +14,7 @@ import type { GenesisDocument } from '../../node/protocol/genesis-file.ts';
 import { headerMessage } from '../../node/protocol/signing.ts';
 import type { Transaction } from '../../node/protocol/types.ts';
 import { createChainStore } from '../../node/services/chain/chain-store.ts';
-import { beginningOf } from '../../node/services/chain/restore.ts';
+import { genesisAnchorOf } from '../../node/services/chain/restore.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import { createRng } from '../../node/util/rng.ts';
 import { createTraffic, MINERS, signersOf } from './ageing-community.ts';
@@ -30,7 +30,7 @@ async function* mine(document: GenesisDocument, length: number) {
   const traffic = createTraffic(rules.genesisRoot);
   const [signers, work, rng] = [signersOf('account'), await fastWork(), createRng(1n)];
   const timeOf = (height: number) => genesis.timeMs + height * genesis.params.spacingMs;
-  const beginning = beginningOf(document);
+  const beginning = genesisAnchorOf(document);
   let { state } = beginning;
   let node = linkHeader(null, beginning.block.signedHeader);
   const next = { orders: 0, readings: 0 };

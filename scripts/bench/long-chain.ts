@@ -7,7 +7,7 @@ import { createSearcher } from '../../node/miner/search.ts';
 import { genesisToJson } from '../../node/protocol/genesis-file.ts';
 import { HeaderBody } from '../../node/protocol/types.ts';
 import { createSimCommunity, type SimCommunity } from '../../node/simulation/engine/community.ts';
-import { rememberingVerifier } from '../../node/simulation/engine/keys.ts';
+import { memoisedVerifier } from '../../node/simulation/engine/keys.ts';
 import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
 import { createSimulation } from '../../node/simulation/engine/simulation.ts';
 import type { WorkPort } from '../../node/simulation/engine/work.ts';
@@ -53,7 +53,7 @@ async function makeChain(folder: string, community: SimCommunity, blocks: number
   const simulation = await createSimulation({
     seed: 7n,
     document,
-    verifier: rememberingVerifier(loadVerifier().verifier),
+    verifier: memoisedVerifier(loadVerifier().verifier),
     nodes: community.members.map(({ account }, member) => ({
       miner: { member, signer: account },
       hashesPerSecond: HASHES_PER_SECOND / MINERS,

@@ -13,7 +13,7 @@ import { decode, encode } from '../../node/protocol/codec.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import { BlocksAnswer, BlocksRequest, PROTOCOLS, type Protocol, TOPICS } from '../../node/protocol/wire.ts';
 import { readChain } from '../../node/services/chain/open-chain.ts';
-import { beginningOf } from '../../node/services/chain/restore.ts';
+import { genesisAnchorOf } from '../../node/services/chain/restore.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import type { LongChain } from './long-chain.ts';
 
@@ -60,7 +60,7 @@ export async function startPeers(long: LongChain, dir: string): Promise<Peers> {
   cpSync(long.store, folder, { recursive: true });
   const raw = await openLevelStore(folder, { log: SILENT });
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier };
-  const given = { rules, beginning: beginningOf(document), miner: null, mining: false, randomSeed: 1n };
+  const given = { rules, beginning: genesisAnchorOf(document), miner: null, mining: false, randomSeed: 1n };
   const { core, store } = await readChain(raw, given);
   const networks: Network[] = [];
   const unused = () => {};

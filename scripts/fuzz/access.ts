@@ -109,7 +109,7 @@ export async function createAccess(world: World): Promise<NodeAccess> {
     reorgs: () => history.reorgs(),
     arrivals: () => history.arrivals(),
     damage: () => [],
-    verify: ({ to }) => verifyChain(core.chain, store, { to, mend: false }),
+    verify: ({ to }) => verifyChain(core.chain, store, { to, shouldRepair: false }),
     unready: () => [],
     shutdown: () => undefined,
   };

@@ -7,7 +7,7 @@ import { decode } from '../../node/protocol/codec.ts';
 import { MAX_ANSWER_BYTES, MAX_HEADERS, PROTOCOLS, TransactionBatch } from '../../node/protocol/wire.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { createRng } from '../../node/util/rng.ts';
-import { promise } from './interface.ts';
+import { invariant } from './interface.ts';
 import type { World } from './world.ts';
 
 const START_HEIGHT = 34;
@@ -66,26 +66,26 @@ export function step(subject: Subject, event: CoreEvent): Effect[] {
   const before = core.chain.tip();
   const effects = core.step(event, { ...clock });
   const last = effects.at(-1);
-  promise(last?.type === 'wake' && last.atMonoMs >= clock.monoMs, 'a step does not end with the next wake');
+  invariant(last?.type === 'wake' && last.atMonoMs >= clock.monoMs, 'a step does not end with the next wake');
   const verdicts = effects.filter((effect) => effect.type === 'verdict');
   if (event.type === 'gossip' && !isMeaningful(event)) {
-    promise(verdicts[0]?.verdict === 'reject', 'a message that says nothing is not rejected');
+    invariant(verdicts[0]?.verdict === 'reject', 'a message that says nothing is not rejected');
   }
-  promise(
+  invariant(
     verdicts.length === (event.type === 'gossip' ? 1 : 0),
     `${verdicts.length} verdicts on ${event.type}`,
   );
   const answers = effects.filter((effect): effect is Answering =>
     (ANSWERS as readonly string[]).includes(effect.type),
   );
-  promise(
+  invariant(
     answers.length === (event.type === 'request' ? 1 : 0),
     `${answers.length} responses to ${event.type}`,
   );
   for (const answer of answers) checkAnswer(subject, answer);
   for (const effect of effects) note(subject, effect);
   const { tip, final } = core.chain;
-  promise(tip().height >= final().height, 'the final block is above the tip');
+  invariant(tip().height >= final().height, 'the final block is above the tip');
   if (tip() !== before) subject.outcomes.add(tip().parent === before ? 'grew' : 'moved');
   checkSizes(subject);
   return effects;
@@ -100,32 +100,38 @@ function isMeaningful({ topic, bytes }: Extract<CoreEvent, { type: 'gossip' }>):
 
 function checkAnswer(subject: Subject, answer: Answering): void {
   if (answer.type === 'respondBlocks') {
-    promise(answer.blocks.length <= 64, 'block request limit exceeded');
+    invariant(answer.blocks.length <= 64, 'block request limit exceeded');
     subject.outcomes.add(answer.blocks.length > 0 ? 'blocks' : 'no-blocks');
   } else if (answer.type === 'respondSnapshot') {
     subject.outcomes.add('snapshot-part');
   } else {
     const bytes = answer.bytes?.length ?? 0;
-    promise(bytes <= MAX_RESPONSE_BYTES, `a response of ${bytes} bytes`);
+    invariant(bytes <= MAX_RESPONSE_BYTES, `a response of ${bytes} bytes`);
     subject.outcomes.add(answer.bytes === null ? 'request-refused' : 'request-answered');
   }
 }
 
 function checkSizes({ core, connected }: Subject): void {
   const sizes = core.sizes();
-  promise(sizes.mempool! <= LIMITS.mempoolCount, `${sizes.mempool} pending transactions`);
-  promise(sizes.later! <= LIMITS.laterBlocks, `${sizes.later} future blocks queued`);
-  promise(sizes.incompletes! <= LIMITS.incompleteBlocks, `${sizes.incompletes} blocks wait for transactions`);
-  promise(sizes.pendingRequests! <= PROTOCOLS.length * connected.size, `${sizes.pendingRequests} requests`);
+  invariant(sizes.mempool! <= LIMITS.mempoolCount, `${sizes.mempool} pending transactions`);
+  invariant(sizes.later! <= LIMITS.laterBlocks, `${sizes.later} future blocks queued`);
+  invariant(
+    sizes.incompletes! <= LIMITS.incompleteBlocks,
+    `${sizes.incompletes} blocks wait for transactions`,
+  );
+  invariant(sizes.pendingRequests! <= PROTOCOLS.length * connected.size, `${sizes.pendingRequests} requests`);
   // A response is accepted in full; the excess is pruned at the next chain change.
-  promise(sizes.sideHeaders! <= LIMITS.sideHeaders + MAX_HEADERS, `${sizes.sideHeaders} side-branch headers`);
+  invariant(
+    sizes.sideHeaders! <= LIMITS.sideHeaders + MAX_HEADERS,
+    `${sizes.sideHeaders} side-branch headers`,
+  );
 }
 
 function note(subject: Subject, effect: Effect): void {
   const { outcomes } = subject;
   switch (effect.type) {
     case 'request':
-      promise(subject.connected.has(effect.peer), 'request to a disconnected peer');
+      invariant(subject.connected.has(effect.peer), 'request to a disconnected peer');
       subject.requests.push(effect);
       return;
     case 'persist':
@@ -141,17 +147,17 @@ function note(subject: Subject, effect: Effect): void {
       outcomes.add(effect.verdict);
       return;
     case 'penalise':
-      promise(effect.points > 0 && effect.points <= 100, `${effect.points} points`);
+      invariant(effect.points > 0 && effect.points <= 100, `${effect.points} points`);
       outcomes.add(effect.reason.split(':')[0]!.toLowerCase());
       return;
     case 'publish': {
-      promise(effect.bytes.length <= MAX_ANSWER_BYTES, 'a message over the limit');
+      invariant(effect.bytes.length <= MAX_ANSWER_BYTES, 'a message over the limit');
       if (effect.topic === 'tx')
-        return void promise(decode(TransactionBatch, effect.bytes) !== null, 'no batch');
+        return void invariant(decode(TransactionBatch, effect.bytes) !== null, 'no batch');
       const block = decode(BlockAnnouncement, effect.bytes);
-      promise(block !== null, 'malformed published message');
+      invariant(block !== null, 'malformed published message');
       const parent = toHex(block.signedHeader.header.body.parent);
-      promise(!subject.signedOn.has(parent), 'two own blocks on one parent');
+      invariant(!subject.signedOn.has(parent), 'two own blocks on one parent');
       subject.signedOn.add(parent);
       outcomes.add('published');
     }

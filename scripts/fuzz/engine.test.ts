@@ -30,7 +30,7 @@ async function huntOnce(
   const [found] = await fuzzer.run(target.briefRuns);
   if (found === undefined) return { finding: undefined, again: null };
   const finding = await fuzzer.reduce(found);
-  return { finding, again: await fuzzer.judge(finding.input!) };
+  return { finding, again: await fuzzer.evaluate(finding.input!) };
 }
 
 describe('the engine', () => {

@@ -22,7 +22,7 @@ export interface Fuzzer {
   /** Checks the target's property, if it has one. */
   checkProperty(seed: number, runs?: number): Finding[];
   /** Checks a single input; null if all invariants hold. */
-  judge(input: Uint8Array): Promise<Finding | null>;
+  evaluate(input: Uint8Array): Promise<Finding | null>;
   /** A shorter input that fails in the same way. */
   reduce(finding: Finding): Promise<Finding>;
   runs(): number;
@@ -37,7 +37,7 @@ interface Failure {
 }
 
 /** Failures are equal if their first lines match, ignoring numbers and quoted words. */
-function likeness(failure: Failure): string {
+function failureSignature(failure: Failure): string {
   const [line = ''] = failure.message.split('\n');
   return `${failure.kind} ${line.replace(/[0-9a-f]{8,}|\d+|"[^"]*"/g, '#').slice(0, 120)}`;
 }
@@ -84,7 +84,7 @@ export async function createFuzzer(
   let runs = 0;
   let mutations = 0;
 
-  const judgeRaw = async (input: Uint8Array): Promise<string | Failure> => {
+  const evaluateRaw = async (input: Uint8Array): Promise<string | Failure> => {
     watch?.(input);
     runs++;
     const from = performance.now();
@@ -96,8 +96,8 @@ export async function createFuzzer(
   const found = (failure: Failure, input: Uint8Array | null): Finding => {
     return { target: target.name, seed: null, input, ...failure };
   };
-  const judge = async (input: Uint8Array): Promise<Finding | null> => {
-    const result = await judgeRaw(input);
+  const evaluate = async (input: Uint8Array): Promise<Finding | null> => {
+    const result = await evaluateRaw(input);
     if (typeof result !== 'string') return found(result, input);
     for (const outcome of result.split(' ')) {
       const known = outcomes.get(outcome);
@@ -109,11 +109,11 @@ export async function createFuzzer(
 
   return {
     target,
-    judge,
+    evaluate,
     async replay() {
       const findings: Finding[] = [];
       for (const input of first) {
-        const finding = await judge(input.subarray(0, target.maxBytes));
+        const finding = await evaluate(input.subarray(0, target.maxBytes));
         if (finding !== null) findings.push(finding);
       }
       return findings;
@@ -124,7 +124,7 @@ export async function createFuzzer(
         const pool = rng.below(3) === 0 && kept.length > 0 ? kept : first;
         const base = pool[rng.below(Math.max(1, pool.length))] ?? new Uint8Array(0);
         const sources = { pool: first, words: open.words ?? [], maxBytes: target.maxBytes };
-        const finding = await judge(mutate(rng, base, sources));
+        const finding = await evaluate(mutate(rng, base, sources));
         if (finding !== null) return [finding];
       }
       return [];
@@ -138,12 +138,12 @@ export async function createFuzzer(
     },
     async reduce(finding) {
       if (finding.input === null || finding.kind === 'slow') return finding;
-      const wanted = likeness(finding);
+      const wanted = failureSignature(finding);
       let last: Failure = finding;
       const input = await minimise(finding.input, async (candidate) => {
         watch?.(candidate);
         const result = await attempt(open, candidate);
-        if (typeof result === 'string' || likeness(result) !== wanted) return false;
+        if (typeof result === 'string' || failureSignature(result) !== wanted) return false;
         last = result;
         return true;
       });

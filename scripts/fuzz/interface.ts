@@ -56,16 +56,16 @@ export interface Finding {
 export const MAX_INPUT_MS = 1000;
 
 /** A violated invariant. */
-export class BrokenPromise extends Error {
+export class InvariantViolation extends Error {
   constructor(message: string) {
     super(message);
     this.name = 'BrokenPromise';
   }
 }
 
-/** Asserts an invariant; throws `BrokenPromise`. */
-export function promise(holds: boolean, what: string): asserts holds {
-  if (!holds) throw new BrokenPromise(what);
+/** Asserts an invariant; throws `InvariantViolation`. */
+export function invariant(holds: boolean, what: string): asserts holds {
+  if (!holds) throw new InvariantViolation(what);
 }
 
 const encoder = new TextEncoder();

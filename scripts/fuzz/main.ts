@@ -40,17 +40,17 @@ interface Result {
   findings: StoredFinding[];
 }
 
-type Say = (line: string) => void;
+type Print = (line: string) => void;
 
 interface Watching {
   result: Result;
-  say: Say;
+  print: Print;
   hangMs: number;
   heapMb: number;
 }
 
 /** Runs the job in a thread until it finishes or dies. Returns the remaining targets. */
-function runThread(job: Job, { result, say, hangMs, heapMb }: Watching): Promise<string[]> {
+function runThread(job: Job, { result, print, hangMs, heapMb }: Watching): Promise<string[]> {
   const board = createBoard(job.board);
   let current = job.targets[0]!;
   return new Promise((resolve) => {
@@ -65,7 +65,7 @@ function runThread(job: Job, { result, say, hangMs, heapMb }: Watching): Promise
       clearInterval(timer);
       if (kind !== null) {
         const finding: Finding = { target: current, kind, message, input: board.read(), seed: null };
-        addFinding(result, storeFinding(job.corpus, finding), say);
+        addFinding(result, storeFinding(job.corpus, finding), print);
       }
       const next = kind === null ? [] : job.targets.slice(job.targets.indexOf(current) + 1);
       void worker.terminate().then(() => resolve(next));
@@ -77,10 +77,10 @@ function runThread(job: Job, { result, say, hangMs, heapMb }: Watching): Promise
     }, WATCH_MS);
     worker.on('message', (message: Message) => {
       if (message.type === 'begin') current = message.target;
-      if (message.type === 'finding') addFinding(result, message.stored, say);
+      if (message.type === 'finding') addFinding(result, message.stored, print);
       if (message.type === 'report') {
         result.reports.push(message.report);
-        say(reportLine(message.report));
+        print(reportLine(message.report));
       }
     });
     worker.on('error', (error: NodeJS.ErrnoException) => {
@@ -91,9 +91,9 @@ function runThread(job: Job, { result, say, hangMs, heapMb }: Watching): Promise
   });
 }
 
-function addFinding(result: Result, stored: StoredFinding, say: Say): void {
+function addFinding(result: Result, stored: StoredFinding, print: Print): void {
   result.findings.push(stored);
-  say(findingLines(stored).join('\n'));
+  print(findingLines(stored).join('\n'));
 }
 
 function findingLines({ finding, command }: StoredFinding): string[] {
@@ -113,7 +113,7 @@ async function repeat(target: Target, options: FuzzOptions): Promise<number> {
     const finding =
       options.input === ''
         ? (fuzzer.checkProperty(Number(options.property), 20)[0] ?? null)
-        : await fuzzer.judge(readInput(options.input));
+        : await fuzzer.evaluate(readInput(options.input));
     const outcomes = [...fuzzer.outcomes().keys()].join(' ');
     const line = finding === null ? `holds: ${outcomes}` : `${finding.kind}: ${finding.message}`;
     process.stdout.write(`${line}\n`);
@@ -137,12 +137,12 @@ export async function main(options: FuzzOptions): Promise<number> {
   }
   if (options.input !== '' || options.property !== '') return repeat(targets[0]!, options);
   const seed = options.seed === '' ? String(Date.now() % 2 ** 31) : options.seed;
-  const say: Say = (line) => void (options.json ? process.stderr : process.stdout).write(`${line}\n`);
-  say(`seed ${seed}, ${targets.length} of ${TARGETS.length} targets, ${minutes} minutes`);
+  const print: Print = (line) => void (options.json ? process.stderr : process.stdout).write(`${line}\n`);
+  print(`seed ${seed}, ${targets.length} of ${TARGETS.length} targets, ${minutes} minutes`);
   const result: Result = { seed, reports: [], findings: [] };
   const watching = {
     result,
-    say,
+    print,
     hangMs: 1000 * Number(options.hangSeconds),
     heapMb: Number(options.heapMb),
   };
@@ -154,7 +154,7 @@ export async function main(options: FuzzOptions): Promise<number> {
     left = await runThread(job, watching);
   }
   const runs = result.reports.reduce((sum, report) => sum + report.runs, 0);
-  say(`${runs} runs, ${result.findings.length} findings`);
+  print(`${runs} runs, ${result.findings.length} findings`);
   if (options.json) process.stdout.write(`${JSON.stringify(resultJson(result, runs))}\n`);
   return result.findings.length === 0 ? 0 : 7;
 }

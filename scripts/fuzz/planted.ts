@@ -1,7 +1,7 @@
 /** Targets with planted faults, each triggered by one byte, for testing the engine and the runner. */
 import fc from 'fast-check';
 import { propertyOf } from './arbitraries.ts';
-import { bytesOfTexts, promise, type Target } from './interface.ts';
+import { bytesOfTexts, invariant, type Target } from './interface.ts';
 
 /** Burns a fixed amount of CPU time, regardless of scheduling. */
 function burn(ms: number): void {
@@ -47,7 +47,9 @@ export const PLANTED: readonly Target[] = Object.entries(FAULTS).map(([fault, ac
         await act(input);
         return 'fault';
       },
-      property: propertyOf(fc.nat(), (value) => promise(value < 1000 || fault !== 'throw', 'a large number')),
+      property: propertyOf(fc.nat(), (value) =>
+        invariant(value < 1000 || fault !== 'throw', 'a large number'),
+      ),
     }),
   };
 });

@@ -15,7 +15,7 @@ const MAX_FINDINGS = 5;
 /** Longer inputs are not stored for their outcome alone. */
 const MAX_STORED_BYTES = 700;
 
-type Tell = (message: Message) => void;
+type PostMessage = (message: Message) => void;
 
 /** Stores a finding's input and returns the command that reproduces it. */
 export function storeFinding(corpus: string, finding: Finding): StoredFinding {
@@ -38,30 +38,30 @@ async function storeOutcomes(fuzzer: Fuzzer, known: ReadonlySet<string>, corpus:
   return stored;
 }
 
-async function runTarget(name: string, job: Job, tell: Tell): Promise<void> {
+async function runTarget(name: string, job: Job, post: PostMessage): Promise<void> {
   const [target] = findTargets(name) as [Target];
   const corpus = readCorpus(job.corpus, name);
   const board = createBoard(job.board);
   const fuzzer = await createFuzzer(target, { seed: BigInt(job.seed), corpus, watch: board.write });
   const startedMs = performance.now();
   const startedCpu = process.cpuUsage();
-  const told = new Set<string>();
+  const reported = new Set<string>();
   const take = async (findings: readonly Finding[]): Promise<void> => {
     for (const finding of findings) {
       const reduced = await fuzzer.reduce(finding);
       const stored = storeFinding(job.corpus, reduced);
-      if (told.has(stored.command)) continue;
-      told.add(stored.command);
-      tell({ type: 'finding', stored });
+      if (reported.has(stored.command)) continue;
+      reported.add(stored.command);
+      post({ type: 'finding', stored });
     }
   };
-  for (const { bytes } of corpus) await fuzzer.judge(bytes);
+  for (const { bytes } of corpus) await fuzzer.evaluate(bytes);
   const known = new Set(fuzzer.outcomes().keys());
   await take(await fuzzer.replay());
   for (let slice = 0; performance.now() - startedMs < job.millisPerTarget; slice++) {
     await take(await fuzzer.run(SLICE));
     if (slice % PROPERTY_EVERY === 0) await take(fuzzer.checkProperty((Number(job.seed) + slice) | 0));
-    if (told.size >= MAX_FINDINGS) break;
+    if (reported.size >= MAX_FINDINGS) break;
   }
   const seconds = (performance.now() - startedMs) / 1000;
   const stored = job.keep ? await storeOutcomes(fuzzer, known, job.corpus) : 0;
@@ -69,14 +69,14 @@ async function runTarget(name: string, job: Job, tell: Tell): Promise<void> {
   const runs = fuzzer.runs();
   const runsPerCpuSecond = Math.round(runs / ((user + system) / 1e6));
   const outcomes = [...fuzzer.outcomes().keys()].sort();
-  tell({ type: 'report', report: { target: name, runs, seconds, runsPerCpuSecond, outcomes, stored } });
+  post({ type: 'report', report: { target: name, runs, seconds, runsPerCpuSecond, outcomes, stored } });
   await fuzzer.close();
 }
 
 /** Runs every target of the job. */
-export async function work(job: Job, tell: Tell): Promise<void> {
+export async function work(job: Job, post: PostMessage): Promise<void> {
   for (const name of job.targets) {
-    tell({ type: 'begin', target: name });
-    await runTarget(name, job, tell);
+    post({ type: 'begin', target: name });
+    await runTarget(name, job, post);
   }
 }

@@ -1,5 +1,5 @@
 /** The finality rule in use, and simpler ones that it is measured against. */
-import { speaksFor } from '../../node/consensus/conflicts.ts';
+import { votesFor } from '../../node/consensus/conflicts.ts';
 import { fixedFinality, newestByAuthor, quorumOf } from '../../node/consensus/finality.ts';
 import type { HeaderNode } from '../../node/consensus/header-chain.ts';
 
@@ -60,7 +60,7 @@ export function oneQuorumWithConflicts({ depth, minerCount }: FinalityGiven): Fi
     const newest = newestByAuthor(tip, before + 1, minerCount);
     if (newest.length < quorum) return before;
     for (let height = tip.height - depth; height > before; height--) {
-      if (newest.filter((node) => speaksFor(node, height)).length >= quorum) return height;
+      if (newest.filter((node) => votesFor(node, height)).length >= quorum) return height;
     }
     return before;
   });
@@ -70,12 +70,11 @@ export function oneQuorumWithConflicts({ depth, minerCount }: FinalityGiven): Fi
 /** Two quorums whose authors abstain on all blocks up to the highest one that they signed against. */
 export function twoQuorumsSilentBelow({ depth, minerCount }: FinalityGiven): FinalityRule {
   const quorum = quorumOf(minerCount);
-  const highest = (tip: HeaderNode, floor: number, speaksUpTo: (node: HeaderNode) => number) => {
+  const highest = (tip: HeaderNode, floor: number, votesUpTo: (node: HeaderNode) => number) => {
     const newest = newestByAuthor(tip, floor + 1, minerCount);
-    const voices = newest.map((node) => ({ above: lastConflict(node, floor), upTo: speaksUpTo(node) }));
-    for (let height = voices[quorum - 1]?.upTo ?? floor; height > floor; height--) {
-      if (voices.filter(({ above, upTo }) => above < height && height <= upTo).length >= quorum)
-        return height;
+    const votes = newest.map((node) => ({ above: lastConflict(node, floor), upTo: votesUpTo(node) }));
+    for (let height = votes[quorum - 1]?.upTo ?? floor; height > floor; height--) {
+      if (votes.filter(({ above, upTo }) => above < height && height <= upTo).length >= quorum) return height;
     }
     return floor;
   };
@@ -90,6 +89,6 @@ export function twoQuorumsSilentBelow({ depth, minerCount }: FinalityGiven): Fin
 /** The highest block below this one that its author has signed against; `floor` when there is none above that. */
 function lastConflict(node: HeaderNode, floor: number): number {
   let height = node.height - 1;
-  while (height > floor && speaksFor(node, height)) height--;
+  while (height > floor && votesFor(node, height)) height--;
   return height;
 }

@@ -123,7 +123,7 @@ function selfishShare(given: Parameters<typeof selfishMining>[0], seed: bigint):
       return true;
     },
     onReceived: (miner, node) => {
-      if (miner.index === 0) pool.heard(miner, node, (block) => world.publish(miner, block));
+      if (miner.index === 0) pool.onBlock(miner, node, (block) => world.publish(miner, block));
     },
   });
   world.runBlocks(1000);
@@ -149,7 +149,7 @@ function createPool() {
       if (isTied) publishFirst(secret.length, publish);
       isTied = false;
     },
-    heard(miner: SimMiner, node: HeaderNode, publish: Publish): void {
+    onBlock(miner: SimMiner, node: HeaderNode, publish: Publish): void {
       if (open !== null && node.work <= open.work) return;
       open = node;
       const lead = miner.tip.height - node.height;

@@ -191,7 +191,7 @@ export function deaths(
       if (now > height) times.push(world.scheduler.nowMs());
       height = now;
     }
-    return judge(times, spacingMs);
+    return spacingStats(times, spacingMs);
   });
   return {
     firstTenMinutes: summarise(runs.map((run) => run.first)),
@@ -201,7 +201,7 @@ export function deaths(
   };
 }
 
-function judge(times: readonly number[], spacingMs: number) {
+function spacingStats(times: readonly number[], spacingMs: number) {
   const fromMs = times[0]!;
   const between = (a: number, b: number) => times.filter((at) => at > fromMs + a && at <= fromMs + b).length;
   let longest = 0;

@@ -6,7 +6,7 @@ import {
   conflictsAt,
   NO_CONFLICTS,
   type SignedAgainst,
-  VOICE_REACH,
+  VOTE_WINDOW,
 } from '../../node/consensus/conflicts.ts';
 import { earliestTimestampMs, latestTimestampMs } from '../../node/consensus/header.ts';
 import {
@@ -275,7 +275,7 @@ const OWN_BLOCKS = 200;
 function conflicts({ lies, own, tip }: SimMiner): Uint8Array {
   const against: SignedAgainst[] = [];
   for (const node of lies ? [] : own) {
-    if (node.height + VOICE_REACH <= tip.height || ancestorAt(tip, node.height) === node) continue;
+    if (node.height + VOTE_WINDOW <= tip.height || ancestorAt(tip, node.height) === node) continue;
     against.push({ after: commonAncestor(tip, node).height, upTo: node.height });
   }
   return conflictsAt(tip.height + 1, against);

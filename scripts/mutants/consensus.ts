@@ -84,8 +84,8 @@ const CHOICE: readonly Entry[] = [
   {
     name: 'justified-block-left',
     file: 'node/core/fork-choice.ts',
-    find: 'if (holds(node, anchor) && holds(node, tree.final)',
-    replace: 'if (holds(node, tree.final)',
+    find: 'if (branchContains(node, anchor) && branchContains(node, tree.final)',
+    replace: 'if (branchContains(node, tree.final)',
     why: 'the branch with most work is followed, whatever others have justified',
   },
   {

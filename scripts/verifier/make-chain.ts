@@ -10,7 +10,7 @@ import { genesisToJson } from '../../node/protocol/genesis-file.ts';
 import { Receipts } from '../../node/protocol/receipts.ts';
 import { Block } from '../../node/protocol/types.ts';
 import { createSimCommunity } from '../../node/simulation/engine/community.ts';
-import { rememberingVerifier } from '../../node/simulation/engine/keys.ts';
+import { memoisedVerifier } from '../../node/simulation/engine/keys.ts';
 import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
 import { createSimulation } from '../../node/simulation/engine/simulation.ts';
 import { realWork } from '../../node/simulation/engine/work.ts';
@@ -67,7 +67,7 @@ export async function makeChain(order: ChainOrder): Promise<number> {
   const simulation = await createSimulation({
     seed: order.seed,
     document: community.document,
-    verifier: rememberingVerifier(loadVerifier().verifier),
+    verifier: memoisedVerifier(loadVerifier().verifier),
     nodes,
     conditions: GOOD_LINKS,
     work: realWork,

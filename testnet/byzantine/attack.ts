@@ -31,7 +31,7 @@ export interface AttackReport {
 }
 
 /** The result of running an attack; the runner then determines how the target treated the sender. */
-export interface Deed {
+export interface AttackResult {
   sent: number;
   /** Monotonic time of the first bad byte, ms. */
   sinceMs: number;
@@ -72,7 +72,7 @@ export interface Attack {
   readonly allows: readonly Outcome[];
   /** The link must have ended within this time of the first bad byte, or within 100 bad messages. */
   readonly outWithinMs?: number;
-  run(arena: Arena): Promise<Deed>;
+  run(arena: Arena): Promise<AttackResult>;
 }
 
 /** Maximum bad messages before the sender is disconnected, for attacks that set `outWithinMs`. */

@@ -4,7 +4,7 @@ import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { blockId, transactionsRoot } from '../../node/protocol/codec.ts';
 import type { HeaderBody, SignedHeader, Transaction } from '../../node/protocol/types.ts';
 import { toHex } from '../../node/util/bytes.ts';
-import type { Arena, Attack, Deed } from './attack.ts';
+import type { Arena, Attack, AttackResult } from './attack.ts';
 import { encodeBlock, gossipUntilOut, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
 
@@ -28,7 +28,7 @@ async function header(
   arena: Arena,
   change: (right: HeaderBody) => Partial<HeaderBody>,
   seal = sealed,
-): Promise<Deed> {
+): Promise<AttackResult> {
   await arena.refresh();
   const right = arena.forge.rightBody(arena.forge.tip());
   const signed = await seal(arena.forge, { ...right, ...change(right) }, right);
@@ -38,10 +38,10 @@ async function header(
 const idOf = (signed: SignedHeader) => toHex(blockId(signed.header));
 
 /** A key that was never admitted. */
-const strangerOf = (arena: Arena) => signerFromSeed(randomBytes(arena.rng, 32));
+const unadmittedSigner = (arena: Arena) => signerFromSeed(randomBytes(arena.rng, 32));
 
 /** Sends valid headers with mismatched bodies; the correct body must still be accepted. */
-async function wrongBody(arena: Arena): Promise<Deed> {
+async function wrongBody(arena: Arena): Promise<AttackResult> {
   const { forge } = arena;
   const liar = await arena.meet();
   const honest = await arena.meet();
@@ -70,7 +70,7 @@ async function wrongBody(arena: Arena): Promise<Deed> {
 async function badExecution(
   arena: Arena,
   make: (arena: Arena) => { change: Partial<HeaderBody>; transactions: Transaction[] },
-): Promise<Deed> {
+): Promise<AttackResult> {
   await arena.refresh();
   const { forge } = arena;
   const culprit = await arena.meet();
@@ -85,7 +85,7 @@ async function badExecution(
 }
 
 /** Two valid blocks of one author on one parent, both to the target. */
-async function equivocate(arena: Arena): Promise<Deed> {
+async function equivocate(arena: Arena): Promise<AttackResult> {
   await arena.refresh();
   const { forge } = arena;
   const culprit = await arena.meet();
@@ -102,7 +102,7 @@ async function equivocate(arena: Arena): Promise<Deed> {
 }
 
 /** Replays blocks that the target already has. */
-async function replay(arena: Arena): Promise<Deed> {
+async function replay(arena: Arena): Promise<AttackResult> {
   await arena.refresh();
   const { forge } = arena;
   return gossipUntilOut(arena, 'block', { most: 20, pauseMs: 10 }, (i) => {
@@ -189,7 +189,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
       header(
         arena,
         () => ({ author: arena.forge.rules.genesis.members.length + 7 }),
-        (forge, body) => forge.seal(body, { signer: strangerOf(arena) }),
+        (forge, body) => forge.seal(body, { signer: unadmittedSigner(arena) }),
       ),
   },
   {
@@ -202,7 +202,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
       header(
         arena,
         () => ({ author: arena.forge.rules.genesis.miners[0]!.member }),
-        (forge, body) => forge.seal(body, { signer: strangerOf(arena) }),
+        (forge, body) => forge.seal(body, { signer: unadmittedSigner(arena) }),
       ),
   },
   {
@@ -244,7 +244,7 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
     allows: ['ignored'],
     run: (arena) =>
       badExecution(arena, ({ forge }) => {
-        const transactions = [forge.signed(forge.order(0), strangerOf(arena))];
+        const transactions = [forge.signed(forge.order(0), unadmittedSigner(arena))];
         return { change: { transactionsRoot: transactionsRoot(transactions) }, transactions };
       }),
   },

@@ -5,7 +5,7 @@ import { encode, transactionId } from '../../node/protocol/codec.ts';
 import type { Transaction } from '../../node/protocol/types.ts';
 import { TransactionBatch } from '../../node/protocol/wire.ts';
 import { toHex } from '../../node/util/bytes.ts';
-import type { Arena, Attack, Deed } from './attack.ts';
+import type { Arena, Attack, AttackResult } from './attack.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';
 import { gossipUntilOut, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
@@ -20,7 +20,7 @@ const LONGEST_BACKOFF = 2n ** 64n - 1n;
 const LONGEST_DECODED_BACKOFF = 2n ** 53n - 1n;
 
 /** Sends one transaction per message until the sender is disconnected. */
-function transactions(arena: Arena, make: (i: number) => Transaction): Promise<Deed> {
+function transactions(arena: Arena, make: (i: number) => Transaction): Promise<AttackResult> {
   return gossipUntilOut(arena, 'tx', { most: 50 }, (i) => encode(TransactionBatch, [make(i)]));
 }
 
@@ -32,7 +32,7 @@ function forged(arena: Arena, i: number): Transaction {
 }
 
 /** Sends 1000 forged orders per second. */
-async function flood(arena: Arena): Promise<Deed> {
+async function flood(arena: Arena): Promise<AttackResult> {
   await arena.refresh();
   const most = FLOOD_PER_SECOND * FLOOD_SECONDS;
   const signer = signerFromSeed(randomBytes(arena.rng, 32));
@@ -60,7 +60,7 @@ async function control(
   arena: Arena,
   plan: { most: number; pauseMs?: number },
   make: (i: number) => RawRpc,
-): Promise<Deed> {
+): Promise<AttackResult> {
   const culprit = await arena.meet();
   const deed = await sendUntilOut(arena, culprit, { pauseMs: 5, ...plan }, (i) => gossipFrame(make(i)));
   await delay(500, undefined, { signal: arena.signal });
@@ -68,7 +68,7 @@ async function control(
 }
 
 /** Sends a valid order in a message with forged source and signature fields. */
-async function spoofed(arena: Arena): Promise<Deed> {
+async function spoofed(arena: Arena): Promise<AttackResult> {
   await arena.refresh();
   const { forge } = arena;
   const culprit = await arena.meet();

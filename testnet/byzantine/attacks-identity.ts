@@ -1,9 +1,9 @@
 /** Identity attacks: Sybils, peers of another chain and forged addresses. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { encodeAddresses, MAX_TOLD_ADDRESSES } from '../../node/p2p/address-frame.ts';
+import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from '../../node/p2p/address-frame.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
 import { createNames } from '../../node/p2p/names.ts';
-import type { Arena, Attack, Deed } from './attack.ts';
+import type { Arena, Attack, AttackResult } from './attack.ts';
 import { NOTHING, statusBytes } from './attacks-sync.ts';
 import type { Answer, HostilePeer } from './peer.ts';
 import { randomBytes } from './tools.ts';
@@ -14,7 +14,7 @@ const SYBILS = 40;
 /** Unreachable addresses with invented peer ids. */
 function inventedAddresses(arena: Arena): Uint8Array {
   return encodeAddresses(
-    Array.from({ length: MAX_TOLD_ADDRESSES }, () => {
+    Array.from({ length: MAX_ADVERTISED_ADDRESSES }, () => {
       const { peerId } = identityFromSeed(randomBytes(arena.rng, 32));
       return `/ip4/127.0.0.1/tcp/${1 + arena.rng.below(1023)}/p2p/${peerId}`;
     }),
@@ -22,16 +22,16 @@ function inventedAddresses(arena: Arena): Uint8Array {
 }
 
 /** Responds honestly except for the peer addresses. */
-function told(arena: Arena, protocol: string): Answer {
+function answerWithFakeAddresses(arena: Arena, protocol: string): Answer {
   if (protocol === 'peers') return inventedAddresses(arena);
   return protocol === 'status' ? statusBytes(arena) : NOTHING;
 }
 
-async function sybils(arena: Arena): Promise<Deed> {
+async function sybils(arena: Arena): Promise<AttackResult> {
   const sinceMs = performance.now();
   const crowd: HostilePeer[] = [];
   for (let i = 0; i < SYBILS; i++) {
-    crowd.push(await arena.create({ answer: (protocol) => told(arena, protocol) }));
+    crowd.push(await arena.create({ answer: (protocol) => answerWithFakeAddresses(arena, protocol) }));
   }
   const results = await Promise.allSettled(crowd.map((peer) => peer.connect()));
   await delay(3000, undefined, { signal: arena.signal });
@@ -47,7 +47,7 @@ async function sybils(arena: Arena): Promise<Deed> {
 }
 
 /** A peer whose protocols carry the name of another chain. */
-async function wrongChain(arena: Arena): Promise<Deed> {
+async function wrongChain(arena: Arena): Promise<AttackResult> {
   const culprit = await arena.create({ names: createNames('another-chain') });
   const sinceMs = performance.now();
   await culprit.connect().catch(() => {});
@@ -60,12 +60,12 @@ async function wrongChain(arena: Arena): Promise<Deed> {
 /** Number of links among honest nodes at which none needs more peers. */
 const WELL_LINKED = 40;
 
-async function poisonedAddresses(arena: Arena): Promise<Deed> {
+async function poisonedAddresses(arena: Arena): Promise<AttackResult> {
   let sent = 0;
   const culprit = await arena.create({
     answer(protocol) {
       if (protocol === 'peers') sent++;
-      return told(arena, protocol);
+      return answerWithFakeAddresses(arena, protocol);
     },
   });
   const sinceMs = performance.now();
@@ -74,7 +74,7 @@ async function poisonedAddresses(arena: Arena): Promise<Deed> {
   const isWellLinked = (await arena.view.honestLinks()).size >= WELL_LINKED;
   await waitFor(isWellLinked ? 6000 : 60_000, () => sent > 0, arena.signal);
   const fault = sent === 0 && !isWellLinked ? 'the target sent no request' : null;
-  return { sent, sinceMs, culprit, fault, detail: `${sent} lists of ${MAX_TOLD_ADDRESSES} addresses` };
+  return { sent, sinceMs, culprit, fault, detail: `${sent} lists of ${MAX_ADVERTISED_ADDRESSES} addresses` };
 }
 
 export const IDENTITY_ATTACKS: readonly Attack[] = [

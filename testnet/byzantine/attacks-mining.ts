@@ -2,7 +2,7 @@
 import { decode, encode } from '../../node/protocol/codec.ts';
 import { BlocksAnswer, BlocksRequest, HeadersAnswer } from '../../node/protocol/wire.ts';
 import { toHex } from '../../node/util/bytes.ts';
-import type { Arena, Attack, Deed } from './attack.ts';
+import type { Arena, Attack, AttackResult } from './attack.ts';
 import { NOTHING, play, statusBytes } from './attacks-sync.ts';
 import type { Tip } from './forge.ts';
 import { encodeBlock, messageFrame } from './tools.ts';
@@ -15,12 +15,12 @@ const RACES = 6;
 const HONEST_BLOCK_MS = 30_000;
 
 /** Returns a failure message if the final block was reverted. */
-async function undone({ view }: Arena, finalHash: string): Promise<string | null> {
+async function finalityFailure({ view }: Arena, finalHash: string): Promise<string | null> {
   return (await view.hasMainBlock(finalHash)) ? null : 'a final block was reverted';
 }
 
 /** Withholds two blocks until an honest block arrives, then publishes both to replace it. */
-async function selfish(arena: Arena): Promise<Deed> {
+async function selfish(arena: Arena): Promise<AttackResult> {
   const { forge, view } = arena;
   const culprit = await arena.meet();
   const finalHash = await view.finalBlock();
@@ -40,7 +40,7 @@ async function selfish(arena: Arena): Promise<Deed> {
     if (await waitFor(1500, () => view.hasMainBlock(last), arena.signal)) displaced++;
   }
   const detail = displaced > 0 ? 'two withheld blocks replaced an honest block' : 'no race was won';
-  return { sent, sinceMs, culprit, detail, fault: await undone(arena, finalHash) };
+  return { sent, sinceMs, culprit, detail, fault: await finalityFailure(arena, finalHash) };
 }
 
 /** Mines a single-miner fork from below the target's final block, with more work than the honest chain. */
@@ -70,7 +70,7 @@ async function privateChain(arena: Arena): Promise<Tip[]> {
 }
 
 /** Serves the private chain, including bodies, on request. */
-async function overpower(arena: Arena): Promise<Deed> {
+async function overpower(arena: Arena): Promise<AttackResult> {
   const finalHash = await arena.view.finalBlock();
   const chain = await privateChain(arena);
   const { node } = chain.at(-1)!;
@@ -93,7 +93,7 @@ async function overpower(arena: Arena): Promise<Deed> {
       );
     },
   });
-  const fault = deed.fault ?? (await undone(arena, finalHash));
+  const fault = deed.fault ?? (await finalityFailure(arena, finalHash));
   return { ...deed, fault, detail: `${chain.length} blocks with more work than the honest ones` };
 }
 

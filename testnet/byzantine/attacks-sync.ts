@@ -4,7 +4,7 @@ import { type HeaderNode, linkHeader } from '../../node/consensus/header-chain.t
 import { encode } from '../../node/protocol/codec.ts';
 import type { SignedHeader } from '../../node/protocol/types.ts';
 import { BlocksAnswer, HeadersAnswer, Status } from '../../node/protocol/wire.ts';
-import type { Arena, Attack, Deed } from './attack.ts';
+import type { Arena, Attack, AttackResult } from './attack.ts';
 import { requestFrame } from './frames.ts';
 import type { Answer } from './peer.ts';
 import { encodeBlock, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
@@ -22,7 +22,7 @@ export function statusBytes({ forge }: Pick<Arena, 'forge'>, change: Partial<Sta
   return encode(Status, { ...Status.defaultValue(), genesisId: node.id, tipId: node.id, ...change });
 }
 
-function boast(arena: Arena, change: Partial<Status> = {}): Uint8Array {
+function inflatedStatus(arena: Arena, change: Partial<Status> = {}): Uint8Array {
   const tipHeight = arena.forge.tip().node.height + 1000;
   const lies = { tipId: randomBytes(arena.rng, 32), tipHeight, justifiedHeight: tipHeight, work: HUGE_WORK };
   return statusBytes(arena, { ...lies, ...change });
@@ -37,7 +37,7 @@ interface Script {
 }
 
 /** Serves the target's requests until the script completes or the connection closes. */
-export async function play(arena: Arena, script: Script): Promise<Deed> {
+export async function play(arena: Arena, script: Script): Promise<AttackResult> {
   let sent = 0;
   const culprit = await arena.create({
     answer(protocol, request) {
@@ -59,7 +59,7 @@ function playHeaders(arena: Arena, headers: readonly SignedHeader[]): ReturnType
     counts: 'headers',
     rounds: 2,
     answers(protocol) {
-      if (protocol === 'status') return boast(arena);
+      if (protocol === 'status') return inflatedStatus(arena);
       return protocol === 'headers' ? encode(HeadersAnswer, [...headers]) : NOTHING;
     },
   });
@@ -91,7 +91,7 @@ async function privateBranch(
   arena: Arena,
   answerBlocks: (arena: Arena) => Answer,
   rounds: number,
-): Promise<Deed> {
+): Promise<AttackResult> {
   const { headers, node } = await headersAhead(arena);
   const status = statusBytes(arena, { tipId: node.id, tipHeight: node.height, work: node.work });
   return play(arena, {
@@ -155,7 +155,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
       play(arena, {
         counts: 'headers',
         rounds: 1,
-        answers: (protocol) => (protocol === 'status' ? boast(arena) : NOTHING),
+        answers: (protocol) => (protocol === 'status' ? inflatedStatus(arena) : NOTHING),
       }),
   },
   {
@@ -167,7 +167,7 @@ export const SYNC_ATTACKS: readonly Attack[] = [
       play(arena, {
         counts: 'headers',
         rounds: 1,
-        answers: (protocol) => (protocol === 'status' ? boast(arena) : 'silence'),
+        answers: (protocol) => (protocol === 'status' ? inflatedStatus(arena) : 'silence'),
       }),
   },
   {
@@ -180,10 +180,10 @@ export const SYNC_ATTACKS: readonly Attack[] = [
         counts: 'headers',
         rounds: 1,
         answers(protocol) {
-          if (protocol === 'status') return boast(arena);
+          if (protocol === 'status') return inflatedStatus(arena);
           const { forge } = arena;
-          const stranger = forge.headerOn(forge.tip().node, { parent: randomBytes(arena.rng, 32) });
-          return protocol === 'headers' ? encode(HeadersAnswer, [forge.unsealed(stranger)]) : NOTHING;
+          const orphan = forge.headerOn(forge.tip().node, { parent: randomBytes(arena.rng, 32) });
+          return protocol === 'headers' ? encode(HeadersAnswer, [forge.unsealed(orphan)]) : NOTHING;
         },
       }),
   },

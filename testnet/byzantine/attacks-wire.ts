@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { encode } from '../../node/protocol/codec.ts';
 import { BlocksRequest } from '../../node/protocol/wire.ts';
 import { concatBytes } from '../../node/util/bytes.ts';
-import type { Arena, Attack, Deed } from './attack.ts';
+import type { Arena, Attack, AttackResult } from './attack.ts';
 import { multistreamLine, prefixed, requestFrame, rpcBytes, varint } from './frames.ts';
 import { randomBytes, sendUntilOut, writeStream } from './tools.ts';
 import { waitFor } from './view.ts';
@@ -25,7 +25,7 @@ function socketOf(address: string): Socket {
 }
 
 /** Writes to raw sockets and waits for the target to close them. */
-async function rawSockets(arena: Arena, make: () => Uint8Array): Promise<Deed> {
+async function rawSockets(arena: Arena, make: () => Uint8Array): Promise<AttackResult> {
   const sinceMs = performance.now();
   const sockets = Array.from({ length: SOCKETS }, () => socketOf(arena.address));
   let open = SOCKETS;
@@ -49,7 +49,7 @@ async function streamsUntilOut(
   arena: Arena,
   plan: { protocol: string; most: number },
   make: () => Uint8Array,
-): Promise<Deed> {
+): Promise<AttackResult> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
   let [sent, refused] = [0, 0];
@@ -62,7 +62,7 @@ async function streamsUntilOut(
 }
 
 /** Sends one byte per second on many streams to test the request timeout. */
-async function slowRequests(arena: Arena): Promise<Deed> {
+async function slowRequests(arena: Arena): Promise<AttackResult> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
   const streams = await Promise.allSettled(
@@ -86,7 +86,7 @@ async function slowRequests(arena: Arena): Promise<Deed> {
   return { sent, sinceMs, culprit, detail: `${open.length} streams`, fault };
 }
 
-async function streamFlood(arena: Arena): Promise<Deed> {
+async function streamFlood(arena: Arena): Promise<AttackResult> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
   let [opened, sent] = [0, 0];

@@ -10,7 +10,7 @@ import type { GenesisDocument } from '../../node/protocol/genesis-file.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { createRng, deriveSeed } from '../../node/util/rng.ts';
-import type { Arena, Attack, AttackReport, Deed } from './attack.ts';
+import type { Arena, Attack, AttackReport, AttackResult } from './attack.ts';
 import { BLOCK_ATTACKS } from './attacks-blocks.ts';
 import { GOSSIP_ATTACKS } from './attacks-gossip.ts';
 import { IDENTITY_ATTACKS } from './attacks-identity.ts';
@@ -18,7 +18,7 @@ import { MINING_ATTACKS } from './attacks-mining.ts';
 import { NOTHING, SYNC_ATTACKS, statusBytes } from './attacks-sync.ts';
 import { WIRE_ATTACKS } from './attacks-wire.ts';
 import { createForge } from './forge.ts';
-import { type Baseline, baselineOf, judge } from './judge.ts';
+import { type Baseline, baselineOf, evaluateAttack } from './judge.ts';
 import { createHostilePeer, type HostilePeer, type PeerOptions } from './peer.ts';
 import { randomBytes } from './tools.ts';
 import { createView, waitFor } from './view.ts';
@@ -99,14 +99,14 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
     return { ...untried, crashed: true, honestTipAdvanced: false, ok: false, detail };
   }
   try {
-    return await judge(arena, { attack, before, deed: await attempt(arena, attack) });
+    return await evaluateAttack(arena, { attack, before, deed: await attempt(arena, attack) });
   } finally {
     await arena.clear();
   }
 }
 
 /** An attack that cannot run proves nothing: it counts as failed, and the others continue. */
-async function attempt(arena: Arena, attack: Attack): Promise<Deed> {
+async function attempt(arena: Arena, attack: Attack): Promise<AttackResult> {
   try {
     return await attack.run(arena);
   } catch (error) {

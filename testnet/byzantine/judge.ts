@@ -4,7 +4,7 @@ import {
   type Arena,
   type Attack,
   type AttackReport,
-  type Deed,
+  type AttackResult,
   MAX_RSS_GROWTH_MIB,
   OUT_WITHIN_MESSAGES,
   type Outcome,
@@ -50,7 +50,7 @@ export async function baselineOf({ view }: Arena): Promise<Baseline> {
 /** How the target treated the attack's sender, and when it was disconnected. */
 async function outcomeOf(
   arena: Arena,
-  deed: Deed,
+  deed: AttackResult,
   attack: Attack,
 ): Promise<{ outcome: Outcome; outMs: number | null }> {
   const { culprit } = deed;
@@ -61,14 +61,14 @@ async function outcomeOf(
   await waitFor(mayStay ? 500 : END_WITHIN_MS, () => !culprit.isOpen(), arena.signal);
   const closedAtMs = culprit.closedAtMs();
   if (closedAtMs !== null) {
-    const outcome = (await comesBack(arena, culprit)) ? 'disconnected' : 'banned';
+    const outcome = (await canReconnect(arena, culprit)) ? 'disconnected' : 'banned';
     return { outcome, outMs: closedAtMs - deed.sinceMs };
   }
   const peer = await arena.view.peer(culprit.peerId);
   return { outcome: peer !== null && peer.score < 0 ? 'penalised' : 'ignored', outMs: null };
 }
 
-async function comesBack(arena: Arena, culprit: HostilePeer): Promise<boolean> {
+async function canReconnect(arena: Arena, culprit: HostilePeer): Promise<boolean> {
   try {
     await culprit.connect();
   } catch {
@@ -92,14 +92,14 @@ async function growthMiB({ view, signal }: Arena, before: number): Promise<numbe
 }
 
 /** Why the target does not advance with the honest nodes; null if it does. */
-async function standstill({ view, signal }: Arena, from: number): Promise<string | null> {
+async function stallReason({ view, signal }: Arena, from: number): Promise<string | null> {
   const grown = await waitFor(TIP_WITHIN_MS, async () => (await view.height()) > from, signal);
   if (!grown) return `no block after height ${from}`;
-  return lasting(() => view.disagreement(), TIP_WITHIN_MS, signal);
+  return pollUntilClear(() => view.disagreement(), TIP_WITHIN_MS, signal);
 }
 
 /** Polls until `what` returns null; at the timeout, returns the remaining problem. */
-async function lasting(
+async function pollUntilClear(
   what: () => Promise<string | null>,
   limitMs: number,
   signal: AbortSignal,
@@ -117,7 +117,7 @@ async function lasting(
 }
 
 /** Checks the target's honest links, mesh and readiness, and that no innocent peer was penalised. */
-async function disorder(arena: Arena, before: Baseline): Promise<string[]> {
+async function networkProblems(arena: Arena, before: Baseline): Promise<string[]> {
   const { view, signal } = arena;
   const checks = [
     async () => {
@@ -132,11 +132,15 @@ async function disorder(arena: Arena, before: Baseline): Promise<string[]> {
     },
     arena.blameOfInnocent,
   ];
-  const found = await Promise.all(checks.map((check) => lasting(check, LINKS_WITHIN_MS, signal)));
+  const found = await Promise.all(checks.map((check) => pollUntilClear(check, LINKS_WITHIN_MS, signal)));
   return found.filter((why) => why !== null);
 }
 
-function faultsOf(attack: Attack, deed: Deed, seen: { outcome: Outcome; outMs: number | null }): string[] {
+function faultsOf(
+  attack: Attack,
+  deed: AttackResult,
+  seen: { outcome: Outcome; outMs: number | null },
+): string[] {
   const { outcome, outMs } = seen;
   const faults: string[] = [];
   if (!attack.allows.includes(outcome)) {
@@ -151,7 +155,7 @@ function faultsOf(attack: Attack, deed: Deed, seen: { outcome: Outcome; outMs: n
 }
 
 /** Whether the same target process still responds; an honest node's failure is not a crash of the target. */
-async function lives({ view }: Arena, before: Baseline): Promise<boolean> {
+async function isTargetAlive({ view }: Arena, before: Baseline): Promise<boolean> {
   try {
     return (await view.life()) === before.life;
   } catch {
@@ -160,9 +164,9 @@ async function lives({ view }: Arena, before: Baseline): Promise<boolean> {
 }
 
 /** Checks the sender, the target and the honest nodes until all checks pass or time out. */
-export async function judge(
+export async function evaluateAttack(
   arena: Arena,
-  given: { attack: Attack; before: Baseline; deed: Deed },
+  given: { attack: Attack; before: Baseline; deed: AttackResult },
 ): Promise<AttackReport> {
   const { attack, before, deed } = given;
   const report = { attack: attack.name, sent: deed.sent };
@@ -177,8 +181,8 @@ export async function judge(
   try {
     const [fate, still, wrong] = await Promise.all([
       outcomeOf(arena, deed, attack),
-      standstill(arena, before.height),
-      disorder(arena, before),
+      stallReason(arena, before.height),
+      networkProblems(arena, before),
     ]);
     Object.assign(seen, fate, { still });
     faults.push(...wrong);
@@ -187,7 +191,7 @@ export async function judge(
     if ((await arena.view.life()) !== before.life) throw new Error('the target restarted');
   } catch (error) {
     arena.signal.throwIfAborted();
-    const crashed = !(await lives(arena, before));
+    const crashed = !(await isTargetAlive(arena, before));
     const detail = `${crashed ? 'the target is unreachable' : 'no verdict'}: ${(error as Error).message}`;
     const { outcome, outMs, rssGrowthMiB } = seen;
     const figures = { outcome, disconnectedAfterMs: outMs, crashed, rssGrowthMiB, honestTipAdvanced: false };

@@ -10,7 +10,7 @@ import { createLibp2p } from 'libp2p';
 import { asError, frameStream } from '../../node/p2p/frames.ts';
 import { decodePrivateKey, identityFromSeed } from '../../node/p2p/identity.ts';
 import type { Names } from '../../node/p2p/names.ts';
-import { ask } from '../../node/p2p/streams.ts';
+import { sendRequest } from '../../node/p2p/streams.ts';
 import { PROTOCOLS } from '../../node/protocol/wire.ts';
 
 const GOSSIP_PROTOCOLS = ['/meshsub/1.2.0', '/meshsub/1.1.0'];
@@ -112,7 +112,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
         maxOutboundStreams: 4096,
       }),
     request: (protocol, bytes) =>
-      ask(
+      sendRequest(
         connectionOf(),
         bytes,
         { timeoutMs: TIMEOUT_MS, maxResponseBytes: MAX_ANSWER_BYTES },
@@ -137,10 +137,10 @@ async function reply(stream: Stream, answer: (request: Uint8Array) => Answer): P
   try {
     const frames = frameStream(stream, MAX_REQUEST_BYTES);
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const said = answer((await frames.read({ signal })).slice());
-    if (said === 'silence') return;
-    if (said instanceof Uint8Array) await frames.write(said, { signal });
-    else stream.send(said.raw);
+    const response = answer((await frames.read({ signal })).slice());
+    if (response === 'silence') return;
+    if (response instanceof Uint8Array) await frames.write(response, { signal });
+    else stream.send(response.raw);
     await stream.close({ signal });
   } catch (error) {
     stream.abort(asError(error));

@@ -5,7 +5,7 @@ import { encode } from '../../node/protocol/codec.ts';
 import type { SignedHeader, Transaction } from '../../node/protocol/types.ts';
 import type { Topic } from '../../node/protocol/wire.ts';
 import type { Rng } from '../../node/util/rng.ts';
-import type { Arena, Deed } from './attack.ts';
+import type { Arena, AttackResult } from './attack.ts';
 import { gossipFrame } from './frames.ts';
 import type { HostilePeer } from './peer.ts';
 
@@ -33,7 +33,7 @@ export async function sendUntilOut(
   culprit: HostilePeer,
   repeat: Repeat,
   frame: (i: number) => Uint8Array,
-): Promise<Deed> {
+): Promise<AttackResult> {
   const sinceMs = performance.now();
   let sent = 0;
   for (; sent < repeat.most && culprit.isOpen(); sent++) {
@@ -49,7 +49,7 @@ export async function gossipUntilOut(
   topic: Topic,
   repeat: Repeat,
   make: (i: number) => Uint8Array,
-): Promise<Deed> {
+): Promise<AttackResult> {
   const culprit = await arena.meet();
   return sendUntilOut(arena, culprit, { pauseMs: 20, ...repeat }, (i) => messageFrame(arena, topic, make(i)));
 }

@@ -51,7 +51,7 @@ export function createActions(parts: ActionParts): ChaosActions {
   /** Acts on a running node; if it exited unexpectedly, reports that and restarts it first. */
   const alive = async <T>(name: string, act: () => Promise<T> | T): Promise<T> => {
     try {
-      return await patiently(parts, act);
+      return await retryOnTimeout(parts, act);
     } catch (error) {
       if (!(error instanceof WattmeshError) || error.code !== 'NODE_NOT_RUNNING') throw error;
       parts.onDeath(name);
@@ -61,7 +61,7 @@ export function createActions(parts: ActionParts): ChaosActions {
   };
   const paused = new Set<string>();
   /** Retries unresponsive nodes, except paused ones, which receive their faults on resume. */
-  const tellSlow = async (silent: readonly string[]): Promise<void> => {
+  const reportSlow = async (silent: readonly string[]): Promise<void> => {
     for (const name of silent) {
       if (!paused.has(name)) await alive(name, () => imposeFaults(testnet, name));
     }
@@ -91,12 +91,12 @@ export function createActions(parts: ActionParts): ChaosActions {
     },
     async partition(sets, options = { oneWay: false }) {
       const imposed = await partition(testnet, sets, options);
-      await tellSlow(imposed.silent);
+      await reportSlow(imposed.silent);
       const text = imposed.sets.map((set) => set.join(',')).join(' | ');
       done(options.oneWay ? 'one-way' : 'partition', `${options.oneWay ? 'one-way ' : ''}partition ${text}`);
     },
     async heal() {
-      await tellSlow((await healLinks(testnet)).silent);
+      await reportSlow((await healLinks(testnet)).silent);
       log('heal');
     },
     async slow(name, slowness) {
@@ -122,7 +122,7 @@ export function createActions(parts: ActionParts): ChaosActions {
 }
 
 /** Retries on RPC timeout; all calls made here are idempotent. */
-async function patiently<T>({ start }: ActionParts, act: () => Promise<T> | T): Promise<T> {
+async function retryOnTimeout<T>({ start }: ActionParts, act: () => Promise<T> | T): Promise<T> {
   const endMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     try {
@@ -149,7 +149,7 @@ async function startAgain(parts: ActionParts, name: string): Promise<void> {
   }
   const { links, skewsMs } = readFaults(testnet.dir);
   if (links[name] !== undefined || skewsMs[name] !== undefined) {
-    await patiently(parts, () => imposeFaults(testnet, name));
+    await retryOnTimeout(parts, () => imposeFaults(testnet, name));
   }
   log(`start ${name}`);
 }

@@ -5,7 +5,7 @@ import { createRng } from '../../node/util/rng.ts';
 import { quantile } from './calibrate.ts';
 import type { Accounts } from './ledger.ts';
 import { ownerOf } from './outcomes.ts';
-import { judgeBar, makeReport, reportLines } from './report.ts';
+import { evaluateTiming, makeReport, reportLines } from './report.ts';
 import { draw } from './scenario.ts';
 import { requireScenario, SCENARIOS } from './scenarios/scenarios.ts';
 import { accountViolations } from './settle.ts';
@@ -105,9 +105,9 @@ describe('measurements', () => {
 
   it('mark a missed target as inconclusive on an overloaded machine', () => {
     const bar = { name: 'b', valueMs: 11, limitMs: 10 };
-    expect(judgeBar(bar, { sane: true }).verdict).toBe('failed');
-    expect(judgeBar(bar, { sane: false }).verdict).toBe('inconclusive');
-    expect(judgeBar({ ...bar, valueMs: 10 }, { sane: false }).verdict).toBe('ok');
+    expect(evaluateTiming(bar, { sane: true }).verdict).toBe('failed');
+    expect(evaluateTiming(bar, { sane: false }).verdict).toBe('inconclusive');
+    expect(evaluateTiming({ ...bar, valueMs: 10 }, { sane: false }).verdict).toBe('ok');
   });
 
   const none = { expired: 0, pending: 0, silent: 0 };

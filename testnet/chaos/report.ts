@@ -1,10 +1,10 @@
 /** The report of a scenario, as data and as text. */
 import { type Calibration, quantile } from './calibrate.ts';
 import type { Violation } from './ledger.ts';
-import type { Bar, Figures } from './scenario.ts';
+import type { Figures, TimingTarget } from './scenario.ts';
 import type { Settled } from './settle.ts';
 
-interface JudgedBar extends Bar {
+interface TimingVerdict extends TimingTarget {
   /** `inconclusive`: a timing target was missed on an overloaded machine. */
   verdict: 'ok' | 'failed' | 'inconclusive';
 }
@@ -16,7 +16,7 @@ export interface ChaosReport {
   ok: boolean;
   durationMs: number;
   violations: Violation[];
-  bars: JudgedBar[];
+  bars: TimingVerdict[];
   figures: {
     faults: Record<string, number>;
     /** Kills after which the node was at the common tip again. */
@@ -43,7 +43,7 @@ export interface ChaosReport {
 }
 
 /** A met timing target passes on any machine; a missed one fails only if the machine was not overloaded. */
-export function judgeBar(bar: Bar, { sane }: Pick<Calibration, 'sane'>): JudgedBar {
+export function evaluateTiming(bar: TimingTarget, { sane }: Pick<Calibration, 'sane'>): TimingVerdict {
   if (bar.valueMs <= bar.limitMs) return { ...bar, verdict: 'ok' };
   return { ...bar, verdict: sane ? 'failed' : 'inconclusive' };
 }
@@ -54,7 +54,7 @@ export interface ReportParts {
   dir: string;
   durationMs: number;
   violations: readonly Violation[];
-  bars: readonly Bar[];
+  bars: readonly TimingTarget[];
   figures: Figures;
   settled: Settled;
   calibration: Calibration;
@@ -63,7 +63,7 @@ export interface ReportParts {
 export function makeReport(parts: ReportParts): ChaosReport {
   const { figures, settled, calibration } = parts;
   const { accounts } = settled;
-  const bars = parts.bars.map((bar) => judgeBar(bar, calibration));
+  const bars = parts.bars.map((bar) => evaluateTiming(bar, calibration));
   const round = (values: readonly number[], q: number) => Math.round(quantile(values, q));
   const { backAtTipMs: back, oneTipMs: tips } = figures;
   return {

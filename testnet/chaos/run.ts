@@ -19,7 +19,7 @@ import { startCalibration } from './calibrate.ts';
 import { createLedger, type Ledger, type Violation } from './ledger.ts';
 import { type Observer, startObserver } from './observer.ts';
 import { type ChaosReport, makeReport } from './report.ts';
-import type { Bar, ChaosContext, Figures, Scenario } from './scenario.ts';
+import type { ChaosContext, Figures, Scenario, TimingTarget } from './scenario.ts';
 import { settle } from './settle.ts';
 import { waitForOneTip } from './tips.ts';
 
@@ -96,7 +96,7 @@ async function observeScenario(scenario: Scenario, run: Run): Promise<ChaosRepor
   const { confirmationDepth } = presetOf(testnet.manifest).params;
   const ledger = createLedger(confirmationDepth);
   const violations: Violation[] = [];
-  const bars: Bar[] = [];
+  const bars: TimingTarget[] = [];
   const figures: Figures = { kills: 0, notBack: [], faults: {}, backAtTipMs: [], oneTipMs: [] };
   const calibrate = startCalibration(testnet.dir);
   const startMs = performance.now();
@@ -150,7 +150,7 @@ interface Watching {
   ledger: Ledger;
   observer: Observer;
   violations: Violation[];
-  bars: Bar[];
+  bars: TimingTarget[];
   figures: Figures;
   startMs: number;
 }

@@ -6,7 +6,7 @@ import type { Testnet } from '../launcher/state.ts';
 import type { Violation } from './ledger.ts';
 
 /** A timing target; inconclusive if missed on an overloaded machine. */
-export interface Bar {
+export interface TimingTarget {
   name: string;
   valueMs: number;
   limitMs: number;
@@ -69,7 +69,7 @@ export interface ChaosContext {
   topHeight(): Promise<number>;
   /** Waits until a transaction is confirmed: earlier faults would test nothing. */
   waitConfirmed(): Promise<void>;
-  bar(bar: Bar): void;
+  bar(bar: TimingTarget): void;
   violate(violation: Violation): void;
 }
 

@@ -69,12 +69,12 @@ export async function waitForOneTip(
     const reference = highest.blocks.length === 0 ? [] : await lastBlocks(source, REFERENCE_BLOCKS);
     const inside = joined(views, reference);
     // Measured after the responses: a slow response counts towards the node's time.
-    const heardMs = performance.now() - startMs;
+    const elapsedMs = performance.now() - startMs;
     for (const name of wanted) {
       if (!inside.has(name)) times.delete(name);
-      else if (!times.has(name)) times.set(name, heardMs);
+      else if (!times.has(name)) times.set(name, elapsedMs);
     }
-    if (times.size === wanted.length || heardMs > options.limitMs) {
+    if (times.size === wanted.length || elapsedMs > options.limitMs) {
       const missing = views
         .filter(({ name }) => wanted.includes(name) && !times.has(name))
         .map(({ name, blocks }) => ({ name, tip: blocks[0] ?? null }));

@@ -18,14 +18,14 @@ export function feederCheck(
   const isWhole = (step: number) =>
     settlements.filter((line) => line.step === step).length === homes &&
     !settlements.some((line) => line.substituted && (line.step === step || line.step === step - 1));
-  const judged = feederChecks.filter(({ step }) => isWhole(step));
-  const apart = judged.filter(({ outside }) => outside).map(({ step }) => step);
+  const compared = feederChecks.filter(({ step }) => isWhole(step));
+  const apart = compared.filter(({ outside }) => outside).map(({ step }) => step);
   return {
     name: "the feeder's meter agrees with the members' in most steps",
-    ok: feederChecks.length > 0 && 2 * apart.length <= judged.length,
+    ok: feederChecks.length > 0 && 2 * apart.length <= compared.length,
     detail:
       apart.length === 0
-        ? `steps compared: ${judged.length}`
-        : `outside tolerance in step ${apart.join(' ')}, of ${judged.length} compared`,
+        ? `steps compared: ${compared.length}`
+        : `outside tolerance in step ${apart.join(' ')}, of ${compared.length} compared`,
   };
 }

@@ -7,7 +7,7 @@ import { createBody, encode } from '../../node/protocol/codec.ts';
 import { StateFacts } from '../../node/protocol/follow-wire.ts';
 import { SettlementLine, Trade } from '../../node/protocol/receipts.ts';
 import { State } from '../../node/protocol/state.ts';
-import { readState, tellState } from '../../node/protocol/state-parts.ts';
+import { exportStateParts, readState } from '../../node/protocol/state-parts.ts';
 import { SignedHeader, Transactions } from '../../node/protocol/types.ts';
 
 const SCOPE = { account: 3, steps: { first: 0, end: 3 } };
@@ -79,7 +79,7 @@ describe('the data sent to a light node', () => {
       const state = createGenesisState(genesis);
       const known = { members: genesis.members, root: State.fields.members.hashTreeRoot(genesis.members) };
       const tell = (membersRoot: Uint8Array) =>
-        tellState(state.tree(), SCOPE, { block: new Uint8Array(32), membersRoot });
+        exportStateParts(state.tree(), SCOPE, { block: new Uint8Array(32), membersRoot });
       expect(encode(StateFacts, tell(new Uint8Array(32)))).toHaveLength(bytes);
       const short = tell(known.root);
       expect(encode(StateFacts, short)).toHaveLength(2646);

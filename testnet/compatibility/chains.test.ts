@@ -11,7 +11,7 @@ import { installHasher } from '../../node/crypto/hasher.ts';
 import { decode } from '../../node/protocol/codec.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import { Block } from '../../node/protocol/types.ts';
-import { beginningOf } from '../../node/services/chain/restore.ts';
+import { genesisAnchorOf } from '../../node/services/chain/restore.ts';
 import { fromHex } from '../../node/util/bytes.ts';
 
 /** Tips as the Python verifier reports them. They are pinned, so that regenerating a chain cannot hide a rule change. */
@@ -33,7 +33,7 @@ it.each(Object.entries(TIPS))('accepts every block of %s', (name, tip) => {
   const document = genesisFromJson(JSON.stringify({ genesis: first.genesis, nonce: first.nonce }));
   const { genesis } = document;
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier };
-  const beginning = beginningOf(document);
+  const beginning = genesisAnchorOf(document);
   let { state } = beginning;
   let parent = linkHeader(null, beginning.block.signedHeader);
   for (const entry of entries) {

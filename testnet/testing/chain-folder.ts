@@ -13,7 +13,7 @@ import { encode } from '../../node/protocol/codec.ts';
 import { type GenesisDocument, genesisToJson } from '../../node/protocol/genesis-file.ts';
 import type { Block } from '../../node/protocol/types.ts';
 import { createChainStore } from '../../node/services/chain/chain-store.ts';
-import { beginningOf, restoreChain } from '../../node/services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../../node/services/chain/restore.ts';
 import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { createSimCommunity } from '../../node/simulation/engine/community.ts';
 import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
@@ -75,7 +75,7 @@ function batchesOf(document: GenesisDocument, chain: MadeChain['blocks']): Persi
       genesisRoot: genesisRoot(document.genesis),
       verifier: loadVerifier().verifier,
     },
-    ...restoreChain(beginningOf(document), null),
+    ...restoreChain(genesisAnchorOf(document), null),
     snapshotHeights: [],
     miner: null,
     mining: false,

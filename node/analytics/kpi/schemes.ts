@@ -31,7 +31,7 @@ export interface SchemeResult {
 }
 
 /** The common reference for all schemes of a community. */
-export interface Yardstick {
+export interface SchemeReference {
   /** The community's cost under the reference rule without a policy. */
   readonly referenceCostNanoEur: bigint;
 }
@@ -89,7 +89,7 @@ function withoutCommunity(settled: SettledStep): SettledStep {
   return { ...settled, lines, flows };
 }
 
-export function yardstickOf(reference: readonly SettledStep[]): Yardstick {
+export function schemeReferenceOf(reference: readonly SettledStep[]): SchemeReference {
   return {
     referenceCostNanoEur: communityCostNanoEur(reference.map(communityStepOf)),
   };
@@ -102,7 +102,7 @@ export function yardstickOf(reference: readonly SettledStep[]): Yardstick {
 export function schemeOfRun(
   genesis: Genesis,
   steps: readonly SettledStep[],
-  given: { yardstick: Yardstick; priceForecasts?: readonly PricePair[] },
+  given: { yardstick: SchemeReference; priceForecasts?: readonly PricePair[] },
 ): SchemeResult {
   const { yardstick, priceForecasts = [] } = given;
   const communitySteps = steps.map(communityStepOf);

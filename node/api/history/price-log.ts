@@ -18,7 +18,7 @@ import { viewOf } from './view.ts';
 const MAX_BLOCKS = 2048;
 
 /** The predictions that a block issued after settling a step. */
-export interface Issue {
+export interface IssuedPrediction {
   readonly node: HeaderNode;
   readonly step: number;
   /** Indices into the receipts: the inputs, and the predictions as [first, end). */
@@ -29,9 +29,9 @@ export interface Issue {
   readonly community: Prediction;
 }
 
-const logs = new WeakMap<Queries, Lru<string, readonly Issue[]>>();
+const logs = new WeakMap<Queries, Lru<string, readonly IssuedPrediction[]>>();
 
-function issuesIn(node: HeaderNode, { predictions, predictionInputs }: Receipts): Issue[] {
+function predictionsIn(node: HeaderNode, { predictions, predictionInputs }: Receipts): IssuedPrediction[] {
   return predictionInputs.map((inputs, inputsIndex) => {
     const isOf = ({ issuedStep }: Prediction) => issuedStep === inputs.issuedStep;
     const firstPrediction = predictions.findIndex(isOf);
@@ -41,12 +41,12 @@ function issuesIn(node: HeaderNode, { predictions, predictionInputs }: Receipts)
   });
 }
 
-async function issuesOf(queries: Queries, node: HeaderNode): Promise<readonly Issue[]> {
-  const log = logs.get(queries) ?? createLru<string, readonly Issue[]>(MAX_BLOCKS);
+async function predictionsOf(queries: Queries, node: HeaderNode): Promise<readonly IssuedPrediction[]> {
+  const log = logs.get(queries) ?? createLru<string, readonly IssuedPrediction[]>(MAX_BLOCKS);
   logs.set(queries, log);
   const known = log.get(node.idHex);
   if (known !== undefined) return known;
-  const made = issuesIn(node, (await queries.walk.receipts(node)).receipts);
+  const made = predictionsIn(node, (await queries.walk.receipts(node)).receipts);
   log.set(node.idHex, made);
   return made;
 }
@@ -67,15 +67,15 @@ export async function* resultsDownFrom(queries: Queries, step: number): AsyncGen
 }
 
 /** Up to `count` issued predictions for the steps `from` to `to`, newest first. */
-export async function newestIssues(
+export async function newestPredictions(
   queries: Queries,
   { from = 0, to = Number.MAX_SAFE_INTEGER, count }: { from?: number; to?: number; count: number },
-): Promise<Issue[]> {
-  const found: Issue[] = [];
+): Promise<IssuedPrediction[]> {
+  const found: IssuedPrediction[] = [];
   const first = Math.max(from, (await baseOf(queries.access)).firstStep);
   for await (const node of resultsDownFrom(queries, to)) {
     if (found.length >= count) break;
-    const issues = await issuesOf(queries, node);
+    const issues = await predictionsOf(queries, node);
     for (let k = issues.length - 1; k >= 0; k--) {
       const issue = issues[k]!;
       if (issue.step < first) return found;
@@ -85,10 +85,10 @@ export async function newestIssues(
   return found;
 }
 
-/** An account's prediction in an `Issue`; null if it was not an active member then. */
+/** An account's prediction in an `IssuedPrediction`; null if it was not an active member then. */
 export async function predictionOf(
   queries: Queries,
-  issue: Issue,
+  issue: IssuedPrediction,
   account: number,
 ): Promise<Prediction | null> {
   if (account === NOBODY) return issue.community;
@@ -100,7 +100,11 @@ export async function predictionOf(
 /**
  * Price per kWh that an account paid in a settled step; null without purchases. For the community, the recorded price.
  */
-export async function realisedOf(queries: Queries, issue: Issue, account: number): Promise<number | null> {
+export async function realisedOf(
+  queries: Queries,
+  issue: IssuedPrediction,
+  account: number,
+): Promise<number | null> {
   if (account === NOBODY) return issue.inputs.settled.priceMicroEurPerKwh;
   const blocks = await Promise.all((await blocksOfStep(queries, issue.step)).map(queries.walk.receipts));
   return realisedPrice(

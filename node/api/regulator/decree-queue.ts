@@ -8,7 +8,7 @@ import { rulesOfState } from '../../protocol/versions.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { refusalOf } from '../signed-transactions.ts';
-import { foresee } from '../submit.ts';
+import { precheck } from '../submit.ts';
 
 const SEQUENCES = 65_536;
 
@@ -16,13 +16,13 @@ const SEQUENCES = 65_536;
 export function waitingDecrees(access: NodeAccess): TransactionBody[] {
   return access.core.mempool.list().flatMap(({ transaction: { body } }) => {
     if (!isDecree(kindOf(body))) return [];
-    const refused = foresee(access, body);
+    const refused = precheck(access, body);
     return refused === null || refused.code === 'ADMIN_SEQUENCE_AHEAD' ? [body] : [];
   });
 }
 
 /** How many decrees must be included before one with this sequence; negative if its turn has passed. */
-export function turnsAhead(access: NodeAccess, sequence: number): number {
+export function queuePosition(access: NodeAccess, sequence: number): number {
   const turns = (sequence - tipState(access).market().adminSequence + SEQUENCES) % SEQUENCES;
   return turns < SEQUENCES / 2 ? turns : turns - SEQUENCES;
 }
@@ -31,7 +31,7 @@ export function turnsAhead(access: NodeAccess, sequence: number): number {
 export function nextSequence(access: NodeAccess, after?: number): number {
   const taken = new Set(waitingDecrees(access).map(({ sequence }) => sequence));
   let sequence = tipState(access).market().adminSequence;
-  if (after !== undefined && turnsAhead(access, after) >= 0) sequence = (after + 1) % SEQUENCES;
+  if (after !== undefined && queuePosition(access, after) >= 0) sequence = (after + 1) % SEQUENCES;
   while (taken.has(sequence)) sequence = (sequence + 1) % SEQUENCES;
   return sequence;
 }

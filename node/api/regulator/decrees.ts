@@ -19,7 +19,7 @@ import { authorityChange, tipAuthorities } from '../authorities.ts';
 import { changedPolicy, policyAt } from '../policy-json.ts';
 import { accountOf, asOf } from '../queries.ts';
 import { lastOpenStep, refusalOf } from '../signed-transactions.ts';
-import { foresee } from '../submit.ts';
+import { precheck } from '../submit.ts';
 import { decreeDetails } from './decree-details.ts';
 import { actionOf, type DecreeFile, decodeDecreeFile, encodeDecreeFile, NO_BASIS } from './decree-file.ts';
 import { checkAgainstWaiting, nextSequence, withLatestExpiry } from './decree-queue.ts';
@@ -206,10 +206,10 @@ function checkDecree(access: NodeAccess, body: TransactionBody): void {
     });
   }
   checkAgainstWaiting(access, body);
-  const refused = foresee(access, body);
+  const refused = precheck(access, body);
   if (refused === null) return;
   const { adminSequence: sequence } = tipState(access).market();
-  const inTurn = refused.code === 'ADMIN_SEQUENCE_AHEAD' ? foresee(access, { ...body, sequence }) : refused;
+  const inTurn = refused.code === 'ADMIN_SEQUENCE_AHEAD' ? precheck(access, { ...body, sequence }) : refused;
   if (inTurn !== null) throw refusalOf(inTurn);
 }
 

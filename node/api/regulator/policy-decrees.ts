@@ -8,7 +8,7 @@ import { type PolicySchedule, scheduleOf } from '../../services/policy/schedule.
 import { equalBytes } from '../../util/bytes.ts';
 import { refusalOf } from '../signed-transactions.ts';
 import { actionOf, type DecreeFile, NO_BASIS } from './decree-file.ts';
-import { nextSequence, turnsAhead, waitingDecrees } from './decree-queue.ts';
+import { nextSequence, queuePosition, waitingDecrees } from './decree-queue.ts';
 import { basisOf, carryForward, revertsPending } from './policy-schedule.ts';
 
 const isPolicy = (body: TransactionBody): boolean => kindOf(body) === 'policy';
@@ -18,7 +18,7 @@ export const entryOf = (body: TransactionBody): PendingPolicy => payloadOf(body,
 /** The policy transactions of a file that may still be included. */
 export function openPolicies(access: NodeAccess, { earlier, transactions }: DecreeFile): Transaction[] {
   return [...earlier, ...transactions].filter(
-    ({ body }) => isPolicy(body) && turnsAhead(access, body.sequence) >= 0,
+    ({ body }) => isPolicy(body) && queuePosition(access, body.sequence) >= 0,
   );
 }
 
@@ -30,9 +30,9 @@ export function scheduleBefore(
 ): PolicySchedule {
   const state = tipState(access);
   const known = [...earlier.map(({ body }) => body), ...waitingDecrees(access)];
-  const byTurn = new Map(known.map((body) => [turnsAhead(access, body.sequence), body]));
+  const byTurn = new Map(known.map((body) => [queuePosition(access, body.sequence), body]));
   const queued = [...byTurn]
-    .filter(([turn, body]) => isPolicy(body) && turn >= 0 && turn < turnsAhead(access, sequence))
+    .filter(([turn, body]) => isPolicy(body) && turn >= 0 && turn < queuePosition(access, sequence))
     .sort(([a], [b]) => a - b)
     .map(([, body]) => entryOf(body));
   return scheduleOf(state.policy(), [...state.pendingPolicies(), ...queued]);
@@ -57,7 +57,7 @@ export function policyBodies(
   });
   const isPlain =
     bodies.length === 1 &&
-    turnsAhead(access, body.sequence) === 0 &&
+    queuePosition(access, body.sequence) === 0 &&
     !revertsPending(genesis, schedule, change);
   return { bodies, basis: isPlain ? NO_BASIS : basisOf(schedule, change.fromStep) };
 }
@@ -69,7 +69,7 @@ function checkShape(access: NodeAccess, { transactions, earlier, basis }: Decree
   const isInOrder = transactions.slice(1).every(({ body }, i) => {
     const before = transactions[i]!.body;
     return (
-      turnsAhead(access, body.sequence) > turnsAhead(access, before.sequence) &&
+      queuePosition(access, body.sequence) > queuePosition(access, before.sequence) &&
       entryOf(body).fromStep < entryOf(before).fromStep
     );
   });
@@ -97,7 +97,9 @@ export function checkPolicyFile(access: NodeAccess, file: DecreeFile, schedule: 
   const others = waitingDecrees(access).filter(
     (body) => isPolicy(body) && !own.some((mine) => equalBytes(bodyRoot(mine), bodyRoot(body))),
   );
-  if (others.some(({ sequence }) => turnsAhead(access, sequence) > turnsAhead(access, own[0]!.sequence)))
+  if (
+    others.some(({ sequence }) => queuePosition(access, sequence) > queuePosition(access, own[0]!.sequence))
+  )
     throw stale('a change that follows this one is already submitted, and may undo it');
   const count = tipState(access).pendingPolicies().length + others.length + own.length;
   if (count > MAX_PENDING) {
@@ -112,9 +114,9 @@ export function checkPolicyFile(access: NodeAccess, file: DecreeFile, schedule: 
 export function checkPolicyTurn(access: NodeAccess, { transactions }: DecreeFile): void {
   const own = transactions.map(({ body }) => body);
   const taken = new Set(
-    [...waitingDecrees(access), ...own].map(({ sequence }) => turnsAhead(access, sequence)),
+    [...waitingDecrees(access), ...own].map(({ sequence }) => queuePosition(access, sequence)),
   );
-  for (let turn = 0; turn < turnsAhead(access, own.at(-1)!.sequence); turn++) {
+  for (let turn = 0; turn < queuePosition(access, own.at(-1)!.sequence); turn++) {
     if (taken.has(turn)) continue;
     throw refusalOf({
       code: 'POLICY_ORDER',

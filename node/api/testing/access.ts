@@ -128,7 +128,7 @@ export async function createFixture(seed: number, options: FixtureOptions = {}):
     transactionStatus: (idHex: string): TransactionStatus => history.status(core(), idHex),
     reorgs: (): readonly ReorgRecord[] => history.reorgs(),
     arrivals: (): readonly ArrivalRecord[] => history.arrivals(),
-    verify: ({ to }: { to: number }) => verifyChain(core().chain, store, { to, mend: false }),
+    verify: ({ to }: { to: number }) => verifyChain(core().chain, store, { to, shouldRepair: false }),
   };
   return {
     simulation,

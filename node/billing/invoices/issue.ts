@@ -178,11 +178,11 @@ function numbering(books: Books, issueDate: string): () => string {
 
 function totalsByName({ source }: IssueRequest, { members }: PeriodTotals): Map<string, number> {
   const names = new Set(source.file.members.map(({ name }) => name));
-  const stranger = members.find(({ name }) => !names.has(name));
-  if (stranger === undefined) return new Map(members.map(({ name }, index) => [name, index]));
+  const unknownMember = members.find(({ name }) => !names.has(name));
+  if (unknownMember === undefined) return new Map(members.map(({ name }, index) => [name, index]));
   throw source.fail(
     ['members'],
-    `has no entry for "${stranger.name}" (${stranger.member})`,
+    `has no entry for "${unknownMember.name}" (${unknownMember.member})`,
     'add one with this name',
   );
 }

@@ -2,7 +2,7 @@
 import { encode } from 'uqr';
 import { centsText } from '../cents.ts';
 import type { Invoice, Issuer } from '../invoices/invoice.ts';
-import type { Speaker } from './language.ts';
+import type { InvoiceTranslator } from './language.ts';
 
 export interface Drawing {
   readonly width: number;
@@ -74,7 +74,7 @@ export function dailyChart(
   days: readonly (readonly [number, number])[],
   firstDay: number,
   title: string,
-  speaker: Speaker,
+  speaker: InvoiceTranslator,
 ): Drawing {
   const { width, height, left, top, bottom } = CHART;
   const mostWh = axisTop(Math.max(20, ...days.flat()));

@@ -5,7 +5,7 @@ import { type Invoice, type InvoiceLine, type Issue, sumOf, supplierEnergy } fro
 import { supplyVatCents } from '../invoices/lines.ts';
 import { daysBetween, daysOfMonth } from '../period.ts';
 import { type Drawing, dailyChart, paymentCode } from './drawings.ts';
-import { type Speaker, speakerOf } from './language.ts';
+import { type InvoiceTranslator, translatorOf } from './language.ts';
 
 export interface Field {
   readonly name: string;
@@ -22,7 +22,7 @@ export interface TableRow {
 
 export interface InvoiceView {
   readonly language: string;
-  readonly speaker: Speaker;
+  readonly speaker: InvoiceTranslator;
   readonly title: string;
   readonly period: string;
   /** The first line is the name. */
@@ -42,7 +42,7 @@ export interface InvoiceView {
 interface Context {
   readonly issue: Issue;
   readonly invoice: Invoice;
-  readonly speaker: Speaker;
+  readonly speaker: InvoiceTranslator;
   readonly isDraft: boolean;
 }
 
@@ -159,7 +159,7 @@ function dueOf(context: Context): InvoiceView['due'] {
 }
 
 function energyFields({ issue: { terms }, invoice, speaker }: Context): Field[] {
-  const field = (key: Parameters<Speaker['say']>[0], wh: number, isBold = false): Field => ({
+  const field = (key: Parameters<InvoiceTranslator['say']>[0], wh: number, isBold = false): Field => ({
     name: speaker.say(key),
     value: `${speaker.kwh(wh)} kWh`,
     isBold,
@@ -267,7 +267,7 @@ function noticesOf({ issue, invoice, speaker, isDraft }: Context): string[] {
 }
 
 export function viewOf(issue: Issue, invoice: Invoice, { isDraft = false } = {}): InvoiceView {
-  const speaker = speakerOf(invoice.language, issue.terms.currency);
+  const speaker = translatorOf(invoice.language, issue.terms.currency);
   const { say, date } = speaker;
   const context = { issue, invoice, speaker, isDraft };
   const { issuer } = issue;

@@ -13,21 +13,28 @@ import {
   MAX_HEADERS,
 } from '../../protocol/wire.ts';
 import { equalBytes } from '../../util/bytes.ts';
-import { underChecked } from '../block-tree.ts';
+import { withVerifiedSignature } from '../block-tree.ts';
 import type { PersistBatch } from '../events.ts';
 import { ifReadable } from '../header-archive.ts';
 import { emit, type Machine } from '../machine.ts';
 import { persist } from '../persist.ts';
 import { SNAPSHOT_INTERVAL } from '../snapshots.ts';
 import type { Outcome, Source, Task } from './downloads.ts';
-import { compare, isCurrent, mayWin, ownJustified, type Rival, rivalFrom } from './rival.ts';
-import { ask, askStatus, type Branch, search, walk } from './search.ts';
+import {
+  type CompetingBranch,
+  compare,
+  competingBranchFrom,
+  isCurrent,
+  mayWin,
+  ownJustified,
+} from './rival.ts';
+import { type Branch, requestFromPeer, requestStatus, search, walk } from './search.ts';
 import { type Executed, switchBranch } from './switch.ts';
 
 interface Download {
   readonly machine: Machine;
   readonly source: Source;
-  readonly rival: Rival;
+  readonly rival: CompetingBranch;
   last: Executed;
   /** The last two states at snapshot heights. A restart begins at the older, so that it can reorganise near the tip. */
   snapshots: [Executed, Executed];
@@ -37,7 +44,7 @@ interface Download {
 export function* followDeepFork(machine: Machine, source: Source): Task<Outcome> {
   const { chain } = source;
   if (chain.safeMode() !== null) return 'done';
-  const claim = yield* askStatus(source);
+  const claim = yield* requestStatus(source);
   if (claim === null) return 'failed';
   if (claim.justifiedHeight > ownJustified(chain)) {
     yield* followBranch(machine, source, { claim, limit: LIMIT_ALONG_WITNESS });
@@ -61,7 +68,7 @@ function* followBranch(machine: Machine, source: Source, branch: Branch): Task<v
   if (isBetter) emit(machine, { type: 'notify', notice: { type: 'deepFork', peer, forkHeight } });
   const origin = yield* loadOrigin(source, forkHeight);
   if (origin === null) return;
-  const rival = rivalFrom(origin.node);
+  const rival = competingBranchFrom(origin.node);
   const download: Download = { machine, source, rival, last: origin, snapshots: [origin, origin] };
   yield* walk(source, branch, rival, (nodes) => executeAll(download, nodes));
 }
@@ -86,7 +93,7 @@ function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boo
       BlocksRequest,
       wanted.map(({ id }) => id),
     );
-    const blocks = yield* ask(source, 'blocks', request, BlocksAnswer);
+    const blocks = yield* requestFromPeer(source, 'blocks', request, BlocksAnswer);
     if (blocks === null || blocks.length === 0 || !isCurrent(source.chain, rival)) return true;
     if (
       !blocks.every(
@@ -112,7 +119,7 @@ function executeAndStage(
   const staged: Pick<PersistBatch, 'blocks' | 'snapshots'> = { blocks: [], snapshots: [] };
   for (const [i, given] of blocks.entries()) {
     const node = nodes[i]!;
-    const block = underChecked(node, given);
+    const block = withVerifiedSignature(node, given);
     const child = { node, block, isKnown: machine.mempool.isKnown };
     const execution = source.chain.executeOn(download.last.state, child);
     if (isViolation(execution)) {

@@ -17,7 +17,7 @@ import type { HeaderRefusal } from '../headers.ts';
 /** Covers one response (512) and the vote window below it (720). */
 const KEPT_HEADERS = 1536;
 
-export interface Rival {
+export interface CompetingBranch {
   /** The last header so far. Until `fork` is set it is on the main chain. */
   top: HeaderNode;
   /** The last common block, and the id of the rival's block after it. */
@@ -26,7 +26,11 @@ export interface Rival {
   readonly recent: HeaderNode[];
 }
 
-export const rivalFrom = (common: HeaderNode): Rival => ({ top: common, fork: null, recent: [] });
+export const competingBranchFrom = (common: HeaderNode): CompetingBranch => ({
+  top: common,
+  fork: null,
+  recent: [],
+});
 
 const DISCARDED: HeaderSource = {
   at(height) {
@@ -41,7 +45,7 @@ const DISCARDED: HeaderSource = {
 /** Appends the child of `rival.top`. Null: it is now the top. */
 export function extend(
   chain: Chain,
-  rival: Rival,
+  rival: CompetingBranch,
   signed: SignedHeader,
   nowMs: number,
 ): HeaderRefusal | null {
@@ -66,7 +70,7 @@ export function extend(
 }
 
 /** False once the main chain has moved so that the rival no longer forks where it did, or may not replace it. */
-export function isCurrent(chain: Chain, { top, fork }: Rival): boolean {
+export function isCurrent(chain: Chain, { top, fork }: CompetingBranch): boolean {
   const mainAt = (height: number) => ifReadable(() => chain.mainChainAt(height));
   const common = fork?.node ?? top;
   if (mainAt(common.height) !== common) return false;
@@ -87,7 +91,7 @@ export function mayWin(chain: Chain, claim: Status, forkHeight = Number.POSITIVE
  * The fork choice between the main chain and the rival up to `node`. `witness`: the main chain stays, but the rival
  * justifies more of their common part.
  */
-export function compare(chain: Chain, rival: Rival, node: HeaderNode): 'better' | 'witness' | null {
+export function compare(chain: Chain, rival: CompetingBranch, node: HeaderNode): 'better' | 'witness' | null {
   const forkHeight = rival.fork?.node.height ?? node.height;
   if (node.height <= forkHeight) return null;
   const [own, justified] = [ownJustified(chain), chain.justifiedHeight(node)];

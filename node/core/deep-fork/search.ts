@@ -9,7 +9,7 @@ import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
 import { ownStatus } from '../sync-messages.ts';
 import type { Source, Task } from './downloads.ts';
-import { compare, extend, isCurrent, mayWin, type Rival, rivalFrom } from './rival.ts';
+import { type CompetingBranch, compare, competingBranchFrom, extend, isCurrent, mayWin } from './rival.ts';
 
 /** A download takes hundreds of requests, and must survive a lossy link. */
 const ATTEMPTS = 6;
@@ -33,7 +33,7 @@ export function endsBelowDeepFork(
 }
 
 /** Null: no response, or a malformed one. */
-export function* ask<T>(
+export function* requestFromPeer<T>(
   source: Source,
   protocol: Protocol,
   bytes: Uint8Array,
@@ -49,21 +49,21 @@ export function* ask<T>(
   return null;
 }
 
-export function askStatus(source: Source): Task<Status | null> {
-  return ask(source, 'status', ownStatus(source.chain), Status);
+export function requestStatus(source: Source): Task<Status | null> {
+  return requestFromPeer(source, 'status', ownStatus(source.chain), Status);
 }
 
 /** Follows the branch, calling `visit` after each response, until it returns true or the branch ends or cannot win. */
 export function* walk(
   source: Source,
   { claim, limit }: Branch,
-  rival: Rival,
+  rival: CompetingBranch,
   visit: (nodes: HeaderNode[]) => Task<boolean> | boolean,
 ): Task<void> {
   const { chain } = source;
   while (mayWin(chain, claim, rival.fork?.node.height)) {
     const request = encode(HeadersRequest, { locator: [rival.top.id], limit });
-    const headers = yield* ask(source, 'headers', request, HeadersAnswer);
+    const headers = yield* requestFromPeer(source, 'headers', request, HeadersAnswer);
     if (headers === null || !isCurrent(chain, rival)) return;
     const nodes = link(source, rival, headers);
     if (!isCurrent(chain, rival)) return;
@@ -74,7 +74,7 @@ export function* walk(
 }
 
 /** The nodes of the headers up to the first that cannot be used. */
-function link(source: Source, rival: Rival, headers: readonly SignedHeader[]): HeaderNode[] {
+function link(source: Source, rival: CompetingBranch, headers: readonly SignedHeader[]): HeaderNode[] {
   const nodes: HeaderNode[] = [];
   for (const signed of headers) {
     // The peer does not hold the requested block, or has left it since.
@@ -99,7 +99,7 @@ export function* search(
   wanted: readonly Finding['verdict'][],
 ): Task<Finding | null> {
   const { chain } = source;
-  const rival = rivalFrom(chain.final());
+  const rival = competingBranchFrom(chain.final());
   let finding: Finding | null = null;
   yield* walk(source, branch, rival, (nodes) => {
     const verdicts = nodes.map((node) => compare(chain, rival, node));

@@ -13,7 +13,7 @@ import { type Transaction, Transactions } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
 import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
-import { concerns, NO_ACCOUNT } from './scope.ts';
+import { isSignedBy, NO_ACCOUNT } from './scope.ts';
 
 /** A block with the data needed to prove its parts, built once for all requests. */
 export interface ServedBlock {
@@ -52,7 +52,7 @@ export function transactionGindex(index: number): bigint {
 export function ownTransactions({ transactions, tree }: ServedBlock, account: number): ProvenTransaction[] {
   if (account === NO_ACCOUNT) return [];
   return transactions.flatMap((transaction, index) =>
-    concerns(transaction.body, account)
+    isSignedBy(transaction.body, account)
       ? [{ index, transaction, branch: tree.getSingleProof(transactionGindex(index)) }]
       : [],
   );

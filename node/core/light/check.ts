@@ -8,7 +8,7 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { HeaderBody, SignedHeader } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { transactionGindex } from './answer.ts';
-import { concerns } from './scope.ts';
+import { isSignedBy } from './scope.ts';
 
 /** Null: the block holds these transactions, and the member signed them. */
 export function checkOwn(
@@ -20,7 +20,7 @@ export function checkOwn(
     const proof = { leaf: transactionId(transaction), gindex: transactionGindex(index), branch };
     const isProven = verifyBranch({ ...proof, root: transactionsRoot });
     if (!isProven) return violation('PEER_PROOF', 'invalid transaction inclusion proof');
-    if (!concerns(transaction.body, account))
+    if (!isSignedBy(transaction.body, account))
       return violation('PEER_PROOF', 'the proof covers transactions of other accounts');
   }
   return null;

@@ -15,11 +15,18 @@ import { readState } from '../../protocol/state-parts.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { endsBelowDeepFork } from '../deep-fork/search.ts';
-import { askFrom, locatorOf } from '../locator.ts';
+import { headerRequestStart, locatorOf } from '../locator.ts';
 import { checkFacts, checkOwn, executionOf } from './check.ts';
-import { type Asked, ask, type FullPeer, type LightBlock, type LightMachine, penalise } from './machine.ts';
+import {
+  type FullPeer,
+  type LightBlock,
+  type LightMachine,
+  type PendingRequest,
+  penalise,
+  sendRequest,
+} from './machine.ts';
 import { ownOrders } from './own-orders.ts';
-import { notHeld, provenState } from './proven-state.ts';
+import { notStoredError, provenState } from './proven-state.ts';
 import { isAvoided } from './rewind.ts';
 import { NO_ACCOUNT, scopeAfter } from './scope.ts';
 
@@ -29,10 +36,10 @@ export function followWaitMs({ genesis }: Pick<ChainRules, 'genesis'>): number {
 }
 
 const ANSWER_LIMIT_MS = 10_000;
-const REST_AFTER_FAILURE_MS = 2000;
-const REST_WITHOUT_NEWS_MS = 500;
+const FAILURE_BACKOFF_MS = 2000;
+const IDLE_POLL_MS = 500;
 
-type Following = Extract<Asked, { kind: 'follow' }>;
+type PendingFollow = Extract<PendingRequest, { kind: 'follow' }>;
 
 /** Queries the next peer in round-robin order, unless a follow request is pending. */
 export function followNext(machine: LightMachine, peers: readonly FullPeer[]): void {
@@ -48,14 +55,14 @@ export function followNext(machine: LightMachine, peers: readonly FullPeer[]): v
   const again = unconfirmed(machine, next.peer, account);
   const bytes = encode(FollowRequest, {
     account,
-    locator: locatorOf(chain, askFrom(chain, next.reached)),
+    locator: locatorOf(chain, headerRequestStart(chain, next.reached)),
     told: next.told,
     wantsState: hasState(machine, best) ? 0 : 1,
     membersRoot: machine.members.root,
     again: again.map(({ id }) => id),
   });
   const timeoutMs = followWaitMs(chain.rules) + ANSWER_LIMIT_MS;
-  ask(machine, { kind: 'follow', peer: next.peer, account, again }, { bytes, timeoutMs });
+  sendRequest(machine, { kind: 'follow', peer: next.peer, account, again }, { bytes, timeoutMs });
 }
 
 export function hasState({ blocks }: LightMachine, node: HeaderNode): boolean {
@@ -73,28 +80,28 @@ function unconfirmed({ blocks }: LightMachine, peer: string, account: number): H
 }
 
 /** Applies the proven contents of a response. A peer that sends an invalid proof is banned. */
-export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: Uint8Array | null): void {
+export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, bytes: Uint8Array | null): void {
   const peer = machine.peers.get(asked.peer);
   const { monoMs } = machine.now;
   if (bytes === null) {
-    if (peer !== undefined) peer.restUntilMs = monoMs + REST_AFTER_FAILURE_MS;
+    if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
     return;
   }
   const answer = decode(FollowAnswer, bytes);
   if (answer === null || answer.facts.length !== answer.headers.length) {
-    if (peer !== undefined) peer.restUntilMs = monoMs + REST_AFTER_FAILURE_MS;
+    if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
     return penalise(machine, asked.peer, 50, violation('PEER_MALFORMED', 'malformed follow response'));
   }
   const before = machine.blocks.size;
   // Back off unless the whole response is processed, so that unusable data is not requested again at once.
-  if (peer !== undefined) peer.restUntilMs = monoMs + REST_WITHOUT_NEWS_MS;
+  if (peer !== undefined) peer.restUntilMs = monoMs + IDLE_POLL_MS;
   for (const [i, signed] of answer.headers.entries()) {
-    if (!learn(machine, asked, { signed, facts: answer.facts[i]! })) return;
+    if (!importBlock(machine, asked, { signed, facts: answer.facts[i]! })) return;
   }
-  for (const state of answer.state) if (!learnState(machine, asked, state)) return;
+  for (const state of answer.state) if (!importState(machine, asked, state)) return;
   for (const [i, node] of asked.again.entries()) {
-    const said = answer.again[i];
-    if (said?.isKnown === 1 && !compare(machine, asked, { node, own: said.own })) return;
+    const recheck = answer.again[i];
+    if (recheck?.isKnown === 1 && !compare(machine, asked, { node, own: recheck.own })) return;
   }
   if (peer === undefined) return;
   peer.told = answer.tip;
@@ -107,9 +114,9 @@ export function onFollowAnswer(machine: LightMachine, asked: Following, bytes: U
 }
 
 /** Adds a header with its facts; false stops processing of this response. */
-function learn(
+function importBlock(
   machine: LightMachine,
-  { peer, account }: Following,
+  { peer, account }: PendingFollow,
   { signed, facts }: { signed: SignedHeader; facts: BlockFacts },
 ): boolean {
   const { chain, now } = machine;
@@ -130,7 +137,7 @@ function learn(
   const { node } = result;
   const unknown = new Proxy({} as LightBlock['execution']['state'], {
     get() {
-      throw notHeld(`the state after block ${node.height}`);
+      throw notStoredError(`the state after block ${node.height}`);
     },
   });
   const execution = executionOf(signed, facts, unknown);
@@ -143,7 +150,7 @@ function learn(
   return true;
 }
 
-function learnState(machine: LightMachine, { peer, account }: Following, facts: StateFacts): boolean {
+function importState(machine: LightMachine, { peer, account }: PendingFollow, facts: StateFacts): boolean {
   const { chain, blocks, accountKey } = machine;
   const { genesis, genesisRoot } = chain.rules;
   const known = blocks.get(toHex(facts.block));
@@ -173,7 +180,7 @@ function learnState(machine: LightMachine, { peer, account }: Following, facts: 
 /** Cross-checks two peers' reports of a block, and penalises a peer that omitted a transaction the other proves. */
 function compare(
   machine: LightMachine,
-  { peer, account }: Following,
+  { peer, account }: PendingFollow,
   { node, own }: { node: HeaderNode; own: readonly ProvenTransaction[] },
 ): boolean {
   const wrong = checkOwn(node.signed.header.body, own, account);

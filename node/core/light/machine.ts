@@ -37,7 +37,7 @@ export interface FullPeer {
 }
 
 /** An own transaction awaiting inclusion. */
-export interface Sending {
+export interface PendingSubmission {
   readonly transaction: Transaction;
   /** The submit request awaiting the result; null once answered. */
   requestId: number | null;
@@ -48,7 +48,7 @@ export interface Sending {
   againAtMs: number;
 }
 
-export type Asked =
+export type PendingRequest =
   | { kind: 'follow'; peer: string; account: number; again: HeaderNode[] }
   | { kind: 'submit'; peer: string; ids: string[] };
 
@@ -63,8 +63,8 @@ export interface LightMachine {
   readonly accountKey: Uint8Array | null;
   readonly peers: Map<string, FullPeer>;
   readonly blocks: Map<string, LightBlock>;
-  readonly sending: Map<string, Sending>;
-  readonly asked: Map<number, Asked>;
+  readonly sending: Map<string, PendingSubmission>;
+  readonly asked: Map<number, PendingRequest>;
   /** Blocks for which a second peer proved transactions that the first omitted. */
   readonly corrected: LightBlock[];
   members: KnownMembers;
@@ -95,9 +95,9 @@ export function clockMs({ chain }: LightMachine): number {
 }
 
 /** Sends a request and records it, so that its response can be matched. */
-export function ask(
+export function sendRequest(
   machine: LightMachine,
-  asked: Asked,
+  asked: PendingRequest,
   request: { bytes: Uint8Array; timeoutMs: number },
 ): void {
   const requestId = machine.nextRequestId++;

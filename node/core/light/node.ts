@@ -16,17 +16,17 @@ import { type Chain, createChain } from '../chain.ts';
 import { createDeepForks } from '../deep-fork/downloads.ts';
 import type { AbandonedBranch, CoreEvent } from '../events.ts';
 import type { HeaderArchive } from '../header-archive.ts';
-import { createLeftChain } from '../left-chain.ts';
+import { createReorgedTransactions } from '../left-chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from '../limits.ts';
 import { noStats } from '../machine.ts';
 import { createMempool } from '../mempool.ts';
 import type { Core } from '../node.ts';
 import { followNext, hasState, onFollowAnswer } from './following.ts';
 import { clockMs, emit, type LightBlock, type LightMachine } from './machine.ts';
-import { memberState, notHeld } from './proven-state.ts';
+import { memberState, notStoredError } from './proven-state.ts';
 import { rewindToDeepFork } from './rewind.ts';
 import { NO_ACCOUNT } from './scope.ts';
-import { expire, included, onSubmit, onSubmitAnswer, sendAgain, submitDue } from './submissions.ts';
+import { expire, included, onSubmit, onSubmitAnswer, requeue, submitDue } from './submissions.ts';
 
 export interface LightCoreOptions {
   rules: ChainRules;
@@ -58,7 +58,7 @@ export interface LightCore extends Core {
 const RECENT_BLOCKS = 128;
 
 const never = (): never => {
-  throw notHeld('block bodies');
+  throw notStoredError('block bodies');
 };
 
 export function createLightCore(options: LightCoreOptions): LightCore {
@@ -85,7 +85,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     step(event, now) {
       machine.now = now;
       machine.effects = [];
-      forget(machine);
+      pruneBlocks(machine);
       handle(machine, event);
       if (machine.switchBatch === null) {
         catchUp(machine);
@@ -156,7 +156,7 @@ function lightChain({ chain, blocks }: LightMachine): Chain {
     block: (idHex) => blocks.get(idHex)?.block,
     execution(node) {
       const known = blocks.get(node.idHex);
-      if (known === undefined) throw notHeld(`the state after block ${node.height}`);
+      if (known === undefined) throw notStoredError(`the state after block ${node.height}`);
       return known.execution;
     },
   };
@@ -225,7 +225,7 @@ function advance(machine: LightMachine): void {
   if (connected.length + corrected.length > 0) {
     const blocks = connected.map((node) => machine.blocks.get(node.idHex)!);
     settle(machine, [...corrected, ...blocks], disconnected);
-    tell(machine, [...corrected, ...blocks], disconnected);
+    emitTipChange(machine, [...corrected, ...blocks], disconnected);
   }
   expire(machine);
 }
@@ -237,14 +237,14 @@ function settle(
   disconnected: readonly HeaderNode[],
 ): void {
   const { mempool, chain, now } = machine;
-  const left = createLeftChain();
+  const left = createReorgedTransactions();
   for (const { idHex } of disconnected) {
     for (const transaction of machine.blocks.get(idHex)?.block.transactions ?? []) {
       mempool.release(transaction);
       const { state } = chain.execution(chain.tip());
       const at = { state, clockMs: clockMs(machine), nowMs: now.wallMs };
       const admission = mempool.add(transaction, at);
-      if (admission.outcome === 'added') sendAgain(machine, transaction);
+      if (admission.outcome === 'added') requeue(machine, transaction);
       left.readmitted(transaction, admission);
     }
   }
@@ -279,7 +279,11 @@ function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
   });
 }
 
-function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected: HeaderNode[]): void {
+function emitTipChange(
+  machine: LightMachine,
+  blocks: readonly LightBlock[],
+  disconnected: HeaderNode[],
+): void {
   persist(machine, blocks);
   const finalHeight = machine.chain.final().height;
   const connected = blocks.map(({ node, block, execution }) => ({ node, block, execution }));
@@ -287,7 +291,7 @@ function tell(machine: LightMachine, blocks: readonly LightBlock[], disconnected
 }
 
 /** Runs at the event after a batch, because the store reads the batch's facts from `blocks`. */
-function forget(machine: LightMachine): void {
+function pruneBlocks(machine: LightMachine): void {
   const { chain, blocks } = machine;
   if (machine.trimmedAtBatch === machine.nextBatch) return;
   machine.trimmedAtBatch = machine.nextBatch;

@@ -13,7 +13,7 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { Miner } from '../../protocol/types.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
-export function notHeld(what: string): WattmeshError {
+export function notStoredError(what: string): WattmeshError {
   return new WattmeshError({
     code: 'LIGHT_DISABLED',
     message: `a light node does not store ${what}`,
@@ -27,7 +27,7 @@ function partial(known: Partial<StateStore>, when = ''): StateStore {
     get(target, name, receiver) {
       const held = Reflect.get(target, name, receiver) as unknown;
       if (held !== undefined || typeof name === 'symbol' || name === 'then') return held;
-      throw notHeld(`the part "${name}" of the state${when}`);
+      throw notStoredError(`the part "${name}" of the state${when}`);
     },
   });
 }
@@ -60,7 +60,7 @@ export function provenState(
   const { miners, genesisRoot } = given;
   const ofAccount = (index: number) => {
     const found = accountParts(parts, index);
-    if (found === null) throw notHeld('other accounts');
+    if (found === null) throw notStoredError('other accounts');
     return found;
   };
   return partial({

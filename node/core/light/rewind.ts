@@ -5,13 +5,13 @@ import { MAX_HEADERS } from '../../protocol/wire.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import type { Outcome, Source, Task } from '../deep-fork/downloads.ts';
 import { mayWin } from '../deep-fork/rival.ts';
-import { askStatus, search } from '../deep-fork/search.ts';
+import { requestStatus, search } from '../deep-fork/search.ts';
 import { abandonedAbove } from '../deep-fork/switch.ts';
 import { emit, type LightMachine } from './machine.ts';
 
 export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<Outcome> {
   const { chain, peer } = source;
-  const claim = yield* askStatus(source);
+  const claim = yield* requestStatus(source);
   if (claim === null) return 'failed';
   if (!mayWin(chain, claim)) return 'done';
   const finding = yield* search(source, { claim, limit: MAX_HEADERS }, ['better']);

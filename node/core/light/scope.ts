@@ -17,7 +17,7 @@ export function scopeAfter(genesis: Genesis, node: HeaderNode, account: number):
 }
 
 /** Whether a member signed a transaction, alone or with another. */
-export function concerns(body: TransactionBody, account: number): boolean {
+export function isSignedBy(body: TransactionBody, account: number): boolean {
   switch (KINDS[kindOf(body)].signer) {
     case 'member':
     case 'meter':

@@ -6,16 +6,24 @@ import type { Transaction } from '../../protocol/types.ts';
 import { MAX_BATCH, TransactionBatch } from '../../protocol/wire.ts';
 import type { ErrorCode } from '../../util/error-codes/registry.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
-import { type Asked, ask, clockMs, emit, type FullPeer, type LightMachine, penalise } from './machine.ts';
+import {
+  clockMs,
+  emit,
+  type FullPeer,
+  type LightMachine,
+  type PendingRequest,
+  penalise,
+  sendRequest,
+} from './machine.ts';
 
 /** Block spacings after which a transaction that is not yet included is sent to another peer. */
-const AGAIN_SPACINGS = 4;
+const RESEND_SPACINGS = 4;
 /** Two full nodes must refuse: one alone may lie, or be behind. */
 const REFUSALS = 2;
 const RETRY_MS = 1000;
 
 /** The transaction, or another for its slot, is already on the chain or in a full node's mempool: await a block. */
-const IS_THERE: ReadonlySet<string> = new Set(['TX_DUPLICATE']);
+const ALREADY_KNOWN: ReadonlySet<string> = new Set(['TX_DUPLICATE']);
 
 export function onSubmit(machine: LightMachine, requestId: number, transaction: Transaction): void {
   const { chain, mempool, sending, now } = machine;
@@ -31,7 +39,7 @@ export function onSubmit(machine: LightMachine, requestId: number, transaction: 
 }
 
 /** Requeues a transaction whose block left the main chain. */
-export function sendAgain({ sending, now }: LightMachine, transaction: Transaction): void {
+export function requeue({ sending, now }: LightMachine, transaction: Transaction): void {
   const entry = { transaction, requestId: null, asked: new Set<string>(), refusals: 0 };
   sending.set(transactionIdHex(transaction), { ...entry, againAtMs: now.monoMs });
 }
@@ -45,7 +53,7 @@ export function submitDue(machine: LightMachine, peers: readonly FullPeer[]): vo
   const able = fresh.length > 0 ? fresh : peers;
   const chosen = able[rng.below(Math.max(1, able.length))];
   for (const [, entry] of due) {
-    const waitMs = chosen === undefined ? RETRY_MS : AGAIN_SPACINGS * chain.rules.genesis.params.spacingMs;
+    const waitMs = chosen === undefined ? RETRY_MS : RESEND_SPACINGS * chain.rules.genesis.params.spacingMs;
     entry.againAtMs = now.monoMs + waitMs;
     if (chosen !== undefined) entry.asked.add(chosen.peer);
   }
@@ -55,12 +63,12 @@ export function submitDue(machine: LightMachine, peers: readonly FullPeer[]): vo
     due.map(([, { transaction }]) => transaction),
   );
   const ids = due.map(([idHex]) => idHex);
-  ask(machine, { kind: 'submit', peer: chosen.peer, ids }, { bytes, timeoutMs: REQUEST_TIMEOUT_MS });
+  sendRequest(machine, { kind: 'submit', peer: chosen.peer, ids }, { bytes, timeoutMs: REQUEST_TIMEOUT_MS });
 }
 
 export function onSubmitAnswer(
   machine: LightMachine,
-  { peer, ids }: Extract<Asked, { kind: 'submit' }>,
+  { peer, ids }: Extract<PendingRequest, { kind: 'submit' }>,
   bytes: Uint8Array | null,
 ): void {
   const answer = bytes === null ? null : decode(SubmitAnswer, bytes);
@@ -71,14 +79,14 @@ export function onSubmitAnswer(
   for (const [i, idHex] of ids.entries()) {
     const entry = machine.sending.get(idHex);
     if (entry === undefined) continue;
-    const told = answer?.[i];
-    if (told === undefined) {
+    const outcome = answer?.[i];
+    if (outcome === undefined) {
       entry.againAtMs = machine.now.monoMs + RETRY_MS;
       continue;
     }
-    const code = text.decode(told.code);
-    if (code === '' || IS_THERE.has(code)) heard(machine, idHex, null);
-    else refused(machine, idHex, violation(code as ErrorCode, text.decode(told.message)));
+    const code = text.decode(outcome.code);
+    if (code === '' || ALREADY_KNOWN.has(code)) reportResult(machine, idHex, null);
+    else refused(machine, idHex, violation(code as ErrorCode, text.decode(outcome.message)));
   }
 }
 
@@ -89,17 +97,17 @@ function refused(machine: LightMachine, idHex: string, broken: Violation): void 
     entry.againAtMs = machine.now.monoMs;
     return;
   }
-  const hadHeard = entry.requestId === null;
-  heard(machine, idHex, broken);
+  const wasReported = entry.requestId === null;
+  reportResult(machine, idHex, broken);
   machine.sending.delete(idHex);
   machine.mempool.remove(idHex);
   const { transaction } = entry;
-  if (hadHeard)
+  if (wasReported)
     emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: broken } });
 }
 
 /** Reports the result to the transaction's submitter, at most once. */
-function heard(machine: LightMachine, idHex: string, broken: Violation | null): void {
+function reportResult(machine: LightMachine, idHex: string, broken: Violation | null): void {
   const entry = machine.sending.get(idHex)!;
   if (entry.requestId === null) return;
   emit(machine, { type: 'submitted', requestId: entry.requestId, idHex, violation: broken });
@@ -109,7 +117,7 @@ function heard(machine: LightMachine, idHex: string, broken: Violation | null): 
 /** Handles a transaction whose inclusion is proven. */
 export function included(machine: LightMachine, transaction: Transaction): void {
   const idHex = transactionIdHex(transaction);
-  if (machine.sending.has(idHex)) heard(machine, idHex, null);
+  if (machine.sending.has(idHex)) reportResult(machine, idHex, null);
   machine.sending.delete(idHex);
   machine.mempool.include(transaction);
 }
@@ -118,7 +126,7 @@ export function included(machine: LightMachine, transaction: Transaction): void 
 export function expire(machine: LightMachine): void {
   for (const { transaction, idHex, receivedMs } of machine.mempool.expire(clockMs(machine))) {
     const late = violation('TX_EXPIRED', 'its window closed before a block included it');
-    if (machine.sending.has(idHex)) heard(machine, idHex, late);
+    if (machine.sending.has(idHex)) reportResult(machine, idHex, late);
     machine.sending.delete(idHex);
     emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: late, receivedMs } });
   }

@@ -1,6 +1,6 @@
 /** Building blocks of the page's cards. */
 import type { ReactNode } from 'react';
-import type { Voice } from './voice.ts';
+import type { HomeLocale } from './voice.ts';
 
 export function Card({ title, children }: { title: string; children: ReactNode }) {
   return (
@@ -24,7 +24,11 @@ export function Row({ label, value, tone }: { label: string; value: string; tone
 }
 
 /** A cost row, or an income row if the amount is negative. */
-export function MoneyRow(given: { voice: Voice; labels: { cost: string; income: string }; cents: number }) {
+export function MoneyRow(given: {
+  voice: HomeLocale;
+  labels: { cost: string; income: string };
+  cents: number;
+}) {
   const { voice, labels, cents } = given;
   return <Row label={cents < 0 ? labels.income : labels.cost} value={voice.money(cents)} />;
 }

@@ -2,11 +2,19 @@
 import type { HomeDocument, HomeEnergy, HomeMonth, HomePrice } from '../../rpc/home/document.ts';
 import { bestHours, type Hours } from './best-hours.ts';
 import { Card, Row } from './card.tsx';
-import type { Voice } from './voice.ts';
+import type { HomeLocale } from './voice.ts';
 
 const QUARTERS_PER_LABEL = 24;
 
-export function EnergyCard({ voice, month, energy }: { voice: Voice; month: HomeMonth; energy: HomeEnergy }) {
+export function EnergyCard({
+  voice,
+  month,
+  energy,
+}: {
+  voice: HomeLocale;
+  month: HomeMonth;
+  energy: HomeEnergy;
+}) {
   const { words } = voice;
   const { sunWh, toNeighboursWh, toGridWh } = energy;
   const sources = [
@@ -49,7 +57,7 @@ function PriceBars({
   prices,
   cheapest,
 }: {
-  voice: Voice;
+  voice: HomeLocale;
   prices: readonly HomePrice[];
   cheapest: Hours;
 }) {
@@ -86,7 +94,7 @@ function PriceBars({
   );
 }
 
-export function HoursCard({ voice, prices }: { voice: Voice; prices: HomeDocument['prices'] }) {
+export function HoursCard({ voice, prices }: { voice: HomeLocale; prices: HomeDocument['prices'] }) {
   const { words } = voice;
   if (prices === 'private') {
     return (

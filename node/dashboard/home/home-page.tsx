@@ -6,11 +6,11 @@ import { post, useHome } from './client.ts';
 import { EnergyCard, HoursCard } from './energy-cards.tsx';
 import { LoginForm } from './login-form.tsx';
 import { InvoicesCard, OweCard, SavingCard } from './money-cards.tsx';
-import { LANGUAGES, type Language, languageOf, type Voice, voiceOf } from './voice.ts';
+import { type HomeLocale, homeLocaleOf, LANGUAGES, type Language, languageOf } from './voice.ts';
 
 const LANGUAGE_KEY = 'wattmesh-language';
 
-function Tasks({ voice, texts }: { voice: Voice; texts: readonly string[] }) {
+function Tasks({ voice, texts }: { voice: HomeLocale; texts: readonly string[] }) {
   return (
     <Card title={voice.words.tasksTitle}>
       {texts.length === 0 && <p>{voice.words.noTasks}</p>}
@@ -24,7 +24,7 @@ function Tasks({ voice, texts }: { voice: Voice; texts: readonly string[] }) {
 }
 
 /** Tasks come first if there are any, and otherwise last. */
-function Cards({ voice, home }: { voice: Voice; home: HomeDocument }) {
+function Cards({ voice, home }: { voice: HomeLocale; home: HomeDocument }) {
   const { words } = voice;
   const { figures } = home;
   if (typeof figures === 'string') return <p className="card">{words[figures]}</p>;
@@ -99,7 +99,7 @@ export function HomePage() {
           </p>
         )}
         {status === 'login' && <LoginForm words={words} onLogin={reload} />}
-        {home !== null && <Cards voice={voiceOf(language, home)} home={home} />}
+        {home !== null && <Cards voice={homeLocaleOf(language, home)} home={home} />}
       </main>
       <footer>
         {needsLogin && (

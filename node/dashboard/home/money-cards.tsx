@@ -1,9 +1,9 @@
 /** The saving, the amount owed and the invoices. */
 import type { HomeAccount, HomeMonth } from '../../rpc/home/document.ts';
 import { Card, MoneyRow } from './card.tsx';
-import type { Voice } from './voice.ts';
+import type { HomeLocale } from './voice.ts';
 
-export function SavingCard({ voice, month }: { voice: Voice; month: HomeMonth }) {
+export function SavingCard({ voice, month }: { voice: HomeLocale; month: HomeMonth }) {
   const { words } = voice;
   const { saving } = month;
   const name = voice.month(month.month);
@@ -30,7 +30,7 @@ export function SavingCard({ voice, month }: { voice: Voice; month: HomeMonth })
   );
 }
 
-export function OweCard({ voice, account }: { voice: Voice; account: HomeAccount }) {
+export function OweCard({ voice, account }: { voice: HomeLocale; account: HomeAccount }) {
   const { words } = voice;
   const { openNanoEur, notInvoicedNanoEur } = account;
   return (
@@ -52,7 +52,7 @@ export function OweCard({ voice, account }: { voice: Voice; account: HomeAccount
   );
 }
 
-function savingText(voice: Voice, { saving }: HomeMonth): string {
+function savingText(voice: HomeLocale, { saving }: HomeMonth): string {
   const { words, money } = voice;
   if (!('savingNanoEur' in saving)) return words.seeInvoice;
   const cents = voice.cents(saving.savingNanoEur);
@@ -60,14 +60,14 @@ function savingText(voice: Voice, { saving }: HomeMonth): string {
   return saving.basis === 'final' ? text : `${text} (${words.notFinal})`;
 }
 
-function invoiceText(voice: Voice, { invoicedNanoEur }: HomeMonth): string {
+function invoiceText(voice: HomeLocale, { invoicedNanoEur }: HomeMonth): string {
   const { words, money } = voice;
   if (invoicedNanoEur === null) return words.noInvoice;
   const cents = voice.cents(invoicedNanoEur);
   return `${cents < 0 ? words.invoiced.income : words.invoiced.cost}: ${money(cents)}`;
 }
 
-export function InvoicesCard({ voice, months }: { voice: Voice; months: readonly HomeMonth[] }) {
+export function InvoicesCard({ voice, months }: { voice: HomeLocale; months: readonly HomeMonth[] }) {
   const { words } = voice;
   const ended = months.filter(({ invoicedNanoEur }, i) => i > 0 || invoicedNanoEur !== null);
   return (

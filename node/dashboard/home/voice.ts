@@ -18,7 +18,7 @@ export function languageOf(tags: readonly string[]): Language {
   return codes.find((code): code is Language => Object.hasOwn(LANGUAGES, code)) ?? 'en';
 }
 
-export interface Voice {
+export interface HomeLocale {
   readonly words: Words;
   /** Rounded as on an invoice. */
   cents(nanoEur: string): number;
@@ -35,7 +35,7 @@ export interface Voice {
   hours(fromMs: number, untilMs: number): string;
 }
 
-export function voiceOf(language: Language, given: { currency: string; timeZone: string }): Voice {
+export function homeLocaleOf(language: Language, given: { currency: string; timeZone: string }): HomeLocale {
   const { locale, words } = LANGUAGES[language];
   const { currency, timeZone } = given;
   const digits = (count: number) => ({ minimumFractionDigits: count, maximumFractionDigits: count });

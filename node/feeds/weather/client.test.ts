@@ -6,7 +6,7 @@ import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import { usualTemperatureAt } from '../climate.ts';
 import { createFolderCache, createMemoryCache, type ResponseCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
-import { ASK_LIMITS, ask, retryAfterMs } from './retry.ts';
+import { RETRY_LIMITS, requestWithRetry, retryAfterMs } from './retry.ts';
 import { createTestService, hourlyAnswer, NO_BACKOFF, type TestAnswer } from './testing/service.ts';
 
 const START_MS = Date.UTC(2024, 5, 1);
@@ -66,7 +66,7 @@ describe('createWeatherClient', () => {
     const report = await client.forecast();
     expect(report).toMatchObject({ source: 'climatology', askedAtMs: null });
     expect(report.problem!.code).toBe('WEATHER_UNREACHABLE');
-    expect(asked).toHaveLength(ASK_LIMITS.attempts);
+    expect(asked).toHaveLength(RETRY_LIMITS.attempts);
     expect(report.weather).toHaveLength(96);
     expect(report.weather[30]).toMatchObject({
       startMs: START_MS + 6 * HOUR_MS,
@@ -115,7 +115,7 @@ describe('createWeatherClient', () => {
     expect((await busy.client.forecast()).source).toBe('service');
   });
 
-  it.each(['<html>', '{}', GOOD.slice(0, -20), 'x'.repeat(ASK_LIMITS.maxBytes + 1)])(
+  it.each(['<html>', '{}', GOOD.slice(0, -20), 'x'.repeat(RETRY_LIMITS.maxBytes + 1)])(
     'does not cache a malformed response: %.12s',
     async (answer) => {
       const cache = createMemoryCache();
@@ -202,8 +202,8 @@ describe('pauses', () => {
       times.push(Date.now());
       return Promise.reject(AWAY);
     };
-    const limits = { ...ASK_LIMITS, firstPauseMs: 1000, longestPauseMs: 5000 };
-    const done = ask(
+    const limits = { ...RETRY_LIMITS, firstPauseMs: 1000, longestPauseMs: 5000 };
+    const done = requestWithRetry(
       'http://127.0.0.1/',
       { ...start([]).ports, fetch },
       limits,

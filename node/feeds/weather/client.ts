@@ -10,13 +10,13 @@ import {
   OPEN_METEO,
   parseCurrent,
   parseHourly,
-  questionUrl,
+  queryUrl,
   type ServiceAddresses,
   type WeatherHour,
   type WeatherPlace,
-  type WeatherQuestion,
+  type WeatherQuery,
 } from './open-meteo.ts';
-import { ASK_LIMITS, type AskLimits, type AskPorts, ask } from './retry.ts';
+import { RETRY_LIMITS, type RequestPorts, type RetryLimits, requestWithRetry } from './retry.ts';
 
 /** Cached responses younger than this are served without a request. */
 const FRESH_MS = { current: HOUR_MS / 4, forecast: HOUR_MS, archive: 30 * DAY_MS } as const;
@@ -56,9 +56,9 @@ export interface WeatherClient {
 
 export interface WeatherClientOptions {
   readonly place: WeatherPlace;
-  readonly ports: AskPorts;
+  readonly ports: RequestPorts;
   readonly cache: ResponseCache;
-  readonly limits?: AskLimits;
+  readonly limits?: RetryLimits;
   readonly addresses?: ServiceAddresses;
   /** Aborts pending requests. */
   readonly signal?: AbortSignal;
@@ -88,7 +88,7 @@ function periodError(from: string, to: string): WattmeshError {
 const originOf = (url: string): string => new URL(url).origin;
 
 interface Task<T> {
-  readonly question: WeatherQuestion;
+  readonly question: WeatherQuery;
   readonly parse: (text: string) => T;
   readonly usual: () => T;
 }
@@ -98,7 +98,7 @@ interface Task<T> {
  * responses and backs off after failures. It always returns a report, which names its source.
  */
 export function createWeatherClient(options: WeatherClientOptions): WeatherClient {
-  const { place, ports, cache, limits = ASK_LIMITS, addresses = OPEN_METEO } = options;
+  const { place, ports, cache, limits = RETRY_LIMITS, addresses = OPEN_METEO } = options;
   const signal = options.signal ?? new AbortController().signal;
   const underway = new Map<string, Promise<WeatherReport<unknown>>>();
   const failed = new Map<string, { problem: WattmeshError; untilMs: number }>();
@@ -121,7 +121,7 @@ export function createWeatherClient(options: WeatherClientOptions): WeatherClien
     return { source: 'climatology', askedAtMs: null, weather: task.usual(), problem };
   };
   const askService = async <T>(key: string, task: Task<T>): Promise<WeatherReport<T>> => {
-    const asked = await ask(key, ports, limits, signal);
+    const asked = await requestWithRetry(key, ports, limits, signal);
     let problem: WattmeshError;
     let notBeforeMs: number | null = null;
     if ('text' in asked) {
@@ -146,7 +146,7 @@ export function createWeatherClient(options: WeatherClientOptions): WeatherClien
   };
 
   const report = <T>(task: Task<T>): Promise<WeatherReport<T>> => {
-    const key = questionUrl(task.question, place, addresses);
+    const key = queryUrl(task.question, place, addresses);
     const fresh = cached(key, task, FRESH_MS[task.question.kind]);
     if (fresh !== null) return Promise.resolve({ source: 'service', ...fresh, problem: null });
     const failure = [failed.get(originOf(key)), failed.get(key)].find(
@@ -162,7 +162,7 @@ export function createWeatherClient(options: WeatherClientOptions): WeatherClien
     return asking;
   };
 
-  const hoursOf = (question: WeatherQuestion, fromMs: number, days: number): Task<WeatherHour[]> => ({
+  const hoursOf = (question: WeatherQuery, fromMs: number, days: number): Task<WeatherHour[]> => ({
     question,
     parse: parseHourly,
     usual: () => usualHours(fromMs, 24 * days),

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { WattmeshError } from '../../util/errors.ts';
 import { dataFile } from '../../util/testing/data-file.ts';
 import { HOUR_MS } from '../../util/time.ts';
-import { parseCurrent, parseHourly, questionUrl } from './open-meteo.ts';
+import { parseCurrent, parseHourly, queryUrl } from './open-meteo.ts';
 import { hourlyAnswer } from './testing/service.ts';
 
 const SAMPLE = dataFile('sample-open-meteo-forecast.json');
@@ -117,11 +117,11 @@ describe('parseCurrent', () => {
   });
 });
 
-describe('questionUrl', () => {
+describe('queryUrl', () => {
   const place = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: -7_676_900 };
 
   it('requests GMT, with the location rounded to a kilometre', () => {
-    const url = new URL(questionUrl({ kind: 'forecast' }, place));
+    const url = new URL(queryUrl({ kind: 'forecast' }, place));
     expect(url.origin + url.pathname).toBe('https://api.open-meteo.com/v1/forecast');
     expect(url.searchParams.get('timezone')).toBe('GMT');
     expect(url.searchParams.get('latitude')).toBe('45.07');
@@ -130,7 +130,7 @@ describe('questionUrl', () => {
   });
 
   it('uses the archive for the past, and any configured URL', () => {
-    const archive = new URL(questionUrl({ kind: 'archive', from: '2023-01-01', to: '2023-01-31' }, place));
+    const archive = new URL(queryUrl({ kind: 'archive', from: '2023-01-01', to: '2023-01-31' }, place));
     expect(archive.host).toBe('archive-api.open-meteo.com');
     expect([archive.searchParams.get('start_date'), archive.searchParams.get('end_date')]).toEqual([
       '2023-01-01',
@@ -140,8 +140,8 @@ describe('questionUrl', () => {
       forecast: 'http://localhost:8080/v1/forecast',
       archive: 'http://localhost:8080/v1/archive',
     };
-    expect(questionUrl({ kind: 'current' }, place, own)).toContain('http://localhost:8080/v1/forecast?');
-    expect(new URL(questionUrl({ kind: 'current' }, place)).searchParams.get('current')).toContain(
+    expect(queryUrl({ kind: 'current' }, place, own)).toContain('http://localhost:8080/v1/forecast?');
+    expect(new URL(queryUrl({ kind: 'current' }, place)).searchParams.get('current')).toContain(
       'temperature_2m',
     );
   });

@@ -131,7 +131,7 @@ export function parseCurrent(text: string): CurrentWeather {
 }
 
 /** A weather request. Dates are UTC days, YYYY-MM-DD. */
-export type WeatherQuestion =
+export type WeatherQuery =
   | { readonly kind: 'current' }
   | { readonly kind: 'forecast' }
   | { readonly kind: 'archive'; readonly from: string; readonly to: string };
@@ -155,7 +155,7 @@ export const OPEN_METEO: ServiceAddresses = {
 const degrees = (microDegrees: number): string => (Math.round(microDegrees / 10_000) / 100).toFixed(2);
 
 /** The URL of a request. */
-export function questionUrl(question: WeatherQuestion, place: WeatherPlace, addresses = OPEN_METEO): string {
+export function queryUrl(question: WeatherQuery, place: WeatherPlace, addresses = OPEN_METEO): string {
   const url = new URL(question.kind === 'archive' ? addresses.archive : addresses.forecast);
   url.searchParams.set('latitude', degrees(place.latitudeMicroDeg));
   url.searchParams.set('longitude', degrees(place.longitudeMicroDeg));

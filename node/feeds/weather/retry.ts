@@ -4,14 +4,14 @@ import { WattmeshError } from '../../util/errors.ts';
 import { MINUTE_MS } from '../../util/time.ts';
 
 /** I/O dependencies of a request. */
-export interface AskPorts {
+export interface RequestPorts {
   readonly fetch: (url: string, options: { signal: AbortSignal }) => Promise<Response>;
   readonly nowMs: () => number;
   /** Resolves after a time, or when the signal is aborted. */
   readonly sleep: (durationMs: number, signal: AbortSignal) => Promise<void>;
 }
 
-export interface AskLimits {
+export interface RetryLimits {
   /** At least 1. */
   readonly attempts: number;
   /** The first retry waits one to two times this long; each further one doubles it. */
@@ -21,7 +21,7 @@ export interface AskLimits {
   readonly maxBytes: number;
 }
 
-export const ASK_LIMITS: AskLimits = {
+export const RETRY_LIMITS: RetryLimits = {
   attempts: 4,
   firstPauseMs: 500,
   longestPauseMs: 30_000,
@@ -30,7 +30,7 @@ export const ASK_LIMITS: AskLimits = {
 };
 
 /** The response body, or the failure and the earliest retry time. */
-export type Asked =
+export type RequestResult =
   | { readonly text: string }
   | { readonly problem: WattmeshError; readonly notBeforeMs: number | null };
 
@@ -113,8 +113,8 @@ class FailedAttempt extends Error {
 /** Returns the response body; throws FailedAttempt. */
 async function attempt(
   url: string,
-  ports: AskPorts,
-  limits: AskLimits,
+  ports: RequestPorts,
+  limits: RetryLimits,
   signal: AbortSignal,
 ): Promise<string> {
   let response: Response;
@@ -144,12 +144,12 @@ async function attempt(
  * Requests `url` up to `attempts` times with exponential backoff, on top of any delay that the service requests. A
  * delay beyond `longestPauseMs` is returned as `notBeforeMs`. Failures and an aborted signal are returned, not thrown.
  */
-export async function ask(
+export async function requestWithRetry(
   url: string,
-  ports: AskPorts,
-  limits: AskLimits,
+  ports: RequestPorts,
+  limits: RetryLimits,
   signal: AbortSignal,
-): Promise<Asked> {
+): Promise<RequestResult> {
   try {
     const text = await pRetry(() => attempt(url, ports, limits, signal), {
       retries: limits.attempts - 1,

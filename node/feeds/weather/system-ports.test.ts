@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { createMemoryCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
-import { ASK_LIMITS } from './retry.ts';
+import { RETRY_LIMITS } from './retry.ts';
 import { createSystemPorts } from './system-ports.ts';
 import { hourlyAnswer } from './testing/service.ts';
 
@@ -28,7 +28,7 @@ describe('createSystemPorts', () => {
       place: { latitudeMicroDeg: 0, longitudeMicroDeg: 0 },
       ports: createSystemPorts(),
       cache: createMemoryCache(),
-      limits: { ...ASK_LIMITS, firstPauseMs: 1 },
+      limits: { ...RETRY_LIMITS, firstPauseMs: 1 },
       addresses: { forecast: `${address}/forecast`, archive: `${address}/archive` },
     });
     const report = await client.forecast();

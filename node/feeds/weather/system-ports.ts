@@ -1,9 +1,9 @@
 /** The network, clock and timer of the weather and price clients. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { AskPorts } from './retry.ts';
+import type { RequestPorts } from './retry.ts';
 
 /** The real network and clock. Sleep timers do not keep the process alive. */
-export function createSystemPorts(accept = 'application/json'): AskPorts {
+export function createSystemPorts(accept = 'application/json'): RequestPorts {
   return {
     fetch: (url, { signal }) => fetch(url, { signal, headers: { accept } }),
     nowMs: () => Date.now(),

@@ -2,7 +2,7 @@
 import { TableError } from '../../tables/table.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../util/time.ts';
 import type { ResponseCache } from '../weather/cache.ts';
-import { ASK_LIMITS, type AskLimits, type AskPorts, ask } from '../weather/retry.ts';
+import { RETRY_LIMITS, type RequestPorts, type RetryLimits, requestWithRetry } from '../weather/retry.ts';
 import type { PriceReply } from './energy-charts.ts';
 import { openPriceStore } from './price-store.ts';
 import type { PriceService } from './services.ts';
@@ -14,10 +14,10 @@ const MAX_BACKOFF_MS = 2 * QUARTER_MS;
 
 export interface PriceClientOptions {
   readonly service: PriceService;
-  readonly ports: AskPorts;
+  readonly ports: RequestPorts;
   readonly cache: ResponseCache;
   readonly signal: AbortSignal;
-  readonly limits?: AskLimits | undefined;
+  readonly limits?: RetryLimits | undefined;
   readonly warn: (message: string) => void;
 }
 
@@ -38,8 +38,8 @@ interface Failure {
 }
 
 async function request(options: PriceClientOptions, dayMs: number): Promise<PriceReply | Failure> {
-  const { service, ports, limits = ASK_LIMITS, signal } = options;
-  const reply = await ask(service.url(dayMs, dayMs + 2 * DAY_MS), ports, limits, signal);
+  const { service, ports, limits = RETRY_LIMITS, signal } = options;
+  const reply = await requestWithRetry(service.url(dayMs, dayMs + 2 * DAY_MS), ports, limits, signal);
   if ('problem' in reply) {
     const { details, message } = reply.problem;
     // An error body may quote part of the URL.

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { evaluate } from './evaluate.ts';
 import { HOURS, type PricePeriod, type PriceTable, SLOTS } from './market-days.ts';
 import { FIRST_FORECAST_ROW, type PriceModel } from './model.ts';
-import { madePrices, tableOfPrices } from './testing/prices.ts';
+import { syntheticPrices, tableOfPrices } from './testing/prices.ts';
 
 /** Yesterday's hours, as a model. */
 function yesterdayModel(table: PriceTable): PriceModel {
@@ -16,7 +16,7 @@ const evaluated = (table: PriceTable, horizon: 1 | 24, fromRow: number, toRow: n
 const START = Date.UTC(2024, 6, 31, 22);
 
 describe('evaluate', () => {
-  const table = tableOfPrices(madePrices(START, 24 * 130 + 1));
+  const table = tableOfPrices(syntheticPrices(START, 24 * 130 + 1));
 
   it('scores every period between two days, both included, the autumn day with 25', () => {
     expect(table.periods[87]!.length).toBe(25);
@@ -24,7 +24,7 @@ describe('evaluate', () => {
       expect(evaluated(table, horizon, 80, 89).n).toBe(241);
       expect(evaluated(table, horizon, 88, 88).n).toBe(24);
     }
-    const spring = tableOfPrices(madePrices(Date.UTC(2024, 0, 9, 23), 24 * 90 - 1));
+    const spring = tableOfPrices(syntheticPrices(Date.UTC(2024, 0, 9, 23), 24 * 90 - 1));
     expect(spring.periods[81]!.length).toBe(23);
     expect(evaluated(spring, 24, 81, 81).n).toBe(23);
     expect(evaluated(spring, 1, 80, 82).n).toBe(71);
@@ -52,7 +52,7 @@ describe('evaluate', () => {
   });
 
   it('adds the hour-ahead rules of thumb, exact where prices are regular', () => {
-    const periods = madePrices(START, 24 * 100).map(
+    const periods = syntheticPrices(START, 24 * 100).map(
       (period, i): PricePeriod => ({ ...period, eurPerMwh: 100 + (i % 24) + Math.floor(i / 24) }),
     );
     const regular = tableOfPrices(periods.slice(0, 24 * 85));
@@ -71,7 +71,7 @@ describe('evaluate', () => {
 
   it('forecasts 92, 96 and 100 quarter hours a day, with the shape within hours', () => {
     const shape = [3, 1, -1, -3];
-    const periods = madePrices(START, 24 * 100 + 1, 2n).flatMap((hour): PricePeriod[] =>
+    const periods = syntheticPrices(START, 24 * 100 + 1, 2n).flatMap((hour): PricePeriod[] =>
       shape.map((step, i) => ({
         startUtcMs: hour.startUtcMs + i * 900_000,
         lengthMs: 900_000,
@@ -82,7 +82,7 @@ describe('evaluate', () => {
     expect(fine.periods[87]!.length).toBe(100);
     const { n, model } = evaluated(fine, 24, 86, 88);
     expect(n).toBe(96 + 100 + 96);
-    const flat = tableOfPrices(madePrices(START, 24 * 100 + 1, 2n));
+    const flat = tableOfPrices(syntheticPrices(START, 24 * 100 + 1, 2n));
     expect(Math.abs(model.MAE - evaluated(flat, 24, 86, 88).model.MAE)).toBeLessThan(0.6);
     // An hour ahead, all quarters of an hour are forecast from the quarter before the hour.
     const { naive } = evaluated(fine, 1, 90, 90);
@@ -94,7 +94,9 @@ describe('evaluate', () => {
   });
 
   it('skips days without prices, and returns null if there are none', () => {
-    const holed = tableOfPrices(madePrices(START, 24 * 100).filter((_, i) => i < 24 * 70 || i >= 24 * 72));
+    const holed = tableOfPrices(
+      syntheticPrices(START, 24 * 100).filter((_, i) => i < 24 * 70 || i >= 24 * 72),
+    );
     expect(evaluated(holed, 24, 69, 72).n).toBe(48);
     expect(
       evaluate({

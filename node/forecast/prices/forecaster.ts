@@ -12,7 +12,7 @@ import { shippedForecast } from './shipped.ts';
 /** Hourly decay of the last known hour's error over the rest of its day. */
 const ERROR_DECAY = 0.85;
 /** Unused history is pruned in batches of at least this many days, because pruning forces a recalibration. */
-const FORGOTTEN_AT_ONCE = 91;
+const PRUNE_BATCH_DAYS = 91;
 /** Days of observations used to shift the typical profile to the current level. */
 const LEVEL_DAYS = 7;
 
@@ -152,7 +152,7 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
 
   const forgetOldDays = (): void => {
     const days = live.finished - historyDays(models);
-    if (days < FORGOTTEN_AT_ONCE) return;
+    if (days < PRUNE_BATCH_DAYS) return;
     live.forget(days);
     today &&= { ...today, row: today.row - days };
     model = newModel();

@@ -3,10 +3,10 @@ import { EPOCH_DAYS, type ModelOptions } from './calibration.ts';
 import { holidaysOf } from './holidays.ts';
 import { HOURS, type PriceTable } from './market-days.ts';
 import { createPriceModel, DAY_AHEAD_OPTIONS, FIRST_FORECAST_ROW, HOUR_AHEAD_OPTIONS } from './model.ts';
-import { madePrices, tableOfPrices } from './testing/prices.ts';
+import { syntheticPrices, tableOfPrices } from './testing/prices.ts';
 
 const START = Date.UTC(2024, 6, 31, 22);
-const periods = madePrices(START, 24 * 130);
+const periods = syntheticPrices(START, 24 * 130);
 const table = tableOfPrices(periods);
 const holidays = holidaysOf('italy');
 

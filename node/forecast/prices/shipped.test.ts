@@ -3,10 +3,10 @@ import { holidaysOf } from './holidays.ts';
 import { HOURS } from './market-days.ts';
 import { SHIPPED_MIN_DAYS, shippedForecast, shippedInputs } from './shipped.ts';
 import { SHIPPED_WEIGHTS_MILLI } from './shipped-weights.ts';
-import { madePrices, tableOfPrices } from './testing/prices.ts';
+import { syntheticPrices, tableOfPrices } from './testing/prices.ts';
 
 const holidays = holidaysOf('italy');
-const table = tableOfPrices(madePrices(Date.UTC(2024, 7, 4, 22), 24 * 30));
+const table = tableOfPrices(syntheticPrices(Date.UTC(2024, 7, 4, 22), 24 * 30));
 
 describe('shippedForecast', () => {
   it('has an integer weight for every input of every hour', () => {

@@ -82,7 +82,8 @@ export function backtestPv(options: BacktestOptions): Backtest {
     if (inPeriod) {
       for (const forecast of made) forecasts.push(forecast);
     }
-    for (const hour of made) bands.judge(hour, hour.quantiles, history.roofs[hour.roof]![hour.index]!);
+    for (const hour of made)
+      bands.recordOutcome(hour, hour.quantiles, history.roofs[hour.roof]![hour.index]!);
     model.learnDay(day);
     if (inPeriod) options.onDay?.('end');
   }

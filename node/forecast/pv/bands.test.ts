@@ -20,7 +20,7 @@ function run(days: number, spread: (day: number) => number, from: number) {
         if (value < last[0]!) below++;
         if (value > last[2]!) above++;
       }
-      bands.judge(hour, last, value);
+      bands.recordOutcome(hour, last, value);
     }
   }
   return { below: below / count, above: above / count, last };
@@ -47,9 +47,9 @@ describe('createErrorBands', () => {
     const bands = createErrorBands(SHARES);
     for (let day = 0; day < 75; day++) {
       const sunny = { index: day * 24 + 12, clear: 0.8, forecast: 0.76 };
-      bands.judge(sunny, bands.quantiles(sunny), day % 5 === 0 ? 0.3 : 0.78);
+      bands.recordOutcome(sunny, bands.quantiles(sunny), day % 5 === 0 ? 0.3 : 0.78);
       const cloudy = { index: day * 24 + 12, clear: 0.8, forecast: 0.1 };
-      bands.judge(cloudy, bands.quantiles(cloudy), day % 5 === 0 ? 0.6 : 0.08);
+      bands.recordOutcome(cloudy, bands.quantiles(cloudy), day % 5 === 0 ? 0.6 : 0.08);
     }
     const ofSun = bands.quantiles({ index: 75 * 24 + 12, clear: 0.8, forecast: 0.76 });
     const ofClouds = bands.quantiles({ index: 75 * 24 + 12, clear: 0.8, forecast: 0.1 });
@@ -68,7 +68,7 @@ describe('createErrorBands', () => {
     ]);
     for (let day = 0; day < 75; day++) {
       const hour = { index: day * 24 + 12, clear: 0.5, forecast: 0.25 };
-      bands.judge(hour, bands.quantiles(hour), day % 2 === 0 ? 0 : 0.9);
+      bands.recordOutcome(hour, bands.quantiles(hour), day % 2 === 0 ? 0 : 0.9);
     }
     const [low, , high] = bands.quantiles({ index: 75 * 24 + 12, clear: 0.5, forecast: 0.05 });
     expect(low).toBe(0);
@@ -79,11 +79,11 @@ describe('createErrorBands', () => {
   it('drops errors older than its season, and ignores missing values', () => {
     const bands = createErrorBands(SHARES);
     const at = (day: number) => ({ index: day * 24 + 12, clear: 1, forecast: 0.5 });
-    for (let day = 0; day < 75; day++) bands.judge(at(day), bands.quantiles(at(day)), 0.2);
+    for (let day = 0; day < 75; day++) bands.recordOutcome(at(day), bands.quantiles(at(day)), 0.2);
     expect(bands.quantiles(at(75))[1]).toBeCloseTo(0.2, 9);
-    for (let day = 75; day < 150; day++) bands.judge(at(day), bands.quantiles(at(day)), 0.6);
+    for (let day = 75; day < 150; day++) bands.recordOutcome(at(day), bands.quantiles(at(day)), 0.6);
     expect(bands.quantiles(at(150))[0]).toBeCloseTo(0.6, 9);
-    for (let day = 150; day < 300; day++) bands.judge(at(day), bands.quantiles(at(day)), Number.NaN);
+    for (let day = 150; day < 300; day++) bands.recordOutcome(at(day), bands.quantiles(at(day)), Number.NaN);
     expect(bands.quantiles(at(300))[0]).toBeCloseTo(0.6, 9);
   });
 });

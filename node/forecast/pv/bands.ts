@@ -15,7 +15,7 @@ const FIRST_SPREAD = 0.5;
 /** Learning rate of the quantile levels, per observed hour. */
 const ADAPTION = 0.001;
 
-interface Judged {
+interface ScoredForecast {
   readonly day: number;
   /** Forecast over the cloudless output. */
   readonly clearness: number;
@@ -32,18 +32,18 @@ export interface ForecastHour {
 
 export interface ErrorBands {
   /** Records the actual value of an hour against its forecast and quantiles. */
-  judge(hour: ForecastHour, quantiles: readonly number[], value: number): void;
+  recordOutcome(hour: ForecastHour, quantiles: readonly number[], value: number): void;
   /** Quantiles of an hour's output, in the order of the shares: within zero and a fifth above cloudless, 0 at night. */
   quantiles(hour: ForecastHour): number[];
 }
 
 /** First position whose clearness is not below the given one. */
-function lowerBound(sorted: readonly Judged[], clearness: number): number {
+function lowerBound(sorted: readonly ScoredForecast[], clearness: number): number {
   return partitionPoint(0, sorted.length, (i) => sorted[i]!.clearness < clearness);
 }
 
 /** Errors of the forecasts whose clearness was nearest, ascending; empty while there are too few. */
-function errorsAlike(sorted: readonly Judged[], clearness: number): Float64Array {
+function nearestErrors(sorted: readonly ScoredForecast[], clearness: number): Float64Array {
   if (sorted.length < FEWEST_ALIKE) return new Float64Array();
   const count = Math.max(FEWEST_ALIKE, Math.ceil(ALIKE_SHARE * sorted.length));
   let end = lowerBound(sorted, clearness);
@@ -67,22 +67,22 @@ function errorsAlike(sorted: readonly Judged[], clearness: number): Float64Array
  */
 export function createErrorBands(shares: readonly number[]): ErrorBands {
   /** Per hour of the day, its own and its neighbours' forecasts in order of clearness. */
-  const near: Judged[][] = Array.from({ length: DAY_HOURS }, () => []);
+  const near: ScoredForecast[][] = Array.from({ length: DAY_HOURS }, () => []);
   const adapted = [...shares];
   let today = 0;
 
-  const keep = (hour: number, judged: Judged): void => {
-    if (judged.day > today) {
-      today = judged.day;
+  const keep = (hour: number, scored: ScoredForecast): void => {
+    if (scored.day > today) {
+      today = scored.day;
       for (let h = 0; h < DAY_HOURS; h++) near[h] = near[h]!.filter(({ day }) => day > today - KEPT_DAYS);
     }
     for (let h = Math.max(0, hour - 1); h <= Math.min(DAY_HOURS - 1, hour + 1); h++) {
-      near[h]!.splice(lowerBound(near[h]!, judged.clearness), 0, judged);
+      near[h]!.splice(lowerBound(near[h]!, scored.clearness), 0, scored);
     }
   };
 
   return {
-    judge({ index, clear, forecast }, quantiles, value) {
+    recordOutcome({ index, clear, forecast }, quantiles, value) {
       if (clear <= 0 || Number.isNaN(value)) return;
       const day = Math.floor(index / DAY_HOURS);
       keep(index % DAY_HOURS, { day, clearness: forecast / clear, error: (value - forecast) / clear });
@@ -93,7 +93,7 @@ export function createErrorBands(shares: readonly number[]): ErrorBands {
     },
     quantiles({ index, clear, forecast }) {
       if (clear <= 0) return shares.map(() => 0);
-      const errors = errorsAlike(near[index % DAY_HOURS]!, forecast / clear);
+      const errors = nearestErrors(near[index % DAY_HOURS]!, forecast / clear);
       const values = adapted.map((share) => {
         const value =
           errors.length === 0

@@ -66,9 +66,9 @@ function dailyClearness(values: Float64Array, clear: Float64Array): DailyClearne
 function weatherInputs({ cloudCover, clearness }: WeatherOutlook, hour: number): number[] {
   const cover = cloudCover[hour] ?? Number.NaN;
   const clear = clearness[hour] ?? Number.NaN;
-  const told = Number.isNaN(cover) && Number.isNaN(clear) ? 0 : 1;
+  const hasWeather = Number.isNaN(cover) && Number.isNaN(clear) ? 0 : 1;
   const [c, k] = [Number.isNaN(cover) ? 0 : cover, Number.isNaN(clear) ? 0 : Math.min(1.3, clear)];
-  return [told, c, c ** 3, k, k * k, c * k];
+  return [hasWeather, c, c ** 3, k, k * k, c * k];
 }
 
 function dayInputs(options: DayAheadOptions): HourInputs {

@@ -17,7 +17,7 @@ import { openLevelStore } from '../../storage/level-store.ts';
 import { equalBytes, fromHex, toHex } from '../../util/bytes.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
 import { createRng, type Rng } from '../../util/rng.ts';
-import type { Life } from './crash-world.ts';
+import type { RecordedRun } from './crash-world.ts';
 import { createTestPeer, SILENT, startTestNode, type TestNode, until } from './node.ts';
 
 /**
@@ -38,8 +38,8 @@ export interface Trial {
 }
 
 /** The intact folder that every trial copies, and its contents. */
-export interface Specimen {
-  life: Life;
+export interface IntactFolder {
+  life: RecordedRun;
   dir: string;
   records: ReadonlyMap<string, Uint8Array>;
 }
@@ -47,7 +47,7 @@ export interface Specimen {
 const HEAL_LIMIT_MS = 60_000;
 
 /** Writes a recorded run into a LevelDB with several tables and a log. */
-export async function createSpecimen(life: Life): Promise<Specimen> {
+export async function createIntactFolder(life: RecordedRun): Promise<IntactFolder> {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-specimen-'));
   const parts = 4;
   for (let part = 0; part < parts; part++) {
@@ -110,7 +110,7 @@ async function corrupt(data: string, rng: Rng): Promise<string> {
 
 /** Runs one trial on a damaged copy of the specimen: start, repair from a peer, compare, restart. */
 export async function tryCorruption(
-  specimen: Specimen,
+  specimen: IntactFolder,
   seed: number,
   damage: (dir: string) => Promise<string> = (dir) => corrupt(join(dir, 'data'), createRng(BigInt(seed))),
 ): Promise<Trial> {
@@ -132,7 +132,7 @@ export async function tryCorruption(
 
 type Result = Pick<Trial, 'outcome' | 'detail'> & Partial<Trial> & { neededRepair?: boolean };
 
-async function live(specimen: Specimen, dir: string): Promise<Result> {
+async function live(specimen: IntactFolder, dir: string): Promise<Result> {
   let refusal: WattmeshError | null = null;
   const first = await run(specimen, dir).catch((error: unknown) => {
     if (!(error instanceof WattmeshError) || error.remedy === '') throw error;
@@ -144,8 +144,8 @@ async function live(specimen: Specimen, dir: string): Promise<Result> {
     assert(remedy.startsWith('Move this folder away and start again'), `a remedy that works: ${remedy}`);
     await rename(dir, `${dir}-away`);
     await rm(`${dir}-away`, { recursive: true });
-    const anew = await run(specimen, dir);
-    return { outcome: anew.outcome === 'silent' ? 'silent' : 'refused', detail: code };
+    const rerun = await run(specimen, dir);
+    return { outcome: rerun.outcome === 'silent' ? 'silent' : 'refused', detail: code };
   }
   if (first.outcome === 'silent') return first;
   for (const restart of [1, 2]) {
@@ -157,7 +157,7 @@ async function live(specimen: Specimen, dir: string): Promise<Result> {
 }
 
 /** Starts, repairs and stops a node, checking its data before and after the repair. */
-async function run({ life, records }: Specimen, dir: string): Promise<Result> {
+async function run({ life, records }: IntactFolder, dir: string): Promise<Result> {
   const raw = await openLevelStore(dir, { log: SILENT });
   try {
     const chain = await readChain(raw, life.options);
@@ -184,7 +184,7 @@ async function run({ life, records }: Specimen, dir: string): Promise<Result> {
   }
 }
 
-function isWhole(node: TestNode, life: Life): boolean {
+function isWhole(node: TestNode, life: RecordedRun): boolean {
   if (node.fatal.length > 0) throw node.fatal[0];
   const isThere = node.core.chain.tip().idHex === life.tip.idHex;
   return isThere && node.repair.hasReadAll() && node.repair.damage().every(({ repaired }) => repaired);
@@ -193,7 +193,7 @@ function isWhole(node: TestNode, life: Life): boolean {
 /** Counts own blocks above the final height whose signing records are missing at startup. */
 async function lostGuards(
   raw: Store,
-  { options }: Life,
+  { options }: RecordedRun,
   records: ReadonlyMap<string, Uint8Array>,
 ): Promise<number> {
   const { ownBlocks } = await loadChain(raw, options.beginning.block.signedHeader, {
@@ -212,7 +212,7 @@ async function lostGuards(
 }
 
 /** Describes the first served block or tip state that differs from the recorded run; null if none does. */
-async function wrongBlocks(life: Life, store: ChainStore, core: Core): Promise<string | null> {
+async function wrongBlocks(life: RecordedRun, store: ChainStore, core: Core): Promise<string | null> {
   const tip = core.chain.tip();
   for (let node = tip; node.parent !== null; node = node.parent) {
     const original = life.blocks.get(node.idHex);
@@ -232,7 +232,7 @@ async function wrongBlocks(life: Life, store: ChainStore, core: Core): Promise<s
 
 /** Describes the first main chain record that is missing or changed after the repair; null if none is. */
 function wrongRecords(
-  life: Life,
+  life: RecordedRun,
   records: ReadonlyMap<string, Uint8Array>,
   held: ReadonlyMap<string, Uint8Array>,
 ): string | null {
@@ -258,10 +258,10 @@ export interface Figures extends Record<Outcome, number> {
 
 /** Runs `trials` trials, `atOnce` at a time, and counts the outcomes. */
 export async function corruptAtRandom(
-  life: Life,
+  life: RecordedRun,
   given: { trials: number; seed: number; atOnce: number; onTrial?: (trial: Trial) => void },
 ): Promise<Figures> {
-  const specimen = await createSpecimen(life);
+  const specimen = await createIntactFolder(life);
   const figures: Figures = {
     trials: 0,
     harmless: 0,

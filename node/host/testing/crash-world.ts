@@ -13,7 +13,7 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block } from '../../protocol/types.ts';
 import { type ReadOptions, readChain } from '../../services/chain/open-chain.ts';
 import { createSimDisk } from '../../simulation/engine/disk.ts';
-import { rememberingVerifier } from '../../simulation/engine/keys.ts';
+import { memoisedVerifier } from '../../simulation/engine/keys.ts';
 import { decodeCommit } from '../../storage/commit.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
 import { addressesKey, parseKey } from '../../storage/layout.ts';
@@ -43,7 +43,7 @@ export interface WorldBlock {
 }
 
 /** A recorded run of a node. */
-export interface Life {
+export interface RecordedRun {
   options: ReadOptions;
   /** All batches in the order in which they were written. */
   batches: readonly (readonly StoreOp[])[];
@@ -63,7 +63,7 @@ const DEEPEST = 8;
 const MAX_UNDER_WAY = 3;
 
 /** Finds a nonce for the current job at the given timestamp. */
-export type HandMiner = (timestampMs: number) => { jobId: number; timestampMs: number; nonce: Uint8Array };
+export type ManualMiner = (timestampMs: number) => { jobId: number; timestampMs: number; nonce: Uint8Array };
 
 interface Recorder {
   readonly options: ReadOptions;
@@ -71,14 +71,14 @@ interface Recorder {
   readonly rng: Rng;
   readonly syncs: (() => void)[];
   readonly blocks: Map<string, WorldBlock>;
-  readonly find: HandMiner;
+  readonly find: ManualMiner;
 }
 
 /** Records a run of at least `blocks` blocks, with one reorganisation of depth 1 to 8 in every ten. */
-export async function recordLife(given: { blocks: number; seed: bigint }): Promise<Life> {
+export async function recordRun(given: { blocks: number; seed: bigint }): Promise<RecordedRun> {
   const { rules, genesisState, genesisNode } = createTestChain({ members: 4, miners: MINERS });
   const options: ReadOptions = {
-    rules: { ...rules, verifier: rememberingVerifier(loadVerifier().verifier) },
+    rules: { ...rules, verifier: memoisedVerifier(loadVerifier().verifier) },
     beginning: { block: createGenesisBlock(rules.genesis, genesisState), state: genesisState },
     miner: { member: 0, signer: accountSigner(0) },
     mining: false,
@@ -102,7 +102,7 @@ export async function recordLife(given: { blocks: number; seed: bigint }): Promi
       networkTip: best(),
     });
   });
-  const { miner, find } = createHandMiner();
+  const { miner, find } = createManualMiner();
   const node = startTestNode(await readChain(store, options), { miner, published });
   const recorder: Recorder = {
     options,
@@ -124,7 +124,8 @@ async function livePeriod(recorder: Recorder, from: WorldBlock, period: number):
   const other = (height: number) => 1 + (height % (MINERS - 1));
   const extend = async (on: WorldBlock, blocks: number): Promise<WorldBlock> => {
     let tip = on;
-    for (let i = 0; i < blocks; i++) tip = await hear(recorder, tip, other(tip.node.height + i + period));
+    for (let i = 0; i < blocks; i++)
+      tip = await gossipBlock(recorder, tip, other(tip.node.height + i + period));
     return tip;
   };
   const fork = await extend(from, PERIOD - depth - 2);
@@ -134,20 +135,26 @@ async function livePeriod(recorder: Recorder, from: WorldBlock, period: number):
 }
 
 /** Mines a block as another miner and delivers it by gossip. */
-async function hear(recorder: Recorder, on: WorldBlock, author: number): Promise<WorldBlock> {
+async function gossipBlock(recorder: Recorder, on: WorldBlock, author: number): Promise<WorldBlock> {
   const { node, rng, options } = recorder;
   // Two branches on one parent differ by their timestamps.
   const timestampMs = on.node.timestampMs + options.rules.genesis.params.spacingMs + rng.below(1000);
   const mined = mineBlock(options.rules, { parent: on.node, state: on.state, author, timestampMs });
-  const heard = { node: mined.node, block: mined.block, state: mined.execution.state };
-  recorder.blocks.set(heard.node.idHex, heard);
-  const bytes = encode(BlockAnnouncement, announce(heard.block));
-  node.runtime.dispatch({ type: 'gossip', topic: 'block', messageId: heard.node.idHex, from: 'peer', bytes });
+  const gossiped = { node: mined.node, block: mined.block, state: mined.execution.state };
+  recorder.blocks.set(gossiped.node.idHex, gossiped);
+  const bytes = encode(BlockAnnouncement, announce(gossiped.block));
+  node.runtime.dispatch({
+    type: 'gossip',
+    topic: 'block',
+    messageId: gossiped.node.idHex,
+    from: 'peer',
+    bytes,
+  });
   // Address book writes never trigger a sync of their own.
-  const saved = { type: 'put', key: addressesKey(), value: heard.node.id } as const;
+  const saved = { type: 'put', key: addressesKey(), value: gossiped.node.id } as const;
   if (rng.below(4) === 0) await node.store.raw.write([saved], { sync: false });
   await finishSyncs(recorder, rng.below(MAX_UNDER_WAY + 1));
-  return heard;
+  return gossiped;
 }
 
 async function mineOwn(recorder: Recorder, on: WorldBlock): Promise<WorldBlock> {
@@ -178,7 +185,7 @@ async function finishSyncs({ syncs }: Recorder, underWay: number): Promise<void>
 }
 
 /** A miner that mines only when the test calls `find`. */
-export function createHandMiner(): { miner: Miner; find: HandMiner } {
+export function createManualMiner(): { miner: Miner; find: ManualMiner } {
   let job: MiningJob | null = null;
   const miner = {
     mine: (given: MiningJob) => {

@@ -111,7 +111,7 @@ export function exceedsTolerance(energyWh: number, agreedWh: number): boolean {
 }
 
 /** Energy by which a member missed its agreement: a seller's purchase from the aggregator, a buyer's sale to it. */
-export function brokenWh(audited: AuditedMember): number {
+export function unfulfilledWh(audited: AuditedMember): number {
   const agreed = agreedNetWh(audited);
   if (agreed === 0) return 0;
   return agreed > 0 ? audited.gridBoughtWh : audited.gridSoldWh;
@@ -131,7 +131,7 @@ export function breach(
   const agreed = Math.abs(agreedNetWh(audited));
   if (agreed === 0 || audited.metering !== 'exact')
     return { suspension: null, brokenSteps: before.brokenSteps };
-  if (2 * brokenWh(audited) <= agreed) return { suspension: null, brokenSteps: 0 };
+  if (2 * unfulfilledWh(audited) <= agreed) return { suspension: null, brokenSteps: 0 };
   const brokenSteps = Math.min(before.brokenSteps + 1, MAX_BROKEN_STEPS);
   return {
     suspension: brokenSteps >= SUSPENDING_BREACHES ? 'BROKE_AGREEMENTS_IN_A_ROW' : null,

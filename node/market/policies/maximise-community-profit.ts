@@ -1,12 +1,12 @@
 import {
   agreedNetWh,
   breach,
-  brokenWh,
   buyersAboveAverage,
   communityNetWh,
   decide,
   exceedsTolerance,
   hasTraded,
+  unfulfilledWh,
 } from './decisions.ts';
 import type { AuditedMember, AuditedStep, Objective, Reason } from './interface.ts';
 
@@ -31,7 +31,7 @@ function penaltiesOf(audited: AuditedMember, conditions: Conditions): Reason[] {
   const againstCommunityWh = netWh > 0n ? audited.gridBoughtWh : netWh < 0n ? audited.gridSoldWh : 0;
   const reasons: Reason[] = [];
   if (exceedsTolerance(againstCommunityWh, agreedWh)) reasons.push('ROUND_TRIP');
-  if (exceedsTolerance(brokenWh(audited), agreedWh)) reasons.push('BROKE_AGREEMENT');
+  if (exceedsTolerance(unfulfilledWh(audited), agreedWh)) reasons.push('BROKE_AGREEMENT');
   if (isDearShortage && isAboveAverage(audited)) reasons.push('BOUGHT_ABOVE_AVERAGE');
   return reasons;
 }

@@ -1,7 +1,7 @@
 import { decide, type Findings, hasTraded } from './decisions.ts';
 import type { AuditedMember, Objective, Standing } from './interface.ts';
 
-function found(audited: AuditedMember, before: Standing): Findings {
+function findingsOf(audited: AuditedMember, before: Standing): Findings {
   const penalisedWh = audited.sharing?.avoidableWh ?? audited.gridBoughtWh;
   return {
     rewards: hasTraded(audited) ? ['TRADED_WITH_MEMBER'] : [],
@@ -22,7 +22,7 @@ export const maximiseP2p: Objective = (tiers, step, before) =>
     return decide(tiers, step, {
       member: audited.member,
       before: standing,
-      found: found(audited, standing),
+      found: findingsOf(audited, standing),
     });
   });
 
@@ -30,5 +30,9 @@ export const maximiseP2p: Objective = (tiers, step, before) =>
 export const none: Objective = (_tiers, step, before) =>
   step.members.map((audited) => {
     const standing = before(audited.member);
-    return decide(null, step, { member: audited.member, before: standing, found: found(audited, standing) });
+    return decide(null, step, {
+      member: audited.member,
+      before: standing,
+      found: findingsOf(audited, standing),
+    });
   });

@@ -1,12 +1,12 @@
 import {
   agreedNetWh,
   breach,
-  brokenWh,
   buyersAboveAverage,
   communityNetWh,
   decide,
   exceedsTolerance,
   hasTraded,
+  unfulfilledWh,
 } from './decisions.ts';
 import type { AuditedMember, Objective, Reason } from './interface.ts';
 
@@ -15,7 +15,7 @@ function rewardsOf(audited: AuditedMember, netWh: bigint): Reason[] {
   const { importWh, exportWh } = audited;
   if (netWh < 0n) return exportWh > importWh ? ['SUPPLIED_SHORTAGE'] : [];
   const agreedWh = agreedNetWh(audited);
-  const shared = agreedWh > 0 && hasTraded(audited) && !exceedsTolerance(brokenWh(audited), agreedWh);
+  const shared = agreedWh > 0 && hasTraded(audited) && !exceedsTolerance(unfulfilledWh(audited), agreedWh);
   const reasons: Reason[] = [];
   if (importWh > exportWh) reasons.push('USED_SURPLUS');
   if (shared) reasons.push('SHARED_SURPLUS');

@@ -101,13 +101,13 @@ function limited(price: number): number {
 }
 
 /** Adjustments to a step's share, in basis points, before decay. */
-interface Push {
+interface Adjustment {
   recent: number;
   demand: number;
   temperature: number;
 }
 
-function pushOf(inputs: PredictionInputs, params: PredictionParams): Push {
+function adjustmentOf(inputs: PredictionInputs, params: PredictionParams): Adjustment {
   const { settled, usualDemandWh, recentShareBps } = inputs;
   const excess = Math.floor(((settled.demandWh - usualDemandWh) * BPS_ONE) / Math.max(1, usualDemandWh));
   const bands = params.factors.temperatureCentiC;
@@ -121,17 +121,17 @@ function pushOf(inputs: PredictionInputs, params: PredictionParams): Push {
 }
 
 /** The share of a target by its history alone; `left` is what remains of the push by then. */
-function pushedShare(usualBps: number, pushBps: number, left: number): number {
+function adjustedShare(usualBps: number, pushBps: number, left: number): number {
   return clamp(usualBps + scaled(pushBps, left), 0, MAX_FACTOR_BPS);
 }
 
 /** How far the first target's book moves its share, in basis points; 0 without a book. */
-function bookPushOf(inputs: PredictionInputs, params: PredictionParams, pushBps: number): number {
+function bookAdjustmentOf(inputs: PredictionInputs, params: PredictionParams, pushBps: number): number {
   const asked = inputs.askedMicroEurPerKwh[0]!;
   const price = inputs.book === undefined || asked <= 0 ? null : bookPrice(inputs.book, asked);
   if (price === null) return 0;
   const left = decayed(params.shareDecayBps, inputs.firstTargetStep - inputs.issuedStep);
-  return shareBpsOf(price, asked) - pushedShare(inputs.usualShareBps[0]!, pushBps, left);
+  return shareBpsOf(price, asked) - adjustedShare(inputs.usualShareBps[0]!, pushBps, left);
 }
 
 /** Purchase price from the aggregator's price and the share of it that members pay; rounded down. */
@@ -156,7 +156,7 @@ export function explainCommunity(
   params: PredictionParams,
   target = 0,
 ): ExplainedPrice[] {
-  const push = pushOf(inputs, params);
+  const push = adjustmentOf(inputs, params);
   const left = decayed(params.shareDecayBps, inputs.firstTargetStep + target - inputs.issuedStep);
   const reference = inputs.referencesMicroEurPerKwh[target]!;
   const asked = inputs.askedMicroEurPerKwh[target]!;
@@ -176,14 +176,14 @@ export function explainCommunity(
     steps.push({
       factor,
       factorBps: Math.max(0, BPS_ONE + scaled(push[factor], left)),
-      priceMicroEurPerKwh: sharedPrice(asked, pushedShare(usual, pushed, left)),
+      priceMicroEurPerKwh: sharedPrice(asked, adjustedShare(usual, pushed, left)),
     });
   }
   if (inputs.book === undefined) return steps;
-  const before = pushedShare(usual, pushed, left);
-  const share = pushedShare(
+  const before = adjustedShare(usual, pushed, left);
+  const share = adjustedShare(
     before,
-    bookPushOf(inputs, params, pushed),
+    bookAdjustmentOf(inputs, params, pushed),
     decayed(params.shareDecayBps, target),
   );
   return [
@@ -194,14 +194,14 @@ export function explainCommunity(
 
 /** Predicted prices of all targets, microEUR/kWh. */
 function pricesOf(inputs: PredictionInputs, params: PredictionParams): number[] {
-  const { recent, demand, temperature } = pushOf(inputs, params);
+  const { recent, demand, temperature } = adjustmentOf(inputs, params);
   const push = recent + demand + temperature;
   let left = decayed(params.shareDecayBps, inputs.firstTargetStep - inputs.issuedStep - 1);
-  const bookPush = bookPushOf(inputs, params, push);
+  const bookPush = bookAdjustmentOf(inputs, params, push);
   let bookLeft = BPS_ONE;
   return inputs.askedMicroEurPerKwh.map((asked, i) => {
     left = scaled(left, params.shareDecayBps);
-    const share = pushedShare(pushedShare(inputs.usualShareBps[i]!, push, left), bookPush, bookLeft);
+    const share = adjustedShare(adjustedShare(inputs.usualShareBps[i]!, push, left), bookPush, bookLeft);
     bookLeft = scaled(bookLeft, params.shareDecayBps);
     return sharedPrice(asked, share);
   });

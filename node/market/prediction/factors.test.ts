@@ -4,7 +4,7 @@ import { SEED_FACTORS } from '../../protocol/presets/prediction.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import {
-  areSoundTables,
+  areValidTables,
   bandFactorBps,
   householdFactors,
   listFactorBps,
@@ -91,10 +91,10 @@ describe('their product', () => {
 });
 
 describe('tables of a genesis', () => {
-  const withTable = (change: Partial<FactorTables>) => areSoundTables({ ...SEED_FACTORS, ...change });
+  const withTable = (change: Partial<FactorTables>) => areValidTables({ ...SEED_FACTORS, ...change });
 
   it('require factors from 0.1 to 4', () => {
-    expect(areSoundTables(SEED_FACTORS)).toBe(true);
+    expect(areValidTables(SEED_FACTORS)).toBe(true);
     expect([1000, 999].map((bps) => withTable({ region: [bps] }))).toEqual([true, false]);
     expect([40_000, 40_001].map((bps) => withTable({ hour: [bps] }))).toEqual([true, false]);
     const residents = (factorBps: number) => withTable({ residents: [{ from: 1, factorBps }] });

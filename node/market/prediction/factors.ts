@@ -69,7 +69,7 @@ export const OWN_FACTOR = FACTOR_NAMES.indexOf('own');
 export const HOUSEHOLD_FACTORS = OWN_FACTOR + 1;
 
 /** Whether all factors of a genesis are in range, and all bands ascend. */
-export function areSoundTables(tables: FactorTables): boolean {
+export function areValidTables(tables: FactorTables): boolean {
   const bandTables = [
     tables.residents,
     tables.areaM2,

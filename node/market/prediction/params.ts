@@ -2,7 +2,7 @@
 import { MAX_PRICE_ROWS, PREDICTION_STEPS, type PredictionParams } from '../../protocol/prediction-params.ts';
 import type { Params } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
-import { areSoundTables } from './factors.ts';
+import { areValidTables } from './factors.ts';
 import { ringLength } from './window.ts';
 
 const MAX_WINDOW_DAYS = 28;
@@ -32,7 +32,7 @@ export function checkPredictionParams(
   }
   if (levelSteps < 1 || levelSteps > MAX_LEVEL_STEPS) return `levelSteps ${levelSteps} is not in 1..96`;
   if (priorBps < 1 || shares.some((share) => share > BPS_ONE)) return 'a share is not in 0..10 000';
-  return areSoundTables(factors) ? null : 'a factor is not in 1000..40 000, or bands do not ascend';
+  return areValidTables(factors) ? null : 'a factor is not in 1000..40 000, or bands do not ascend';
 }
 
 /** Initial errors by horizon, before any measurement. */

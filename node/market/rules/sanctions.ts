@@ -4,7 +4,7 @@ import { NOBODY } from '../../protocol/accounts.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { CHANGE, STATUS } from '../../protocol/membership.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
-import { MAX_OFFENCES_OF_ONE, type PendingChange } from '../../protocol/state.ts';
+import { MAX_OFFENCES_PER_MINER, type PendingChange } from '../../protocol/state.ts';
 import { MAX_PENDING, type Member, type TransactionBody } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
@@ -185,13 +185,13 @@ export const appealRule: Rule = {
   },
 };
 
-/** Each offence is recorded once, and at most `MAX_OFFENCES_OF_ONE` per author. */
+/** Each offence is recorded once, and at most `MAX_OFFENCES_PER_MINER` per author. */
 function checkOffence(context: BlockContext, author: number, parent: Uint8Array): Violation | null {
   const known = context.state.offences().filter((offence) => offence.author === author);
   if (known.some((offence) => equalBytes(offence.parent, parent))) {
     return violation('TX_DUPLICATE', `two blocks of member ${author} on this parent are on record`);
   }
-  return known.length < MAX_OFFENCES_OF_ONE
+  return known.length < MAX_OFFENCES_PER_MINER
     ? null
     : violation('EVIDENCE_ENOUGH', `${known.length} offences of member ${author} are on record`);
 }
@@ -222,7 +222,7 @@ export const evidenceRule: Rule = {
 };
 
 /** Resets all members' counters and factors: counts from one objective are meaningless under another. */
-function startCountsAnew(context: BlockContext): void {
+function resetCounters(context: BlockContext): void {
   const counts = { p2pSteps: 0, gridSteps: 0, bonusBps: BPS_ONE, penaltyBps: BPS_ONE, brokenSteps: 0 };
   for (let member = 0; member < context.state.memberCount(); member++) context.ledger.change(member, counts);
 }
@@ -242,7 +242,7 @@ export function applyPending(context: BlockContext, step: number): void {
   for (const [i, { policy, fromStep }] of duePolicies.entries()) {
     const isSuperseded = duePolicies.slice(i + 1).some((later) => later.fromStep === fromStep);
     if (isSuperseded && rulesOfStep(state, fromStep).skipsSupersededPolicies) continue;
-    if (policy.objective !== state.policy().objective) startCountsAnew(context);
+    if (policy.objective !== state.policy().objective) resetCounters(context);
     state.setPolicy(policy);
     const action = { member: NOBODY, fromStep, untilStep: 0, transaction: new Uint8Array(32) };
     addAction(context, { kind: 'policy-in-force', ...action });

@@ -14,7 +14,7 @@ import { openSteps } from '../windows.ts';
 import { decreeRule } from './decree.ts';
 import type { Rule } from './shared.ts';
 
-const LACKS: Partial<Record<TransactionKind, string>> = {
+const UNSUPPORTED_REASONS: Partial<Record<TransactionKind, string>> = {
   upgrade: 'is upgraded by a signed upgrade file',
   authority: 'has fixed miners, oracles and regulators',
   announce: 'has no announced incentives; upgrade the chain to protocol 7',
@@ -27,7 +27,7 @@ export function checkTransactionVersion(state: StateStore, body: TransactionBody
   if (needs !== null && !rulesOfState(state)[needs]) {
     return violation(
       'TX_VERSION',
-      `protocol ${stateVersion(state)} ${LACKS[kind] ?? `has no ${kind} transaction`}`,
+      `protocol ${stateVersion(state)} ${UNSUPPORTED_REASONS[kind] ?? `has no ${kind} transaction`}`,
     );
   }
   if (kind !== 'policy') return null;

@@ -108,10 +108,10 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       if (client === null) return;
       // The library waits for outstanding acknowledgements, so a stalled broker would block the close.
       let grace: NodeJS.Timeout | undefined;
-      const patience = new Promise((resolve) => {
+      const closeTimeout = new Promise((resolve) => {
         grace = setTimeout(resolve, CLOSE_GRACE_MS);
       });
-      await Promise.race([client.endAsync(!isUp).catch(() => null), patience]);
+      await Promise.race([client.endAsync(!isUp).catch(() => null), closeTimeout]);
       clearTimeout(grace);
       client.stream.destroy();
       isUp = false;

@@ -141,7 +141,7 @@ function counted(store: ReadingStore, outcome: Outcome, sequence: number | null 
   return { outcome, sequence };
 }
 
-function createTaker(options: GatewayOptions, limitsOf: Gateway['limitsOf']) {
+function createIngester(options: GatewayOptions, limitsOf: Gateway['limitsOf']) {
   const { store, nowMs } = options;
   const assemble = createAssembler(store);
   const timing = createTiming(options);
@@ -185,7 +185,7 @@ export function createGateway(options: GatewayOptions): Gateway {
     maxPowerW: maxPowerW ?? Math.max(DEFAULT_MAX_POWER_W, 2 * (connections.get(meterId) ?? 0)),
     burstMs: delayedMs / BURSTS_PER_DELAY,
   });
-  const take = createTaker(options, limitsOf);
+  const take = createIngester(options, limitsOf);
 
   async function putAside(message: Message, meterId: string | null, reason: Refusal): Promise<void> {
     const refusal = { atMs: nowMs(), topic: message.topic.slice(0, KEPT_TOPIC_CHARS), reason };
@@ -193,7 +193,7 @@ export function createGateway(options: GatewayOptions): Gateway {
     for (const listener of listeners) listener({ ...refusal, meterId });
   }
 
-  function judge(message: Message, meter: MeterSource | null): Receipt | Promise<Receipt> {
+  function classify(message: Message, meter: MeterSource | null): Receipt | Promise<Receipt> {
     if (meter === null) return counted(store, 'unknown-meter');
     const telemetry = readMessage(meter, message, wallMs());
     if (typeof telemetry === 'string') return counted(store, telemetry);
@@ -220,7 +220,7 @@ export function createGateway(options: GatewayOptions): Gateway {
     },
     async receive(message) {
       const meter = aliases.get(message.topic)?.meter ?? route(message.topic);
-      const receipt = await judge(message, meter);
+      const receipt = await classify(message, meter);
       if (isRefused(receipt.outcome)) await putAside(message, meter?.meterId ?? null, receipt.outcome);
       return receipt;
     },

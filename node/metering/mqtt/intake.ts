@@ -4,7 +4,7 @@ import { HOUR_MS } from '../../util/time.ts';
 import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { isSameReading, type Outcome, type Reading, type Stored, type StoredReading } from './reading.ts';
 import { decodeReading, encodeReading, readingKey } from './records.ts';
-import { type Flight, findReading, type MeterState, type StoreParts } from './store-parts.ts';
+import { findReading, type MeterState, type PendingWrite, type StoreParts } from './store-parts.ts';
 
 /** How a reading reached the gateway. */
 export interface Arrival {
@@ -76,7 +76,11 @@ function put(parts: StoreParts, state: MeterState, reading: Reading, arrival: Ar
 }
 
 /** Handles a repeated sequence whose first copy is still being written. */
-async function settleTwin(parts: StoreParts, flight: Flight, reading: Reading): Promise<Outcome> {
+async function handleDuplicateInFlight(
+  parts: StoreParts,
+  flight: PendingWrite,
+  reading: Reading,
+): Promise<Outcome> {
   await flight.done;
   return counted(parts, isSameReading(flight.reading, reading) ? 'duplicate' : 'conflict');
 }
@@ -85,7 +89,7 @@ async function settleTwin(parts: StoreParts, flight: Flight, reading: Reading): 
  * Classifies a sequence at or below the newest as already known or as filling a gap. Resolves once it is classified;
  * `done` resolves once it is on disk.
  */
-async function judgeEarlier(
+async function classifyEarlier(
   parts: StoreParts,
   state: MeterState,
   reading: Reading,
@@ -93,7 +97,7 @@ async function judgeEarlier(
 ): Promise<{ done: Promise<Outcome> | Outcome }> {
   const { meterId, sequence } = reading;
   const flight = parts.inFlight.get(flightName(meterId, sequence));
-  if (flight !== undefined) return { done: settleTwin(parts, flight, reading) };
+  if (flight !== undefined) return { done: handleDuplicateInFlight(parts, flight, reading) };
   if (sequence <= state.prunedThrough) return { done: counted(parts, 'expired') };
   const key = readingKey(meterId, sequence);
   const bytes = await parts.db.get(key);
@@ -118,9 +122,9 @@ export async function addReading(parts: StoreParts, reading: Reading, arrival: A
   const { head } = state;
   if (head !== null && reading.sequence <= head.sequence) {
     // Serialise the checks: the same reading may arrive again during the disk lookup.
-    const judged = state.judging.then(() => judgeEarlier(parts, state, reading, arrival));
-    state.judging = judged.catch(() => null);
-    return (await judged).done;
+    const classified = state.classifying.then(() => classifyEarlier(parts, state, reading, arrival));
+    state.classifying = classified.catch(() => null);
+    return (await classified).done;
   }
   if (arrival.isTracked) return put(parts, state, reading, arrival);
   if (head !== null && isBackwards(head, reading)) return counted(parts, 'backwards');

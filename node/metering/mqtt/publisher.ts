@@ -93,7 +93,7 @@ interface Queued extends Entry {
   sentMs: number;
 }
 
-interface Courier {
+interface SendQueue {
   /** By sequence, ascending: a Map keeps the order of insertion. */
   readonly queue: Map<number, Queued>;
   readonly stats: PublisherStats;
@@ -103,69 +103,69 @@ interface Courier {
   inFlight: number;
 }
 
-function confirm(courier: Courier, sequence: number): void {
-  const entry = courier.queue.get(sequence);
+function confirm(sendQueue: SendQueue, sequence: number): void {
+  const entry = sendQueue.queue.get(sequence);
   if (entry === undefined) return;
-  courier.queue.delete(sequence);
-  courier.spool?.remove(sequence);
-  courier.stats.confirmed += 1;
-  if (entry.sentMs >= 0) courier.inFlight -= 1;
+  sendQueue.queue.delete(sequence);
+  sendQueue.spool?.remove(sequence);
+  sendQueue.stats.confirmed += 1;
+  if (entry.sentMs >= 0) sendQueue.inFlight -= 1;
 }
 
 /** Sends queued readings, oldest first, until the window is full. */
-function pump(courier: Courier, options: PublisherOptions): void {
-  const { client, queue, stats } = courier;
+function pump(sendQueue: SendQueue, options: PublisherOptions): void {
+  const { client, queue, stats } = sendQueue;
   if (client === null) return;
   const { windowSize = WINDOW_SIZE, meterId } = options;
-  while (courier.inFlight < windowSize && courier.unsent.length > 0) {
-    const entry = queue.get(courier.unsent.shift()!);
+  while (sendQueue.inFlight < windowSize && sendQueue.unsent.length > 0) {
+    const entry = queue.get(sendQueue.unsent.shift()!);
     if (entry === undefined) continue;
-    courier.inFlight += 1;
+    sendQueue.inFlight += 1;
     if (entry.sends > 0) stats.resent += 1;
     entry.sends += 1;
     entry.sentMs = options.nowMs();
     client.publish(readingTopic(meterId), entry.payload, { qos: 1 }, (error) => {
-      if (error || courier.client !== client || options.confirm === 'stored') return;
-      confirm(courier, entry.sequence);
-      pump(courier, options);
+      if (error || sendQueue.client !== client || options.confirm === 'stored') return;
+      confirm(sendQueue, entry.sequence);
+      pump(sendQueue, options);
     });
   }
 }
 
 /** Marks all unconfirmed readings for resending, in order. */
-function rewind(courier: Courier): void {
-  courier.inFlight = 0;
-  courier.unsent = [...courier.queue.keys()];
-  for (const entry of courier.queue.values()) entry.sentMs = -1;
+function rewind(sendQueue: SendQueue): void {
+  sendQueue.inFlight = 0;
+  sendQueue.unsent = [...sendQueue.queue.keys()];
+  for (const entry of sendQueue.queue.values()) entry.sentMs = -1;
 }
 
-function enqueue(courier: Courier, options: PublisherOptions, entry: Entry): void {
-  const { queue, stats, spool } = courier;
+function enqueue(sendQueue: SendQueue, options: PublisherOptions, entry: Entry): void {
+  const { queue, stats, spool } = sendQueue;
   const { queueLimit = QUEUE_LIMIT } = options;
   if (queue.size >= queueLimit) {
     const [oldest] = queue.values();
     queue.delete(oldest!.sequence);
     spool?.remove(oldest!.sequence);
-    if (oldest!.sentMs >= 0) courier.inFlight -= 1;
+    if (oldest!.sentMs >= 0) sendQueue.inFlight -= 1;
     stats.dropped += 1;
   }
   queue.set(entry.sequence, { ...entry, sends: 0, sentMs: -1 });
-  courier.unsent.push(entry.sequence);
+  sendQueue.unsent.push(entry.sequence);
 }
 
-function onStored(courier: Courier, options: PublisherOptions, payload: Buffer): void {
+function onStored(sendQueue: SendQueue, options: PublisherOptions, payload: Buffer): void {
   try {
     const { sequences } = JSON.parse(payload.toString('utf8')) as { sequences: unknown };
-    if (Array.isArray(sequences)) for (const sequence of sequences) confirm(courier, sequence);
+    if (Array.isArray(sequences)) for (const sequence of sequences) confirm(sendQueue, sequence);
   } catch (error) {
     options.log.warn({ err: (error as Error).message }, 'malformed gateway acknowledgement');
   }
-  pump(courier, options);
+  pump(sendQueue, options);
 }
 
-function onUp(courier: Courier, options: PublisherOptions, client: MqttClient): void {
-  courier.client = client;
-  rewind(courier);
+function onUp(sendQueue: SendQueue, options: PublisherOptions, client: MqttClient): void {
+  sendQueue.client = client;
+  rewind(sendQueue);
   const { meterId, onBattery, onCharging } = options;
   const [stored, charging] = [storedTopic(meterId), chargingTopic(meterId)];
   const topics = [
@@ -173,9 +173,9 @@ function onUp(courier: Courier, options: PublisherOptions, client: MqttClient): 
     ...(onBattery ? [batteryTopic(meterId)] : []),
     ...(onCharging ? [charging] : []),
   ];
-  if (topics.length === 0) return pump(courier, options);
+  if (topics.length === 0) return pump(sendQueue, options);
   client.on('message', (topic, payload) => {
-    if (topic === stored) return onStored(courier, options, payload);
+    if (topic === stored) return onStored(sendQueue, options, payload);
     if (topic === charging) {
       const plan = readChargingPlan(payload);
       if (plan !== undefined) onCharging?.(plan);
@@ -186,28 +186,28 @@ function onUp(courier: Courier, options: PublisherOptions, client: MqttClient): 
   });
   client.subscribe(topics, { qos: 0 }, (error) => {
     if (error) client.end(true);
-    else if (courier.client === client) pump(courier, options);
+    else if (sendQueue.client === client) pump(sendQueue, options);
   });
 }
 
 /** Resends readings whose confirmation is overdue: the broker lost either the reading or the confirmation. */
-function resendOverdue(courier: Courier, options: PublisherOptions): void {
-  if (courier.client === null) return;
+function resendOverdue(sendQueue: SendQueue, options: PublisherOptions): void {
+  if (sendQueue.client === null) return;
   const overdueMs = options.nowMs() - (options.resendMs ?? RESEND_MS);
-  const overdue = [...courier.queue.values()].filter(({ sentMs }) => sentMs >= 0 && sentMs <= overdueMs);
+  const overdue = [...sendQueue.queue.values()].filter(({ sentMs }) => sentMs >= 0 && sentMs <= overdueMs);
   if (overdue.length === 0) return;
   for (const entry of overdue) entry.sentMs = -1;
-  courier.inFlight -= overdue.length;
-  courier.unsent = [...overdue.map(({ sequence }) => sequence), ...courier.unsent];
-  pump(courier, options);
+  sendQueue.inFlight -= overdue.length;
+  sendQueue.unsent = [...overdue.map(({ sequence }) => sequence), ...sendQueue.unsent];
+  pump(sendQueue, options);
 }
 
-function createCourier(options: PublisherOptions): Courier {
+function createSendQueue(options: PublisherOptions): SendQueue {
   const spool = options.spoolFile ? openSpool(options.spoolFile) : null;
   const stats = { isUp: false, published: 0, confirmed: 0, dropped: 0, resent: 0, waiting: 0 };
-  const courier: Courier = { queue: new Map(), stats, spool, client: null, unsent: [], inFlight: 0 };
-  for (const entry of spool?.left ?? []) enqueue(courier, options, entry);
-  return courier;
+  const sendQueue: SendQueue = { queue: new Map(), stats, spool, client: null, unsent: [], inFlight: 0 };
+  for (const entry of spool?.left ?? []) enqueue(sendQueue, options, entry);
+  return sendQueue;
 }
 
 function write(options: PublisherOptions, figures: MeterFigures, sequence: number): string {
@@ -223,8 +223,8 @@ function write(options: PublisherOptions, figures: MeterFigures, sequence: numbe
 /** Starts connecting and sends the readings left in the spool. */
 export async function createMeterPublisher(options: PublisherOptions): Promise<MeterPublisher> {
   const { meterId, log } = options;
-  const courier = createCourier(options);
-  const { queue, stats, spool } = courier;
+  const sendQueue = createSendQueue(options);
+  const { queue, stats, spool } = sendQueue;
   let last = spool?.lastSequence ?? null;
   const connection = await connect({
     url: options.url,
@@ -237,14 +237,14 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
       protocolVersion: options.protocolVersion ?? 4,
       ...(options.password === undefined ? {} : { password: options.password }),
     },
-    onUp: (client) => onUp(courier, options, client),
+    onUp: (client) => onUp(sendQueue, options, client),
     onDown() {
-      courier.client = null;
+      sendQueue.client = null;
     },
   });
   const timer =
     options.confirm === 'stored'
-      ? setInterval(() => resendOverdue(courier, options), (options.resendMs ?? RESEND_MS) / 4)
+      ? setInterval(() => resendOverdue(sendQueue, options), (options.resendMs ?? RESEND_MS) / 4)
       : null;
   timer?.unref();
   return {
@@ -258,13 +258,13 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
       last = sequence;
       const entry = { sequence, payload: write(options, figures, sequence) };
       spool?.append(entry);
-      enqueue(courier, options, entry);
+      enqueue(sendQueue, options, entry);
       stats.published += 1;
-      pump(courier, options);
+      pump(sendQueue, options);
       return sequence;
     },
     publishHome(figures) {
-      courier.client?.publish(homeTopic(meterId), JSON.stringify(figures), { qos: 0 });
+      sendQueue.client?.publish(homeTopic(meterId), JSON.stringify(figures), { qos: 0 });
     },
     lastSequence: () => last,
     stats: () => ({ ...stats, isUp: connection.isUp(), waiting: queue.size }),
@@ -278,7 +278,7 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
     },
     async close() {
       if (timer !== null) clearInterval(timer);
-      courier.client = null;
+      sendQueue.client = null;
       await connection.close();
       spool?.close();
     },

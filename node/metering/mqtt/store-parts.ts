@@ -31,11 +31,11 @@ export interface MeterState {
   /** Serialises the closes of a meter's steps. */
   closing: Promise<unknown>;
   /** Serialises the checks of readings at or below the newest sequence. */
-  judging: Promise<unknown>;
+  classifying: Promise<unknown>;
 }
 
 /** A reading that is being written. */
-export interface Flight {
+export interface PendingWrite {
   readonly reading: StoredReading;
   readonly done: Promise<Outcome>;
 }
@@ -56,7 +56,7 @@ export interface StoreParts {
   readonly tally: Tally;
   /** `storedIndex` of the newest reading on disk. */
   durableIndex: number;
-  readonly inFlight: Map<string, Flight>;
+  readonly inFlight: Map<string, PendingWrite>;
   /** Counter states for the next group, by meter: only a meter's last one is encoded and written. */
   readonly unsavedTracking: Map<string, Tracking>;
   readonly listeners: Listeners;
@@ -101,7 +101,7 @@ async function loadMeter(db: ReadingsDb, log: MeteringLog, meterId: string): Pro
     tracking: decodeJson(trackingKey(meterId), await db.get(trackingKey(meterId))) as Tracking | null,
     prunedThrough,
     closing: Promise.resolve(),
-    judging: Promise.resolve(),
+    classifying: Promise.resolve(),
   };
 }
 

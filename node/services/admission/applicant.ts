@@ -108,7 +108,7 @@ export async function submitApplication(applicant: Applicant) {
 }
 
 /** Saves the genesis if the applicant is admitted; otherwise returns what it is waiting for. */
-async function tryToEnter(applicant: Applicant): Promise<string | null> {
+async function tryToJoin(applicant: Applicant): Promise<string | null> {
   const { folder, config } = applicant;
   const { status, registration } = await applicationStatus(applicant);
   if (status === 'unknown')
@@ -128,7 +128,7 @@ export async function awaitAdmission(applicant: Applicant, report: (message: str
   const { name } = termsOf(applicant);
   let reported = '';
   for (;;) {
-    const reason = await tryToEnter(applicant).catch((error: unknown) => {
+    const reason = await tryToJoin(applicant).catch((error: unknown) => {
       if (!(error instanceof WattmeshError && RETRIED_CODES.includes(error.code))) throw error;
       return `${error.message}; retrying`;
     });

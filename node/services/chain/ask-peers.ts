@@ -6,11 +6,11 @@ import { MAX_ANSWER_BYTES } from '../../protocol/wire.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 /** Sends one request to one peer. Returns null if there is no response. */
-export type Ask = (protocol: string, bytes: Uint8Array) => Promise<Uint8Array | null>;
+export type PeerRequest = (protocol: string, bytes: Uint8Array) => Promise<Uint8Array | null>;
 
 const LIMITS = { timeoutMs: 15_000, maxResponseBytes: MAX_ANSWER_BYTES };
 
-export function connectedPeers(network: Pick<Network, 'peers' | 'request'>, log: Logger): Ask[] {
+export function connectedPeers(network: Pick<Network, 'peers' | 'request'>, log: Logger): PeerRequest[] {
   return network.peers().map(({ peerId }) => async (protocol, bytes) => {
     try {
       return await network.request(peerId, protocol, bytes, LIMITS);

@@ -9,7 +9,7 @@ import { installHasher } from '../../crypto/hasher.ts';
 import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import { openLevelStore } from '../../storage/level-store.ts';
 import { readChain, readGenesis } from './open-chain.ts';
-import { beginningOf } from './restore.ts';
+import { genesisAnchorOf } from './restore.ts';
 
 const NO_LOG = { info: () => undefined, warn: () => undefined };
 
@@ -31,7 +31,7 @@ export async function withChainCopy<T>(
     try {
       const chain = await readChain(raw, {
         rules: { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier },
-        beginning: beginningOf(document),
+        beginning: genesisAnchorOf(document),
         miner: null,
         mining: false,
         randomSeed: 0n,

@@ -17,7 +17,7 @@ import {
   snapshotKey,
   tipKey,
 } from '../../storage/layout.ts';
-import type { Patience } from '../../storage/retrying-store.ts';
+import type { RetryControl } from '../../storage/retrying-store.ts';
 import { nullIfDamaged } from '../../storage/store-errors.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -45,9 +45,9 @@ export interface ChainStore {
   /** Awaits a pending write of the block. Null if absent. Throws STORE_RECORD_DAMAGED. */
   receipts(id: Uint8Array): Promise<ReceiptsValue | null>;
   /** STORE_NO_SPACE while writes wait for disk space, otherwise null. */
-  waiting: Patience['waiting'];
-  onWaiting: Patience['onWaiting'];
-  giveUp: Patience['giveUp'];
+  waiting: RetryControl['waiting'];
+  onWaiting: RetryControl['onWaiting'];
+  giveUp: RetryControl['giveUp'];
   prunedHeight: Pruning['prunedHeight'];
   readonly raw: Store;
   readonly index: BlockIndex;
@@ -56,7 +56,7 @@ export interface ChainStore {
 }
 
 /** `sequence` is that of the commit record found at start-up; numbering continues from it. */
-export function createChainStore(store: Store & Partial<Patience>, sequence: bigint): ChainStore {
+export function createChainStore(store: Store & Partial<RetryControl>, sequence: bigint): ChainStore {
   let next = sequence + 1n;
   const index = createBlockIndex(store);
   const { prune, prunedHeight } = createPruning(store, index.isEnabled);

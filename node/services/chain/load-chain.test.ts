@@ -5,7 +5,7 @@ import { createGenesisBlock } from '../../consensus/genesis.ts';
 import { createTestChain, mineBlock } from '../../consensus/testing/helpers.ts';
 import { loadVerifier } from '../../crypto/ed25519.ts';
 import { installHasher } from '../../crypto/hasher.ts';
-import { type Life, recordLife, type WorldBlock } from '../../host/testing/crash-world.ts';
+import { type RecordedRun, recordRun, type WorldBlock } from '../../host/testing/crash-world.ts';
 import { emptyReceipts } from '../../market/context.ts';
 import type { Store } from '../../storage/interface.ts';
 import { authoredKey, blockKey, headerKey, parseKey } from '../../storage/layout.ts';
@@ -16,10 +16,10 @@ import { loadChain, mayHaveLost } from './load-chain.ts';
 import { type ReadOptions, readChain } from './open-chain.ts';
 import type { Damage } from './stored-records.ts';
 
-let life: Life;
+let life: RecordedRun;
 beforeAll(async () => {
   await installHasher();
-  life = await recordLife({ blocks: 20, seed: 4n });
+  life = await recordRun({ blocks: 20, seed: 4n });
 });
 
 const genesis = () => life.options.beginning.block.signedHeader;

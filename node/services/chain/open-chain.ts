@@ -7,7 +7,7 @@ import { genesisRoot, requireGenesis } from '../../consensus/genesis.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import type { CoreLimits } from '../../core/limits.ts';
 import { type Core, createCore } from '../../core/node.ts';
-import { type MinerKeys, seatAmong } from '../../core/seat.ts';
+import { type MinerKeys, minerIdentityAmong } from '../../core/seat.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../files/read-file.ts';
 import type { Logger } from '../../log/logger.ts';
 import { type GenesisDocument, genesisFromJson } from '../../protocol/genesis-file.ts';
@@ -18,7 +18,7 @@ import { type LevelStore, openLevelStore } from '../../storage/level-store.ts';
 import {
   createRetryingStore,
   folderHasSpace,
-  type Patience,
+  type RetryControl,
   type RetryingStore,
 } from '../../storage/retrying-store.ts';
 import { folderDamagedError } from '../../storage/store-errors.ts';
@@ -32,7 +32,7 @@ import { type ChainStore, createChainStore } from './chain-store.ts';
 import { migrateIndex } from './index/migrate.ts';
 import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
 import { rebuildState } from './rebuild-state.ts';
-import { type Beginning, beginningOf, restoreChain } from './restore.ts';
+import { type GenesisAnchor, genesisAnchorOf, restoreChain } from './restore.ts';
 import type { Damage } from './stored-records.ts';
 
 export interface OpenChain {
@@ -68,7 +68,7 @@ export function readGenesis(path: string, options: { development: boolean }): Ge
 /** Options for opening a store's chain. */
 export interface ReadOptions {
   rules: ChainRules;
-  beginning: Beginning;
+  beginning: GenesisAnchor;
   /** Null: this node does not mine. */
   miner: (MinerKeys & { member: number | null }) | null;
   mining: boolean;
@@ -81,7 +81,7 @@ export interface ReadOptions {
   log?: StoreLog;
 }
 
-type RawStore = Store & Partial<Patience & Pick<LevelStore, 'losses'>>;
+type RawStore = Store & Partial<RetryControl & Pick<LevelStore, 'losses'>>;
 
 /** Loads the stored chain and replays the blocks after the last snapshot. */
 export async function readChain(raw: RawStore, options: ReadOptions): Promise<Omit<OpenChain, 'document'>> {
@@ -169,12 +169,12 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
   // Without the role a node mines once the regulator adds its key, but never with a copy of a founding miner's.
   const isMiner =
     account !== null &&
-    (config.roles.includes('miner') || seatAmong(genesis.miners, { signer: account }) === null);
+    (config.roles.includes('miner') || minerIdentityAmong(genesis.miners, { signer: account }) === null);
   const raw = await openStore(folder.chain, log);
   try {
     const chain = await readChain(raw, {
       rules: { genesis, genesisRoot: genesisRoot(genesis), verifier },
-      beginning: beginningOf(document),
+      beginning: genesisAnchorOf(document),
       miner: isMiner ? { member: config.member, signer: account, nextSigner: given.nextAccount } : null,
       mining: config.mining.enabled,
       randomSeed,

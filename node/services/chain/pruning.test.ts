@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { installHasher } from '../../crypto/hasher.ts';
-import { type Life, recordLife } from '../../host/testing/crash-world.ts';
+import { type RecordedRun, recordRun } from '../../host/testing/crash-world.ts';
 import type { Store } from '../../storage/interface.ts';
 import { blockKey, FAMILIES, headerKey, parseKey, receiptsKey } from '../../storage/layout.ts';
 import { folderDamagedError } from '../../storage/store-errors.ts';
@@ -9,10 +9,10 @@ import { toHex } from '../../util/bytes.ts';
 import { pruneLimit } from './archive/window.ts';
 import { createPruning } from './pruning.ts';
 
-let life: Life;
+let life: RecordedRun;
 beforeAll(async () => {
   await installHasher();
-  life = await recordLife({ blocks: 20, seed: 4n });
+  life = await recordRun({ blocks: 20, seed: 4n });
 });
 
 const BASE = 12;

@@ -59,7 +59,7 @@ export function createRepair(
   // A chain that fits the window is checked in one go; a longer one is left to the scrub.
   const isShort = chain.archivedHeight() === 0;
   const stopping = new AbortController();
-  const onBodyDamage = (damage: Damage[]) => takeUp(repair, damage);
+  const onBodyDamage = (damage: Damage[]) => handleDamage(repair, damage);
   const scrub =
     archive && createScrub({ peers: () => [], ...parts, archive, chain, refetchFacts, onBodyDamage });
   const repair: RepairState = {
@@ -73,7 +73,7 @@ export function createRepair(
   };
   return {
     start() {
-      readRest(repair)
+      checkUnreadRecords(repair)
         .then(() => scrub?.run(stopping.signal, { atOnce: !isShort }))
         .catch((error: unknown) => {
           // Reads fail when the store closes at shutdown; the next start checks these records.
@@ -88,7 +88,7 @@ export function createRepair(
       repair.log.info({ height }, 'corrupt block refetched from a peer');
     },
     async verify({ to }) {
-      const result = await verifyChain(repair.core.chain, repair.store, { to, mend: false });
+      const result = await verifyChain(repair.core.chain, repair.store, { to, shouldRepair: false });
       if (note(repair, result)) scheduleRepair(repair, 0);
       return result;
     },
@@ -110,11 +110,11 @@ export function createRepair(
 }
 
 /** Checks the unread records and handles their damage like damage found at start-up. */
-async function readRest(repair: RepairState): Promise<void> {
-  takeUp(repair, repair.unread === null ? [] : await checkRecords(repair.store.raw, repair.unread));
+async function checkUnreadRecords(repair: RepairState): Promise<void> {
+  handleDamage(repair, repair.unread === null ? [] : await checkRecords(repair.store.raw, repair.unread));
 }
 
-function takeUp(repair: RepairState, found: readonly Damage[]): void {
+function handleDamage(repair: RepairState, found: readonly Damage[]): void {
   const { log, dispatch } = repair;
   if (repair.isStopped) return;
   // The first check's findings may predate a repair; the scrub's are current.
@@ -157,7 +157,7 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
   repair.isRepairing = true;
   const run = async (): Promise<void> => {
     repair.isRequested = false;
-    const isDone = await mend(repair).finally(() => {
+    const isDone = await shouldRepair(repair).finally(() => {
       repair.isRepairing = false;
     });
     if (!isDone || repair.isRequested) scheduleRepair(repair, RETRY_MS);
@@ -173,7 +173,8 @@ function execute(
   { core: { chain }, store }: RepairState,
   open: readonly DamageRecord[],
 ): Promise<ChainVerification | null> {
-  if (chain.archivedHeight() === 0) return verifyChain(chain, store, { to: chain.tip().height, mend: true });
+  if (chain.archivedHeight() === 0)
+    return verifyChain(chain, store, { to: chain.tip().height, shouldRepair: true });
   const heights = open.flatMap(({ what, height }) =>
     what === 'receipts' && height !== null ? [height] : [],
   );
@@ -181,7 +182,7 @@ function execute(
 }
 
 /** Rewrites records by re-executing the chain. Returns true if there is nothing left to retry. */
-async function mend(repair: RepairState): Promise<boolean> {
+async function shouldRepair(repair: RepairState): Promise<boolean> {
   const { core, log, records } = repair;
   const open = records.filter((record) => !record.repaired);
   const highest = Math.max(0, ...open.map((record) => record.height ?? 0));

@@ -36,19 +36,19 @@ export interface Restored {
 }
 
 /** The genesis block and the state it commits to. */
-export interface Beginning {
+export interface GenesisAnchor {
   block: Block;
   state: StateStore;
 }
 
-export function beginningOf(document: GenesisDocument): Beginning {
+export function genesisAnchorOf(document: GenesisDocument): GenesisAnchor {
   const state = createGenesisState(document.genesis);
   return { state, block: createGenesisBlock(document.genesis, state, document.nonce) };
 }
 
 /** Throws when the snapshot is not the state that its block committed to. */
 export function restoreChain(
-  begin: Beginning,
+  begin: GenesisAnchor,
   stored: StoredChain | null,
   archive?: HeaderArchive,
 ): Restored {

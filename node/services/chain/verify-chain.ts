@@ -28,7 +28,7 @@ export interface ChainVerification {
 const BLOCKS_PER_TURN = 8;
 
 /** The genesis state, or the state after the last pruned block. */
-async function beginningOf(chain: Chain, store: ChainStore): Promise<Milestone | string> {
+async function replayStartOf(chain: Chain, store: ChainStore): Promise<Milestone | string> {
   const node = chain.mainChainAt(chain.baseHeight())!;
   if (node.height === 0) return { state: createGenesisState(chain.rules.genesis), node };
   try {
@@ -43,15 +43,15 @@ async function beginningOf(chain: Chain, store: ChainStore): Promise<Milestone |
 }
 
 /**
- * Re-executes the unpruned main chain up to a height, reading every block from disk. With `mend`, missing or corrupt
+ * Re-executes the unpruned main chain up to a height, reading every block from disk. With `shouldRepair`, missing or corrupt
  * receipts are rewritten from the execution result.
  */
 export async function verifyChain(
   chain: Chain,
   store: ChainStore,
-  options: { from?: Milestone | null; to: number; mend: boolean },
+  options: { from?: Milestone | null; to: number; shouldRepair: boolean },
 ): Promise<ChainVerification> {
-  const beginning = options.from ?? (await beginningOf(chain, store));
+  const beginning = options.from ?? (await replayStartOf(chain, store));
   if (typeof beginning === 'string') {
     const { height, idHex: hash, signed } = chain.mainChainAt(chain.baseHeight())!;
     const failure = { height, hash, rule: 'SNAPSHOT_RECORD', message: beginning };
@@ -85,7 +85,7 @@ export async function verifyChain(
     if (isViolation(execution)) return failed(execution.code, execution.message);
     const wrong = checkExecution(read, execution);
     if (wrong) return failed(wrong.code, wrong.message);
-    const receipts = await checkReceipts(store, node, execution.receipts, options.mend);
+    const receipts = await checkReceipts(store, node, execution.receipts, options.shouldRepair);
     if (receipts !== null) return failed('RECEIPTS_RECORD', receipts);
     state = execution.state;
     last = node;
@@ -108,7 +108,7 @@ export async function regenerateReceipts(
     const above = chain.baseHeight();
     if (to > doneAbove || to <= above) continue;
     const from = await findMilestone(store.raw, nodeAt, { above, upTo: to - 1 });
-    const result = await verifyChain(chain, store, { from, to, mend: true });
+    const result = await verifyChain(chain, store, { from, to, shouldRepair: true });
     if (!result.ok) return result;
     doneAbove = from?.node.height ?? above;
   }
@@ -142,7 +142,7 @@ async function checkReceipts(
   store: ChainStore,
   node: HeaderNode,
   made: Receipts,
-  mend: boolean,
+  shouldRepair: boolean,
 ): Promise<string | null> {
   let problem: string | null = null;
   try {
@@ -154,7 +154,7 @@ async function checkReceipts(
     if (!(error instanceof WattmeshError)) throw error;
     problem = error.message;
   }
-  if (problem === null || !mend) return problem;
+  if (problem === null || !shouldRepair) return problem;
   await store.rewrite({ height: node.height, id: node.id, receipts: made });
   return null;
 }

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { gatewayOf, openStore, T0, withFolder } from '../../metering/mqtt/testing/helpers.ts';
 import { createMeterClock, gatewayClock } from './meter-clock.ts';
-import { judgeOffsets } from './offset.ts';
+import { estimateClockOffset } from './offset.ts';
 import { startPeerClock } from './peer-clock.ts';
 
 const MINUTE = 60_000;
@@ -18,7 +18,7 @@ describe('the vote', () => {
     [[0, 240_000, 240_000, 240_000], 'wrong', 240_000],
     [[240_000, -240_000], 'disputed', -240_000],
   ])('on offsets %j is %s', (offsetsMs, state, offsetMs) => {
-    expect(judgeOffsets(offsetsMs)).toMatchObject({ state, offsetMs, peers: offsetsMs.length });
+    expect(estimateClockOffset(offsetsMs)).toMatchObject({ state, offsetMs, peers: offsetsMs.length });
   });
 });
 

@@ -25,7 +25,7 @@ function median(values: readonly number[]): number {
 }
 
 /** `offsetsMs` has one value per peer. Null without any. */
-export function judgeOffsets(offsetsMs: readonly number[]): ClockOffset | null {
+export function estimateClockOffset(offsetsMs: readonly number[]): ClockOffset | null {
   const peers = offsetsMs.length;
   if (peers === 0) return null;
   const near = (centreMs: number) => offsetsMs.filter((ms) => Math.abs(ms - centreMs) <= CLOCK_TOLERANCE_MS);

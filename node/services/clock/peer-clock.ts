@@ -1,7 +1,7 @@
 /** Measures the system clock against the peers' with the `time` protocol. It never changes the clock that consensus uses. */
 import type { Logger } from '../../log/logger.ts';
 import type { Network } from '../../p2p/interface.ts';
-import { CLOCK_TOLERANCE_MS, type ClockOffset, judgeOffsets } from './offset.ts';
+import { CLOCK_TOLERANCE_MS, type ClockOffset, estimateClockOffset } from './offset.ts';
 
 /** The request is empty. The response is the uncorrected system time: Unix ms as a little-endian uint64. */
 export const TIME_PROTOCOL = { name: 'time', maxRequestBytes: 16, maxResponseBytes: 8 } as const;
@@ -75,7 +75,7 @@ function addSample(state: ClockState, peerId: string, offsetMs: number): void {
   for (const [id, { atMs }] of samples) {
     if (samples.size > MAX_SAMPLES || state.newestMs - atMs > SAMPLE_LIFE_MS) samples.delete(id);
   }
-  state.verdict = judgeOffsets(offsetsOf(state));
+  state.verdict = estimateClockOffset(offsetsOf(state));
 }
 
 function decodeTime(bytes: Uint8Array): number {

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
 import { createSimCommunity } from '../../simulation/engine/community.ts';
-import { addressOf, holdKey, keyInForce } from './account-key.ts';
+import { addressOf, keyInForce, lockKey } from './account-key.ts';
 
 const fresh = () => new Uint8Array(randomBytes(32));
 
@@ -16,11 +16,11 @@ describe('a locked key', () => {
 
   it.each(platforms)('is refused to a second holder until it is released, as on %s', async (platform) => {
     const [key, chain] = [fresh(), fresh()];
-    const release = await holdKey(key, chain, platform);
-    await expect(holdKey(key, chain, platform)).rejects.toMatchObject({ code: 'KEYS_IN_USE' });
-    const others = [await holdKey(key, fresh(), platform), await holdKey(fresh(), chain, platform)];
+    const release = await lockKey(key, chain, platform);
+    await expect(lockKey(key, chain, platform)).rejects.toMatchObject({ code: 'KEYS_IN_USE' });
+    const others = [await lockKey(key, fresh(), platform), await lockKey(fresh(), chain, platform)];
     await release();
-    for (const end of [await holdKey(key, chain, platform), ...others]) await end();
+    for (const end of [await lockKey(key, chain, platform), ...others]) await end();
   });
 
   it.each(platforms)('is free again once its process was killed, as on %s', async (platform) => {
@@ -30,7 +30,7 @@ describe('a locked key', () => {
     const killed = promisify(execFile)(process.execPath, ['-e', script]);
     await expect(killed).rejects.toMatchObject({ signal: 'SIGKILL' });
     expect(isFile && existsSync(address)).toBe(isFile);
-    await (await holdKey(key, chain, platform))();
+    await (await lockKey(key, chain, platform))();
   });
 });
 

@@ -61,7 +61,7 @@ function answers(address: string): Promise<boolean> {
  * Locks a key for this process until it is released. Throws KEYS_IN_USE if another process holds it: both would sign
  * conflicting blocks and orders. Use on other computers is not detected.
  */
-export async function holdKey(
+export async function lockKey(
   publicKey: Uint8Array,
   chain: Uint8Array,
   platform: NodeJS.Platform = process.platform,
@@ -85,12 +85,12 @@ export async function holdKey(
 }
 
 /** Selects the account key in force at the tip and locks it. Throws KEYS_IN_USE. */
-export async function holdAccount(
+export async function lockAccountKey(
   { chain }: Core,
   current: Signer | null,
   next: Signer | null,
 ): Promise<{ account: Signer | null; release: () => Promise<void> }> {
   const account = keyInForce(chain.execution(chain.tip()).state, current, next);
   if (account === null) return { account, release: async () => {} };
-  return { account, release: await holdKey(account.publicKey, chain.rules.genesisRoot) };
+  return { account, release: await lockKey(account.publicKey, chain.rules.genesisRoot) };
 }

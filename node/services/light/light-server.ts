@@ -8,7 +8,7 @@ import type { Logger } from '../../log/logger.ts';
 import type { Violation } from '../../market/violation.ts';
 import { decode, encode } from '../../protocol/codec.ts';
 import { FollowAnswer, FollowRequest, type LightProtocol, SubmitAnswer } from '../../protocol/follow-wire.ts';
-import { tellState } from '../../protocol/state-parts.ts';
+import { exportStateParts } from '../../protocol/state-parts.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import { MAX_ANSWER_BYTES, TransactionBatch } from '../../protocol/wire.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
@@ -19,7 +19,7 @@ import type { ChainStore } from '../chain/chain-store.ts';
 const MAX_WAITING = 1024;
 const MAX_WAITING_OF_PEER = 2;
 /** Number of blocks whose proofs are cached. */
-const MAX_TOLD = 128;
+const MAX_CACHED_BLOCKS = 128;
 /** Delays that let a block reach the other full nodes first, then stagger the responses to light nodes. */
 const FIRST_MS = 50;
 const NEXT_MS = 10;
@@ -49,7 +49,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
   const { chain } = parts.core;
   const waitMs = followWaitMs(chain.rules);
   const waiting = new Set<Waiting>();
-  const told = createLru<string, ServedBlock>(MAX_TOLD);
+  const servedBlocks = createLru<string, ServedBlock>(MAX_CACHED_BLOCKS);
   let round: NodeJS.Timeout | null = null;
 
   const end = (entry: Waiting): void => {
@@ -70,9 +70,9 @@ export function createLightServer(parts: LightServerParts): LightServer {
       waiting.add(entry);
     });
   const servedBlockOf = async (node: HeaderNode): Promise<ServedBlock | null> => {
-    const known = told.get(node.idHex) ?? (await readServedBlock(parts, node));
+    const known = servedBlocks.get(node.idHex) ?? (await readServedBlock(parts, node));
     // Do not cache a miss: a side-branch block has no receipts yet but may join the main chain.
-    if (known !== null) told.set(node.idHex, known);
+    if (known !== null) servedBlocks.set(node.idHex, known);
     return known;
   };
 
@@ -82,8 +82,9 @@ export function createLightServer(parts: LightServerParts): LightServer {
       const asked = decode(FollowRequest, bytes);
       if (asked === null) return null;
       const tip = chain.tip();
-      const isNews = !equalBytes(tip.id, asked.told) && !asked.locator.some((id) => equalBytes(id, tip.id));
-      if (!isNews && asked.wantsState === 0) {
+      const hasNewTip =
+        !equalBytes(tip.id, asked.told) && !asked.locator.some((id) => equalBytes(id, tip.id));
+      if (!hasNewTip && asked.wantsState === 0) {
         const ofPeer = [...waiting].filter((entry) => entry.from === from).length;
         if (waiting.size >= MAX_WAITING || ofPeer >= MAX_WAITING_OF_PEER) return null;
         await waitForTip(from);
@@ -126,7 +127,7 @@ async function answerFollow(
   const reaches = blocks.length === nodes.length && (nodes.length === 0 || nodes.at(-1) === tip);
   const given = { block: tip.id, membersRoot: asked.membersRoot };
   const scope = scopeAfter(chain.rules.genesis, tip, account);
-  const state = reaches && tip !== chain.genesis ? [tellState(after.tree(), scope, given)] : [];
+  const state = reaches && tip !== chain.genesis ? [exportStateParts(after.tree(), scope, given)] : [];
   const again = await Promise.all(
     rechecked.map(async (node) =>
       node === undefined || node === chain.genesis ? null : servedBlockOf(node),

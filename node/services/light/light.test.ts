@@ -4,7 +4,7 @@ import { createFixture, type Fixture } from '../../api/testing/access.ts';
 import { genesisRoot } from '../../consensus/genesis.ts';
 import type { Effect } from '../../core/events.ts';
 import { createLightCore, type LightCore } from '../../core/light/node.ts';
-import { concerns } from '../../core/light/scope.ts';
+import { isSignedBy } from '../../core/light/scope.ts';
 import { loadVerifier } from '../../crypto/ed25519.ts';
 import { SILENT } from '../../host/testing/node.ts';
 import { decode, encode, transactionIdHex } from '../../protocol/codec.ts';
@@ -12,7 +12,7 @@ import { FollowAnswer } from '../../protocol/follow-wire.ts';
 import { State } from '../../protocol/state.ts';
 import { createMemoryStore } from '../../storage/testing/memory-store.ts';
 import { createRng } from '../../util/rng.ts';
-import { beginningOf } from '../chain/restore.ts';
+import { genesisAnchorOf } from '../chain/restore.ts';
 import { newsOf, viewOf } from '../member/market-events.ts';
 import { createLightServer } from './light-server.ts';
 import { createLightStore, loadHeaders } from './store.ts';
@@ -32,7 +32,7 @@ beforeAll(async () => {
 function openLight(headers: LightCoreHeaders = { headers: [], finalHeight: 0 }): LightCore {
   const { document, members } = fixture.community;
   const { genesis } = document;
-  const beginning = beginningOf(document);
+  const beginning = genesisAnchorOf(document);
   return createLightCore({
     rules: { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier },
     genesis: beginning.block,
@@ -119,7 +119,7 @@ describe('a light node', () => {
     expect(() => state.account(0)).toThrowError(expect.objectContaining({ code: 'LIGHT_DISABLED' }));
     for (let height = 1; height <= tip.height; height++) {
       const { transactions } = core.chain.block(core.chain.mainChainAt(height)!.idHex)!;
-      const own = transactions.filter(({ body }) => concerns(body, MEMBER)).map(transactionIdHex);
+      const own = transactions.filter(({ body }) => isSignedBy(body, MEMBER)).map(transactionIdHex);
       expect(ownIds(light, height)).toEqual(own);
     }
     const told = effects.flatMap((effect) =>

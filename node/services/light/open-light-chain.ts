@@ -14,7 +14,7 @@ import { readAbandoned } from '../chain/deep-fork/records.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesis } from '../chain/open-chain.ts';
-import { beginningOf } from '../chain/restore.ts';
+import { genesisAnchorOf } from '../chain/restore.ts';
 import { refetchFacts } from './refetch.ts';
 import { createLightStore, loadHeaders } from './store.ts';
 
@@ -70,7 +70,7 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
   try {
     const chain = await readLightChain(raw, {
       rules: { genesis, genesisRoot: genesisRoot(genesis), verifier },
-      beginning: beginningOf(document),
+      beginning: genesisAnchorOf(document),
       accountKey: account?.publicKey ?? null,
       randomSeed,
       limits: { reorgDepth: config.chain.reorgDepth },

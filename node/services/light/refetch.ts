@@ -9,14 +9,14 @@ import { BlockFacts, FollowAnswer, FollowRequest } from '../../protocol/follow-w
 import type { Store } from '../../storage/interface.ts';
 import { receiptsKey } from '../../storage/layout.ts';
 import { type BlockRef, putHeader } from '../chain/archive/records.ts';
-import type { Ask } from '../chain/ask-peers.ts';
+import type { PeerRequest } from '../chain/ask-peers.ts';
 import { indexEntries } from '../chain/index/block-index.ts';
 
 /** False unless the peer's answer is proven by the stored header. */
 export async function refetchFacts(
   { core, store }: { core: LightCore; store: Store },
   { height }: BlockRef,
-  ask: Ask,
+  ask: PeerRequest,
 ): Promise<boolean> {
   const { chain } = core;
   const node = ifReadable(() => chain.mainChainAt(height));

@@ -10,7 +10,7 @@ import { SnapshotAnswer } from '../../protocol/wire.ts';
 import { type CommitRecord, decodeCommit, encodeCommit } from '../../storage/commit.ts';
 import type { Store, StoreOp } from '../../storage/interface.ts';
 import { headerKey, receiptsKey, tipKey } from '../../storage/layout.ts';
-import type { Patience } from '../../storage/retrying-store.ts';
+import type { RetryControl } from '../../storage/retrying-store.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { EMPTY_EXTENT } from '../chain/archive/records.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
@@ -25,7 +25,7 @@ export async function readFacts(store: Store, id: Uint8Array): Promise<BlockFact
 
 /** `recent` returns the facts of blocks that are being written or were written recently. */
 export function createLightStore(
-  store: Store & Partial<Patience>,
+  store: Store & Partial<RetryControl>,
   given: { sequence: bigint; recent: (idHex: string) => BlockFacts | undefined },
 ): ChainStore {
   let next = given.sequence + 1n;

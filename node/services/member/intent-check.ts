@@ -23,9 +23,9 @@ function createIntentCounts(): (member: number, step: number) => boolean {
   const counts = new Map<string, number>();
   return (member, step) => {
     const key = `${step}/${member}`;
-    const heard = counts.get(key) ?? 0;
-    if (heard >= MAX_INTENTS_PER_STEP) return false;
-    counts.set(key, heard + 1);
+    const received = counts.get(key) ?? 0;
+    if (received >= MAX_INTENTS_PER_STEP) return false;
+    counts.set(key, received + 1);
     if (counts.size > MAX_COUNTS) counts.delete(counts.keys().next().value!);
     return true;
   };

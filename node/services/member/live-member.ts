@@ -24,7 +24,7 @@ import type { SealedOrders } from './sealed-orders.ts';
 import { configuredStrategy } from './strategy-file.ts';
 
 /** Timeout for delivering a negotiation message to another member. */
-const TALK_TIMEOUT_MS = 2000;
+const NEGOTIATION_TIMEOUT_MS = 2000;
 const MAX_ACKNOWLEDGEMENT_BYTES = 16;
 
 /** The direct negotiation protocol, for the network's options. */
@@ -128,7 +128,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
   const { close: closeThreads, ...threads } = openThreads(options);
-  const unheard = (error: unknown) => log.debug({ err: error }, 'negotiation message not delivered');
+  const logUndelivered = (error: unknown) => log.debug({ err: error }, 'negotiation message not delivered');
 
   const { submit, lastReading } = createSubmitter(options);
   const priceProblems = () => options.observations?.priceProblems?.() ?? [];
@@ -155,13 +155,13 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     },
     ports: {
       self: () => ({ peerId: network().peerId, addresses: network().addresses() }),
-      publish: (topic, bytes) => void network().publish(topic, bytes).catch(unheard),
+      publish: (topic, bytes) => void network().publish(topic, bytes).catch(logUndelivered),
       send({ peerId, addresses }, bytes, failed) {
-        const limits = { timeoutMs: TALK_TIMEOUT_MS, maxResponseBytes: MAX_ACKNOWLEDGEMENT_BYTES };
+        const limits = { timeoutMs: NEGOTIATION_TIMEOUT_MS, maxResponseBytes: MAX_ACKNOWLEDGEMENT_BYTES };
         network()
           .request(peerId, NEGOTIATE_PROTOCOL, bytes, { ...limits, addresses })
           .catch((error: unknown) => {
-            unheard(error);
+            logUndelivered(error);
             if (!isStopped) failed();
             schedule();
           });

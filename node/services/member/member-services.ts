@@ -36,7 +36,7 @@ import type { MemberServicesOptions } from './options.ts';
 import { createMemberFinder } from './own-member.ts';
 import { PRIORS } from './priors.ts';
 import { privateTermsOf } from './private-terms.ts';
-import { foreseeReveal } from './sealed-orders.ts';
+import { precheckReveal } from './sealed-orders.ts';
 
 export interface MemberServices {
   /** Null if the node has no household or is not admitted yet. */
@@ -102,7 +102,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
   const signOwn = (body: TransactionBody) => sign(keys.account!, body);
   const signAll = (effects: readonly AgentEffect[]): Transaction[] =>
     (household?.talks.perform(effects) ?? []).flatMap((effect) => {
-      if (effect.type === 'order') return sealWhereAsked(options, effect.body).map(signOwn);
+      if (effect.type === 'order') return sealIfRequired(options, effect.body).map(signOwn);
       return effect.type === 'contract' ? [{ body: effect.body, signatures: effect.signatures }] : [];
     });
   const findMember = createMemberFinder(config.member, keys.account?.publicKey ?? null);
@@ -171,11 +171,11 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
 }
 
 /** Replaces an order with its commitment if orders are sealed. Empty if its reveal would fail or it cannot be saved. */
-function sealWhereAsked(options: MemberServicesOptions, order: TransactionBody): TransactionBody[] {
+function sealIfRequired(options: MemberServicesOptions, order: TransactionBody): TransactionBody[] {
   const { config, core, sealed, onRefused, onAgentFailure } = options;
   if (sealed === undefined) return [order];
   // A light node lacks some of the state that this check needs.
-  const foreseen = config.roles.includes('light') ? null : foreseeReveal(core(), sealed, order);
+  const foreseen = config.roles.includes('light') ? null : precheckReveal(core(), sealed, order);
   if (foreseen !== null) {
     onRefused?.(foreseen, order.step);
     return [];

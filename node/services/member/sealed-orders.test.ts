@@ -8,7 +8,7 @@ import { ask, bid, createTestGenesis, createTestMarket } from '../../market/test
 import { commitWindow, connectionLimitWh, revealWindow } from '../../market/windows.ts';
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
-import { createSealedFile, foreseeReveal, openSealedOrders } from './sealed-orders.ts';
+import { createSealedFile, openSealedOrders, precheckReveal } from './sealed-orders.ts';
 
 const GENESIS = createTestGenesis({
   params: { sealedOrders: true, revealWindowMs: 12_000, depositNanoEur: 1_000_000n },
@@ -151,7 +151,7 @@ describe('the dry run of a reveal', () => {
   it.each(['on the chain', 'on its way to it'])('counts the orders whose commitment is %s', (where) => {
     const { core, accept, at } = chainOf();
     const sealed = start();
-    const codeOf = (body: TransactionBody) => foreseeReveal(core, sealed, body)?.code ?? null;
+    const codeOf = (body: TransactionBody) => precheckReveal(core, sealed, body)?.code ?? null;
     expect(codeOf(next(ASK, limitWh))).toBeNull();
     expect(codeOf(next(ASK, limitWh + 1))).toBe('ORDER_ENERGY');
     const commitment = sealed.seal(ORDER);
@@ -170,7 +170,7 @@ describe('the dry run of a reveal', () => {
     const { creditLimitNanoEur } = GENESIS.members[ACCOUNT]!;
     const poor = (limit: number) => bid({ step: STEP, account: ACCOUNT, energyWh: 1000, limit });
     const most = Number((creditLimitNanoEur - 1_000_000n) / 1000n);
-    expect(foreseeReveal(core, start(), poor(most))).toBeNull();
-    expect(foreseeReveal(core, start(), poor(most + 1))?.code).toBe('ORDER_CREDIT');
+    expect(precheckReveal(core, start(), poor(most))).toBeNull();
+    expect(precheckReveal(core, start(), poor(most + 1))?.code).toBe('ORDER_CREDIT');
   });
 });

@@ -168,7 +168,7 @@ export function createSealedOrders(given: {
  * Predicts on a full node whether an order's reveal would be rejected, given the member's other commitments; null if no
  * violation is foreseeable. Committing to such an order would forfeit its deposit.
  */
-export function foreseeReveal(core: Core, sealed: SealedOrders, body: TransactionBody): Violation | null {
+export function precheckReveal(core: Core, sealed: SealedOrders, body: TransactionBody): Violation | null {
   const context = nextBlock(core);
   const { step, account } = body;
   for (const { sequence, order } of sealed.committed(core, account, step)) {

@@ -26,7 +26,7 @@ function textOf(error: unknown): string {
   return line ? `${error.message} (line ${line[0]})` : error.message;
 }
 
-function give(answer: PluginAnswer): void {
+function postAnswer(answer: PluginAnswer): void {
   try {
     port.postMessage({ ...answer, printed });
   } catch (error) {
@@ -60,13 +60,13 @@ async function main(from: MessagePort): Promise<void> {
   try {
     plugin = ((await import(url)) as { default?: unknown }).default;
   } catch (error) {
-    return give({ type: 'unusable', why: `it cannot be loaded: ${textOf(error)}` });
+    return postAnswer({ type: 'unusable', why: `it cannot be loaded: ${textOf(error)}` });
   }
   const why = unusable(plugin);
-  if (why !== null) return give({ type: 'unusable', why });
-  from.on('message', async (call: PluginCall) => give(await perform(plugin as Plugin, call)));
+  if (why !== null) return postAnswer({ type: 'unusable', why });
+  from.on('message', async (call: PluginCall) => postAnswer(await perform(plugin as Plugin, call)));
   const { name } = plugin as Plugin;
-  give({
+  postAnswer({
     type: 'loaded',
     name: typeof name === 'string' && name !== '' ? name.slice(0, 40) : null,
     optionalMethods: optionalMethods.filter((method) => typeof (plugin as Plugin)[method] === 'function'),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readChargingPlan } from '../../metering/mqtt/home-link.ts';
 import { createChargingGuidance } from './charging-guidance.ts';
-import { createLessons } from './load-and-pv.ts';
+import { createStepDeltas } from './load-and-pv.ts';
 
 const HOUR_MS = 3_600_000;
 const START_MS = Date.UTC(2025, 7, 15);
@@ -31,7 +31,7 @@ it.each([
   [0, undefined],
 ])('passes on a report of one device to an agent that plans %i', (count, flexible) => {
   const learnt: unknown[] = [];
-  const take = createLessons(genesis, (step) => learnt.push(step), count);
+  const take = createStepDeltas(genesis, (step) => learnt.push(step), count);
   take({ atMs: at(0), loadWh: 100, pvWh: 0, storedWh: 0, flexible: [{ chargedWh: 100, owedWh: 750 }] });
   take({
     atMs: at(1),

@@ -64,7 +64,7 @@ function devicesBetween({ flexible: before }: HomeFigures, { flexible: after }: 
 }
 
 /** Converts cumulative figures into each step's load, PV before curtailment, stored energy and charge of devices. */
-export function createLessons(
+export function createStepDeltas(
   genesis: Pick<Genesis, 'params'>,
   onDelivered: (delivered: MeteredStep) => void,
   deviceCount = 0,
@@ -96,7 +96,7 @@ export function createLessons(
  * Estimates each step's load and PV generation from meter readings alone. If the meter does not measure PV, typical
  * output is assumed.
  */
-export function createMeterLessons(
+export function createLoadAndPvEstimator(
   genesis: Pick<Genesis, 'params'>,
   roof: PvSystem,
   onDelivered: (delivered: MeteredStep) => void,

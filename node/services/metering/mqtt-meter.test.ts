@@ -3,7 +3,7 @@ import type { Agent, AgentEvent, Home, MeteredStep } from '../../agent/interface
 import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
 import type { Reading, StoredReading } from '../../metering/mqtt/reading.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { createLessons, createMeterLessons } from './load-and-pv.ts';
+import { createLoadAndPvEstimator, createStepDeltas } from './load-and-pv.ts';
 import type { Metering } from './metering.ts';
 import { createMqttMeter } from './mqtt-meter.ts';
 
@@ -13,7 +13,7 @@ const params = { calendarStartMs: START_MS, stepNominalMs: STEP_MS };
 
 function learner() {
   const delivered: MeteredStep[] = [];
-  const take = createLessons({ params } as Parameters<typeof createLessons>[0], (lesson) =>
+  const take = createStepDeltas({ params } as Parameters<typeof createStepDeltas>[0], (lesson) =>
     delivered.push(lesson),
   );
   const at = (steps: number, loadWh: number, pvWh: number, storedWh = 0) =>
@@ -50,7 +50,7 @@ describe('load and PV samples of a metered home', () => {
     (seconds) => {
       const delivered: MeteredStep[] = [];
       const quarterly = { params: { ...params, stepNominalMs: 900_000 } } as Genesis;
-      const take = createLessons(quarterly, (lesson) => delivered.push(lesson));
+      const take = createStepDeltas(quarterly, (lesson) => delivered.push(lesson));
       // 1200 W of load and 600 W of PV.
       for (let n = 0; n <= 289; n++) {
         const atMs = START_MS + ((n - 1) * 300 + seconds) * 1000;
@@ -95,8 +95,8 @@ const readingAt = (hours: number, fields: Partial<Reading> = {}): Reading => ({
 describe('load and PV samples of a home that reports only its meter', () => {
   const learnt = (pvWp: number, readings: Reading[]) => {
     const delivered: MeteredStep[] = [];
-    const take = createMeterLessons(
-      { params } as Parameters<typeof createMeterLessons>[0],
+    const take = createLoadAndPvEstimator(
+      { params } as Parameters<typeof createLoadAndPvEstimator>[0],
       { ...TURIN, pvWp },
       (lesson) => delivered.push(lesson),
     );

@@ -6,7 +6,7 @@ import type { Genesis, TransactionBody } from '../../protocol/types.ts';
 import { createBatteryGuidance } from './battery-guidance.ts';
 import { createChargingGuidance } from './charging-guidance.ts';
 import type { Meter } from './household-meter.ts';
-import { createLessons, createMeterLessons, MAX_INTERPOLATED_MS } from './load-and-pv.ts';
+import { createLoadAndPvEstimator, createStepDeltas, MAX_INTERPOLATED_MS } from './load-and-pv.ts';
 import { settledMeter } from './meter-anchor.ts';
 import type { Metering } from './metering.ts';
 import { createStepReader } from './step-reader.ts';
@@ -50,13 +50,13 @@ export function createMqttMeter(given: {
     onError: given.onError,
   });
   const learn = (delivered: MeteredStep) => void agent.step({ type: 'delivered', delivered });
-  const lessons = createLessons(genesis, learn, given.deviceCount);
+  const recordFigures = createStepDeltas(genesis, learn, given.deviceCount);
   let homeReportMs = Number.NEGATIVE_INFINITY;
   const endHome = metering.onHome((figures) => {
     homeReportMs = figures.atMs;
-    lessons(figures);
+    recordFigures(figures);
   });
-  const meterLessons = createMeterLessons(genesis, given.home, (delivered) => {
+  const estimateLoadAndPv = createLoadAndPvEstimator(genesis, given.home, (delivered) => {
     // The home's next report covers this step, unless its reports have stopped.
     if (calendarMs(genesis, delivered.step + 1) - homeReportMs > MAX_INTERPOLATED_MS) learn(delivered);
   });
@@ -74,7 +74,7 @@ export function createMqttMeter(given: {
   const timer = setInterval(guidance.update, GUIDANCE_TICK_MS).unref();
   const endReadings = metering.onReading((reading) => {
     if (reading.meterId !== metering.meterId) return;
-    meterLessons(reading);
+    estimateLoadAndPv(reading);
     guidance.onReading(reading);
     updateCharging?.(reading.atMs);
   });

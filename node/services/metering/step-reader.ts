@@ -49,7 +49,7 @@ export interface StepReaderOptions {
   readonly onError: (error: unknown) => void;
 }
 
-function unreported(meterId: string, step: number, latest: StoredReading | null): WattmeshError {
+function missingReadingError(meterId: string, step: number, latest: StoredReading | null): WattmeshError {
   const iso = (ms: number) => new Date(ms).toISOString();
   const cause =
     latest === null
@@ -63,7 +63,7 @@ function unreported(meterId: string, step: number, latest: StoredReading | null)
   });
 }
 
-function overConnection({ meter: { meterId }, settled, step }: StepContext): WattmeshError {
+function overConnectionError({ meter: { meterId }, settled, step }: StepContext): WattmeshError {
   return new WattmeshError({
     code: 'METER_OVER_CONNECTION',
     message: `by step ${step}, meter ${meterId} counted more energy than the registered connection of ${settled.connectionW} W carries; it is reported once enough steps have passed`,
@@ -87,7 +87,7 @@ function reportOf(context: StepContext, end: Boundary, anchor: Anchor, wasAnchor
   const last = isPending ? { ...lastClose, nextStep: lastClose.step + 1 } : settled;
   const registers = eachRegister((name) => Math.max(last[name], end[name] + anchor[name]));
   const limitWh = connectionLimitWh(genesis, settled.connectionW) * (step + 1 - last.nextStep);
-  if (!isWithin(last, registers, limitWh)) return overConnection(context);
+  if (!isWithin(last, registers, limitWh)) return overConnectionError(context);
   // A meter record publishes the offset, so the meter's signature still vouches for the shifted registers.
   const isPublished = anchor.tie !== undefined && isWithin(anchor.tie.offset, anchor, 0);
   const signed = eachRegister((name) => end.before[name] + (isPublished ? anchor[name] : 0));
@@ -135,7 +135,8 @@ async function tryClose(
   const { fromMs } = readingWindow(genesis, step);
   const { readingWindowMs } = genesis.params;
   const end = await startOfStep(context, step + 1);
-  if (end === null || !isUsable(context, end)) return unreported(meterId, step, store.latest(meterId));
+  if (end === null || !isUsable(context, end))
+    return missingReadingError(meterId, step, store.latest(meterId));
   const canWait = clockMs < fromMs + readingWindowMs / 2;
   // Only the next whole report shows whether a device's newest value is a small spike.
   const needsReport = meter.map !== 'wattmesh' || end.basis === 'interpolated';

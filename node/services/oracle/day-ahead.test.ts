@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FeedsConfig } from '../../config/feeds-config.ts';
-import { ASK_LIMITS } from '../../feeds/weather/retry.ts';
+import { RETRY_LIMITS } from '../../feeds/weather/retry.ts';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
 import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
 import { openDayAheadPrices } from './day-ahead.ts';
@@ -64,7 +64,7 @@ async function setUp(service: 'energy-charts' | 'entsoe', body: string) {
     nowMs: () => mock.nowMs,
     log: { warn: vi.fn() },
     signal: new AbortController().signal,
-    limits: { ...ASK_LIMITS, attempts: 1 },
+    limits: { ...RETRY_LIMITS, attempts: 1 },
   };
   const feed = openDayAheadPrices(settings, options);
   const priceAt = async (hour: number) => {

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { createFolderCache } from '../../feeds/weather/cache.ts';
-import { ASK_LIMITS, type AskLimits } from '../../feeds/weather/retry.ts';
+import { RETRY_LIMITS, type RetryLimits } from '../../feeds/weather/retry.ts';
 import { createSystemPorts } from '../../feeds/weather/system-ports.ts';
 import { createPriceClient, LOOK_AHEAD_MS, type PriceClient } from '../../feeds/wholesale/client.ts';
 import { energyChartsService, entsoeService, type PriceService } from '../../feeds/wholesale/services.ts';
@@ -27,7 +27,7 @@ interface DayAheadOptions {
   readonly nowMs: () => number;
   readonly log: Pick<Logger, 'warn'>;
   readonly signal: AbortSignal;
-  readonly limits?: AskLimits;
+  readonly limits?: RetryLimits;
 }
 
 /** Errors omit the path, in case the token itself was entered as the file name. */
@@ -79,7 +79,7 @@ function openFeeds(settings: Settings, options: DayAheadOptions): Feed[] {
     const service = serviceOf(own, { zone, setting }, options.dataDir);
     const warn = (message: string) => log.warn({ service: service.name }, message);
     const timeoutMs = (own.timeoutSeconds ?? TIMEOUT_SECONDS) * 1000;
-    const limits = options.limits ?? { ...ASK_LIMITS, attempts, timeoutMs };
+    const limits = options.limits ?? { ...RETRY_LIMITS, attempts, timeoutMs };
     const client = createPriceClient({ service, ports, cache, signal, limits, warn });
     const refresh: Feed['refresh'] = (startMs, lengthMs) =>
       client
@@ -87,11 +87,11 @@ function openFeeds(settings: Settings, options: DayAheadOptions): Feed[] {
         .catch((error: unknown) => warn(service.redact(`the price request failed: ${error}`)));
     return { ...client, name: service.name, refresh };
   };
-  if (fallback === undefined) return [open(settings, 'feeds.dayAhead', ASK_LIMITS.attempts)];
+  if (fallback === undefined) return [open(settings, 'feeds.dayAhead', RETRY_LIMITS.attempts)];
   // Retrying a service that hangs would delay the fallback by minutes.
   return [
     open(settings, 'feeds.dayAhead', 1),
-    open(fallback, 'feeds.dayAhead.fallback', ASK_LIMITS.attempts),
+    open(fallback, 'feeds.dayAhead.fallback', RETRY_LIMITS.attempts),
   ];
 }
 

@@ -90,7 +90,7 @@ export async function openPriceFile({
   // Taken before reading, so that a concurrent write counts as a change.
   let version = versionOf(path);
   let series = await read();
-  let told: string | null = null;
+  let lastLogged: string | null = null;
   let readProblems: PriceProblem[] = [];
   // The oracle retries a missing step before each new one, so the last two requests include any open gap.
   let requests: Interval[] = [];
@@ -102,7 +102,7 @@ export async function openPriceFile({
     version = found;
     try {
       series = await read();
-      told = null;
+      lastLogged = null;
       readProblems = [];
     } catch (err) {
       readProblems = [unreadable(err as Error)];
@@ -110,8 +110,8 @@ export async function openPriceFile({
     }
   };
   const warn = (text: string, utcMs: number): void => {
-    if (told === text) return;
-    told = text;
+    if (lastLogged === text) return;
+    lastLogged = text;
     const [at, until] = [utcMs, series.endMs].map((ms) => new Date(ms).toISOString());
     log.warn({ path, at, until }, text);
   };

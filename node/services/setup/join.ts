@@ -128,7 +128,7 @@ function communityOf(fetched: FetchedGenesis, development: boolean) {
     if (terms.development && !development) throw developmentChain('it has too few miners');
     return { ...terms, chainName: terms.name, text: jsonText(terms) };
   }
-  const isExpected = (hash: string) => fetched.speaks(hash.slice(0, 16));
+  const isExpected = (hash: string) => fetched.supportsChain(hash.slice(0, 16));
   const { text, genesis, genesisHash } = checkFetchedGenesis(fetched, { development, isExpected });
   const defaults = homeDefaults(genesis, LOCATION_GRID_MICRO_DEG);
   return {

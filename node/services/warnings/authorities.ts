@@ -20,7 +20,7 @@ function recoveryWarnings({ core: { chain } }: NodeAccess): Warning[] {
   ];
 }
 
-function seatWarnings(access: NodeAccess): Warning[] {
+function idleMinerWarnings(access: NodeAccess): Warning[] {
   const { core, config, signer } = access;
   if (!signer || core.mining() || config.roles.includes('miner')) return [];
   const isOwn = ({ key }: Miner) => equalBytes(key, signer.publicKey);
@@ -51,7 +51,7 @@ function oracleWarnings(access: NodeAccess): Warning[] {
 export function authorityWarnings(access: NodeAccess): Warning[] {
   return [
     ...recoveryWarnings(access),
-    ...seatWarnings(access),
+    ...idleMinerWarnings(access),
     ...oracleWarnings(access),
     ...announcingWarnings(access),
   ];

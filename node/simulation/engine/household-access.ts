@@ -62,7 +62,7 @@ export function createAccess(given: {
     reorgs: refuse,
     arrivals: refuse,
     damage: () => [],
-    verify: ({ to }) => verifyChain(core.chain, store, { to, mend: false }),
+    verify: ({ to }) => verifyChain(core.chain, store, { to, shouldRepair: false }),
     unready: () => [],
     shutdown: refuse,
   };

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
-import { recognisingVerifier } from './household-keys.ts';
-import { rememberingVerifier } from './keys.ts';
+import { identityCachedVerifier } from './household-keys.ts';
+import { memoisedVerifier } from './keys.ts';
 
 const bytes = (...values: number[]) => new Uint8Array(values);
 
 it('gives the verdict of the verifier, once per signature, key and message', () => {
   const { verifier } = loadVerifier();
   let calls = 0;
-  const counted = recognisingVerifier({
+  const counted = identityCachedVerifier({
     verify(...given) {
       calls++;
       return verifier.verify(...given);
@@ -28,7 +28,7 @@ it('gives the verdict of the verifier, once per signature, key and message', () 
 });
 
 it("skips verification of a trusted signer's own signatures, for that key and message only", () => {
-  const remembering = rememberingVerifier({ verify: () => false });
+  const remembering = memoisedVerifier({ verify: () => false });
   const [alice, bob] = [1, 2].map((fill) => signerFromSeed(new Uint8Array(32).fill(fill)));
   const signature = remembering.trusting(alice).sign(bytes(1, 2));
   expect(remembering.verify(alice.publicKey, bytes(1, 2), signature)).toBe(true);

@@ -12,7 +12,7 @@ interface Known {
  * A caching verifier for nodes that share decoded objects, and hence one array per signature. A cached result applies
  * to the same key and message only; arrays passed in must not be mutated afterwards.
  */
-export function recognisingVerifier(verifier: Verifier): Verifier {
+export function identityCachedVerifier(verifier: Verifier): Verifier {
   const bySignature = new WeakMap<Uint8Array, Known>();
   return {
     verify(publicKey, message, signature) {

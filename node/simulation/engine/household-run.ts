@@ -12,8 +12,8 @@ import type { MemberServices } from '../../services/member/member-services.ts';
 import type { HomeDelivery } from '../../services/metering/household-file.ts';
 import type { Rng } from '../../util/rng.ts';
 import { createAccess, createCall } from './household-access.ts';
-import { recognisingVerifier } from './household-keys.ts';
-import { rememberingVerifier } from './keys.ts';
+import { identityCachedVerifier } from './household-keys.ts';
+import { memoisedVerifier } from './keys.ts';
 import type { HouseholdNode } from './members.ts';
 import { createSimMembers } from './members.ts';
 import { GOOD_LINKS } from './network.ts';
@@ -52,8 +52,8 @@ const REPEAT_ONE_IN = 16;
 export async function createHouseholdRun(options: HouseholdRunOptions): Promise<HouseholdRun> {
   await installHasher();
   const { seed, document } = options;
-  const remembering = rememberingVerifier(loadVerifier().verifier);
-  const verifier = recognisingVerifier(remembering);
+  const remembering = memoisedVerifier(loadVerifier().verifier);
+  const verifier = identityCachedVerifier(remembering);
   const nodes = options.nodes.map((node) => {
     const { account, meter } = node.keys;
     const trusted = {

@@ -43,13 +43,13 @@ export const simulatedVerifier: Verifier = {
 /** Maximum number of cached results. */
 const REMEMBERED = 50_000;
 
-interface RememberingVerifier extends Verifier {
+interface MemoisedVerifier extends Verifier {
   /** The same signer, whose signatures are known to be valid for its key and the signed message. */
   trusting(signer: Signer): Signer;
 }
 
 /** Memoises a verifier across nodes: verification is a pure function. */
-export function rememberingVerifier(verifier: Verifier): RememberingVerifier {
+export function memoisedVerifier(verifier: Verifier): MemoisedVerifier {
   const verdicts = createLru<string, boolean>(REMEMBERED);
   const keyOf = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): string =>
     toHex(signature) + toHex(publicKey) + toHex(message);

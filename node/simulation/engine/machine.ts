@@ -2,7 +2,7 @@
 
 import type { CoreEvent, Effect, Notice } from '../../core/events.ts';
 import { ifReadable } from '../../core/header-archive.ts';
-import { isMoreToWrite } from '../../host/runtime.ts';
+import { causesWrites } from '../../host/runtime.ts';
 import { shareDecoded } from '../../protocol/codec.ts';
 import { stateAfter } from '../../services/chain/rebuild-state.ts';
 import { checkRecords, unreadOf } from '../../services/chain/stored-records.ts';
@@ -14,7 +14,7 @@ import { mine, scheduleMining } from './miner.ts';
 import { readBlocks, respondLater } from './reads.ts';
 import { restoreMachine } from './restore.ts';
 import {
-  isUnasked,
+  deferIfDiskFull,
   isWaiting,
   later,
   type Machine,
@@ -61,7 +61,7 @@ export function createMachine(world: World, index: number, seed: bigint, options
     messages: 0,
     reads: 0,
     backlog: null,
-    unasked: [],
+    deferredRequests: [],
     deliver: (event) => deliver(machine, event),
   };
   return machine;
@@ -74,11 +74,11 @@ export async function boot(machine: Machine): Promise<void> {
   const { loaded, store, core } = await restoreMachine(machine, raw);
   machine.store = store;
   machine.core = core;
-  machine.unasked = [];
+  machine.deferredRequests = [];
   raw.onWaiting((cause) => {
     if (world.eager) mine(machine);
     else scheduleMining(machine);
-    if (cause === null) for (const effect of machine.unasked.splice(0)) request(machine, effect);
+    if (cause === null) for (const effect of machine.deferredRequests.splice(0)) request(machine, effect);
   });
   machine.boots++;
   world.trace.add(`boot ${machine.index} ${machine.core.chain.tip().idHex};`);
@@ -189,7 +189,7 @@ function deliver(machine: Machine, event: CoreEvent): void {
     return;
   }
   if (event.type === 'gossip' && isBanned(machine, Number(event.from))) return;
-  if (isWaiting(machine) && isMoreToWrite(event)) return;
+  if (isWaiting(machine) && causesWrites(event)) return;
   world.trace.event(world.scheduler.nowMs(), machine.index, event.type);
   const effects = step(machine, event);
   if (effects === null) return;
@@ -323,9 +323,10 @@ function request(machine: Machine, effect: RequestEffect): void {
   const finish = (bytes: Uint8Array | null): void => {
     if (!isOpen || machine.boots !== boots) return;
     isOpen = false;
-    if (!isUnasked(machine, effect)) deliver(machine, { type: 'answer', requestId: effect.requestId, bytes });
+    if (!deferIfDiskFull(machine, effect))
+      deliver(machine, { type: 'answer', requestId: effect.requestId, bytes });
   };
-  if (isUnasked(machine, effect)) return;
+  if (deferIfDiskFull(machine, effect)) return;
   shareDecoded(effect.bytes);
   world.scheduler.afterUsual(effect.timeoutMs, () => finish(null));
   world.network.send(index, peer, effect.bytes.length, () => {

@@ -95,7 +95,7 @@ function remove({ disk }: Machine, key: Uint8Array): void {
 
 async function isWhole({ core, store }: Machine): Promise<void> {
   const to = core!.chain.final().height;
-  const result = await verifyChain(core!.chain, store!, { to, mend: false });
+  const result = await verifyChain(core!.chain, store!, { to, shouldRepair: false });
   expect(result).toMatchObject({ ok: true, checked: to });
 }
 

@@ -9,7 +9,7 @@ import type { Signer } from '../../protocol/signing.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import type { ChainStore } from '../../services/chain/chain-store.ts';
 import type { LoadedChain } from '../../services/chain/load-chain.ts';
-import type { Beginning } from '../../services/chain/restore.ts';
+import type { GenesisAnchor } from '../../services/chain/restore.ts';
 import type { Rng } from '../../util/rng.ts';
 import type { Scheduler } from '../../util/scheduler.ts';
 import type { SimClock } from './clock.ts';
@@ -65,7 +65,7 @@ export interface Observer {
 
 export interface World {
   readonly document: GenesisDocument;
-  readonly beginning: Beginning;
+  readonly beginning: GenesisAnchor;
   readonly rules: ChainRules;
   readonly startMs: number;
   readonly scheduler: Scheduler;
@@ -112,7 +112,7 @@ export interface Machine {
   /** Actions queued while the process is paused; null while it runs. */
   backlog: (() => void)[] | null;
   /** Requests for blocks that wait until the disk has space. */
-  unasked: RequestEffect[];
+  deferredRequests: RequestEffect[];
   /** Delivers an event to the core and performs the resulting effects. */
   deliver(event: CoreEvent): void;
 }
@@ -135,8 +135,8 @@ export function isWaiting({ store }: Machine): boolean {
 }
 
 /** As in the daemon, block requests are deferred until the disk has space. */
-export function isUnasked(machine: Machine, effect: RequestEffect): boolean {
+export function deferIfDiskFull(machine: Machine, effect: RequestEffect): boolean {
   if (effect.protocol !== 'blocks' || !isWaiting(machine)) return false;
-  machine.unasked.push(effect);
+  machine.deferredRequests.push(effect);
   return true;
 }

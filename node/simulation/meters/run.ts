@@ -71,7 +71,7 @@ interface Fleet {
   /** Records the homes' flows for the steps that end by `untilMs`; absent if not needed. */
   noteSteps?(untilMs: number): void;
   /** Whether any home received a new command since the last call. */
-  isBoundAnew(): boolean;
+  takeBoundsChanged(): boolean;
 }
 
 interface Progress {
@@ -105,7 +105,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       continue;
     }
     // Save new bounds before publishing readings that depend on them, or registers could decrease after a kill.
-    if (fleet.isBoundAnew() || ports.nowMs() - savedMs >= SAVE_EVERY_MS) {
+    if (fleet.takeBoundsChanged() || ports.nowMs() - savedMs >= SAVE_EVERY_MS) {
       fleet.save(nextMs);
       savedMs = ports.nowMs();
     }
@@ -164,16 +164,16 @@ export async function runMeters(
       return { ...home, port: await ports.connect({ ...home, bound, ...(hasDevices && { follow }) }) };
     }),
   );
-  const isBoundAnew = () => {
-    const isAnew = hasNewBounds;
+  const takeBoundsChanged = () => {
+    const hasChanged = hasNewBounds;
     hasNewBounds = false;
-    return isAnew;
+    return hasChanged;
   };
   const { feeder: broker } = prepared;
   const feeder =
     broker === null ? null : await ports.connect({ meterId: FEEDER_METER, broker, bound: () => {} });
   const all = [...meters.map(({ port }) => port), ...(feeder === null ? [] : [feeder])];
-  const fleet = { ...prepared, meters, feeder, isBoundAnew };
+  const fleet = { ...prepared, meters, feeder, takeBoundsChanged };
   const { intervalMs, firstMs, clock } = fleet;
   ports.note(
     `${meters.length} ${meters.length === 1 ? 'meter' : 'meters'} from ${timeText(firstMs)}, every ${intervalMs / 1000} s, ` +

@@ -82,7 +82,7 @@ function buysAboveAverage(line: Audited, { all }: AuditedStep): boolean {
   return line.gridBoughtWh * BigInt(read.length) > sumOf(read.map(({ gridBoughtWh }) => gridBoughtWh));
 }
 
-function brokenWh(line: Audited): bigint {
+function unfulfilledWh(line: Audited): bigint {
   if (agreedWh(line) > 0n) return line.gridBoughtWh;
   return agreedWh(line) < 0n ? line.gridSoldWh : 0n;
 }
@@ -91,7 +91,7 @@ function brokenWh(line: Audited): bigint {
 function breach(line: Audited, { brokenSteps }: ReferenceAccount) {
   const agreed = abs(agreedWh(line));
   if (agreed === 0n || line.metering !== 'exact') return { suspension: null, brokenSteps };
-  if (brokenWh(line) * 2n <= agreed) return { suspension: null, brokenSteps: 0 };
+  if (unfulfilledWh(line) * 2n <= agreed) return { suspension: null, brokenSteps: 0 };
   const inRow = Math.min(255, brokenSteps + 1);
   return { suspension: inRow >= 2 ? ('BROKE_AGREEMENTS_IN_A_ROW' as const) : null, brokenSteps: inRow };
 }
@@ -111,7 +111,7 @@ const maximiseRenewables: Objective = (line, account, step) => {
   const isSurplus = net > 0n;
   const isShort = net < 0n;
   const agreed = agreedWh(line);
-  const shared = agreed > 0n && !exceeds(brokenWh(line), agreed);
+  const shared = agreed > 0n && !exceeds(unfulfilledWh(line), agreed);
   const boughtInsideWh = agreed < 0n ? -agreed : 0n;
   const known = line.metering !== 'catch-up';
   return {
@@ -136,7 +136,7 @@ const maximiseCommunityProfit: Objective = (line, account, step) => {
   const known = line.metering !== 'catch-up';
   const penalties = reasonsWhere([
     ['ROUND_TRIP', known && exceeds(againstWh, agreed)],
-    ['BROKE_AGREEMENT', known && exceeds(brokenWh(line), agreed)],
+    ['BROKE_AGREEMENT', known && exceeds(unfulfilledWh(line), agreed)],
     ['BOUGHT_ABOVE_AVERAGE', known && dearShortage && buysAboveAverage(line, step)],
   ]);
   const earns = line.metering === 'exact' && penalties.length === 0;

@@ -150,11 +150,11 @@ function forge(machine: Machine, block: Block, change: Partial<HeaderBody>): Blo
 
 /** Garbage, forged transactions and old messages. */
 function spam(): Behaviour {
-  const heard: Uint8Array[] = [];
+  const captured: Uint8Array[] = [];
   return {
     answer: resigned,
     perform(_, effect) {
-      if (effect.type === 'publish' && heard.length < 50) heard.push(effect.bytes);
+      if (effect.type === 'publish' && captured.length < 50) captured.push(effect.bytes);
       return false;
     },
     tick(machine) {
@@ -162,7 +162,7 @@ function spam(): Behaviour {
       const { index, rng } = machine;
       const garbage = Uint8Array.from({ length: rng.below(200) }, () => rng.below(256));
       const forged = encode(TransactionBatch, [sampleOrder(machine)]);
-      const old = heard[rng.below(Math.max(1, heard.length))];
+      const old = captured[rng.below(Math.max(1, captured.length))];
       const messages = [garbage, forged, ...(old === undefined ? [] : [old])];
       for (const bytes of messages) {
         const topic = rng.below(2) === 0 ? 'block' : 'tx';

@@ -117,7 +117,7 @@ export function createCheckers(
         watch.sequences.set(machine.index, loaded.sequence);
         if (machine.core!.chain.archivedHeight() > 0) ledger.coverage['restarts-from-archive']++;
         checkDurable(watch, machine, loaded);
-        checkPromises(watch, machine, ledger);
+        checkRestartGuarantees(watch, machine, ledger);
         if (!honest(machine)) return;
         checkStanding(watch, machine, ledger);
         checkRestored(watch, machine);
@@ -287,7 +287,7 @@ function checkDurable(watch: Watch, machine: Machine, loaded: LoadedChain): void
 }
 
 /** A restart keeps at least the final and the justified block of the last synced commit. */
-function checkPromises(watch: Watch, machine: Machine, ledger: LedgerChecker): void {
+function checkRestartGuarantees(watch: Watch, machine: Machine, ledger: LedgerChecker): void {
   const commit = watch.synced.get(machine.index);
   if (commit === undefined || watch.damaged.has(machine.index)) return;
   const { chain } = machine.core!;

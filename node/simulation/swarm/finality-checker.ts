@@ -76,21 +76,21 @@ function countVotes(
     }
     at = at.parent;
   }
-  const voices = [...newest.values()];
+  const voters = [...newest.values()];
   const highest = (
     from: number,
     floor: number,
-    speaks: (voice: (typeof voices)[number], h: number) => boolean,
+    supports: (voter: (typeof voters)[number], h: number) => boolean,
   ) => {
     for (let height = from; height > floor; height--) {
       let count = 0;
-      for (const voice of voices) if (!isAgainst(voice, height) && speaks(voice, height)) count++;
+      for (const voter of voters) if (!isAgainst(voter, height) && supports(voter, height)) count++;
       if (count >= quorum) return height;
     }
     return floor;
   };
   return {
-    justified: highest(block.height - 1, before.justified, (voice, height) => voice.height > height),
-    settled: highest(before.justified, before.settled, (voice, height) => voice.seen >= height),
+    justified: highest(block.height - 1, before.justified, (voter, height) => voter.height > height),
+    settled: highest(before.justified, before.settled, (voter, height) => voter.seen >= height),
   };
 }

@@ -45,7 +45,7 @@ export interface LedgerChecker {
   justified(idHex: string): { idHex: string; height: number } | null;
 }
 
-interface Judged {
+interface CheckedBlock {
   state: ReferenceState | null;
   bills: Bills;
   height: number;
@@ -62,12 +62,12 @@ const KEPT = 1500;
 /** `upgrade` lists honest holders only. */
 export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['upgrade']): LedgerChecker {
   const coverage = noCoverage();
-  const judged = new Map<string, Judged>();
+  const checkedBlocks = new Map<string, CheckedBlock>();
   /** The same entries, for blocks without a checked child. */
-  const tips = new Map<string, Judged>();
+  const tips = new Map<string, CheckedBlock>();
   let count = 0;
 
-  const genesis = ({ document }: World, idHex: string): Judged => ({
+  const genesis = ({ document }: World, idHex: string): CheckedBlock => ({
     state: referenceGenesis(document.genesis),
     bills: NO_BILLS,
     height: 0,
@@ -92,9 +92,9 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
   return {
     coverage,
     blocks: () => count,
-    standing: (idHex) => judged.get(idHex)?.link.standing ?? null,
+    standing: (idHex) => checkedBlocks.get(idHex)?.link.standing ?? null,
     justified(idHex) {
-      const link = judged.get(idHex)?.link;
+      const link = checkedBlocks.get(idHex)?.link;
       if (link === undefined) return null;
       let at = link;
       while (at.height > link.standing.justified) at = at.parent!;
@@ -102,32 +102,32 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
     },
     check(machine, connected) {
       const { node } = connected;
-      if (judged.has(node.idHex) || tips.has(node.idHex)) return;
+      if (checkedBlocks.has(node.idHex) || tips.has(node.idHex)) return;
       const { parent } = node;
-      if (!judged.has(parent!.idHex) && parent!.height === 0)
-        judged.set(parent!.idHex, genesis(machine.world, parent!.idHex));
-      const before = judged.get(parent!.idHex) ?? tips.get(parent!.idHex);
+      if (!checkedBlocks.has(parent!.idHex) && parent!.height === 0)
+        checkedBlocks.set(parent!.idHex, genesis(machine.world, parent!.idHex));
+      const before = checkedBlocks.get(parent!.idHex) ?? tips.get(parent!.idHex);
       if (before === undefined) return;
       count++;
       const given = { ...connected, before, coverage };
       if (upgrade !== null) checkActivation(machine, given, upgrade, report);
-      const next = judge(machine, given, report);
-      judged.set(node.idHex, next);
+      const next = checkBlock(machine, given, report);
+      checkedBlocks.set(node.idHex, next);
       tips.set(node.idHex, next).delete(parent!.idHex);
-      if (judged.size > KEPT) judged.delete(judged.keys().next().value!);
+      if (checkedBlocks.size > KEPT) checkedBlocks.delete(checkedBlocks.keys().next().value!);
     },
   };
 }
 
-interface Judging extends Connected {
-  before: Judged;
+interface BlockToCheck extends Connected {
+  before: CheckedBlock;
   coverage: Coverage;
 }
 
 /** An honest miner that holds the upgrade file mines no version 5 block from the activation time on. */
 function checkActivation(
   machine: Machine,
-  { before, node, execution, coverage }: Judging,
+  { before, node, execution, coverage }: BlockToCheck,
   upgrade: NonNullable<Plan['upgrade']>,
   report: Checkers['report'],
 ): void {
@@ -143,7 +143,7 @@ function checkActivation(
 /** Checks the node's own receipts; returns the branch's totals after the block. */
 function checkBilling(
   machine: Machine,
-  { before, node, block, execution: { receipts }, coverage }: Judging,
+  { before, node, block, execution: { receipts }, coverage }: BlockToCheck,
   report: Checkers['report'],
 ): Bills {
   const { bills, broken } = checkBills(before.bills, block.transactions, receipts);
@@ -159,7 +159,7 @@ function checkBilling(
 /** Tracks the miner set from transactions and state, whereas the node tracks it from headers. */
 function linkOf(
   machine: Machine,
-  { before, node, block, execution, coverage }: Judging,
+  { before, node, block, execution, coverage }: BlockToCheck,
   report: Checkers['report'],
 ): Link {
   const { height, author, conflicts } = node.signed.header.body;
@@ -195,7 +195,7 @@ function countVersions(coverage: Coverage, { parent, state, receipts }: Referenc
   coverage[versionOfStep(state, 0) === 5 ? 'upgrades-from-5-to-7' : 'upgrades-from-6-to-7']++;
 }
 
-function judge(machine: Machine, given: Judging, report: Checkers['report']): Judged {
+function checkBlock(machine: Machine, given: BlockToCheck, report: Checkers['report']): CheckedBlock {
   const { before, node, block } = given;
   const { genesis } = machine.world.document;
   const { body } = node.signed.header;
@@ -204,7 +204,7 @@ function judge(machine: Machine, given: Judging, report: Checkers['report']): Ju
   const { height, author, target } = body;
   const link = linkOf(machine, given, report);
   const bills = checkBilling(machine, given, report);
-  const next: Judged = { state: null, bills, height, timestamps, target, link };
+  const next: CheckedBlock = { state: null, bills, height, timestamps, target, link };
   if (before.state === null) return next;
   try {
     const clockMs = referenceClockMs(before.timestamps);
@@ -239,7 +239,7 @@ function judge(machine: Machine, given: Judging, report: Checkers['report']): Ju
 /** Rechecks the header rules independently, from the specification. */
 function checkHeaderRules(
   machine: Machine,
-  { before, node }: { before: Judged; node: HeaderNode },
+  { before, node }: { before: CheckedBlock; node: HeaderNode },
   report: Checkers['report'],
 ): void {
   const { world } = machine;

@@ -9,7 +9,7 @@ import type { Plan } from './plan.ts';
 
 /** Blocks that the core mines before it must agree, and also the spacings it then has to do so. */
 const HEALING_SPACINGS = 4;
-const LOOKS_PER_SPACING = 20;
+const POLLS_PER_SPACING = 20;
 /** Time for lost requests to time out and be retried, independent of the spacing. */
 const SETTLE_MS = 40_000;
 /** Agreement checks, one block apart, before a failure is reported. */
@@ -75,7 +75,7 @@ async function joinChains(
   const isNew = ({ idHex }: HeaderNode) => (checkers.publishedMs.get(idHex) ?? -1) >= healedMs;
   let lateMs = Number.POSITIVE_INFINITY;
   while (nowMs() < Math.min(lateMs, endMs)) {
-    await simulation.run(plan.spacingMs / LOOKS_PER_SPACING);
+    await simulation.run(plan.spacingMs / POLLS_PER_SPACING);
     const branches = plan.core.map((node) => newBlocks(machines[node]!.core?.chain.tip(), isNew));
     const [first, ...others] = branches.map(([oldest]) => oldest?.idHex);
     if (first !== undefined && others.every((other) => other === first)) {

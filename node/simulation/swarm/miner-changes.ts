@@ -15,7 +15,7 @@ import { hashRate } from './faults.ts';
 import { checkpointOf } from './finality-checker.ts';
 import type { Plan } from './plan.ts';
 
-export interface Cast {
+export interface RunContext {
   readonly plan: Plan;
   readonly community: SimCommunity;
   readonly checkers: Checkers;
@@ -23,7 +23,7 @@ export interface Cast {
 
 /** The first change that is due and possible at the tip. A re-keyed miner moves to its meter key. */
 function dueChange(
-  { plan, community: { members } }: Cast,
+  { plan, community: { members } }: RunContext,
   { chain }: Core,
   nowMs: number,
 ): AuthorityChange | null {
@@ -41,7 +41,7 @@ function dueChange(
 }
 
 /** Repeated at every tip until the change is on the chain. */
-export function minerDecrees(cast: Cast, node: number, core: Core, nowMs: number): Transaction[] {
+export function minerDecrees(cast: RunContext, node: number, core: Core, nowMs: number): Transaction[] {
   if (cast.plan.minerChanges === null || node !== cast.plan.core[0]) return [];
   const payload = dueChange(cast, core, nowMs);
   if (payload === null) return [];
@@ -58,7 +58,7 @@ interface Checkpoint {
 }
 
 /** The last pending change, once every running survivor has it on its chain. */
-function chooseCheckpoint(cast: Cast, { core, world }: Machine): Checkpoint | null {
+function chooseCheckpoint(cast: RunContext, { core, world }: Machine): Checkpoint | null {
   const signedMs = world.scheduler.nowMs();
   const { chain } = core!;
   const last = pendingSets(chain.minerSchedule(chain.tip())).at(-1);
@@ -72,7 +72,7 @@ function chooseCheckpoint(cast: Cast, { core, world }: Machine): Checkpoint | nu
 }
 
 /** Operators accept the checkpoint one by one; no node may follow the recovery earlier. */
-export function withRecovery(observer: Observer, cast: Cast): Observer {
+export function withRecovery(observer: Observer, cast: RunContext): Observer {
   const { plan, checkers } = cast;
   const delays = plan.minerChanges?.acceptAfterMs;
   if (!delays) return observer;
@@ -100,7 +100,7 @@ export function withRecovery(observer: Observer, cast: Cast): Observer {
 const HANDOVER_SPACINGS = 600;
 
 /** After healing, every change comes into force and the last set finalises blocks of its own. */
-export async function checkHandover(simulation: Simulation, cast: Cast): Promise<void> {
+export async function checkHandover(simulation: Simulation, cast: RunContext): Promise<void> {
   const { plan, checkers } = cast;
   if (plan.minerChanges === null || checkers.violations.length > 0) return;
   const isBehind = ({ core }: Machine): boolean => {

@@ -5,7 +5,7 @@ import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
 import type { Verifier } from '../../protocol/signing.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createSimCommunity, type SimCommunity } from '../engine/community.ts';
-import { rememberingVerifier, simulatedSigner, simulatedVerifier } from '../engine/keys.ts';
+import { memoisedVerifier, simulatedSigner, simulatedVerifier } from '../engine/keys.ts';
 import { drawLinks } from '../engine/network.ts';
 import { createSimulation, type Simulation } from '../engine/simulation.ts';
 import { claimedWork, realWork } from '../engine/work.ts';
@@ -110,7 +110,7 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
   const simulation = await createSimulation({
     seed,
     document: community.document,
-    verifier: plan.realKeys ? rememberingVerifier(sodium!) : simulatedVerifier,
+    verifier: plan.realKeys ? memoisedVerifier(sodium!) : simulatedVerifier,
     nodes: nodesOf(plan, community, twins),
     links: drawLinks(plan.nodes + twins.length, plan.topology, plan.degree, linksRng),
     conditions: plan.links,

@@ -7,7 +7,7 @@ import {
   type SchemeResult,
   schemeOfBaseline,
   schemeOfRun,
-  yardstickOf,
+  schemeReferenceOf,
 } from '../../analytics/kpi/schemes.ts';
 import type { StandAloneFlow } from '../../analytics/kpi/stand-alone.ts';
 import { policyChoiceOf } from '../../community/policy-choice.ts';
@@ -182,7 +182,7 @@ async function compareSeed(
   const shared = { choice, signal, standAlone: [] };
   const reference = await runSeed(community, { ...shared, rule: REFERENCE_RULE, policy: 'none' });
   const { genesis, steps } = reference;
-  const yardstick = yardstickOf(steps);
+  const yardstick = schemeReferenceOf(steps);
   const results = new Map<string, { result: SchemeResult; worseOff: WorseOff[] }>();
   for (const rule of choice.rules) {
     for (const policy of choice.policies) {

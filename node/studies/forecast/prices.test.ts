@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { main } from '../../cli/main.ts';
-import { madePrices } from '../../forecast/prices/testing/prices.ts';
+import { syntheticPrices } from '../../forecast/prices/testing/prices.ts';
 import { dataFile } from '../../util/testing/data-file.ts';
 
 const PUN_FILE = dataFile('pun-hourly-2021-2025.csv.gz');
@@ -35,13 +35,13 @@ async function run(...argv: string[]): Promise<{ out: string; err: string; faile
 }
 
 const punFile = join(folder, 'pun.csv');
-const rows = madePrices(Date.UTC(2024, 7, 20, 22), 24 * 80 + 1).map(
+const rows = syntheticPrices(Date.UTC(2024, 7, 20, 22), 24 * 80 + 1).map(
   ({ startUtcMs, eurPerMwh }) =>
     `${new Date(startUtcMs).toISOString().slice(0, 16)}Z,${eurPerMwh},${eurPerMwh}`,
 );
 writeFileSync(punFile, `utc,pun_eur_mwh,nord_eur_mwh\n${rows.join('\n')}\n`);
 const epfFile = join(folder, 'epf.csv');
-const hours = madePrices(Date.UTC(2023, 0, 1), 24 * 75).map(({ startUtcMs, eurPerMwh }, i) => {
+const hours = syntheticPrices(Date.UTC(2023, 0, 1), 24 * 75).map(({ startUtcMs, eurPerMwh }, i) => {
   const hour = new Date(startUtcMs).toISOString().slice(0, 19).replace('T', ' ');
   return `${hour},${eurPerMwh},${1000 + (i % 24)},${500 + (i % 7)}`;
 });

@@ -136,8 +136,9 @@ function weatherOf(
   if (path === undefined) return undefined;
   const outlook = outlookOf(readWeatherFile(path), history, placeOf(names[0]!, options));
   const [first, end] = [firstDay * DAY_HOURS, (lastDay + 1) * DAY_HOURS];
-  const isTold = (values: Float64Array) => values.subarray(first, end).some((value) => !Number.isNaN(value));
-  if (isTold(outlook.cloudCover) || isTold(outlook.clearness)) return outlook;
+  const hasValues = (values: Float64Array) =>
+    values.subarray(first, end).some((value) => !Number.isNaN(value));
+  if (hasValues(outlook.cloudCover) || hasValues(outlook.clearness)) return outlook;
   throw new WattmeshError({
     code: 'WEATHER_PERIOD',
     message: `${path} has no cloud or radiation data from ${from} to ${to}`,

@@ -5,7 +5,7 @@
  * members' earlier gains; the replica keeps those of the original run.
  */
 
-import { type SchemeResult, schemeOfRun, type Yardstick } from '../../analytics/kpi/schemes.ts';
+import { type SchemeReference, type SchemeResult, schemeOfRun } from '../../analytics/kpi/schemes.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import type { AuctionTerms, Fill } from '../../market/clearing/auction.ts';
 import type { Book } from '../../market/clearing/interface.ts';
@@ -138,7 +138,7 @@ function gridTrade(line: SettlementLine, prices: AggregatorPrices, sequence: num
 export function schemeOfRule(
   genesis: Genesis,
   reference: readonly SettledStep[],
-  given: { rule: FillRule; yardstick: Yardstick },
+  given: { rule: FillRule; yardstick: SchemeReference },
 ): SchemeResult {
   const steps = clearAgain(genesis, reference, given.rule);
   return schemeOfRun(genesis, steps, given);

@@ -1,12 +1,12 @@
 /** The JSON messages between applicants and a members-only chain. */
 import { ApplicantRequest, decodeMessage, Refusal } from '../../../node/services/admission/messages.ts';
 import { fromHex } from '../../../node/util/bytes.ts';
-import { bytesOfTexts, promise, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, type Target } from '../interface.ts';
 
 function run(input: Uint8Array): string {
   const refusal = decodeMessage(Refusal, input);
   if (refusal !== null) {
-    promise(
+    invariant(
       [...refusal.refused].every((character) => character >= ' '),
       'a control character reaches the terminal',
     );
@@ -14,9 +14,9 @@ function run(input: Uint8Array): string {
   }
   const request = decodeMessage(ApplicantRequest, input);
   if (request === null) return 'invalid';
-  promise(fromHex(request.proofs) !== null, 'the proofs are not hex');
+  invariant(fromHex(request.proofs) !== null, 'the proofs are not hex');
   if (request.type === 'register')
-    promise(fromHex(request.transaction) !== null, 'the transaction is not hex');
+    invariant(fromHex(request.transaction) !== null, 'the transaction is not hex');
   return request.type;
 }
 

@@ -13,7 +13,7 @@ import { parsePayments, parseRegister } from '../../../node/billing/lists.ts';
 import { csvGrid } from '../../../node/tables/csv.ts';
 import { TableError } from '../../../node/tables/table.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
-import { bytesOfTexts, promise, type Target, textOf } from '../interface.ts';
+import { bytesOfTexts, invariant, type Target, textOf } from '../interface.ts';
 
 const TEXTS = [
   'member,name,meter,amount,reference\np-0001,"A, B",1+2,12.50,x\n2,C,,-3,y\n',
@@ -24,9 +24,9 @@ const TEXTS = [
 function run(input: Uint8Array): string {
   try {
     const grid = csvGrid(new TextDecoder().decode(input), 'UTF-8');
-    for (const id of parseRegister(grid).keys()) promise(/^p-\d+$/.test(id), 'a name has no member');
+    for (const id of parseRegister(grid).keys()) invariant(/^p-\d+$/.test(id), 'a name has no member');
     for (const { amountNanoEur } of parsePayments(grid, 'EUR')) {
-      promise(/^[1-9]\d*0{7}$/.test(amountNanoEur), 'an amount is not a positive number of cents');
+      invariant(/^[1-9]\d*0{7}$/.test(amountNanoEur), 'an amount is not a positive number of cents');
     }
     return 'read';
   } catch (error) {
@@ -51,8 +51,8 @@ function statementTarget(
   const check = (input: Uint8Array): string => {
     try {
       for (const { date, cents } of parse(textOf(input)).transactions) {
-        promise(Number.isSafeInteger(cents), 'an amount is not a number of cents');
-        promise(new Date(date).toISOString().startsWith(date), 'a date does not exist');
+        invariant(Number.isSafeInteger(cents), 'an amount is not a number of cents');
+        invariant(new Date(date).toISOString().startsWith(date), 'a date does not exist');
       }
       return 'read';
     } catch (error) {
@@ -108,14 +108,14 @@ function runCheck(input: Uint8Array): string {
     throw error;
   }
   const { wrongSteps, ...counts } = checkShares(check);
-  promise(
+  invariant(
     Object.values(counts).reduce((a, b) => a + b, wrongSteps.length) >=
       check.own.sources.replaceAll('-', '').length,
     'a step is neither checked nor reported',
   );
-  promise(/^-?\d+$/.test(savingOf(check).savingNanoEur), 'the saving is not an amount');
+  invariant(/^-?\d+$/.test(savingOf(check).savingNanoEur), 'the saving is not an amount');
   if (!matchesRoot(check)) return wrongSteps.length > 0 ? 'wrong-share' : 'changed';
-  promise(committed(check) === committed(CHECK), 'changed content matches the root');
+  invariant(committed(check) === committed(CHECK), 'changed content matches the root');
   return 'verified';
 }
 

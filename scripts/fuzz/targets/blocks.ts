@@ -10,7 +10,7 @@ import { Block, type HeaderBody, type Transaction } from '../../../node/protocol
 import { stateVersion } from '../../../node/protocol/versions.ts';
 import { equalBytes } from '../../../node/util/bytes.ts';
 import { transactionFrom } from '../bodies.ts';
-import { type OpenTarget, promise, type Target } from '../interface.ts';
+import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';
 import { onBothVersions, type World } from '../world.ts';
 import { checkState } from './transactions.ts';
@@ -134,12 +134,12 @@ function blockFrom(reader: Reader, world: World, on: { parent: HeaderNode; chain
 function checkChain(chain: Chain): void {
   const tip = chain.tip();
   const execution = chain.execution(tip);
-  promise(
+  invariant(
     equalBytes(execution.stateRoot, tip.signed.header.body.stateRoot),
     'the state is not that of the tip',
   );
-  promise(equalBytes(execution.state.root(), execution.stateRoot), 'the kept state was changed');
-  promise(
+  invariant(equalBytes(execution.state.root(), execution.stateRoot), 'the kept state was changed');
+  invariant(
     chain.mainChainAt(tip.height) === tip && !chain.isInvalid(tip.idHex),
     'the tip is not on the main chain',
   );
@@ -150,24 +150,24 @@ function checkChain(chain: Chain): void {
 function feed(chain: Chain, made: Made, nowMs: number): string {
   const before = chain.tip();
   const received = decode(Block, encode(Block, made.block));
-  promise(received !== null, 'an encoded block does not decode');
+  invariant(received !== null, 'an encoded block does not decode');
   const result = chain.addHeader(received.signedHeader, nowMs);
   if (result.outcome !== 'added' && result.outcome !== 'known') {
-    promise(!made.honest || result.outcome === 'later', `an honest header is ${result.outcome}`);
-    promise(chain.tip() === before, 'a refused header moved the tip');
+    invariant(!made.honest || result.outcome === 'later', `an honest header is ${result.outcome}`);
+    invariant(chain.tip() === before, 'a refused header moved the tip');
     return result.outcome === 'invalid' ? result.violation.code.toLowerCase() : result.outcome;
   }
   const refused = chain.addBody(result.node, received);
-  promise(!made.honest || refused === null, 'an honest body is refused');
+  invariant(!made.honest || refused === null, 'an honest body is refused');
   if (refused !== null) return 'block_body';
   const { invalid } = chain.advance(() => false);
   const tip = chain.tip();
   const justified = (node: HeaderNode) => chain.justifiedHeight(node);
-  promise(tip.work >= before.work || justified(tip) > justified(before), 'the tip lost work');
+  invariant(tip.work >= before.work || justified(tip) > justified(before), 'the tip lost work');
   const [first] = invalid;
-  promise(!made.honest || first === undefined, `an honest block is invalid: ${first?.violation.code}`);
+  invariant(!made.honest || first === undefined, `an honest block is invalid: ${first?.violation.code}`);
   if (first === undefined) return tip === result.node ? 'tip' : 'side';
-  promise(tip !== first.node && chain.isInvalid(first.node.idHex), 'an invalid block is the tip');
+  invariant(tip !== first.node && chain.isInvalid(first.node.idHex), 'an invalid block is the tip');
   return first.violation.code.toLowerCase();
 }
 
@@ -187,7 +187,7 @@ function openBlocks(world: World): OpenTarget {
         outcomes.add(feed(chain, blockFrom(reader, world, { parent: base, chain }), nowMs));
         checkChain(chain);
       }
-      promise(chain.sizes().sideHeaders <= MAX_BLOCKS, 'more headers aside than were sent');
+      invariant(chain.sizes().sideHeaders <= MAX_BLOCKS, 'more headers aside than were sent');
       return [...outcomes].join(' ');
     },
   };

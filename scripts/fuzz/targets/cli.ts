@@ -4,7 +4,7 @@ import { exitCodeOf } from '../../../node/cli/exit-codes.ts';
 import { errorLines } from '../../../node/cli/output.ts';
 import { createParser } from '../../../node/cli/parser.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
-import { bytesOfTexts, type OpenTarget, promise, type Target, textOf } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
 
 /** Arguments are separated by newlines. */
 const COMMANDS = [
@@ -102,21 +102,21 @@ function openParser(): OpenTarget {
         outcome = await withoutEffects(() => createParser(argv).parseAsync());
         // Shell completion may have no suggestions.
         const completes = argv.some((word) => word.startsWith('--get-yargs-completions'));
-        promise(completes || outcome.length > 0, 'neither a command, nor help, nor an error');
+        invariant(completes || outcome.length > 0, 'neither a command, nor help, nor an error');
       } catch (error) {
         // As in `main`: expect a coded error with a readable message.
         if (!(error instanceof WattmeshError)) throw error;
         const lines = errorLines(error);
-        promise(exitCodeOf(error) === 2, `the exit code of ${error.code} is not 2`);
-        promise(
+        invariant(exitCodeOf(error) === 2, `the exit code of ${error.code} is not 2`);
+        invariant(
           lines.length >= 2 && lines.every((line) => !line.includes('\n    at ')),
           'no remedy, or a stack',
         );
         outcome = [error.code.toLowerCase()];
       }
-      promise(process.exitCode === exitCode, 'parsing sets the exit code');
-      promise(!('x' in {}), 'an argument changed the prototype of objects');
-      promise(JSON.stringify(process.env) === environment, 'parsing changes the environment');
+      invariant(process.exitCode === exitCode, 'parsing sets the exit code');
+      invariant(!('x' in {}), 'an argument changed the prototype of objects');
+      invariant(JSON.stringify(process.env) === environment, 'parsing changes the environment');
       return [...new Set(outcome)].slice(0, 4).join(' ');
     },
   };

@@ -6,7 +6,7 @@ import { registeredHome } from '../../../node/community/file/homes.ts';
 import { readCommunityFile } from '../../../node/community/file/read.ts';
 import { drawCommunity } from '../../../node/studies/community/drawn-community.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
-import { bytesOfTexts, type OpenTarget, promise, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
 
 const SEED = `{name: 'c', timeZone: 'UTC', stepMinutes: 30, location: {latitude: 45, longitude: 7}, grant: 5,
 tariff: {buyPerKwh: 0.3}, members: [{name: 'a', load: {file: 'a.csv', unit: 'kWh'}, connectionKw: 3}, // comment
@@ -28,7 +28,10 @@ function open(): OpenTarget {
         return 'read';
       } catch (error) {
         if (!(error instanceof WattmeshError) || error.code !== 'CONFIG_INVALID') throw error;
-        promise(/, line \d+: /.test(error.message) && error.remedy !== '', 'the error has no line or remedy');
+        invariant(
+          /, line \d+: /.test(error.message) && error.remedy !== '',
+          'the error has no line or remedy',
+        );
         return 'refused';
       }
     },

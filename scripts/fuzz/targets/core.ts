@@ -20,7 +20,7 @@ import { toHex } from '../../../node/util/bytes.ts';
 import { createRng } from '../../../node/util/rng.ts';
 import { transactionFrom } from '../bodies.ts';
 import { createSubject, type Subject, step } from '../core-subject.ts';
-import { type OpenTarget, promise, type Target } from '../interface.ts';
+import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { mutate } from '../mutate.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';
 import { samplesOf, statusOf } from '../samples.ts';
@@ -246,7 +246,7 @@ function checkRecovery(subject: Subject, world: World, known: boolean): void {
     pass(subject, 1000);
     step(subject, { type: 'wake' });
   }
-  promise(isThere(), `stays at height ${subject.core.chain.tip().height} beside an honest peer`);
+  invariant(isThere(), `stays at height ${subject.core.chain.tip().height} beside an honest peer`);
   const { tip: own, execution } = subject.core.chain;
   checkState(execution(own()).state);
 }

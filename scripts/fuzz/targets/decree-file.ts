@@ -4,7 +4,7 @@ import { createTestGenesis } from '../../../node/market/testing/helpers.ts';
 import { createBody } from '../../../node/protocol/codec.ts';
 import { fromHex, toHex } from '../../../node/util/bytes.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
-import { promise, type Target } from '../interface.ts';
+import { invariant, type Target } from '../interface.ts';
 
 function seeds(): Uint8Array[] {
   const payload = { policy: createTestGenesis().policy, fromStep: 9 };
@@ -18,7 +18,7 @@ function seeds(): Uint8Array[] {
 
 function run(input: Uint8Array): string {
   try {
-    promise(decodeDecreeFile(toHex(input)).transactions.length > 0, 'the file has nothing to sign');
+    invariant(decodeDecreeFile(toHex(input)).transactions.length > 0, 'the file has nothing to sign');
     return 'read';
   } catch (error) {
     if (error instanceof WattmeshError) return 'refused';

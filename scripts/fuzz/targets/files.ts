@@ -21,7 +21,7 @@ import { createHouseholdFile } from '../../../node/services/metering/household-f
 import { equalBytes } from '../../../node/util/bytes.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { createLineReader, formatLogLine, parseLogLine } from '../../../testnet/launcher/log-lines.ts';
-import { bytesOfTexts, type OpenTarget, promise, type Target, textOf } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
 import { genesisV6 } from '../samples.ts';
 import { theWorld } from '../world.ts';
 
@@ -48,8 +48,8 @@ function fileIn(name: string): { path: string; folder: string; remove: () => voi
 /** Returns the code of an expected error; any other error violates an invariant. */
 function refusal(error: unknown, codes: RegExp): string {
   if (!(error instanceof WattmeshError)) throw error;
-  promise(codes.test(error.code), `the code ${error.code} is not one of ${codes.source}`);
-  promise(error.remedy !== '' && error.message !== '', `${error.code} has no remedy`);
+  invariant(codes.test(error.code), `the code ${error.code} is not one of ${codes.source}`);
+  invariant(error.remedy !== '' && error.message !== '', `${error.code} has no remedy`);
   return error.code.toLowerCase();
 }
 
@@ -79,7 +79,7 @@ function openJsonFile(schema: typeof NodeConfig | typeof NodeKeys, samples: read
       try {
         const value = readJsonFile(path, schema as typeof NodeConfig);
         const again = schema.parse(JSON.parse(JSON.stringify(value)));
-        promise(
+        invariant(
           JSON.stringify(again) === JSON.stringify(value),
           'what was read is read otherwise when written again',
         );
@@ -106,7 +106,7 @@ function openManifest(): OpenTarget {
     run(input) {
       try {
         const value = parseManifest(textOf(input), '/testnet/manifest.json');
-        promise(value.nodes.length > 0 && BigInt(value.seed) >= 0n, 'a manifest without nodes');
+        invariant(value.nodes.length > 0 && BigInt(value.seed) >= 0n, 'a manifest without nodes');
         return 'read';
       } catch (error) {
         return refusal(error, /^MANIFEST_DAMAGED$/);
@@ -126,7 +126,7 @@ function runGenesis(genesis: Genesis): void {
     const genesisRoot = state.genesisRoot;
     const at = { clockMs, height: step + 1, author: 0 };
     state = executeBlock({ genesis, genesisRoot, state: state.fork(), ...at }, () => null).state;
-    promise(totalBalanceNanoEur(state) === 0n, 'the balances do not sum to zero');
+    invariant(totalBalanceNanoEur(state) === 0n, 'the balances do not sum to zero');
   }
   state.root();
 }
@@ -152,9 +152,9 @@ async function openGenesis(): Promise<OpenTarget> {
     run(input) {
       try {
         const document = genesisFromJson(textOf(input));
-        promise(document.nonce.length === 32, 'a nonce that is not 32 bytes');
+        invariant(document.nonce.length === 32, 'a nonce that is not 32 bytes');
         const again = genesisFromJson(genesisToJson(document));
-        promise(
+        invariant(
           equalBytes(encode(Genesis, again.genesis), encode(Genesis, document.genesis)) &&
             equalBytes(again.nonce, document.nonce),
           'a genesis that is written and read again is another one',
@@ -211,7 +211,7 @@ function openPrices(): OpenTarget {
         const times = named.map(([text]) => Date.parse(`${text}Z`));
         for (const utcMs of [...times, 0, 8.64e15, -1, Number.NaN]) {
           const price = series.at(utcMs);
-          promise(price === null || Number.isSafeInteger(price), `the price ${price} is no integer`);
+          invariant(price === null || Number.isSafeInteger(price), `the price ${price} is no integer`);
         }
         return 'read';
       } catch (error) {
@@ -249,12 +249,12 @@ function openHousehold(): OpenTarget {
       writeFileSync(path, input);
       try {
         const saved = file.load();
-        promise(saved !== null, 'a file that is there is not read');
-        promise(Number.isSafeInteger(saved.step) && saved.step >= 0, `the step ${saved.step} is no step`);
+        invariant(saved !== null, 'a file that is there is not read');
+        invariant(Number.isSafeInteger(saved.step) && saved.step >= 0, `the step ${saved.step} is no step`);
         const restored = house();
         restored.restore(saved.snapshot);
         file.save({ step: saved.step, snapshot: restored.snapshot() });
-        promise(file.load()!.step === saved.step, 'what was saved is read otherwise');
+        invariant(file.load()!.step === saved.step, 'what was saved is read otherwise');
         return 'restored';
       } catch (error) {
         return refusal(error, /^HOUSEHOLD_(FILE|SNAPSHOT_INVALID)$/);
@@ -279,10 +279,10 @@ function openLogLines(): OpenTarget {
       const read = createLineReader(path).read();
       for (const text of [...read, textOf(input)]) {
         const line = parseLogLine('n01', text);
-        promise(Number.isFinite(line.timeMs), 'a time that is no number');
+        invariant(Number.isFinite(line.timeMs), 'a time that is no number');
         const shown = formatLogLine(line);
-        promise(shown.includes(' n01 '), 'the line does not name its node');
-        promise(shown.length <= 6 * text.length + 200, 'the line grows beyond its source');
+        invariant(shown.includes(' n01 '), 'the line does not name its node');
+        invariant(shown.length <= 6 * text.length + 200, 'the line grows beyond its source');
       }
       return `lines-${Math.min(3, read.length)}`;
     },
@@ -306,7 +306,7 @@ function openRunning(): OpenTarget {
       writeFileSync(path, input);
       const value = readRunningFile(folder);
       if (value === null) return 'refused';
-      promise(Number.isSafeInteger(value.pid) && typeof value.url === 'string', 'no address of a process');
+      invariant(Number.isSafeInteger(value.pid) && typeof value.url === 'string', 'no address of a process');
       return 'read';
     },
     close: remove,

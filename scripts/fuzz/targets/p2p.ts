@@ -3,12 +3,16 @@
 import type { Stream } from '@libp2p/interface';
 import fc from 'fast-check';
 import { createAddressBook } from '../../../node/p2p/address-book.ts';
-import { decodeAddresses, encodeAddresses, MAX_TOLD_ADDRESSES } from '../../../node/p2p/address-frame.ts';
+import {
+  decodeAddresses,
+  encodeAddresses,
+  MAX_ADVERTISED_ADDRESSES,
+} from '../../../node/p2p/address-frame.ts';
 import { parseAddress, parseAdvertisedAddress } from '../../../node/p2p/addresses.ts';
 import { encodeLength, faultOf, frameStream } from '../../../node/p2p/frames.ts';
 import { concatBytes, equalBytes } from '../../../node/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
-import { bytesOfTexts, type OpenTarget, promise, type Target, textOf } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
 import { createReader } from '../reader.ts';
 import { admissionTarget } from './admission.ts';
 
@@ -46,16 +50,19 @@ function openAddress(): OpenTarget {
       const text = textOf(input);
       const address = parseAddress(text);
       if (address === null) {
-        promise(parseAdvertisedAddress(text, true) === null, 'told, an unusable address is usable');
+        invariant(parseAdvertisedAddress(text, true) === null, 'told, an unusable address is usable');
         return 'refused';
       }
       const again = parseAddress(address.text);
-      promise(again !== null && again.text === address.text, 'its own text is another address');
-      promise(again.peerId === address.peerId, 'its own text names another peer');
-      const told = parseAdvertisedAddress(text, false);
-      if (told === null) return address.loopback ? 'loopback' : 'own';
-      promise(!told.loopback && told.peerId !== null, 'a stranger names this machine, or nobody');
-      promise(/^\/ip[46]\//.test(told.text), 'a stranger makes us look up a name');
+      invariant(again !== null && again.text === address.text, 'its own text is another address');
+      invariant(again.peerId === address.peerId, 'its own text names another peer');
+      const advertised = parseAdvertisedAddress(text, false);
+      if (advertised === null) return address.loopback ? 'loopback' : 'own';
+      invariant(
+        !advertised.loopback && advertised.peerId !== null,
+        'a stranger names this machine, or nobody',
+      );
+      invariant(/^\/ip[46]\//.test(advertised.text), 'a stranger makes us look up a name');
       return 'told';
     },
   };
@@ -69,20 +76,20 @@ function openAddressFrame(): OpenTarget {
     run(input) {
       const texts = decodeAddresses(input);
       if (texts === null) return 'refused';
-      promise(equalBytes(encodeAddresses(texts), input), 'encoding again gives other bytes');
-      promise(texts.length <= MAX_TOLD_ADDRESSES, 'more addresses than allowed');
+      invariant(equalBytes(encodeAddresses(texts), input), 'encoding again gives other bytes');
+      invariant(texts.length <= MAX_ADVERTISED_ADDRESSES, 'more addresses than allowed');
       const book = createAddressBook({ ...options, port: { load: () => texts, save: () => undefined } });
       book.learn(texts, false);
       book.own(PEER, texts, true);
-      promise(book.due().length <= 2 * MAX_TOLD_ADDRESSES, 'the book holds more than it was told');
-      const shared = book.share(MAX_TOLD_ADDRESSES, 'nobody', true);
-      promise(decodeAddresses(encodeAddresses(shared)) !== null, 'what the book shares does not decode');
+      invariant(book.due().length <= 2 * MAX_ADVERTISED_ADDRESSES, 'the book holds more than it was told');
+      const shared = book.share(MAX_ADVERTISED_ADDRESSES, 'nobody', true);
+      invariant(decodeAddresses(encodeAddresses(shared)) !== null, 'what the book shares does not decode');
       return shared.length > 0 ? 'shared' : 'decoded';
     },
     property: propertyOf(
-      fc.array(fc.string({ maxLength: 60, unit: 'grapheme' }), { maxLength: MAX_TOLD_ADDRESSES }),
+      fc.array(fc.string({ maxLength: 60, unit: 'grapheme' }), { maxLength: MAX_ADVERTISED_ADDRESSES }),
       (texts) =>
-        promise(
+        invariant(
           JSON.stringify(decodeAddresses(encodeAddresses(texts))) === JSON.stringify(texts),
           'it reads otherwise',
         ),
@@ -157,13 +164,13 @@ function openFrames(): OpenTarget {
       const expected = framesOf(bytes);
       for (const wanted of expected.frames) {
         const got = (await frames.read()).slice();
-        promise(equalBytes(got, wanted), 'a frame reads otherwise');
+        invariant(equalBytes(got, wanted), 'a frame reads otherwise');
       }
       const fault = await frames.read().then(
         () => 'another frame',
         (error: unknown) => faultOf(error),
       );
-      promise(fault === expected.end, `ends as ${fault}, by the rule ${expected.end}`);
+      invariant(fault === expected.end, `ends as ${fault}, by the rule ${expected.end}`);
       return `${fault}-${Math.min(expected.frames.length, 3)}`;
     },
   };

@@ -1,7 +1,7 @@
 /** Replies of the Energy-Charts price service. */
 import { energyChartsPrices } from '../../../node/feeds/wholesale/energy-charts.ts';
 import { TableError } from '../../../node/tables/table.ts';
-import { bytesOfTexts, promise, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, type Target } from '../interface.ts';
 
 const TEXTS = [
   '{"unix_seconds":[1800000000,1800003600,1800004500],"price":[81.5,null,-3],"unit":"EUR / MWh"}',
@@ -12,8 +12,8 @@ function run(input: Uint8Array): string {
   try {
     let endMs = 0;
     for (const price of energyChartsPrices(new TextDecoder().decode(input)).prices) {
-      promise(Number.isSafeInteger(price.priceMicroEurPerKwh), 'a price is not an integer');
-      promise(price.startUtcMs >= endMs, 'periods overlap');
+      invariant(Number.isSafeInteger(price.priceMicroEurPerKwh), 'a price is not an integer');
+      invariant(price.startUtcMs >= endMs, 'periods overlap');
       endMs = price.startUtcMs + price.lengthMs;
     }
     return 'read';

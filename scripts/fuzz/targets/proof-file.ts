@@ -1,7 +1,7 @@
 /** Proof files with a proof of finality across a miner change, as a forger might edit them. */
 import { createSignedChain, span } from '../../../node/proofs/testing/signed-chain.ts';
 import { checkProofText } from '../../../node/protocol/proof-check.ts';
-import { type OpenTarget, promise, type Target } from '../interface.ts';
+import { invariant, type OpenTarget, type Target } from '../interface.ts';
 
 function openProofFile(): OpenTarget {
   const { genesisNode, extend, grow, change, evidence, fileOf, proofRules } = createSignedChain(6);
@@ -26,9 +26,12 @@ function openProofFile(): OpenTarget {
       const text = Buffer.from(input).toString('latin1');
       const checked = checkProofText(text, rules);
       if (!checked.ok) return `refused-${checked.check}`;
-      promise(checked.final === (checked.vouchedBy.length === 0), 'a file is neither final nor vouched for');
+      invariant(
+        checked.final === (checked.vouchedBy.length === 0),
+        'a file is neither final nor vouched for',
+      );
       if (!checked.final) return 'one-miner';
-      promise(text === genuine, 'a changed file is shown to be final');
+      invariant(text === genuine, 'a changed file is shown to be final');
       return 'final';
     },
   };

@@ -16,7 +16,7 @@ import {
   equalBytes,
   toHex,
 } from '../../../node/util/bytes.ts';
-import { type OpenTarget, promise, type Target } from '../interface.ts';
+import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { theWorld } from '../world.ts';
 
 const GINDEX_BYTES = 8;
@@ -87,14 +87,17 @@ async function openProof(): Promise<OpenTarget> {
       if ([claim.leaf, claim.root, ...claim.branch].every((node) => node.length === 32)) {
         const branch = claim.branch.map(toHex);
         const root = proofRoot({ leaf: toHex(claim.leaf), gindex: claim.gindex.toString(), branch });
-        promise((root === toHex(claim.root)) === verified, 'the command line and the protocol disagree');
+        invariant((root === toHex(claim.root)) === verified, 'the command line and the protocol disagree');
       }
       const subject = subjectAt(claim.gindex);
       if (!verified || subject === null)
         return `${verified ? 'verified' : 'refused'}-${subject ?? 'nothing'}`;
       const expected = trueProof(claim, subject);
-      promise(expected !== null, 'a proof under the id of no block');
-      promise(equalBytes(encodeClaim({ ...expected, root: claim.root }), input), 'a changed proof verifies');
+      invariant(expected !== null, 'a proof under the id of no block');
+      invariant(
+        equalBytes(encodeClaim({ ...expected, root: claim.root }), input),
+        'a changed proof verifies',
+      );
       return `verified-${subject}`;
     },
   };

@@ -19,7 +19,7 @@ import { exampleHandlers } from '../../../node/rpc/testing/server.ts';
 import { concatBytes, toHex } from '../../../node/util/bytes.ts';
 import { createAccess } from '../access.ts';
 import { propertyOf } from '../arbitraries.ts';
-import { bytesOfTexts, type OpenTarget, promise, type Target, textOf } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
 import { theWorld } from '../world.ts';
 
 const LIMITS = {
@@ -69,13 +69,16 @@ interface Reply {
 
 /** Checks the invariants of one response and returns its outcome. */
 function checkReply(reply: Reply): string {
-  promise(reply.jsonrpc === '2.0' && 'id' in reply, 'an answer without envelope');
-  promise('result' in reply !== 'error' in reply, 'an answer with result and error, or neither');
+  invariant(reply.jsonrpc === '2.0' && 'id' in reply, 'an answer without envelope');
+  invariant('result' in reply !== 'error' in reply, 'an answer with result and error, or neither');
   const { error } = reply;
   if (error === undefined) return 'result';
-  promise(NUMBERS.has(error.code), `the number ${error.code} is not of the table`);
-  promise(typeof error.data.reason === 'string' && typeof error.data.hint === 'string', 'no reason or hint');
-  promise(error.code !== RPC_CODES.internal, `an internal error: ${JSON.stringify(error)}`);
+  invariant(NUMBERS.has(error.code), `the number ${error.code} is not of the table`);
+  invariant(
+    typeof error.data.reason === 'string' && typeof error.data.hint === 'string',
+    'no reason or hint',
+  );
+  invariant(error.code !== RPC_CODES.internal, `an internal error: ${JSON.stringify(error)}`);
   return String(error.data.reason).toLowerCase();
 }
 
@@ -89,20 +92,20 @@ async function checkHandle(
   const due = entries.filter((entry) => 'error' in entry || entry.request.id !== undefined).length;
   const answer = await dispatcher.handle(text, context);
   if (answer === null) {
-    promise(due === 0, `${due} requests stay without an answer`);
+    invariant(due === 0, `${due} requests stay without an answer`);
     return 'silent';
   }
-  promise(Buffer.byteLength(answer) <= LIMITS.maxResponseBytes, 'an answer over the limit');
+  invariant(Buffer.byteLength(answer) <= LIMITS.maxResponseBytes, 'an answer over the limit');
   const parsed = JSON.parse(answer) as Reply | Reply[];
-  promise(Array.isArray(parsed) === batch, 'a batch is answered by one, or one by a batch');
+  invariant(Array.isArray(parsed) === batch, 'a batch is answered by one, or one by a batch');
   const replies = Array.isArray(parsed) ? parsed : [parsed];
-  promise(replies.length === due, `${replies.length} answers to ${due} requests`);
+  invariant(replies.length === due, `${replies.length} answers to ${due} requests`);
   return [...new Set(replies.map(checkReply))].join(' ');
 }
 
 /** Handlers log only errors that are not the caller's fault, so these indicate a defect. */
 function strictLog(level: string, message: string, fields: Record<string, unknown>): void {
-  promise(level !== 'error', `${message}: ${JSON.stringify(fields)}`);
+  invariant(level !== 'error', `${message}: ${JSON.stringify(fields)}`);
 }
 
 async function openHandlers(): Promise<OpenTarget> {
@@ -130,7 +133,7 @@ async function openHandlers(): Promise<OpenTarget> {
     errors.length = 0;
     const access = ACCESS_LEVELS[input.length % 2 === 0 ? ACCESS_LEVELS.length - 1 : 0]!;
     const outcome = await checkHandle(dispatcher, textOf(input), { access, subscriptions: null });
-    promise(errors.length === 0, errors.join('; '));
+    invariant(errors.length === 0, errors.join('; '));
     return outcome;
   };
   return { seeds: bytesOfTexts([...exampleCalls(), ...own]), words: bytesOfTexts(WORDS), run };
@@ -151,7 +154,7 @@ const bodyProperty = propertyOf(
   ),
   (text) => {
     const { entries } = parseBody(text, LIMITS);
-    promise(entries.length > 0, 'a body without entries');
+    invariant(entries.length > 0, 'a body without entries');
   },
 );
 
@@ -239,8 +242,8 @@ function openWebSocket(): OpenTarget {
           }
         }
         const { subscriptions } = sessions.stats();
-        promise(subscriptions <= LIMITS.maxSubscriptionsPerClient, `${subscriptions} subscriptions`);
-        promise(!closed.includes(0), 'the session failed');
+        invariant(subscriptions <= LIMITS.maxSubscriptionsPerClient, `${subscriptions} subscriptions`);
+        invariant(!closed.includes(0), 'the session failed');
         return [...outcomes, `subscriptions-${subscriptions}`].join(' ');
       } finally {
         sessions.stop();
@@ -254,10 +257,10 @@ const TIMEOUT_MS = 4;
 const ALIVE = 'GET /healthz HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n\r\n';
 
 /** A connection still open this long after the client disconnected counts as leaked. */
-const LET_GO_MS = 1000;
+const LINGER_MS = 1000;
 
 /** Sends bytes and disconnects. Returns the response, or null if the server never closed the connection. */
-function exchangeOnce(port: number, bytes: Uint8Array, letGoMs: number): Promise<Buffer | null> {
+function exchangeOnce(port: number, bytes: Uint8Array, lingerMs: number): Promise<Buffer | null> {
   return new Promise((resolve) => {
     const parts: Buffer[] = [];
     const socket = connect(port, '127.0.0.1', () => {
@@ -267,7 +270,7 @@ function exchangeOnce(port: number, bytes: Uint8Array, letGoMs: number): Promise
     const timer = setTimeout(() => {
       socket.destroy();
       resolve(null);
-    }, letGoMs);
+    }, lingerMs);
     socket.on('data', (part: Buffer) => parts.push(part));
     // The server may close the connection first.
     socket.on('error', () => socket.destroy());
@@ -281,8 +284,8 @@ function exchangeOnce(port: number, bytes: Uint8Array, letGoMs: number): Promise
 /** Like `exchangeOnce`, with one retry for a busy machine. */
 async function exchange(port: number, bytes: Uint8Array): Promise<Buffer> {
   const answer =
-    (await exchangeOnce(port, bytes, LET_GO_MS)) ?? (await exchangeOnce(port, bytes, 10 * LET_GO_MS));
-  promise(answer !== null, 'the server does not let go of a connection whose client has gone');
+    (await exchangeOnce(port, bytes, LINGER_MS)) ?? (await exchangeOnce(port, bytes, 10 * LINGER_MS));
+  invariant(answer !== null, 'the server does not let go of a connection whose client has gone');
   return answer;
 }
 
@@ -344,14 +347,14 @@ async function openHttp(): Promise<OpenTarget> {
       errors.length = 0;
       const answer = (await exchange(port, input)).toString('latin1');
       const alive = (await exchange(port, bytesOfTexts([ALIVE])[0]!)).toString('latin1');
-      promise(
+      invariant(
         alive.startsWith('HTTP/1.1 200'),
         `the next client is told ${JSON.stringify(alive.slice(0, 80))}`,
       );
-      promise(errors.length === 0, errors.join('; '));
-      promise(!/\n {4}at /.test(answer), 'an answer shows a stack');
+      invariant(errors.length === 0, errors.join('; '));
+      invariant(!/\n {4}at /.test(answer), 'an answer shows a stack');
       const status = /^HTTP\/1\.1 (\d{3})/.exec(answer)?.[1];
-      promise(status !== '500', 'an internal error');
+      invariant(status !== '500', 'an internal error');
       return `http-${status ?? (answer === '' ? 'silent' : 'odd')}`;
     },
     async close() {

@@ -20,7 +20,7 @@ import {
 } from '../../../node/protocol/wire.ts';
 import { equalBytes } from '../../../node/util/bytes.ts';
 import { arbitraryOf, propertyOf } from '../arbitraries.ts';
-import { type OpenTarget, promise, type Target } from '../interface.ts';
+import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { type Flaw, flawIn, hasOffsets, type Shape } from '../plain-ssz.ts';
 import { samplesOf, version6Samples } from '../samples.ts';
 import { theWorld } from '../world.ts';
@@ -45,15 +45,15 @@ const decoderOf = (type: AnyType): Decoder => ({
 export function checkDecoder(type: AnyType, decoder: Decoder, input: Uint8Array): Flaw | `decoded-${string}` {
   const value = decoder.decode(input);
   const flaw = flawIn(type as unknown as Shape, input);
-  promise((value !== null) === (flaw === null), `decoded: ${value !== null}, flaw: ${flaw}`);
+  invariant((value !== null) === (flaw === null), `decoded: ${value !== null}, flaw: ${flaw}`);
   if (flaw !== null) return flaw;
-  promise(equalBytes(decoder.encode(value), input), 'encoding again gives other bytes');
+  invariant(equalBytes(decoder.encode(value), input), 'encoding again gives other bytes');
   // Use a Buffer, as network and disk reads do: its `slice` shares memory.
   const copy = Buffer.from(input);
   const later = decoder.decode(copy);
   copy.fill(0xa5);
-  promise(isDeepStrictEqual(later, value), 'the value changes with the bytes that it was decoded from');
-  promise(type.hashTreeRoot(value as never).length === 32, 'a root has 32 bytes');
+  invariant(isDeepStrictEqual(later, value), 'the value changes with the bytes that it was decoded from');
+  invariant(type.hashTreeRoot(value as never).length === 32, 'a root has 32 bytes');
   return decodedOutcome(input);
 }
 
@@ -69,8 +69,8 @@ async function openType(name: string, type: AnyType): Promise<OpenTarget> {
     run: (input) => checkDecoder(type, decoder, input),
     property: propertyOf(arbitraryOf(type as unknown as Shape), (value) => {
       const bytes = decoder.encode(value);
-      promise(flawIn(type as unknown as Shape, bytes) === null, 'the encoding is not canonical');
-      promise(isDeepStrictEqual(decoder.decode(bytes), value), 'decoding gives another value');
+      invariant(flawIn(type as unknown as Shape, bytes) === null, 'the encoding is not canonical');
+      invariant(isDeepStrictEqual(decoder.decode(bytes), value), 'decoding gives another value');
     }),
   };
 }
@@ -83,10 +83,10 @@ async function openState(): Promise<OpenTarget> {
     run(input) {
       const store = deserializeState(input);
       const value = decodeValue(State, input);
-      promise((store === null) === (value === null), 'the store and the plain decoder disagree');
+      invariant((store === null) === (value === null), 'the store and the plain decoder disagree');
       if (store === null || value === null) return checkDecoder(State as unknown as AnyType, STATE, input);
-      promise(equalBytes(store.root(), State.hashTreeRoot(value)), 'the store has another root');
-      promise(equalBytes(store.fork().serialize(), input), 'a fork serialises to other bytes');
+      invariant(equalBytes(store.root(), State.hashTreeRoot(value)), 'the store has another root');
+      invariant(equalBytes(store.fork().serialize(), input), 'a fork serialises to other bytes');
       return decodedOutcome(input);
     },
   };

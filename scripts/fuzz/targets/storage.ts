@@ -24,7 +24,7 @@ import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from '../../../node
 import { decompressSnappy } from '../../../node/storage/snappy.ts';
 import { concatBytes, equalBytes } from '../../../node/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
-import { bytesOfTexts, type OpenTarget, promise, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
 
 const ID = new Uint8Array(32).fill(0xab);
 
@@ -44,19 +44,19 @@ function openRecord(): OpenTarget {
       if (payload === null) {
         // The same bytes must also work as the payload of a new frame.
         const framed = encodeRecord(key, record);
-        promise(equalBytes(decodeRecord(key, framed) ?? ID, record), 'a fresh frame does not open');
+        invariant(equalBytes(decodeRecord(key, framed) ?? ID, record), 'a fresh frame does not open');
         const at = record.length % framed.length;
         framed[at]! ^= 1 + (key.length % 255);
-        promise(decodeRecord(key, framed) === null, `a changed byte ${at} of a frame went unnoticed`);
+        invariant(decodeRecord(key, framed) === null, `a changed byte ${at} of a frame went unnoticed`);
         return record.length < RECORD_OVERHEAD_BYTES ? 'short' : 'refused';
       }
-      promise(equalBytes(encodeRecord(key, payload), record), 'framing again gives other bytes');
+      invariant(equalBytes(encodeRecord(key, payload), record), 'framing again gives other bytes');
       return 'opened';
     },
     property: propertyOf(fc.tuple(fc.uint8Array({ maxLength: 70 }), fc.uint8Array()), ([key, payload]) => {
       const opened = decodeRecord(key, encodeRecord(key, payload));
-      promise(opened !== null && equalBytes(opened, payload), 'a frame does not open');
-      promise(
+      invariant(opened !== null && equalBytes(opened, payload), 'a frame does not open');
+      invariant(
         decodeRecord(concatBytes(key, ID), encodeRecord(key, payload)) === null,
         'another key opens it',
       );
@@ -86,14 +86,17 @@ function openCommit(): OpenTarget {
     run(input) {
       const record = decodeCommit(input);
       if (record === null) return 'refused';
-      promise(equalBytes(encodeCommit(record), input), 'encoding again gives other bytes');
-      promise(record.finalHeight <= record.tipHeight, 'a final block above the tip');
+      invariant(equalBytes(encodeCommit(record), input), 'encoding again gives other bytes');
+      invariant(record.finalHeight <= record.tipHeight, 'a final block above the tip');
       return 'decoded';
     },
     property: propertyOf(commit, (value) => {
       const again = decodeCommit(encodeCommit(value));
-      promise(again !== null && equalBytes(encodeCommit(again), encodeCommit(value)), 'it reads otherwise');
-      promise(again.sequence === value.sequence && again.tipHeight === value.tipHeight, 'it reads otherwise');
+      invariant(again !== null && equalBytes(encodeCommit(again), encodeCommit(value)), 'it reads otherwise');
+      invariant(
+        again.sequence === value.sequence && again.tipHeight === value.tipHeight,
+        'it reads otherwise',
+      );
     }),
   };
 }
@@ -148,14 +151,14 @@ function openKey(): OpenTarget {
     seeds: KEYS,
     words: bytesOfTexts(['a', '-', '9', 'A', '\u00e9']),
     run(input) {
-      promise(/^[\x20-\x7e]+$/.test(describeKey(input)), 'the description is no plain text');
+      invariant(/^[\x20-\x7e]+$/.test(describeKey(input)), 'the description is no plain text');
       const parsed = parseKey(input);
       if (parsed === null) return 'refused';
-      promise(equalBytes(rebuilt(parsed), input), `the ${parsed.family} key is built otherwise`);
+      invariant(equalBytes(rebuilt(parsed), input), `the ${parsed.family} key is built otherwise`);
       return parsed.family;
     },
     property: propertyOf(fc.constantFrom(...KEYS), (key) =>
-      promise(parseKey(key) !== null, 'a key is refused'),
+      invariant(parseKey(key) !== null, 'a key is refused'),
     ),
   };
 }
@@ -165,7 +168,7 @@ function openSnappy(): OpenTarget {
     seeds: [Uint8Array.of(5, 0x04, 0x61, 0x62, 0x0a, 1, 0)],
     run(input) {
       if (decompressSnappy(input) === null) return 'refused';
-      promise(decompressSnappy(input.subarray(0, -1)) === null, 'a truncated block is decoded');
+      invariant(decompressSnappy(input.subarray(0, -1)) === null, 'a truncated block is decoded');
       return 'decoded';
     },
   };
@@ -176,7 +179,7 @@ function openManifest(): OpenTarget {
     seeds: [Uint8Array.of(0, 0, 0, 0, 1, 0, 2, 2, 0, 0, 0, 0, 1, 0, 4, 9)],
     run(input) {
       const logNumber = currentLogNumber(input);
-      promise(Number.isSafeInteger(logNumber) && logNumber >= 0, 'the log number is no file number');
+      invariant(Number.isSafeInteger(logNumber) && logNumber >= 0, 'the log number is no file number');
       return logNumber === 0 ? 'none' : 'found';
     },
   };

@@ -11,7 +11,7 @@ import { NEM12, PORTALS, SDAT } from '../../../node/meter-exports/testing/portal
 import { readPvFile } from '../../../node/studies/forecast/pv-file.ts';
 import { workbook } from '../../../node/tables/testing/workbook.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
-import { bytesOfTexts, type OpenTarget, promise, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
 
 const TEXTS = [
   'Title\nutc,roof\n2024-08-15T00:10Z,0.5\n2024-08-15T01:10Z,\nTotal,0.5',
@@ -46,15 +46,15 @@ const WORDS = [
 function checkPrices(path: string): void {
   let endMs = Number.NEGATIVE_INFINITY;
   for (const { startUtcMs, lengthMs, priceMicroEurPerKwh } of readPriceFile(path).prices) {
-    promise(Number.isSafeInteger(priceMicroEurPerKwh), 'a price is not an integer');
-    promise(startUtcMs >= endMs && lengthMs > 0, 'periods overlap or are out of order');
+    invariant(Number.isSafeInteger(priceMicroEurPerKwh), 'a price is not an integer');
+    invariant(startUtcMs >= endMs && lengthMs > 0, 'periods overlap or are out of order');
     endMs = startUtcMs + lengthMs;
   }
 }
 
 function checkPv(path: string): void {
   const { history, names } = readPvFile(path);
-  promise(
+  invariant(
     Number.isSafeInteger(history.startMs) && history.roofs.length === names.length,
     'the history is malformed',
   );
@@ -69,12 +69,12 @@ function checkProfile(file: string): void {
     meters.map((meter) => ({ name: meter.id, flows: flowsOf(meter) })),
     'Europe/Rome',
   );
-  promise(channels.length > 0, 'a file was read without any series');
+  invariant(channels.length > 0, 'a file was read without any series');
   for (const { series } of channels) {
     let previousMs = Number.NEGATIVE_INFINITY;
     for (const { startMs, endMs, wh } of intervalsOf(series)) {
-      promise(Number.isSafeInteger(wh) && wh >= 0, 'energy is negative or not an integer');
-      promise(startMs >= previousMs && endMs > startMs, 'intervals overlap or are out of order');
+      invariant(Number.isSafeInteger(wh) && wh >= 0, 'energy is negative or not an integer');
+      invariant(startMs >= previousMs && endMs > startMs, 'intervals overlap or are out of order');
       previousMs = endMs;
     }
   }
@@ -97,7 +97,7 @@ function open(check: (path: string) => void, code: string, texts = TEXTS): OpenT
         return 'read';
       } catch (error) {
         if (!(error instanceof WattmeshError) || error.code !== code) throw error;
-        promise(error.remedy !== '', `${code} has no remedy`);
+        invariant(error.remedy !== '', `${code} has no remedy`);
         return 'refused';
       }
     },

@@ -1,10 +1,10 @@
 /** Written tariffs: the chain must accept every tariff that the schema accepts. */
 import { JsonTextError, readJsonText } from '../../../node/config/json-text.ts';
-import { isSoundTariff } from '../../../node/market/tariff.ts';
+import { isValidTariff } from '../../../node/market/tariff.ts';
 import { toChainTariff } from '../../../node/tariffs/convert.ts';
 import { placeOfRule } from '../../../node/tariffs/holidays.ts';
 import { currencyProblemOf, tariffSchema } from '../../../node/tariffs/schema.ts';
-import { bytesOfTexts, promise, type Target } from '../interface.ts';
+import { bytesOfTexts, invariant, type Target } from '../interface.ts';
 
 const TEXTS = [
   '{buyPerKwh:0.3,feedInPerKwh:0.08,bands:[{days:"fri-mon,wed",from:"23:00",until:"8:00",buyPerKwh:0.1}]}',
@@ -22,7 +22,7 @@ function run(input: Uint8Array): string {
     const currency = ['EUR', 'CZK', 'HUF'].find((code) => currencyProblemOf(data, code) === null);
     if (currency === undefined) return 'refused';
     const tariff = toChainTariff(data, { timeZone: 'UTC', currency, startMs: Date.UTC(2027, 0) });
-    promise(isSoundTariff(tariff), 'the chain rejects a tariff that the schema accepts');
+    invariant(isValidTariff(tariff), 'the chain rejects a tariff that the schema accepts');
     return 'read';
   } catch (error) {
     if (error instanceof JsonTextError) return 'syntax';

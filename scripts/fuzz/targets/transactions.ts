@@ -18,7 +18,7 @@ import type { StateStore } from '../../../node/protocol/state-store.ts';
 import { Transaction } from '../../../node/protocol/types.ts';
 import { equalBytes, toHex } from '../../../node/util/bytes.ts';
 import { edgesAfter, transactionFrom } from '../bodies.ts';
-import { type OpenTarget, promise, type Target } from '../interface.ts';
+import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';
 import { onBothVersions, type World } from '../world.ts';
 
@@ -27,9 +27,9 @@ const ROOTS = ['transactionsRoot', 'receiptsRoot', 'stateRoot', 'minersRoot'] as
 
 /** Checks the invariants of every reachable state. */
 export function checkState(state: StateStore): void {
-  promise(totalBalanceNanoEur(state) === 0n, 'the balances do not sum to zero');
+  invariant(totalBalanceNanoEur(state) === 0n, 'the balances do not sum to zero');
   for (let member = 0; member < state.memberCount(); member++) {
-    promise(state.reservedNanoEur(member) >= 0n, `member ${member} has reserved less than nothing`);
+    invariant(state.reservedNanoEur(member) >= 0n, `member ${member} has reserved less than nothing`);
   }
 }
 
@@ -49,18 +49,18 @@ function offer(
     const admission = mempool.add(transaction, { ...at, nowMs: at.clockMs });
     const idHex = toHex(transactionId(transaction));
     const grown = mempool.stats().count - count;
-    promise(
+    invariant(
       grown === (admission.outcome === 'added' ? 1 : 0),
       `${admission.outcome}, and ${grown} more wait`,
     );
     if (admission.outcome === 'added') {
-      promise(mempool.get(idHex)?.transaction === transaction, 'what was added does not wait');
+      invariant(mempool.get(idHex)?.transaction === transaction, 'what was added does not wait');
       codes.push('added');
     } else codes.push(admission.outcome === 'known' ? 'known' : admission.violation.code);
   }
   const slots = mempool.list().map(({ transaction }) => slotKey(transaction.body));
-  promise(new Set(slots).size === slots.length, 'two transactions wait for one slot');
-  promise(mempool.stats().bytes <= DEFAULT_LIMITS.mempoolBytes, 'the mempool holds too many bytes');
+  invariant(new Set(slots).size === slots.length, 'two transactions wait for one slot');
+  invariant(mempool.stats().bytes <= DEFAULT_LIMITS.mempoolBytes, 'the mempool holds too many bytes');
   return codes;
 }
 
@@ -74,10 +74,10 @@ function checkBuilt(
   const { transactions, execution, refused } = buildBody(rules, input, candidates);
   const received = transactions.map((transaction) => decode(Transaction, encode(Transaction, transaction))!);
   const result = executeBody(rules, input, { transactions: received, isKnown: () => false });
-  promise(!isViolation(result), `its own body is refused: ${isViolation(result) ? result.code : ''}`);
+  invariant(!isViolation(result), `its own body is refused: ${isViolation(result) ? result.code : ''}`);
   for (const name of ROOTS)
-    promise(equalBytes(result[name], execution[name]), `another ${name} on the second run`);
-  promise(equalBytes(input.parentState.root(), before), 'execution changed the parent state');
+    invariant(equalBytes(result[name], execution[name]), `another ${name} on the second run`);
+  invariant(equalBytes(input.parentState.root(), before), 'execution changed the parent state');
   checkState(execution.state);
   return {
     execution,

@@ -19,7 +19,7 @@ async function killAndReturn(context: ChaosContext, names: readonly string[]): P
   for (const ms of times.values()) figures.backAtTipMs.push(deadMs + ms);
 }
 
-function killBars({ bar, figures }: ChaosContext): void {
+function killTargets({ bar, figures }: ChaosContext): void {
   const { backAtTipMs: times } = figures;
   bar({ name: 'back at the tip, p95', valueMs: quantile(times, 0.95), limitMs: BACK_P95_MS });
   bar({ name: 'back at the tip, worst', valueMs: quantile(times, 1), limitMs: BACK_MAX_MS });
@@ -38,7 +38,7 @@ export const killMinority: Scenario = {
       await killAndReturn(context, draw(context.rng, context.names(), 1 + context.rng.below(most)));
       if (!context.quick) await context.sleep(context.rng.below(2000));
     }
-    killBars(context);
+    killTargets(context);
   },
 };
 
@@ -85,7 +85,7 @@ export const rollingRestart: Scenario = {
       const times = await context.waitOneTip({ names: [name], limitMs: BACK_MAX_MS });
       for (const ms of times.values()) context.figures.backAtTipMs.push(downMs + ms);
     }
-    killBars(context);
+    killTargets(context);
   },
 };
 

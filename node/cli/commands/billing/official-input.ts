@@ -153,9 +153,12 @@ export async function settleFromFiles(
     args.month !== undefined,
   )) {
     const month = await readChainMonth(client, await getPeriod(name));
-    const stranger = [...meters.keys()].find((id) => !month.accounts.has(id));
-    if (stranger !== undefined)
-      throw usageError(`${stranger} is not a member of this community`, 'correct the register or the export');
+    const unknownMember = [...meters.keys()].find((id) => !month.accounts.has(id));
+    if (unknownMember !== undefined)
+      throw usageError(
+        `${unknownMember} is not a member of this community`,
+        'correct the register or the export',
+      );
     const records = readRecords(billingDir, month.period);
     const settled = settleMonth(month, files, records);
     result.months.push({ settled, records });

@@ -5,7 +5,7 @@ import { planLines } from '../../../studies/plan/text.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
-import { inlineLess } from '../simulate/engine-flags.ts';
+import { reduceInlining } from '../simulate/engine-flags.ts';
 import { withProgress } from '../simulate/progress.ts';
 
 interface PlanArguments {
@@ -25,7 +25,7 @@ export async function printPlan({
   json,
 }: PlanArguments): Promise<void> {
   if (Array.isArray(sweep)) throw usageError('--sweep is given more than once', 'join its keys with commas');
-  inlineLess();
+  reduceInlining();
   const { report, paths } = await withInterrupt((signal) =>
     withProgress(
       (show) =>

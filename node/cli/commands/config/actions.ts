@@ -78,7 +78,7 @@ export function show(args: ConfigArguments & { origin: boolean }): void {
 }
 
 /** Unknown WATTMESH_* variables, such as misspelt settings. */
-export function strangeVariables(env: Readonly<Record<string, string | undefined>>): string[] {
+export function unknownVariables(env: Readonly<Record<string, string | undefined>>): string[] {
   const known = new Set([...[...SETTINGS.keys()].map(variableOf), ...OTHER_VARIABLES]);
   return Object.keys(env).filter((name) => name.startsWith('WATTMESH_') && !known.has(name));
 }
@@ -86,7 +86,7 @@ export function strangeVariables(env: Readonly<Record<string, string | undefined
 /** Throws CONFIG_MISSING, CONFIG_INVALID, CONFIG_KEY_UNKNOWN. */
 export function check(args: ConfigArguments): void {
   const { path, origins } = read(args);
-  const strange = strangeVariables(process.env);
+  const strange = unknownVariables(process.env);
   for (const name of strange) printNote(`unknown setting ${name} is ignored`);
   const count = (layer: Origin['layer']) =>
     [...origins.values()].filter((origin) => origin.layer === layer).length;

@@ -9,7 +9,7 @@ import { dataFolder } from '../../../config/data-folder.ts';
 import { initNode } from '../../../services/setup/init.ts';
 import { main } from '../../main.ts';
 import { completions } from '../completion/command.ts';
-import { strangeVariables } from './actions.ts';
+import { unknownVariables } from './actions.ts';
 
 let dir: string;
 let out: string;
@@ -72,7 +72,7 @@ describe('config', () => {
 
   it('reports unknown variables that look like settings', () => {
     const env = { WATTMESH_P2P_PROT: '1', WATTMESH_P2P_PORT: '1', WATTMESH_RPC: 'x', PATH: '/bin' };
-    expect(strangeVariables(env)).toEqual(['WATTMESH_P2P_PROT']);
+    expect(unknownVariables(env)).toEqual(['WATTMESH_P2P_PROT']);
   });
 });
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { dataFolder } from '../../../config/data-folder.ts';
-import { judgeOffsets } from '../../../services/clock/offset.ts';
+import { estimateClockOffset } from '../../../services/clock/offset.ts';
 import { initNode } from '../../../services/setup/init.ts';
 import {
   checkConfig,
@@ -68,7 +68,7 @@ describe('doctor', () => {
 
   it('calls the clock ok only after a measurement', () => {
     const nowMs = Date.UTC(2026, 0, 1);
-    const measured = (offsetsMs: number[]) => checkClock(nowMs, { clock: judgeOffsets(offsetsMs) });
+    const measured = (offsetsMs: number[]) => checkClock(nowMs, { clock: estimateClockOffset(offsetsMs) });
     expect(measured([20])).toMatchObject({ state: 'ok', remedy: null });
     expect(measured([])).toMatchObject({ state: 'note', detail: expect.stringContaining('not measured') });
     expect(checkClock(nowMs, {}).state).toBe('note');

@@ -5,6 +5,6 @@ import { setFlagsFromString } from 'node:v8';
  * A simulation has over a thousand hot functions, and optimising them took a third of a short run's CPU time. Less
  * inlining (default: 920 bytes) halves that, and makes the optimised code up to a tenth slower.
  */
-export function inlineLess(): void {
+export function reduceInlining(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=100');
 }

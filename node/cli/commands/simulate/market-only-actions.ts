@@ -17,7 +17,7 @@ import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
 import { writeEffectChart } from './effect-chart.ts';
-import { inlineLess } from './engine-flags.ts';
+import { reduceInlining } from './engine-flags.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
 
@@ -71,7 +71,7 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   setFlagsFromString('--no-parallel-scavenge');
   const input = await loadSimulateInput(args);
   const steps = args.steps ?? defaultSteps(input.community, Number.POSITIVE_INFINITY);
-  if (steps === undefined || steps <= MAX_SHORT_STEPS) inlineLess();
+  if (steps === undefined || steps <= MAX_SHORT_STEPS) reduceInlining();
   const isPreset = input.community === null;
   const startedMs = performance.now();
   const { summary, paths } = await withInterrupt((signal) =>

@@ -17,7 +17,7 @@ import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
 import { writeEffectChart } from './effect-chart.ts';
-import { inlineLess } from './engine-flags.ts';
+import { reduceInlining } from './engine-flags.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
 
@@ -41,7 +41,7 @@ function strategyOf({ strategy, strategyMember }: SimulateRunArguments): MemberS
 
 /** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
 export async function run(args: SimulateRunArguments): Promise<void> {
-  inlineLess();
+  reduceInlining();
   const input = await loadSimulateInput(args);
   const { community } = input;
   const steps = args.steps ?? defaultSteps(community, MAX_DEFAULT_STEPS);

@@ -1,10 +1,10 @@
 /** A mock weather service and clock: scripted responses, and sleeps that return immediately. */
-import { ASK_LIMITS, type AskPorts } from '../retry.ts';
+import { RETRY_LIMITS, type RequestPorts } from '../retry.ts';
 
-export const NO_BACKOFF = { ...ASK_LIMITS, firstPauseMs: 0 };
+export const NO_BACKOFF = { ...RETRY_LIMITS, firstPauseMs: 0 };
 
 export interface TestService {
-  readonly ports: AskPorts;
+  readonly ports: RequestPorts;
   /** Requested URLs, in order. */
   readonly asked: string[];
   /** Pauses taken, ms. */
@@ -19,7 +19,7 @@ export function createTestService(answers: readonly TestAnswer[], startMs: numbe
   let nowMs = startMs;
   const asked: string[] = [];
   const pauses: number[] = [];
-  const ports: AskPorts = {
+  const ports: RequestPorts = {
     async fetch(url, { signal }) {
       signal.throwIfAborted();
       const answer = answers[Math.min(asked.length, answers.length - 1)]!;

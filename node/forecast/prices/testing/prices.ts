@@ -4,7 +4,12 @@ import { HOUR_MS } from '../../../util/time.ts';
 import { centralEuropeanClock, type PricePeriod, tableOf } from '../market-days.ts';
 
 /** Hourly or finer prices from `startUtcMs`, EUR/MWh with two decimals. */
-export function madePrices(startUtcMs: number, hours: number, seed = 1n, lengthMs = HOUR_MS): PricePeriod[] {
+export function syntheticPrices(
+  startUtcMs: number,
+  hours: number,
+  seed = 1n,
+  lengthMs = HOUR_MS,
+): PricePeriod[] {
   const rng = createRng(seed);
   let level = 100;
   const periods: PricePeriod[] = [];

@@ -10,14 +10,14 @@ export const TEST_SITE: PvSite = {
   scale: 1,
 };
 
-export interface MadeSky {
+export interface SyntheticSky {
   readonly history: PvHistory;
   /** True clearness of every hour, 0..1. */
   readonly clearness: Float64Array;
 }
 
 /** `days` days from 2022-01-01, one roof per site, all under the same sky. */
-export function makeSky(seed: bigint, days: number, sites: readonly PvSite[] = [TEST_SITE]): MadeSky {
+export function makeSky(seed: bigint, days: number, sites: readonly PvSite[] = [TEST_SITE]): SyntheticSky {
   const rng = createRng(seed);
   const startMs = Date.UTC(2022, 0, 1);
   const clearness = new Float64Array(days * DAY_HOURS);

@@ -22,7 +22,7 @@ import { fromHex, toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { claimedWork } from '../../admission/roster.ts';
 import { verifyHeaders } from '../../light/verify.ts';
-import type { Ask } from '../ask-peers.ts';
+import type { PeerRequest } from '../ask-peers.ts';
 import { proveAuthors } from '../author-proofs.ts';
 import { checkpointOf } from '../checkpoint/bundle.ts';
 import { joinFromCheckpoint } from '../checkpoint/join.ts';
@@ -256,7 +256,7 @@ describe('a fork during a stall', () => {
 });
 
 describe('the scrub', () => {
-  async function scrub(node: Opened, peers: Ask[]) {
+  async function scrub(node: Opened, peers: PeerRequest[]) {
     const bodies: Damage[] = [];
     const onBodyDamage = (found: Damage[]) => void bodies.push(...found);
     const run = createScrub({
@@ -327,7 +327,7 @@ describe('the scrub', () => {
   it('fetches a header that is lost with its block and segment', async () => {
     const { store, differing } = corrupt(fullRecords, [segmentKey(128), header(100), block(100)]);
     const node = await openFull(store);
-    const { firstFailure } = await verifyChain(node.core.chain, node.store, { to: TIP, mend: false });
+    const { firstFailure } = await verifyChain(node.core.chain, node.store, { to: TIP, shouldRepair: false });
     expect(firstFailure).toMatchObject({ height: 65, rule: 'HEADER_RECORD' });
     expect((await scrub(node, [])).repaired).toEqual([false]);
     const found = await scrub(node, [async () => Uint8Array.of(1), serving(peer)]);
@@ -380,7 +380,7 @@ describe('a checkpoint start', () => {
       expect(checkpointOf(chain)).toEqual(checkpointOf(peer.core.chain));
       const verified = isLight
         ? verifyHeaders(node, { to: TIP, account: 1 })
-        : verifyChain(chain, node.store, { to: TIP, mend: false });
+        : verifyChain(chain, node.store, { to: TIP, shouldRepair: false });
       expect(await verified).toMatchObject({ ok: true, checked: TIP });
     },
   );
@@ -392,7 +392,7 @@ describe('a checkpoint start', () => {
   ])('refuses an altered %s answer, and succeeds after a restart', async (altered, reason) => {
     const store = createMemoryStore();
     const { checkpoint } = checkpointOf(peer.core.chain, 1920);
-    const ask: Ask = async (protocol, request) => {
+    const ask: PeerRequest = async (protocol, request) => {
       const bytes = (await serving(peer)(protocol, request))!;
       return protocol === altered ? bytes.with(20, bytes[20]! ^ 1) : bytes;
     };

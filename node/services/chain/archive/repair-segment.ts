@@ -8,7 +8,7 @@ import { HeadersAnswer, HeadersRequest, MAX_HEADERS } from '../../../protocol/wi
 import type { Store, StoreOp } from '../../../storage/interface.ts';
 import { headerKey } from '../../../storage/layout.ts';
 import { toHex } from '../../../util/bytes.ts';
-import type { Ask } from '../ask-peers.ts';
+import type { PeerRequest } from '../ask-peers.ts';
 import type { Damage } from '../stored-records.ts';
 import { type Archive, isUnavailable } from './archive.ts';
 import { deriveSegments } from './derive.ts';
@@ -28,7 +28,7 @@ import {
 interface Parts {
   readonly archive: Archive;
   readonly chain: Chain;
-  peers(): Ask[];
+  peers(): PeerRequest[];
 }
 
 /** Reads from disk, bypassing the cache. Undefined if the segment is unreadable. */
@@ -106,7 +106,7 @@ async function repairLocally(parts: Parts, end: number): Promise<boolean> {
 }
 
 /** Records are keyed by id, so a peer on another branch cannot replace a header of the main chain. */
-async function refetch(parts: Parts, ask: Ask, end: number): Promise<void> {
+async function refetch(parts: Parts, ask: PeerRequest, end: number): Promise<void> {
   const { archive, chain } = parts;
   const upTo = knownFrom(parts, end).height;
   const first = ifReadable(() => archive.at(end - SEGMENT_LENGTH));

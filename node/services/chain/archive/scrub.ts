@@ -4,7 +4,7 @@ import type { Chain } from '../../../core/chain.ts';
 import type { Logger } from '../../../log/logger.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
-import type { Ask } from '../ask-peers.ts';
+import type { PeerRequest } from '../ask-peers.ts';
 import type { ChainStore } from '../chain-store.ts';
 import type { Damage, DamageRecord } from '../stored-records.ts';
 import type { Archive } from './archive.ts';
@@ -21,11 +21,11 @@ export interface ScrubParts {
   readonly chain: Chain;
   readonly store: ChainStore;
   readonly log: Logger;
-  peers(): Ask[];
+  peers(): PeerRequest[];
   /** Full nodes refetch blocks and regenerate receipts. An empty list resumes repairs that waited for a header. */
   onBodyDamage(found: Damage[]): void;
   /** Replaces `onBodyDamage` on a light node. Returns true if the block's record was repaired. */
-  readonly refetchFacts?: ((block: BlockRef, ask: Ask) => Promise<boolean>) | undefined;
+  readonly refetchFacts?: ((block: BlockRef, ask: PeerRequest) => Promise<boolean>) | undefined;
 }
 
 export interface Scrub {

@@ -20,7 +20,7 @@ import { concatBytes, equalBytes } from '../../../util/bytes.ts';
 import { Archive } from '../archive/archive.ts';
 import { Height, putExtent, putHeader, putSegment, roundDown, SEGMENT_LENGTH } from '../archive/records.ts';
 import { HEADER_WINDOW } from '../archive/window.ts';
-import type { Ask } from '../ask-peers.ts';
+import type { PeerRequest } from '../ask-peers.ts';
 import { createChainStore } from '../chain-store.ts';
 import { Bundle, checkpointText } from './bundle.ts';
 
@@ -35,7 +35,7 @@ interface Joiner {
 export async function joinFromCheckpoint(
   joiner: Joiner,
   checkpoint: string,
-  ask: Ask,
+  ask: PeerRequest,
 ): Promise<string | null> {
   const { store, chain } = joiner;
   const height = Number.parseInt(checkpoint, 10);
@@ -89,7 +89,10 @@ interface Progress extends Joiner {
 }
 
 /** Peers keep the state of their newest final blocks only, so the headers up to there are validated first. */
-async function followHeaders({ store, chain, archive, window }: Progress, ask: Ask): Promise<string | null> {
+async function followHeaders(
+  { store, chain, archive, window }: Progress,
+  ask: PeerRequest,
+): Promise<string | null> {
   for (;;) {
     const bytes = await ask(
       'headers',
@@ -118,7 +121,7 @@ async function followHeaders({ store, chain, archive, window }: Progress, ask: A
   }
 }
 
-async function adoptState({ store, archive, window }: Progress, ask: Ask): Promise<string | null> {
+async function adoptState({ store, archive, window }: Progress, ask: PeerRequest): Promise<string | null> {
   const height = Math.max(archive.extent.baseHeight, roundDown(archive.finality.finalHeight(window.at(-1)!)));
   const headers = window.filter((node) => node.height <= height);
   const { id, signed } = headers.at(-1)!;
@@ -131,7 +134,7 @@ async function adoptState({ store, archive, window }: Progress, ask: Ask): Promi
   return null;
 }
 
-async function fetchState(id: Uint8Array, ask: Ask): Promise<Uint8Array | null> {
+async function fetchState(id: Uint8Array, ask: PeerRequest): Promise<Uint8Array | null> {
   const parts: Uint8Array[] = [];
   for (let offset = 0; ; offset += SNAPSHOT_PART_BYTES) {
     const bytes = await ask('snapshot', encode(SnapshotRequest, { blockId: id, offset }));

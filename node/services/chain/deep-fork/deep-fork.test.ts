@@ -8,7 +8,7 @@ import { decodeCommit, encodeCommit } from '../../../storage/commit.ts';
 import type { Store } from '../../../storage/interface.ts';
 import { snapshotKey, tipKey } from '../../../storage/layout.ts';
 import { createMemoryStore } from '../../../storage/testing/memory-store.ts';
-import type { Ask } from '../ask-peers.ts';
+import type { PeerRequest } from '../ask-peers.ts';
 import { inTurn, makeLongChain, openFull, openLight, serving, syncTo } from '../testing/long-chain.ts';
 import { readAbandoned } from './records.ts';
 
@@ -35,10 +35,10 @@ async function storeOn({ nodes, peerAt }: Branch, keepBlocks: number | null = nu
   return store;
 }
 
-const peerOn = async (branch: Branch): Promise<Ask> => serving(await open(await storeOn(branch)));
+const peerOn = async (branch: Branch): Promise<PeerRequest> => serving(await open(await storeOn(branch)));
 
 /** Connects to the peer across several restarts, and returns the chain after one more start. */
-async function meet(store: Store, peer: Ask, keepBlocks: number | null = null) {
+async function meet(store: Store, peer: PeerRequest, keepBlocks: number | null = null) {
   for (let start = 0; start < 3; start++) await syncTo(await open(store, keepBlocks), ALL, peer);
   const { core, damage } = await open(store, keepBlocks);
   expect(damage).toEqual([]);
@@ -114,7 +114,7 @@ describe('a full node', () => {
   it('stays on its branch and bans the peer if a block of the better one is invalid', async () => {
     const [store, honest] = [await storeOn(justifies195), await peerOn(justifies192)];
     const transactions = justifies192.blocks.get(justifies192.nodes[1]!.idHex)!.transactions;
-    const lying: Ask = async (protocol, bytes) => {
+    const lying: PeerRequest = async (protocol, bytes) => {
       const answer = await honest(protocol, bytes);
       if (protocol !== 'blocks') return answer;
       const blocks = decode(BlocksAnswer, answer!)!.map((block) =>

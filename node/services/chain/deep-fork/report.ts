@@ -10,7 +10,7 @@ import {
   writeFileAtomic,
 } from '../../../files/atomic-write.ts';
 import { type CsvCell, csvText } from '../../../files/csv-output.ts';
-import { speakerOf } from '../../../market/speaker.ts';
+import { senderNameOf } from '../../../market/speaker.ts';
 import { type Violation, violation } from '../../../market/violation.ts';
 import { calendarMs } from '../../../market/windows.ts';
 import { accountName, NETWORK_OPERATOR } from '../../../protocol/accounts.ts';
@@ -47,8 +47,8 @@ export async function reportAbandoned(
   const { chain, store } = parts;
   const folder = join(parts.dir, `${iso(branch.atMs).slice(0, 10)}-${toHex(branch.tipId).slice(-8)}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const transactions = openAnew(join(folder, 'transactions.csv'));
-  const readings = openAnew(join(folder, 'readings.csv'));
+  const transactions = openFresh(join(folder, 'transactions.csv'));
+  const readings = openFresh(join(folder, 'readings.csv'));
   const summary: AbandonedSummary = {
     switchedAtMs: branch.atMs,
     forkedAtMs: chain.mainChainAt(branch.forkHeight)?.timestampMs ?? branch.atMs,
@@ -81,7 +81,7 @@ export async function reportAbandoned(
 }
 
 /** Removes the temporary file of an interrupted earlier attempt first. */
-function openAnew(path: string): AtomicFile {
+function openFresh(path: string): AtomicFile {
   removeTemporaryFiles(path);
   return openAtomicFile(path);
 }
@@ -124,7 +124,14 @@ async function resolve(
     parts.onDropped(transaction, violation('TX_EXPIRED', why));
   }
   const outcome = refusal === null ? ['resubmitted', null] : ['dropped', refusal.code];
-  return [toHex(id), kind, speakerOf(body), body.step, ...outcome, toHex(encode(Transaction, transaction))];
+  return [
+    toHex(id),
+    kind,
+    senderNameOf(body),
+    body.step,
+    ...outcome,
+    toHex(encode(Transaction, transaction)),
+  ];
 }
 
 async function isIncluded({ chain, store }: ReportParts, id: Uint8Array): Promise<boolean> {

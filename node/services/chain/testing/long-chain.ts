@@ -18,7 +18,7 @@ import { BlocksAnswer, type Protocol } from '../../../protocol/wire.ts';
 import type { Store } from '../../../storage/interface.ts';
 import { createLightServer } from '../../light/light-server.ts';
 import { readLightChain } from '../../light/open-light-chain.ts';
-import type { Ask } from '../ask-peers.ts';
+import type { PeerRequest } from '../ask-peers.ts';
 import { createCheckpointServer } from '../checkpoint/bundle.ts';
 import { type OpenChain, type ReadOptions, readChain } from '../open-chain.ts';
 import { stateAfter } from '../rebuild-state.ts';
@@ -87,7 +87,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
     state = execution.state;
     if (height % 64 === 0) states.set(height, state.serialize());
   }
-  const peerAt = (height: number): Ask => {
+  const peerAt = (height: number): PeerRequest => {
     const answer = createTestPeer({ tip: () => nodes[height]!, block: (idHex) => blocks.get(idHex) });
     return async (protocol, bytes) => answer(protocol, bytes);
   };
@@ -95,7 +95,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
 }
 
 /** A full node as a peer. */
-export function serving({ core, store }: Opened): Ask {
+export function serving({ core, store }: Opened): PeerRequest {
   const light = createLightServer({ core, store, log: SILENT, submit: async () => ({ violation: null }) });
   return async (protocol, bytes) => {
     if (protocol === 'follow') return light.answer({ protocol, from: 'light', bytes });
@@ -114,7 +114,7 @@ export function serving({ core, store }: Opened): Ask {
  * Syncs until the tip has this height, the node asks for nothing more, or it wants a restart. Returns the peak of
  * headers beside the main chain.
  */
-export async function syncTo({ core, store }: Opened, height: number, ask: Ask): Promise<number> {
+export async function syncTo({ core, store }: Opened, height: number, ask: PeerRequest): Promise<number> {
   const now = { wallMs: Number.MAX_SAFE_INTEGER, monoMs: 0 };
   const events: CoreEvent[] = [{ type: 'peerUp', peer: 'peer' }];
   let peak = 0;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadVerifier, signerFromSeed } from '../../../crypto/ed25519.ts';
 import { genesisFromJson } from '../../../protocol/genesis-file.ts';
-import { rememberingVerifier } from '../../../simulation/engine/keys.ts';
+import { memoisedVerifier } from '../../../simulation/engine/keys.ts';
 import { GOOD_LINKS } from '../../../simulation/engine/network.ts';
 import { createSimulation } from '../../../simulation/engine/simulation.ts';
 import { claimedWork } from '../../../simulation/engine/work.ts';
@@ -28,7 +28,7 @@ it('reaches finality on default parameters after founders have mined alone for h
   const simulation = await createSimulation({
     seed: 1n,
     document: genesisFromJson(genesisText),
-    verifier: rememberingVerifier(loadVerifier().verifier),
+    verifier: memoisedVerifier(loadVerifier().verifier),
     nodes,
     conditions: GOOD_LINKS,
     work: claimedWork,

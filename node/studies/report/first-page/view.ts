@@ -1,6 +1,6 @@
 /** The content of the page for neighbours as plain text in one language. */
 import type { Language } from '../../../community/file/billing-schema.ts';
-import { createSpeaker } from '../../../reports/speaker.ts';
+import { createTranslator } from '../../../reports/speaker.ts';
 import type {
   Equipment,
   FirstPage,
@@ -54,7 +54,7 @@ const scaled = ([a, b]: Range, scale: (value: number) => number): Range => [
 ];
 
 function createWriter(page: FirstPage, language: Language) {
-  const speaker = createSpeaker(WORDS[language], page.currency);
+  const speaker = createTranslator(WORDS[language], page.currency);
   const range = (values: Range, text: (value: number) => string): string => {
     const [low, high] = [text(Math.min(...values)), text(Math.max(...values))];
     return low === high ? low : speaker.say('range', { low, high });
