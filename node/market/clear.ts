@@ -192,7 +192,7 @@ function settleTrades(context: BlockContext, step: number, trades: readonly Agre
     settlesOnDelivery ? { seller: 0n, buyer: 0n } : promisedBonuses(context, trade, terms.buyMicroEurPerKwh),
   );
   const due = promised.reduce((sum, bonus) => sum + bonus.seller + bonus.buyer, 0n);
-  context.bonusesDueNanoEur += due;
+  context.bonusesDue.push({ step, nanoEur: due });
   const fund = ledger.balanceNanoEur(FUND);
   const scaled = (bonus: bigint) => (due <= fund ? bonus : (bonus * fund) / due);
   const minerShareBps = BigInt(context.state.policy().minerFeeShareBps);

@@ -42,8 +42,8 @@ export interface BlockContext {
   readonly observer?: SettlementObserver | undefined;
   /** Studies only: leaves the members' predictions out of the receipts. The state is the same. */
   readonly skipsMemberPredictions?: boolean | undefined;
-  /** Bonuses earned by the block's trades, before scaling to the fund's balance; for studies. */
-  bonusesDueNanoEur: bigint;
+  /** Bonuses earned in this block by step, before scaling to the fund's balance; for studies and replays. */
+  readonly bonusesDue: { step: number; nanoEur: bigint }[];
   /** An account's orders and contracts in a step's book; indexes the book once per block. */
   bookUse(step: number, account: number): BookUse;
   addOrder(step: number, order: OrderEntry): void;
@@ -128,7 +128,7 @@ export function createBlockContext(given: BlockInput): BlockContext {
     skipsMemberPredictions: given.skipsMemberPredictions,
     ledger: createLedger(state),
     receipts: emptyReceipts(),
-    bonusesDueNanoEur: 0n,
+    bonusesDue: [],
     bookUse: (step, account) => bookUseOf(bookIndex(step), account),
     addOrder(step, order) {
       const index = bookIndex(step);

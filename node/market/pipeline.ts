@@ -29,17 +29,17 @@ export const MAX_PHASES_PER_BLOCK = 4;
 export function executeBlock<T>(
   input: BlockInput,
   include: (apply: (body: TransactionBody) => Violation | null) => T,
-): Pick<BlockContext, 'state' | 'receipts' | 'bonusesDueNanoEur'> & { outcome: T } {
+): Pick<BlockContext, 'state' | 'receipts' | 'bonusesDue'> & { outcome: T } {
   const context = createBlockContext(input);
   activateScheduled(context);
   runDuePhases(context);
   noteRevealAuthor(context);
   const outcome = include((body) => applyTransaction(context, body));
   context.ledger.flush();
-  const { state, receipts, bonusesDueNanoEur } = context;
+  const { state, receipts, bonusesDue } = context;
   checkEnergyConservation(receipts);
   assert(totalBalanceNanoEur(state) === 0n, 'the sum of all balances is not zero');
-  return { state, receipts, bonusesDueNanoEur, outcome };
+  return { state, receipts, bonusesDue, outcome };
 }
 
 /** Runs the phases that are due at the block's market clock. */

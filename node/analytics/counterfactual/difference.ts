@@ -54,6 +54,7 @@ export interface MemberPair extends Pair<MemberTally> {
 export interface PolicyDifference {
   readonly fundNanoEur: Pair<bigint>;
   readonly bonusesNanoEur: Pair<bigint>;
+  readonly bonusesDueNanoEur: Pair<bigint>;
   readonly penaltiesNanoEur: Pair<bigint>;
   /** Members with a bonus factor, and with a penalty factor, above 1 after the last step. */
   readonly rewarded: Pair<number>;
@@ -96,6 +97,7 @@ export function differenceOf(replays: Pair<ChainReplay>): PolicyDifference {
   return {
     fundNanoEur: pairOf((replay) => replay.fundNanoEur(), replays),
     bonusesNanoEur: pairOf((tally) => totalNanoEur(tally, 'bonusNanoEur'), tallies),
+    bonusesDueNanoEur: pairOf((tally) => tally.bonusesDueNanoEur, tallies),
     penaltiesNanoEur: pairOf((tally) => totalNanoEur(tally, 'penaltyNanoEur'), tallies),
     rewarded: pairOf((tally) => countMembers(tally, ({ bonusBps }) => bonusBps > 10_000), tallies),
     penalised: pairOf((tally) => countMembers(tally, ({ penaltyBps }) => penaltyBps > 10_000), tallies),

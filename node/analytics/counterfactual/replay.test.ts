@@ -159,6 +159,19 @@ describe('a policy change on the chain', () => {
     expect(difference.refused).toEqual([]);
   });
 
+  it.each([5, 6])('sets the bonuses due, also beyond the fund: protocol %i', (version) => {
+    const policy = { ...NONE, tariff: { ...NONE.tariff, sharedMicroEurPerKwh: 400_000 } };
+    record((step) => {
+      if (step === 1) return [decree('policy', { step, sequence: 0 }, { policy, fromStep: 3 })];
+      return step === 0 && version === 6 ? [upgradeFileBody({ version, fromStep: 2 })] : [];
+    });
+    // Steps 3 to 5 each earn 0.40 EUR for 1 kWh, and the fund holds 1 EUR.
+    const { bonusesDueNanoEur, bonusesNanoEur } = compare(NONE);
+    expect(bonusesDueNanoEur).toEqual({ actual: 1_200_000_000n, simulated: 0n });
+    expect(bonusesNanoEur.actual).toBe(1_000_000_000n);
+    expect(compare(NONE, { toStep: 3 }).bonusesDueNanoEur.actual).toBe(400_000_000n);
+  });
+
   it('is kept if it precedes the replay', () => {
     record(ordered(3));
     const replayed = replay(NONE, { fromStep: 5 });

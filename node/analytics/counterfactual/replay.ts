@@ -65,14 +65,14 @@ export function createChainReplay(options: ReplayOptions): ChainReplay {
       if (policy !== null) sortPending(state);
       if (options.dropsIncentives) dropIncentives(state, fromStep);
       const version = stateVersion(state);
-      const { receipts, outcome } = executeBlock(
+      const { receipts, bonusesDue, outcome } = executeBlock(
         { genesis, genesisRoot, state, clockMs, height, author },
         (apply) =>
           bodies.flatMap((body) => apply(policy === null ? body : underPolicy(body, options, policy)) ?? []),
       );
       for (const { code } of outcome) refused.set(code, (refused.get(code) ?? 0) + 1);
       if (policy?.tariff.sharing && stateVersion(state) > version) enforceAfterUpgrade(options, policy);
-      book.add(receipts, state.policy());
+      book.add({ receipts, bonusesDue }, state.policy());
     },
     nextToSettle: () => state.market().nextToSettle,
     stateRoot: () => state.root(),

@@ -2,9 +2,10 @@
 
 import { energyByTier, indexTrades, paymentsOf } from '../../accounting/member-step.ts';
 import { ACTION_KINDS } from '../../market/actions.ts';
+import type { BlockContext } from '../../market/context.ts';
 import { stepPrices } from '../../market/tariff.ts';
 import { isSystemAccount } from '../../protocol/accounts.ts';
-import type { Receipts, SettlementLine, Trade } from '../../protocol/receipts.ts';
+import type { SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { Genesis, Policy } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import { getOrInsert } from '../../util/maps.ts';
@@ -45,11 +46,13 @@ export interface Tally {
   /** Settled steps of the window. Load and PV are the metered values: behind-the-meter use is not on the chain. */
   readonly steps: readonly CommunityStep[];
   readonly suspensions: readonly PolicySuspension[];
+  /** Bonuses earned in those steps, whether or not the fund could pay them. */
+  readonly bonusesDueNanoEur: bigint;
 }
 
 export interface TallyBook {
   /** Adds the receipts of the next block; `policy` is the one in force after it. */
-  add(receipts: Receipts, policy: Policy): void;
+  add(block: Pick<BlockContext, 'receipts' | 'bonusesDue'>, policy: Policy): void;
   tally(): Tally;
 }
 
@@ -57,6 +60,7 @@ export interface TallyBook {
 interface OpenStep {
   trades: Trade[];
   wholesaleMicroEurPerKwh: number;
+  dueNanoEur: bigint;
 }
 
 function emptyMember(): MemberTally {
@@ -85,14 +89,16 @@ export function createTallyBook(
   const members = new Map<number, MemberTally>();
   const steps: CommunityStep[] = [];
   const suspensions: PolicySuspension[] = [];
+  let bonusesDueNanoEur = 0n;
   const memberOf = (member: number) => getOrInsert(members, member, emptyMember);
   const isInside = (step: number) => step >= fromStep && step <= toStep;
   const openStep = (step: number) =>
-    getOrInsert(open, step, (): OpenStep => ({ trades: [], wholesaleMicroEurPerKwh: 0 }));
+    getOrInsert(open, step, (): OpenStep => ({ trades: [], wholesaleMicroEurPerKwh: 0, dueNanoEur: 0n }));
 
   const settle = (step: number, lines: readonly SettlementLine[], policy: Policy): void => {
-    const { trades, wholesaleMicroEurPerKwh } = openStep(step);
+    const { trades, wholesaleMicroEurPerKwh, dueNanoEur } = openStep(step);
     open.delete(step);
+    bonusesDueNanoEur += dueNanoEur;
     const tradesOf = indexTrades(trades);
     for (const line of lines) addLine(memberOf(line.member), line, tradesOf(line.member));
     const prices = billedPrices(lines) ?? stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
@@ -100,7 +106,8 @@ export function createTallyBook(
   };
 
   return {
-    add(receipts, policy) {
+    add({ receipts, bonusesDue }, policy) {
+      for (const { step, nanoEur } of bonusesDue) if (isInside(step)) openStep(step).dueNanoEur += nanoEur;
       for (const { step, wholesaleMicroEurPerKwh } of receipts.clearings) {
         if (isInside(step)) openStep(step).wholesaleMicroEurPerKwh = wholesaleMicroEurPerKwh;
       }
@@ -116,7 +123,7 @@ export function createTallyBook(
         suspensions.push({ member, fromStep: first, untilStep });
       }
     },
-    tally: () => ({ members, steps, suspensions }),
+    tally: () => ({ members, steps, suspensions, bonusesDueNanoEur }),
   };
 }
 

@@ -34,7 +34,7 @@ const REASONS: Partial<Record<KpiKey, string>> = {
   negotiationBytesPerKwh: NEGOTIATION,
   negotiationRoundsPerKwh: NEGOTIATION,
   negotiationSecondsPerKwh: NEGOTIATION,
-  bonusCoverageShare: 'no bonus was promised',
+  bonusCoverageShare: 'no bonus was promised, or the chain is too long to replay',
   manipulationGainRatio: 'wattmesh simulate manipulation measures it',
   priceMaeMicroEurPerKwh: PREDICTION,
   priceRmseMicroEurPerKwh: PREDICTION,

@@ -168,6 +168,7 @@ function rowsOf(difference: PolicyDifference) {
   return {
     fundNanoEur: money(fundNanoEur),
     bonusesNanoEur: money(bonusesNanoEur),
+    bonusesDueNanoEur: money(difference.bonusesDueNanoEur),
     penaltiesNanoEur: money(penaltiesNanoEur),
     rewarded,
     penalised,

@@ -59,7 +59,7 @@ export function bookSharing(
     savings[member] = savingNanoEur;
   }
   for (const { from, to, amountNanoEur } of reliefs) ledger.transfer(from, to, amountNanoEur);
-  context.bonusesDueNanoEur += rewardsDueNanoEur;
+  context.bonusesDue.push({ step: cleared.step, nanoEur: rewardsDueNanoEur });
   state.setSavingsNanoEur(savings);
   closeStep(state, cleared.step, announced ?? NO_RATES, participants);
   return participants.map(({ sharing, penaltyNanoEur, incentives }, i) => ({

@@ -31,26 +31,34 @@ async function askPriceForecasts(
 }
 
 /**
- * The community's actual cost, and its cost for the same orders, contracts and readings without a policy. Empty if the
- * chain is too long for a node to replay.
+ * From a replay of the chain: the bonuses paid and earned, and the community's cost with and without its policy for the
+ * same orders, contracts and readings. Empty if the chain is too long for a node to replay.
  */
-async function askRegulation(call: RpcCall, steps: number): Promise<Pick<KpiReferences, 'regulation'>> {
+async function askReplay(
+  call: RpcCall,
+  steps: number,
+): Promise<Pick<KpiReferences, 'bonuses' | 'regulation'>> {
   const asked = { change: { objective: 'none' }, toStep: steps - 1 } as const;
   const answer = await call('regulator_simulatePolicy', asked).catch((error: unknown) => {
     if (error instanceof WattmeshError && error.code === 'POLICY_REPLAY_TOO_LARGE') return null;
     throw error;
   });
-  const cost = answer?.kpis.find(({ key }) => key === 'communityCostNanoEur');
-  if (cost == null || cost.actual === null || cost.simulated === null) return {};
+  if (answer === null) return {};
+  const bonuses = {
+    paidNanoEur: BigInt(answer.bonusesNanoEur.actual),
+    promisedNanoEur: BigInt(answer.bonusesDueNanoEur.actual),
+  };
+  const cost = answer.kpis.find(({ key }) => key === 'communityCostNanoEur');
+  if (cost == null || cost.actual === null || cost.simulated === null) return { bonuses };
   const [withPolicyNanoEur, withoutPolicyNanoEur] = [-BigInt(cost.actual), -BigInt(cost.simulated)];
-  return { regulation: { withPolicyNanoEur, withoutPolicyNanoEur } };
+  return { bonuses, regulation: { withPolicyNanoEur, withoutPolicyNanoEur } };
 }
 
 /** `stepMs` is the length of a step in the calendar. */
 export async function askReferences(
   call: RpcCall,
   range: { steps: number; stepMs: number },
-): Promise<Pick<KpiReferences, 'priceForecasts' | 'regulation'>> {
+): Promise<Pick<KpiReferences, 'priceForecasts' | 'bonuses' | 'regulation'>> {
   const priceForecasts = await askPriceForecasts(call, range);
-  return { priceForecasts, ...(await askRegulation(call, range.steps)) };
+  return { priceForecasts, ...(await askReplay(call, range.steps)) };
 }

@@ -1,11 +1,9 @@
 /** Market KPIs of a finished chain: the bonuses due, its proofs, and why a figure is missing. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createTestGenesis } from '../../market/testing/helpers.ts';
-import { deliveryStartMs, readingWindow } from '../../market/windows.ts';
 import { simulateCommunity } from '../../studies/community/run.ts';
 import type { ChainData } from './collect.ts';
 import { kpisCsv, runKpis } from './kpis.ts';
-import { bonusesDueOf } from './kpis-bonuses.ts';
 import { type ProofAudit, proofCheck } from './kpis-proofs.ts';
 import type { FlowsOf } from './steps.ts';
 
@@ -72,40 +70,6 @@ describe('energy behind the meters', () => {
     const run = measured((member) => (member === 'p-0000' ? flows : null));
     expect(run.kpis).toMatchObject({ importWh: 1000n, loadWh: null, dischargedWh: null, storedWh: null });
     expect(kpisCsv(run)).toMatch(/^loadWh,,Wh,"behind-the-meter data is missing/m);
-  });
-});
-
-describe('bonuses due', () => {
-  const genesis = createTestGenesis({ members: 2, miners: 1 });
-  const step = 3;
-  const clockMs = deliveryStartMs(genesis, step);
-
-  /** Step 0 gave member 0 a factor of 1.02 at `settledMs`; then it sold 1000 Wh at 100 000 in step 3. */
-  function chain(settledMs: number): ChainData {
-    const line = { step: 0, height: 7, member: 'p-0000', bonusBps: 10_200 };
-    const trade = { step, kind: 'AUCTION', seller: 'p-0000', buyer: 'p-0001', marketTimeMs: clockMs };
-    const terms = { energyWh: 1000, priceMicroEurPerKwh: 100_000, feeNanoEur: '0', penaltyNanoEur: '0' };
-    return {
-      blocks: [{ height: 7, marketClockMs: settledMs }],
-      settlements: [line],
-      clearings: [{ step, wholesaleMicroEurPerKwh: 110_000 }],
-      trades: [{ ...trade, ...terms }],
-    } as unknown as ChainData;
-  }
-
-  it('follow from delivered energy at the pool price under protocol 6', () => {
-    const data = chain(clockMs);
-    const sharing = { deliveredWh: 400, sharedWh: 400, poolMicroEurPerKwh: 150_000 };
-    const line = { step, height: 9, member: 'p-0000', importWh: 0, exportWh: 400, bonusBps: 15_000, sharing };
-    data.blocks.push({ ...data.blocks[0]!, height: 9, marketClockMs: readingWindow(genesis, step).untilMs });
-    data.settlements.push(line as ChainData['settlements'][number]);
-    expect(bonusesDueOf(data, genesis).get(step)).toBe((400n * 150_000n * 2n) / 100n);
-  });
-
-  it('follow from the factors at the clearing, not from later ones', () => {
-    expect(readingWindow(genesis, 0).untilMs).toBeLessThanOrEqual(clockMs);
-    expect(bonusesDueOf(chain(clockMs), genesis)).toEqual(new Map([[step, 2_000_000n]]));
-    expect(bonusesDueOf(chain(clockMs + 1), genesis)).toEqual(new Map([[step, 0n]]));
   });
 });
 

@@ -20,7 +20,6 @@ import {
 import { csvText } from '../../files/csv-output.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { ChainData } from './collect.ts';
-import { bonusesDueOf } from './kpis-bonuses.ts';
 import { chainSteps, type FlowsOf } from './steps.ts';
 
 export interface RunKpis {
@@ -47,9 +46,8 @@ export function pricedSteps(
   data: ChainData,
   { genesis, flowsOf }: { genesis: Genesis; flowsOf: FlowsOf },
 ): SettledStep[] {
-  const bonusesDue = bonusesDueOf(data, genesis);
   return chainSteps(data, flowsOf, genesis).flatMap(({ clearing, prices, ...rest }) =>
-    clearing && prices ? { ...rest, clearing, prices, bonusesDueNanoEur: bonusesDue.get(rest.step)! } : [],
+    clearing && prices ? { ...rest, clearing, prices } : [],
   );
 }
 

@@ -99,11 +99,12 @@ function execute(
     author,
     skipsMemberPredictions,
   };
-  const { receipts, bonusesDueNanoEur, outcome } = executeBlock(input, (apply) => candidates.map(apply));
+  const { receipts, bonusesDue, outcome } = executeBlock(input, (apply) => candidates.map(apply));
   const bodies = candidates.filter((_, i) => outcome[i] === null);
   const refusals = outcome.flatMap((broken, i) =>
     broken ? { body: candidates[i]!, code: broken.code } : [],
   );
+  const bonusesDueNanoEur = bonusesDue.reduce((sum, { nanoEur }) => sum + nanoEur, 0n);
   return { ...at, author, bodies, refusals, receipts, bonusesDueNanoEur };
 }
 
