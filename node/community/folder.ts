@@ -35,6 +35,8 @@ export function writeManifest(dir: string, manifest: Manifest): void {
 
 /** Name of the simulated meters' process, used in place of a node name. */
 export const METERS = 'meters';
+/** File that the simulated meters create in their folder once all of them are connected to their brokers. */
+export const METERS_CONNECTED_FILE = 'connected';
 /** Folder of a node, or of the simulated meters. */
 export function processFolder(dir: string, name: string): string {
   return name === METERS ? join(dir, METERS) : nodeFolder(dir, name);

@@ -35,7 +35,11 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     ...node.member.shown,
     submit: (transaction) => node.runtime().submit(transaction),
     transactionStatus: (idHex) => node.history.status(core, idHex),
-    setMining: (on) => node.runtime().dispatch({ type: 'setMining', on }),
+    setMining(on) {
+      // The restart after a deep fork reads this setting again.
+      node.assembly.config.mining.enabled = on;
+      node.runtime().dispatch({ type: 'setMining', on });
+    },
     reorgs: () => node.history.reorgs(),
     arrivals: () => node.history.arrivals(),
     damage: node.repair.damage,

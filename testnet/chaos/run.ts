@@ -57,7 +57,12 @@ export async function runChaos(
   output: ChaosOutput,
 ): Promise<ChaosReport> {
   const present = runningTestnet(options.dir);
-  const start: StartOptions = { ...options.start, bound: present === null, onProgress: output.progress };
+  const start: StartOptions = {
+    ...options.start,
+    bound: present === null,
+    onProgress: output.progress,
+    onNote: output.line,
+  };
   if (present !== null) return observeScenario(scenario, { testnet: present, start, options, output });
   const opened = await openTestnet({
     preset: undefined,

@@ -3,7 +3,7 @@
  * package installed (`node scripts/packed.mjs --route tarball --into DIR` makes DIR/tarball); default: this checkout.
  */
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -14,6 +14,7 @@ import { priceSeries } from '../../node/feeds/wholesale/series.ts';
 import type { Summary } from '../../node/reports/chain/summary.ts';
 import { dataFile } from '../../node/util/testing/data-file.ts';
 import { birthOf } from '../launcher/processes.ts';
+import { lateStart } from '../testing/late-start.ts';
 import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';
 
 /** Real wholesale prices, if present next to the checkout. */
@@ -26,19 +27,36 @@ const exec = promisify(execFile);
 
 /** Rejects, with the command's stderr, unless it exits with 0. */
 function wattmesh(...argv: string[]) {
-  const options = { cwd: process.env.WATTMESH_INSTALLED ?? ROOT, env: { ...process.env, NO_COLOR: '1' } };
+  const env = { ...process.env, NO_COLOR: '1', NODE_OPTIONS: LATE };
+  const options = { cwd: process.env.WATTMESH_INSTALLED ?? ROOT, env };
   return exec('npx', ['--no-install', 'wattmesh', ...argv], options);
 }
 
 const { dir, remove } = makeTestnetHome();
 afterAll(remove, LIMIT_MS);
+const LATE = lateStart(join(dir, '..'), { n10: 2000, meters: 1000 });
+
+/** Times of a node's log lines that contain a text. */
+function loggedMs(name: string, text: string): number[] {
+  const lines = readFileSync(join(dir, 'nodes', name, 'node.log'), 'utf8').split('\n');
+  return lines.filter((line) => line.includes(text)).map((line) => JSON.parse(line).time);
+}
+
+function expectNoBlockBeforeReady(names: string[]): void {
+  const startedMs = names.map((name) => loggedMs(name, 'metering started')[0]!);
+  const firstBlockMs = Math.min(...names.flatMap((name) => loggedMs(name, '"event":"tip"')));
+  expect(firstBlockMs).toBeLessThan(Date.now());
+  expect(firstBlockMs).toBeGreaterThan(Math.max(...startedMs));
+  expect(firstBlockMs).toBeGreaterThan(statSync(join(dir, 'meters', 'connected')).mtimeMs);
+}
 
 it(
   'trades six steps, verifies on every node, writes its books and leaves nothing behind',
   async () => {
     const real = existsSync(PRICES);
     const prices = real ? ['--prices', PRICES, '--date', '2024-08-15'] : [];
-    const options = ['--steps', String(STEPS), '--dir', dir, '--json', ...prices];
+    // Ten miners and two light nodes.
+    const options = ['--steps', String(STEPS), '--prosumers', '2', '--dir', dir, '--json', ...prices];
     const { stdout: out, stderr: err } = await wattmesh('testnet', 'run', ...options);
     const summary = JSON.parse(out) as Summary;
     expect(summary).toEqual(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')));
@@ -56,17 +74,20 @@ it(
     expect(new Set(summary.nodes.map((node) => node.peerId)).size).toBe(12);
     expect(summary.tiers.AUCTION.trades + summary.tiers.P2P.trades).toBeGreaterThan(0);
     expect(Object.keys(summary.blocksPerMiner).length).toBeGreaterThanOrEqual(7);
-    // There are extra steps if the first ones began before all nodes were up.
-    const steps = Array.from({ length: summary.steps }, (_, step) => step);
-    expect(steps.length).toBeGreaterThanOrEqual(STEPS);
+    expect(summary.nodes.filter((node) => node.isLight)).toHaveLength(2);
+    expect([...checks.keys()]).toContain('no transaction was lost');
+    expectNoBlockBeforeReady(summary.nodes.map(({ name }) => name));
+    expect(err).toMatch(/^Readings: 72 in 6 steps, /m);
+    expect(err).not.toContain('down or late');
+    expect(summary.steps).toBe(STEPS);
+    const steps = Array.from({ length: STEPS }, (_, step) => step);
     expect(summary.priceByStep.map(({ step }) => step)).toEqual(steps);
     if (real) {
-      // 09:00 of that day in Turin, summer time. A step that began before all nodes were up may have no reported
-      // price; the requested steps all have one.
+      // Step 0 is 09:00 of that day in Turin, summer time.
       const series = priceSeries(await loadWholesaleFile(PRICES));
       const expected = steps.map((step) => series.at(Date.UTC(2024, 7, 15, 7 + step)));
       const reported = summary.priceByStep.map((step) => step.wholesaleMicroEurPerKwh);
-      expect(reported.slice(-STEPS)).toEqual(expected.slice(-STEPS));
+      expect(reported).toEqual(expected);
     }
     const lines = (name: string) => readFileSync(join(dir, name), 'utf8').trimEnd().split('\n');
     const [titles, ...rows] = lines('prosumer_stats.csv');

@@ -10,7 +10,7 @@ import { nodeFolder } from '../../node/community/folder.ts';
 import { createManifest } from '../../node/community/manifest.ts';
 import { writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, isPortFree, reservePorts } from '../setup/ports.ts';
-import { writeFakeNode } from '../testing/fake-node.ts';
+import { REPORT_CONNECTED, writeFakeNode } from '../testing/fake-node.ts';
 import { killNode, startDownNode, stopTestnet } from './control.ts';
 import type { StartOptions } from './launcher.ts';
 import { birthOf, isRunning, signalProcess, spawnProcess, stopProcesses, waitForExit } from './processes.ts';
@@ -137,7 +137,8 @@ describe('the launcher', () => {
         process.exit(0);
       });
       setInterval(() => {}, 1000);
-      console.log('ready');`,
+      console.log('ready');
+      ${REPORT_CONNECTED}`,
     );
     await bringUp(opened, options);
     const output = () => readFileSync(join(dir, 'meters', 'output.log'), 'utf8');

@@ -33,7 +33,10 @@ export interface StartOptions {
   /** Timeouts for one node to start and for all nodes to become ready. */
   startLimitMs: number;
   readyLimitMs: number;
+  /** The miners do not mine until `mining_start`. */
+  holdsMiners?: boolean;
   onProgress(done: number, total: number, what: string): void;
+  onNote?(text: string): void;
 }
 
 export interface StartedNode {
@@ -109,9 +112,11 @@ async function startProcess(
 ): Promise<StartedNode[]> {
   const roots = nodes.map(({ name }) => nodeFolder(testnet.dir, name));
   const folders = roots.flatMap((root) => ['--data-dir', root]);
+  const isHeld = options.holdsMiners && nodes.some(({ roles }) => roles.includes('miner'));
+  const settings = isHeld ? ['--set', 'mining.enabled=false'] : [];
   const { record, child } = await spawnProcess({
     script: options.nodeScript,
-    args: ['start', ...folders, ...(options.bound ? ['--die-with-parent'] : [])],
+    args: ['start', ...folders, ...settings, ...(options.bound ? ['--die-with-parent'] : [])],
     outputPath: outputPath(roots[0]!),
     bound: options.bound,
     flags: testnet.manifest.nodes.some(isLight) ? LARGE_TESTNET_FLAGS : [],
@@ -184,32 +189,44 @@ export async function startNodes(
 }
 
 /** Why a node is not ready; null if it is. */
-async function missing(url: string, peersWanted: number): Promise<string | null> {
+async function missing(url: string, peersWanted: number, height: number): Promise<string | null> {
   try {
     const call = callOf({ url });
     const [peers, info] = await Promise.all([call('net_peers', {}), call('chain_getInfo', {})]);
     if (peers.length < peersWanted) return `${peers.length} of ${peersWanted} peers`;
-    return info.height < 1 ? 'no block yet' : null;
+    return info.height < height ? 'no block yet' : null;
   } catch {
     return 'no response';
   }
 }
 
-/** Waits until every node has three peers (fewer in a smaller testnet) and a block; throws TESTNET_NOT_READY. */
-export async function waitUntilReady(
-  nodes: readonly { name: string; url: string }[],
+type Addresses = readonly { name: string; url: string }[];
+
+/** Waits until every node has three peers (fewer in a smaller testnet); throws TESTNET_NOT_READY. */
+export function waitForPeers(nodes: Addresses, options: StartOptions): Promise<void> {
+  return waitForNodes(nodes, options, { height: 0, what: 'nodes connected' });
+}
+
+/** Waits until every node has its peers and a block; throws TESTNET_NOT_READY. */
+export function waitUntilReady(nodes: Addresses, options: StartOptions): Promise<void> {
+  return waitForNodes(nodes, options, { height: 1, what: 'nodes ready' });
+}
+
+async function waitForNodes(
+  nodes: Addresses,
   options: StartOptions,
+  { height, what }: { height: number; what: string },
 ): Promise<void> {
   const peersWanted = Math.min(READY_PEERS, nodes.length - 1);
   const endMs = performance.now() + options.readyLimitMs;
   let left = nodes;
   for (;;) {
     options.signal.throwIfAborted();
-    const lacks = await mapPool(left, PARALLEL_ASKS, ({ url }) => missing(url, peersWanted));
+    const lacks = await mapPool(left, PARALLEL_ASKS, ({ url }) => missing(url, peersWanted, height));
     const laggards = left.flatMap(({ name }, i) => (lacks[i] === null ? [] : [`${name} (${lacks[i]})`]));
     // Do not poll ready nodes again, to limit the load on a large testnet.
     left = left.filter((_, i) => lacks[i] !== null);
-    options.onProgress(nodes.length - laggards.length, nodes.length, 'nodes ready');
+    options.onProgress(nodes.length - laggards.length, nodes.length, what);
     if (laggards.length === 0) return;
     if (performance.now() > endMs) {
       throw new WattmeshError({

@@ -1,10 +1,14 @@
 /** The process that simulates every home of a testnet: each meter publishes to the broker of its own node. */
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { METERS, processFolder } from '../../node/community/folder.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/community/folder.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
 import type { StartOptions } from './launcher.ts';
 import { isRunning, type ProcessRecord, spawnProcess } from './processes.ts';
 import { readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';
+
+const POLL_MS = 50;
 
 /** The process, if it runs. */
 export function runningMeters(dir: string): ProcessRecord | null {
@@ -30,4 +34,30 @@ export async function startMeters(
   });
   writeNodeProcess(dir, METERS, { ...record, startedMs: Date.now() });
   return record;
+}
+
+/** Waits until every meter of a new testnet is connected to its broker; throws TESTNET_NOT_READY. */
+export async function waitForMeters(
+  dir: string,
+  meters: ProcessRecord,
+  { signal, readyLimitMs }: StartOptions,
+): Promise<void> {
+  const folder = processFolder(dir, METERS);
+  const endMs = performance.now() + readyLimitMs;
+  while (!existsSync(join(folder, METERS_CONNECTED_FILE))) {
+    signal.throwIfAborted();
+    const hasExited = !isRunning(meters);
+    if (hasExited || performance.now() > endMs) {
+      const problem = hasExited
+        ? 'exited during startup'
+        : `did not connect within ${Math.round(readyLimitMs / 1000)} s`;
+      throw new WattmeshError({
+        code: 'TESTNET_NOT_READY',
+        message: `the simulated meters ${problem}`,
+        remedy: `read their log: ${join(folder, 'output.log')}`,
+        details: { laggards: [METERS] },
+      });
+    }
+    await delay(POLL_MS);
+  }
 }

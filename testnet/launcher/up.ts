@@ -14,8 +14,9 @@ import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
+import { scheduled, startFirstTime } from './first-start.ts';
 import { type StartedNode, type StartOptions, startNodes, waitUntilReady } from './launcher.ts';
-import { startMeters } from './meters.ts';
+import { runningMeters, startMeters } from './meters.ts';
 import { withOwnMeters } from './own-meters.ts';
 import { ownRecord, stopProcesses } from './processes.ts';
 import {
@@ -54,11 +55,6 @@ export interface UpOptions extends PolicyChoice {
   fresh: boolean;
 }
 
-/** Startup time of a light node, on two cores. */
-const START_MS_PER_NODE = 300;
-/** The same for a miner. One that starts after the genesis time mines stale blocks until it has synchronised. */
-const START_MS_PER_MINER = 2500;
-
 const DEFAULT_PRESET = 'demo';
 const DEFAULT_SEED = '42';
 
@@ -80,7 +76,7 @@ export interface Opened {
   testnet: Testnet;
   /** Held until the nodes take them. */
   ports: PortRange;
-  /** Newly created, so its calendar starts now. */
+  /** Newly created: its genesis time may still move. */
   isNew: boolean;
 }
 
@@ -99,7 +95,6 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
     light === null || community ? Math.max(prosumers, miners) : (light.prosumers ?? prosumers) + miners;
   const ports = await reservePorts(3 * total, options.portBase);
   try {
-    const startMs = START_MS_PER_MINER * miners + START_MS_PER_NODE * (total - miners);
     const planned = createManifest({
       preset: name,
       community,
@@ -107,13 +102,12 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
       objective: options.objective,
       policyFile: options.policyFile && resolve(options.policyFile),
       seed: options.seed ?? DEFAULT_SEED,
-      // Delay the genesis so that the households are up in time to place their orders.
-      timeMs: Date.now() + (light === null ? 0 : startMs),
+      timeMs: Date.now(),
       portBase: ports.base,
       prices,
       light,
     });
-    const manifest = withOwnMeters(planned, options.meters ?? []);
+    const manifest = scheduled(withOwnMeters(planned, options.meters ?? []));
     await writeDataFolders(dir, manifest, options.community);
     return { testnet: { dir, manifest }, ports, isNew: true };
   } catch (error) {
@@ -179,13 +173,11 @@ function upNodes({ dir, manifest }: Testnet, started: readonly StartedNode[]): U
 }
 
 /**
- * Starts all stopped nodes and waits until all are ready; on failure, stops the nodes that it started.
- * Throws NODE_CRASHED, NODE_START_TIMEOUT, TESTNET_NOT_READY, PORT_BUSY.
+ * Starts all stopped nodes and waits until all are ready; on failure, stops the nodes that it started. A new
+ * testnet's `manifest` may be replaced by one with a later genesis time. Throws NODE_CRASHED, NODE_START_TIMEOUT,
+ * TESTNET_NOT_READY, PORT_BUSY.
  */
-export async function bringUp(
-  { testnet, ports }: Pick<Opened, 'testnet' | 'ports'>,
-  options: StartOptions,
-): Promise<UpNode[]> {
+export async function bringUp({ testnet, ports, isNew }: Opened, options: StartOptions): Promise<UpNode[]> {
   const { dir, manifest } = testnet;
   const before = runningNodes(dir, manifest);
   const down = manifest.nodes.filter((node) => !before.has(node.name));
@@ -193,17 +185,21 @@ export async function bringUp(
   writeState(dir, { version: 1, startedMs: Date.now(), supervisor });
   rememberTestnet(dir);
   try {
-    const nodes = upNodes(testnet, await startNodes(testnet, down, ports, options));
+    const started = isNew
+      ? await startFirstTime(testnet, ports, options)
+      : await startNodes(testnet, down, ports, options);
+    const nodes = upNodes(testnet, started);
     await waitUntilReady(
       nodes.map(({ name, rpc }) => ({ name, url: rpc })),
       options,
     );
-    await startMeters(testnet, options);
+    if (!isNew) await startMeters(testnet, options);
     return nodes;
   } catch (error) {
     const after = runningNodes(dir, manifest);
     const ours = [...after].filter(([name]) => !before.has(name)).map(([, record]) => record);
-    await stopProcesses(ours, STOP_GRACE_MS);
+    const meters = isNew ? runningMeters(dir) : null;
+    await stopProcesses(meters === null ? ours : [meters, ...ours], STOP_GRACE_MS);
     throw error;
   }
 }

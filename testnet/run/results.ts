@@ -38,6 +38,7 @@ import { withBaseline } from '../../node/studies/savings/chain-baseline.ts';
 import { feederCheck } from '../checks/feeder.ts';
 import { readLoggedRun } from '../checks/from-logs.ts';
 import { type Expired, lostCheck } from '../checks/lost.ts';
+import { readingsLine } from '../checks/readings.ts';
 import { staleCheck } from '../checks/stale.ts';
 import { verifyTestnet } from '../checks/verify.ts';
 import { nodeCall } from '../launcher/observe.ts';
@@ -247,6 +248,7 @@ async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise
     ...(kpis && { 'kpis.csv': kpisCsv(kpis) }),
   };
   for (const line of summaryLines(summary)) output.line(line);
+  if (data.complete) output.line(readingsLine(buildGenesis(testnet.manifest), data));
   output.line('Checks');
   for (const check of summary.checks) {
     output.line(`  ${check.ok ? 'ok    ' : 'FAILED'} ${check.name}: ${check.detail}`);

@@ -1,21 +1,12 @@
 /** `testnet run`: trades a number of steps, verifies the chain on every node and writes the result files. */
 
 import { expectedMs, presetOf } from '../../node/community/configured.ts';
-import { buildGenesis } from '../../node/community/genesis.ts';
-import { openSteps } from '../../node/market/windows.ts';
 import type { Preset } from '../../node/protocol/presets/interface.ts';
 import type { Summary } from '../../node/reports/chain/summary.ts';
 import { type DownResult, stopTestnet } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import type { Testnet } from '../launcher/state.ts';
-import {
-  bringUp,
-  dashboardLine,
-  type Opened,
-  openTestnet,
-  STOP_GRACE_MS,
-  type UpOptions,
-} from '../launcher/up.ts';
+import { bringUp, dashboardLine, openTestnet, STOP_GRACE_MS, type UpOptions } from '../launcher/up.ts';
 import { readCounters } from '../launcher/usage.ts';
 import { judge } from './results.ts';
 import { present, type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
@@ -36,7 +27,6 @@ function introduction(testnet: Testnet, preset: Preset, steps: number): string[]
     `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them miners, ${steps} steps; seed ${testnet.manifest.seed}`,
     `Expected wall time: about ${minutes.toFixed(1)} min (order window ${seconds(params.firstStepDelayMs)} + ${steps} steps x ${seconds(params.stepMs)} + reading window ${seconds(params.readingWindowMs)} + finality about ${seconds(params.finalityDepth * params.spacingMs)})`,
     `Folder: ${testnet.dir}`,
-    'Try in a second terminal: npx wattmesh market trades --limit 5',
   ];
 }
 
@@ -55,40 +45,30 @@ export interface RunResult {
   dir: string;
 }
 
-/**
- * The number of steps to run so that `steps` of them are tradable: on a slow machine, the first order windows may
- * close before all households of a new testnet are up.
- */
-function stepsToRun({ testnet, isNew }: Opened, steps: number, output: RunOutput): number {
-  const passed = isNew ? openSteps(buildGenesis(testnet.manifest), Date.now()).first : 0;
-  if (passed === 0) return steps;
-  output.line(`${passed} steps began before all nodes were ready: running ${passed + steps} in total`);
-  return passed + steps;
-}
-
 /** Creates, runs and verifies a testnet; always stops it afterwards, unless `keep` is set and the run completes. */
 export async function runTestnet(options: RunOptions, output: RunOutput): Promise<RunResult> {
   const opened = await openTestnet(options);
   const { testnet } = opened;
   const preset = presetOf(testnet.manifest);
-  const asked = options.steps ?? preset.steps;
-  for (const line of introduction(testnet, preset, asked)) output.line(line);
+  const steps = options.steps ?? preset.steps;
+  for (const line of introduction(testnet, preset, steps)) output.line(line);
   const startOptions: StartOptions = {
     ...options.start,
     bound: !options.keep,
     onProgress: (done, total, what) => output.progress(done, total, what),
+    onNote: (text) => output.line(text),
   };
   let keep = false;
   try {
     const nodes = await bringUp(opened, startOptions);
     output.line(dashboardLine(nodes));
+    output.line('Try in a second terminal: npx wattmesh market trades --limit 5');
     const addresses = nodes.map(({ name, rpc, roles }) => ({
       name,
       url: rpc,
       isLight: roles.includes('light'),
     }));
     const counters = await readCounters(testnet, addresses);
-    const steps = stepsToRun(opened, asked, output);
     const { measureEffect } = options;
     const watch: Watch = { testnet, addresses, preset, steps, startOptions, output, counters, measureEffect };
     const finished = await watchUntilFinal(watch);

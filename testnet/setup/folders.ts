@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { presetOf } from '../../node/community/configured.ts';
 import { CommunityPlan, type LoadedCommunity } from '../../node/community/file/plan.ts';
-import { manifestPath, nodeFolder } from '../../node/community/folder.ts';
+import { manifestPath, nodeFolder, writeManifest } from '../../node/community/folder.ts';
 import { buildGenesis, keySeedsOf } from '../../node/community/genesis.ts';
 import { nodeModel } from '../../node/community/home-models.ts';
 import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/community/model-file.ts';
+import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
 import { pickReadOptions } from '../../node/feeds/wholesale/options.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
@@ -133,4 +134,11 @@ export async function writeDataFolders(
     writeHomeModel(nodeFolder(dir, node.name), nodeModel(node, community));
   }
   writeFileAtomic(manifestPath(dir), `${JSON.stringify(manifest, null, 2)}\n`, { exclusive: true });
+}
+
+/** Replaces the manifest, and the genesis of every node, in a testnet that has no chain yet. */
+export function writeGenesis(dir: string, manifest: Manifest): void {
+  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
+  for (const { name } of manifest.nodes) writeFileAtomic(dataFolder(nodeFolder(dir, name)).genesis, genesis);
+  writeManifest(dir, manifest);
 }

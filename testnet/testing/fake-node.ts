@@ -24,6 +24,7 @@ if (existsSync(path('crash'))) {
 }
 const answers = {
   node_info: { name: config.name, peerId: 'peer-' + config.name, roles: ['miner'] },
+  mining_start: { enabled: true },
   net_peers: [{}, {}, {}],
   chain_getInfo: { height: 2, hash: 'ab', finalHeight: 1, step: -1, phase: 'waiting', reorgs: 0, finality: { reached: true }, marketClockMs: 0 },
   mining_getInfo: { enabled: true, hashesPerSecond: 1000, blocksMined: 1, blocksStale: 0 },
@@ -34,6 +35,7 @@ const server = createServer((request, response) => {
   request.on('data', (part) => { body += part; });
   request.on('end', () => {
     const call = JSON.parse(body);
+    if (call.method === 'mining_start') log(30, 'mining');
     if (call.method === 'node_shutdown') response.on('finish', () => process.exit(0));
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify(Array.isArray(call) ? call.map(answer) : answer(call)));
@@ -44,6 +46,7 @@ server.listen(config.rpc.port, '127.0.0.1', () => {
   const url = 'http://127.0.0.1:' + server.address().port;
   const p2p = ['/ip4/127.0.0.1/tcp/' + config.p2p.port + '/p2p/peer-' + config.name];
   log(30, 'up');
+  if (config.roles.includes('miner') && !process.argv.includes('mining.enabled=false')) log(30, 'mining');
   writeFileSync(path('running.json'), JSON.stringify({ url, p2p, pid: process.pid, startedMs: Date.now(), peerId: 'peer-' + config.name }));
 });
 process.on('SIGTERM', () => {
@@ -53,8 +56,13 @@ process.on('SIGTERM', () => {
 });
 `;
 
+/** Source text with which a stub of the meter simulator reports that it is connected. */
+export const REPORT_CONNECTED = `(await import('node:fs')).writeFileSync(
+  process.argv[process.argv.indexOf('--state') + 1] + '/connected', '');`;
+
 /** Stub of the meter simulator: runs until SIGTERM. */
 const METERS = `process.on('SIGTERM', () => process.exit(0));
+${REPORT_CONNECTED}
 setInterval(() => {}, 1000);
 `;
 

@@ -11,6 +11,8 @@ export interface MeterPort {
   publish(figures: MeterFigures): unknown;
   /** Publishes the home's device data; absent if not needed. */
   publishHome?(figures: HomeFigures): void;
+  /** Whether it is connected to its broker; absent: it has none. */
+  isUp?(): boolean;
   /** Number of readings in flight. */
   waiting(): number;
   /** Resolves when no reading is in flight; false on timeout. */
@@ -24,6 +26,8 @@ export interface SimulateMetersPorts {
   /** Rejects when the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   connect(home: ConnectedHome): Promise<MeterPort>;
+  /** Receives all meters, which may still be connecting. */
+  onOpened?(meters: readonly MeterPort[]): void;
   note(text: string): void;
 }
 

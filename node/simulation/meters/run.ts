@@ -173,6 +173,7 @@ export async function runMeters(
   const feeder =
     broker === null ? null : await ports.connect({ meterId: FEEDER_METER, broker, bound: () => {} });
   const all = [...meters.map(({ port }) => port), ...(feeder === null ? [] : [feeder])];
+  ports.onOpened?.(all);
   const fleet = { ...prepared, meters, feeder, takeBoundsChanged };
   const { intervalMs, firstMs, clock } = fleet;
   ports.note(

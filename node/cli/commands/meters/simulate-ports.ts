@@ -1,6 +1,8 @@
 /** I/O for simulated meters: a clock, and a broker or stdout for their readings. */
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { METERS_CONNECTED_FILE } from '../../../community/folder.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
 import { brokerPassword } from '../../../metering/mqtt/credentials.ts';
 import { writePayload } from '../../../metering/mqtt/payload.ts';
@@ -90,10 +92,24 @@ async function createSender(
   return {
     publish: (figures) => publisher.publish(figures),
     publishHome: (figures) => publisher.publishHome(figures),
+    isUp: () => publisher.stats().isUp,
     waiting: () => publisher.stats().waiting,
     settled: (timeoutMs) => publisher.settled(timeoutMs),
     close: () => publisher.close(),
   };
+}
+
+const CONNECTED_POLL_MS = 50;
+
+/** Creates the file that a testnet's launcher waits for, once all meters are connected. */
+function reportConnected({ testnet, state }: SimulateMetersArguments, meters: readonly MeterPort[]): void {
+  if (testnet === undefined || state === undefined) return;
+  const timer = setInterval(() => {
+    if (meters.some((meter) => meter.isUp?.() === false)) return;
+    clearInterval(timer);
+    mkdirSync(state, { recursive: true });
+    writeFileSync(join(state, METERS_CONNECTED_FILE), '');
+  }, CONNECTED_POLL_MS).unref();
 }
 
 export function realPorts(args: SimulateMetersArguments): SimulateMetersPorts {
@@ -105,6 +121,7 @@ export function realPorts(args: SimulateMetersArguments): SimulateMetersPorts {
       args.stdout
         ? createPrinter(home.meterId, (line) => process.stdout.write(`${line}\n`))
         : createSender(args, passwordOf, home),
+    onOpened: (meters) => reportConnected(args, meters),
     note: printNote,
   };
 }

@@ -156,7 +156,7 @@ export async function up(
     );
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);
-    const start = { ...startBase(signal), bound: false, onProgress: progressNotes() };
+    const start = { ...startBase(signal), bound: false, onProgress: progressNotes(), onNote: printNote };
     const nodes = await bringUp(opened, start);
     for (const line of ownMeterLines(opened.testnet)) printNote(line);
     if (args.json) return printJson({ nodes });

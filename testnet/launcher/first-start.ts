@@ -1,0 +1,134 @@
+/**
+ * The first start of a testnet. The genesis fixes the steps' times, and no node starts without it, so its time is an
+ * estimate. The miners are held until every node and meter is connected; without blocks the market clock stands still.
+ * If that takes too long for the first step, the testnet is created again with a later genesis.
+ */
+import { readdirSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { METERS, nodeFolder, processFolder } from '../../node/community/folder.ts';
+import { buildGenesis } from '../../node/community/genesis.ts';
+import { type Manifest, portsOf, processesOf } from '../../node/community/manifest.ts';
+import { readToken } from '../../node/config/running-file.ts';
+import { sendWindow } from '../../node/market/windows.ts';
+import { callOf } from '../../node/rpc/client-pool.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { writeGenesis } from '../setup/folders.ts';
+import { holdPorts, type PortRange } from '../setup/ports.ts';
+import { type StartedNode, type StartOptions, startNodes, waitForPeers } from './launcher.ts';
+import { runningMeters, startMeters, waitForMeters } from './meters.ts';
+import { stopProcesses } from './processes.ts';
+import { runningNodes, type Testnet } from './state.ts';
+
+/** CPU time to start a process, and each node in it. */
+const PROCESS_START_MS = 1200;
+const NODE_START_MS = 600;
+/** The meters start after the nodes, on one core. */
+const METERS_START_MS = 2000;
+/** A longer wait for the first block would count as a loss of hash power and lower the difficulty. */
+const MAX_GRACE_MS = 30_000;
+/** A repeated start may take this many times as long as the one before. */
+const RETRY_MARGIN = 1.5;
+const MAX_STARTS = 5;
+
+/** How long after the genesis time mining may begin: half of the time for the first step's orders must be left. */
+function graceMs(manifest: Manifest): number {
+  const ordersMs = sendWindow(buildGenesis(manifest), 0).untilMs - manifest.timeMs;
+  return Math.min(MAX_GRACE_MS, Math.max(0, Math.floor(ordersMs / 2)));
+}
+
+function expectedStartMs(manifest: Manifest): number {
+  const { nodes } = manifest;
+  const cpuMs = PROCESS_START_MS * processesOf(manifest, nodes).length + NODE_START_MS * nodes.length;
+  return cpuMs / availableParallelism() + METERS_START_MS;
+}
+
+/** The manifest with the earliest genesis time, not in the past, that allows `startMs` from now to get ready. */
+export function scheduled(manifest: Manifest, startMs = expectedStartMs(manifest)): Manifest {
+  return { ...manifest, timeMs: Date.now() + Math.max(0, Math.ceil(startMs) - graceMs(manifest)) };
+}
+
+/** Returns a function that deletes whatever the processes have written since this call. */
+function snapshotFolders({ dir, manifest }: Testnet): () => void {
+  const roots = manifest.nodes.map(({ name }) => nodeFolder(dir, name));
+  const kept = new Set(roots.flatMap((root) => readdirSync(root).map((name) => join(root, name))));
+  return () => {
+    const paths = roots.flatMap((root) => readdirSync(root).map((name) => join(root, name)));
+    for (const path of [...paths.filter((path) => !kept.has(path)), processFolder(dir, METERS)]) {
+      rmSync(path, { recursive: true, force: true });
+    }
+  };
+}
+
+async function connectAll(testnet: Testnet, ports: PortRange, options: StartOptions): Promise<StartedNode[]> {
+  const started = await startNodes(testnet, testnet.manifest.nodes, ports, { ...options, holdsMiners: true });
+  const meters = await startMeters(testnet, options);
+  await waitForPeers(
+    started.map(({ node, running }) => ({ name: node.name, url: running.url })),
+    options,
+  );
+  if (meters !== null) await waitForMeters(testnet.dir, meters, options);
+  return started;
+}
+
+/** Starts all miners together, at the genesis time or, if that has passed, now. */
+async function releaseMiners(
+  { dir, manifest }: Testnet,
+  started: readonly StartedNode[],
+  { signal, onNote }: StartOptions,
+): Promise<void> {
+  const waitMs = Math.max(0, manifest.timeMs - Date.now());
+  const when = waitMs < 1000 ? 'now' : `in ${Math.round(waitMs / 1000)} s`;
+  onNote?.(`Nodes and meters are connected: mining starts ${when}`);
+  while (Date.now() < manifest.timeMs) await delay(manifest.timeMs - Date.now(), undefined, { signal });
+  const miners = started.filter(({ node }) => node.roles.includes('miner'));
+  await Promise.all(
+    miners.map(({ node, running }) =>
+      callOf({ url: running.url, token: readToken(nodeFolder(dir, node.name)) })('mining_start', {}),
+    ),
+  );
+}
+
+/** Nothing of an abandoned start is kept, so its processes need no time to shut down. */
+async function killAll({ dir, manifest }: Testnet): Promise<void> {
+  const meters = runningMeters(dir);
+  await stopProcesses([...(meters === null ? [] : [meters]), ...runningNodes(dir, manifest).values()], 0);
+}
+
+/**
+ * Starts the nodes and meters of a new testnet, then its miners. May replace `testnet.manifest` by one with a later
+ * genesis time. Throws NODE_CRASHED, NODE_START_TIMEOUT, TESTNET_NOT_READY, PORT_BUSY.
+ */
+export async function startFirstTime(
+  testnet: Testnet,
+  reserved: PortRange,
+  options: StartOptions,
+): Promise<StartedNode[]> {
+  const restoreFolders = snapshotFolders(testnet);
+  let ports = reserved;
+  let beganMs = performance.now();
+  for (let starts = 1; ; starts++) {
+    const started = await connectAll(testnet, ports, options);
+    if (Date.now() <= testnet.manifest.timeMs + graceMs(testnet.manifest)) {
+      await releaseMiners(testnet, started, options);
+      return started;
+    }
+    const tookMs = performance.now() - beganMs;
+    const took = `${Math.round(tookMs / 1000)} s`;
+    if (starts === MAX_STARTS) {
+      throw new WattmeshError({
+        code: 'TESTNET_NOT_READY',
+        message: `each of ${MAX_STARTS} starts was too slow for the first step; the last took ${took}`,
+        remedy: 'try again when this computer is less busy',
+      });
+    }
+    options.onNote?.(`The start took ${took}, too long for the first step: starting again with more time`);
+    await killAll(testnet);
+    restoreFolders();
+    beganMs = performance.now();
+    testnet.manifest = scheduled(testnet.manifest, RETRY_MARGIN * tookMs);
+    writeGenesis(testnet.dir, testnet.manifest);
+    ports = await holdPorts(testnet.manifest.nodes.flatMap(portsOf));
+  }
+}
