@@ -244,7 +244,7 @@ describe('messages received before the negotiation opens', () => {
 });
 
 describe('a step', () => {
-  it('skips only ticks without effect: it acts as on empty tips, which are never skipped', () => {
+  it('skips only ticks that have no effect, matching a run with empty tips', () => {
     const moment = fc.record({ gapMs: fc.nat(400), action: fc.nat(24) });
     fc.assert(
       fc.property(fc.array(moment, { minLength: 80, maxLength: 80 }), (moments) => {

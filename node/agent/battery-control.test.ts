@@ -76,7 +76,7 @@ describe('battery control', () => {
     expect(homeWith(null, sunny).plan(1)).toMatchObject({ storedAfterWh: 0, imbalanceWh: -1000 });
   });
 
-  it('bids for a surplus although a remnant of its charge is left to offer', () => {
+  it('bids for a surplus although it has a little charge left to offer', () => {
     const batteryDemandWh = (step: number) => (step % 24 < 6 ? -2000 : 2000);
     const community = { at: () => ({ prices, demandWh: 0 }), batteryDemandWh, hasOneMember: () => false };
     const home = homeWith(4, { community });
@@ -107,7 +107,7 @@ describe('battery control', () => {
     return sold;
   }
 
-  it('pauses a battery that ignores set-points, and probes it ever more rarely', () => {
+  it('pauses a battery that ignores set-points, and probes it less and less often', () => {
     expect(sales(0).map(([step]) => step)).toEqual([1, 2, 3, 4, 5]);
     expect(sales(Infinity).join(' ')).toBe('1,2000 2,2000 3,2000 28,500 77,500');
   });

@@ -13,9 +13,9 @@ import { type BatteryPlan, type Dispatcher, planBattery, type Quote } from './pl
 import type { StepForecast } from './price-ladder.ts';
 
 const KEPT_STEPS = 256;
-/** A charge reported more steps ago than this is not traded on. */
+/** The battery does not trade on a charge report older than this many steps. */
 const MAX_REPORT_AGE = 3;
-/** An offer exceeds the battery's share of the demand, as other batteries may be empty or full. */
+/** An offer is this multiple of the battery's share of the demand, as other batteries may be empty or full. */
 const OFFER_SHARES = 3;
 /**
  * A bid takes this many times the part of each step's surplus that would just fill the battery. Filling early from a
@@ -28,7 +28,7 @@ const PROBE_SHARE = 0.05;
 const RESOLUTION_SHARE = 0.03;
 /** Hours of offers over which their success is averaged. */
 const SALES_HOURS = 36;
-/** Without offers the expected success recovers slowly, or a battery without PV would never buy again. */
+/** Without offers, the expected success recovers slowly; otherwise a battery without PV would never buy again. */
 const RECOVERY_HOURS = 48;
 /** The forecasts count as untrained for most of a day of readings, and as trained half a day later. */
 const UNTRAINED_HOURS = 20;
@@ -48,7 +48,7 @@ export interface BatteryControlOptions {
 /** The coming day, from the next step to be planned. */
 export interface PlanningHorizon extends Pick<PlanOptions, 'limits' | 'isTariffKnown' | 'currencyScale'> {
   readonly firstStep: number;
-  /** How many steps are planned from it before the next one replaces it. */
+  /** Number of steps planned from this outlook before the next one replaces it. */
   readonly validSteps: number;
   readonly day: readonly StepForecast[];
 }
@@ -66,19 +66,19 @@ export interface StepPlan
   extends Pick<Decision, 'loadWh' | 'pvWh' | 'storedBeforeWh' | 'storedAfterWh' | 'imbalanceWh' | 'battery'> {
   /** The battery's own offer, which replaces the order for the imbalance. */
   readonly offer: (Quote & { readonly side: 'bid' | 'ask' }) | null;
-  /** Why a battery that should trade does not. */
+  /** The reason why a battery that is configured to trade is not trading. */
   readonly obstacle: string | null;
 }
 
 export interface BatteryControl {
-  /** Once per step, in order; without `planned` the battery follows its home. */
+  /** Call once per step, in order. Without `planned`, the battery only serves its home. */
   plan(step: number, view: MarketView, planned: PlannedStep | null): StepPlan;
   guide(step: number): BatteryGuide | null;
   learn(delivered: MeteredStep): void;
   news(news: ChainNews): void;
 }
 
-/** Energies are purchases less sales. */
+/** Energies are purchases minus sales. */
 interface Booking {
   bounds: BatteryBounds | null;
   offeredWh: number;
@@ -87,7 +87,7 @@ interface Booking {
   contractedWh: number;
   /** The flow planned whether or not neighbours trade it. */
   gridWh: number;
-  /** Null: not cleared yet. */
+  /** Null until the step has cleared. */
   clearedWh: number | null;
 }
 
@@ -95,9 +95,9 @@ interface Control extends BatteryControlOptions {
   readonly reserveWh: number;
   readonly isEnabled: boolean;
   readonly bookings: Map<number, Booking>;
-  /** Separate, as an inverter may be allowed to charge from the grid but not to export, or the reverse. */
+  /** Tracked per direction, as an inverter may be allowed to charge from the grid but not to export, or the reverse. */
   readonly compliance: Record<'bid' | 'ask', ReturnType<typeof createCompliance>>;
-  /** Before `nextStep`; null: the home does not report it. */
+  /** The charge before `nextStep`; null if the home does not report it. */
   storedWh: number | null;
   nextStep: number;
   trainedHours: number;
@@ -256,7 +256,7 @@ function lookAhead(
   return planBattery(control.valued.values, step - firstStep, forecast);
 }
 
-/** How many times its share of the step's surplus the battery bids for. */
+/** The multiple of its share of the step's surplus that the battery bids for. */
 function bidShares(
   control: Control,
   { prospects, forecast }: PlannedStep,
@@ -279,12 +279,12 @@ function offerOf(
 ): StepPlan['offer'] {
   const { demandWh } = planned.forecast;
   const probeWh = (PROBE_SHARE * control.battery.capacityWh * control.genesis.params.stepNominalMs) / HOUR_MS;
-  // The side that the neighbours need comes first, or a remnant offered in a surplus would keep the battery empty.
+  // Try the side that the neighbours need first; otherwise leftover offers would keep the battery empty in a surplus.
   for (const side of demandWh < 0 ? (['bid', 'ask'] as const) : (['ask'] as const)) {
     const sign = side === 'bid' ? 1 : -1;
     const ownWh = Math.max(0, sign * imbalanceWh);
     const wantedWh = Math.max(0, -sign * demandWh);
-    // With neighbours on the same side, the home's own imbalance needs a keener limit than the battery's.
+    // If neighbours are on the same side, the home's imbalance needs a more aggressive limit than the battery's.
     if (wantedWh === 0 && ownWh > 0) continue;
     const storedWh = projectWh(control, steps, sign);
     const shares = side === 'bid' ? bidShares(control, planned, steps.until, storedWh) : OFFER_SHARES;

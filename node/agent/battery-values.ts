@@ -14,14 +14,14 @@ import { ValueCurve } from './storage-value.ts';
 
 /** A later trade counts as this much worse within the band, as it may not happen. */
 const LATER_POSITION = 0.02;
-/** Where a later sale is expected in the band: the battery raises its limit when its charge is scarce. */
+/** Expected position of a later sale in the band: the battery raises its limit when its charge is scarce. */
 const LATER_SALE_POSITION = 0.65;
-/** The keenest limits within the band that still find partners. */
+/** The most aggressive limits within the band that still find partners. */
 export const MAX_ASK_POSITION = 0.88;
 export const MIN_BID_POSITION = 0.12;
-/** Where resale would not pay at the usual limits, the bid gives way by this part of the gap and the ask by the rest. */
+/** If resale is unprofitable at the usual limits, the bid concedes this share of the gap and the ask the rest. */
 const SELLERS_PART = 0.25;
-/** Least expected gain per kWh on energy that the battery buys from or sells to the supplier. */
+/** Minimum expected gain per kWh on energy that the battery buys from or sells to the supplier. */
 const GRID_MARGIN_MICRO_EUR_PER_KWH = 7000;
 
 /** Factors on the forecasts, and how far a plan looks ahead; the forecast day repeats. */
@@ -35,14 +35,14 @@ interface Scenario {
 
 /**
  * Equally likely days. The charge is worth the mean of its values in them, so that the battery takes a risk only where
- * the gain outweighs the loss. A dull day includes the night after it.
+ * the gain outweighs the loss. A cloudy day includes the night after it.
  */
 const BRIGHT: Scenario = { load: 0.55, pv: 1.3, demand: 0.5, surplus: 2.5, days: 1 };
 const USUAL: Scenario = { load: 1, pv: 1, demand: 1, surplus: 1, days: 1 };
 const DULL: Scenario = { load: 1.3, pv: 0.7, demand: 1.4, surplus: 0.4, days: 1.5 };
 const OWN_HOME: Scenario = { load: 1, pv: 1, demand: 0, surplus: 0, days: 1 };
 
-/** Without experience the battery buys only what its home will need within hours even on a good day. */
+/** With untrained forecasts, the battery buys only what its home will need within hours even on a sunny day. */
 function untrained(experience: number): Scenario {
   const between = (none: number, full: number) => none + experience * (full - none);
   return {
@@ -64,7 +64,7 @@ export interface PlanOptions {
   readonly experience: number;
   /** The share of expected sales that took place, 0..1. */
   readonly salesShare: number;
-  /** Never sold. */
+  /** Energy that is never sold. */
   readonly reserveWh: number;
   /** Whether the tariff is known to be the real one. Otherwise only a levy justifies charging from the grid. */
   readonly isTariffKnown: boolean;
@@ -87,7 +87,7 @@ export interface Planning {
 
 export interface BatteryValues {
   readonly planning: Planning;
-  /** By step from the day's first: the value of the charge after that step, and a more cautious one for purchases. */
+  /** Per step of the day: the value of the charge after that step, and a more cautious value for purchases. */
   readonly curves: readonly ValueCurve[];
   readonly buyingCurves: readonly ValueCurve[];
 }
@@ -106,7 +106,7 @@ export function bidOf({ bidDiscount }: Planning, { band }: StepRates): number {
 
 const laterOf = ({ band }: StepRates): number => priceAt(band, LATER_POSITION) - band.sellMicroEurPerKwh;
 
-/** The usual ask, or the keenest one if only that pays for energy bought for neighbours. */
+/** The usual ask, or the most aggressive one if only that makes buying energy for neighbours profitable. */
 export function askOf({ refillPrice }: Planning, rates: StepRates): number {
   const usual = priceAt(rates.band, SHORTAGE_POSITION);
   const keenest = priceAt(rates.band, MAX_ASK_POSITION);
@@ -149,7 +149,7 @@ function planningOf(options: PlanOptions, day: readonly StepForecast[]): Plannin
   return planning;
 }
 
-/** The whole cost or income per kWh of a later trade with neighbours. */
+/** The total cost or income per kWh of a later trade with neighbours. */
 function laterPrice(planning: Planning, { rates, demandWh }: StepForecast): number {
   if (demandWh <= 0) return localCost(rates, bidOf(planning, rates) + laterOf(rates));
   const ask = Math.max(priceAt(rates.band, LATER_SALE_POSITION), askOf(planning, rates));
@@ -202,7 +202,7 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
       step.demandWh * (step.demandWh > 0 ? scenario.demand * salesShare : scenario.surplus),
     );
     const ladder = { rates, limits, demandWh, localPrice: day.laterPrices[index]! };
-    // Between these flows the battery deals with its home and the neighbours; beyond them, with the supplier.
+    // Between these flows the battery trades with its home and the neighbours; beyond them, with the supplier.
     const highWh = Math.min(netWh + limitWh, Math.max(netWh, 0, -demandWh));
     const lowWh = Math.max(netWh - limitWh, Math.min(netWh, 0, -demandWh));
     cheapest = Number.POSITIVE_INFINITY;

@@ -15,7 +15,7 @@ export interface CommunityForecast {
   /** Call at every tip. */
   observe(settled: ChainNews['settled']): void;
   at(step: number, view: MarketView): CommunityStepForecast;
-  /** Costly, so ask only where a price depends on it. */
+  /** Expensive: call only if a price depends on it. */
   wholesaleMicroEurPerKwh(step: number): number;
   /** The part of the other members' demand that a member's battery may serve; negative: of their surplus. */
   batteryDemandWh(step: number, view: MarketView, account: number, capacityWh: number): number;
@@ -33,7 +33,7 @@ export interface CommunityStepForecast {
 
 /** Net imports in a step. */
 interface Flows {
-  /** Of homes without a battery. */
+  /** Net import of the homes without a battery. */
   passiveWh: number;
   totalWh: number;
   /** By account; may have gaps. */
@@ -57,8 +57,8 @@ const ERROR_PERSISTENCE = 0.8;
 const MEMBERS_PER_RESPONSE = 4;
 
 /**
- * Meters do not show what batteries did. Homes without one give the flow that batteries can serve, and the community's
- * total adds what full or empty batteries left over.
+ * Meters do not show battery activity. Homes without a battery give the flow that batteries can serve, and the
+ * community's total adds the flow that full or empty batteries could not cover.
  */
 function demandOf(passiveWh: number, totalWh: number): number {
   return Math.max(0, passiveWh, totalWh) + Math.min(0, passiveWh, totalWh);
@@ -156,7 +156,7 @@ export function createCommunityForecast(given: {
       const share = capacityWh / Math.max(capacityWh, registry.storageWh);
       return Math.round(share * demandOf(expected.passiveWh, expected.totalWh - ownWh(expected, account)));
     },
-    // A member may keep its usual flow and take a share of what is left, so that members do not overshoot together.
+    // A member may keep its usual flow plus a share of the remainder, so that members do not overshoot together.
     deviceDemandWh(step, view, account) {
       const expected = at(step, view);
       const share = Math.min(

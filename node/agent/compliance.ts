@@ -9,7 +9,7 @@ export interface Compliance {
   check(step: number, chargeWh: { measured: number; followed: number; ignored: number }): void;
   /** The first step in which the battery may trade again. */
   pausedUntil(): number;
-  /** After a pause, until a set-point is followed. */
+  /** True after a pause, until a set-point is followed. */
   isOnProbation(): boolean;
 }
 

@@ -7,7 +7,7 @@ import type { PriceBand } from './pricing.ts';
 /** Typical prices between members, as positions in their band: 0 is the feed-in price, 1 the most a buyer would pay. */
 export const SHORTAGE_POSITION = 0.5;
 export const SURPLUS_POSITION = 0.33;
-/** Weight per step of the record of bonuses and penalties. */
+/** Per-step decay of the bonus and penalty history. */
 const TIER_MEMORY = 0.99;
 
 /** MicroEUR/kWh; `sell` <= `buy`. */
@@ -16,7 +16,7 @@ export interface StepRates {
   readonly band: PriceBand;
   /** The supplier's purchase price alone. */
   readonly tariff: number;
-  /** Of energy that is not shared, with levies and the expected penalty. */
+  /** Price of energy that is not shared, including levies and the expected penalty. */
   readonly buy: number;
   readonly sell: number;
   /** Earned per shared kWh besides its price: rewards, the expected bonus and a public scheme. */
@@ -29,7 +29,7 @@ export function priceAt(band: PriceBand, position: number): number {
   return sell + Math.round(position * Math.max(0, buy - charges - sell));
 }
 
-/** False where charges on shared energy take the whole spread, so that members only share by their meters. */
+/** False if charges on shared energy consume the whole spread, so that members share only through netting. */
 export function hasMarket({
   buyMicroEurPerKwh,
   sellMicroEurPerKwh,
@@ -40,11 +40,11 @@ export function hasMarket({
 
 const between = ({ buy, sell }: StepRates, price: number): number => Math.max(sell, Math.min(buy, price));
 
-/** The whole cost of a kWh bought from neighbours at `price`. */
+/** The total cost of a kWh bought from neighbours at `price`. */
 export const localCost = (rates: StepRates, price: number): number =>
   between(rates, price + rates.band.chargesMicroEurPerKwh - rates.importReward);
 
-/** The whole income from a kWh sold to neighbours at `price`. */
+/** The total income from a kWh sold to neighbours at `price`. */
 export const localIncome = (rates: StepRates, price: number): number =>
   between(rates, price + rates.exportReward);
 

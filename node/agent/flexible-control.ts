@@ -16,12 +16,12 @@ import { ValueCurve } from './storage-value.ts';
 
 /** Exceeds the steps in a plan's one-day horizon. */
 const KEPT_STEPS = 512;
-/** A forecast surplus may fail or go to others, so load that moves into it expects a price this far up the band. */
+/** A forecast surplus may not occur or may go to others, so shifted load expects a price this far up the band. */
 const SHIFTED_POSITION = 0.55;
 const NO_DEVICES: readonly DeviceStep[] = [];
 
 export interface DeviceStep extends FlexibleLimits {
-  /** Charged without control, and owed afterwards. */
+  /** The energy charged without control, and the energy still owed afterwards. */
   readonly usualWh: number;
   readonly usualOwedWh: number;
 }
@@ -63,13 +63,13 @@ interface DeviceProblem {
   readonly load: FlexibleLoad;
   readonly owedWh: number;
   readonly limits: MeterLimits;
-  /** By step of the horizon; `netWh` is the home's load less PV without this device. */
+  /** Indexed by step of the horizon; `netWh` is the home's load minus PV, without this device. */
   readonly day: readonly StepForecast[];
   readonly steps: readonly DeviceStep[];
   readonly netWh: readonly number[];
 }
 
-/** The most that moving a kWh within the day could gain. */
+/** The maximum gain from shifting a kWh within the day. */
 function greatestGain({ limits, day, netWh, steps }: DeviceProblem): number {
   let [highest, lowest] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
   for (let t = 0; t < day.length; t++) {
@@ -141,7 +141,7 @@ export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): F
   const stepsAt = createDeviceSteps(genesis, terms);
   const decided = new Map<number, number[]>();
   let latest = { step: 0, totalsWh: [] as number[], chargesWh: [] as number[][] };
-  /** Before `step`. */
+  /** The energy owed to each device before `step`. */
   let known = { step: 0, owedWh: flexible.map(() => 0) };
 
   const run = (step: number, owedWh: readonly number[]) =>

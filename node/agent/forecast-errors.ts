@@ -9,7 +9,7 @@ import { hazenQuantile } from '../util/statistics.ts';
 export interface ExpectedStep {
   /** Local hour at which the step begins, 0..23. */
   readonly hour: number;
-  /** Import less export: above 0 a deficit, below 0 a surplus, Wh. */
+  /** Import minus export, Wh: positive for a deficit, negative for a surplus. */
   readonly imbalanceWh: number;
   /** Load plus PV, >= 0 Wh; scales the error, as the imbalance is a small difference between the two. */
   readonly turnoverWh: number;

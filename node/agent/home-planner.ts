@@ -44,7 +44,7 @@ export interface HomePlannerOptions
     PrivateTerms,
     DeviceOptions {
   readonly connectionW: number;
-  /** Of the home without its flexible devices. */
+  /** The home's forecast, excluding its flexible devices. */
   readonly forecast: HomeForecast;
   readonly community: CommunityForecast;
   /** Plans against the supplier's tariff only, as without a community. */
@@ -52,7 +52,7 @@ export interface HomePlannerOptions
 }
 
 export interface HomePlanner extends Pick<Agent, 'guide' | 'flexibleWh'> {
-  /** Once per step, in order. */
+  /** Call once per step, in order. */
   plan(step: number, view: MarketView): StepPlan;
   prices(step: number, view: MarketView): EffectivePrices;
   isAlone(): boolean;
@@ -112,7 +112,7 @@ function batteryStep(
   };
 }
 
-/** Schedules the devices for the day from `firstStep`, and returns what that leaves to the battery. */
+/** Schedules the devices for the day from `firstStep`, and returns the remaining flows for the battery. */
 function planDay(planner: Planner, firstStep: number, view: MarketView): PlanningHorizon {
   const { options, pricing, devices, meter, isAlone } = planner;
   const { genesis, account, battery, forecast, community, supplierPrices } = options;
@@ -129,7 +129,7 @@ function planDay(planner: Planner, firstStep: number, view: MarketView): Plannin
     validSteps: Math.max(1, Math.floor((REPLAN_HOURS * HOUR_MS) / genesis.params.stepNominalMs)),
     day: battery.capacityWh > 0 ? day.map((step, t) => batteryStep(planner, firstStep + t, view, step)) : [],
     limits,
-    // Only a tariff that the community or the member entered is known to be what the member pays.
+    // The member's actual tariff is known only if the community or the member entered it.
     isTariffKnown: view.policy.tariff.local !== undefined || supplierPrices !== undefined,
     currencyScale: currencyScale(view.policy.tariff),
   };

@@ -29,20 +29,20 @@ export interface PrivateTerms {
   readonly flexible?: readonly FlexibleLoad[] | undefined;
   /** A plant, or a battery on its own meter: the typical load of a home does not apply. */
   readonly hasNoLoad?: boolean | undefined;
-  /** The simulated period, UTC ms; a car's stay that it cuts is left out. */
+  /** The simulated period, UTC ms. A car's stay that crosses either end is omitted. */
   readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;
   readonly exportLimitW?: number | undefined;
   /** The member's own tariff for energy that is not shared; absent: the community's. */
   readonly supplierPrices?: ((step: number, wholesaleMicroEurPerKwh: number) => AggregatorPrices) | undefined;
   /** The supplier charges for the highest import of each month. */
   readonly hasPeakCharge?: boolean | undefined;
-  /** The member's part of what a public scheme, such as Italy's, pays per shared kWh outside the chain. */
+  /** The member's share of a public scheme's payment per shared kWh, such as Italy's. It is paid off chain. */
   readonly schemeRates?: ((step: number, wholesaleMicroEurPerKwh: number) => EffectivePrices) | undefined;
 }
 
 /** The regulator's announcement for a step. */
 export interface StepIncentives {
-  /** On metered import and export that was not shared. */
+  /** Charged on metered import and export that was not shared. */
   readonly importLevyMicroEurPerKwh: number;
   readonly exportLevyMicroEurPerKwh: number;
   /** Paid to each member on its shared energy, imported or exported. */
@@ -66,7 +66,7 @@ export interface MarketView {
   /** Reference prices of upcoming steps that already have enough oracle reports. */
   references: ReadonlyMap<number, number>;
   policy: Policy;
-  /** Policies that start later, by rising `fromStep`. */
+  /** Policies that start later, by ascending `fromStep`. */
   scheduled?: readonly { readonly fromStep: number; readonly policy: Policy }[];
   /** Whether a step's deviations are netted between members. */
   isNetted(step: number): boolean;
@@ -84,7 +84,7 @@ export interface ChainNews {
   /** Zone prices of steps that cleared. */
   cleared: readonly {
     step: number;
-    /** This member's purchases less sales, by contract and auction. */
+    /** This member's purchases minus sales, by contract and auction. */
     agreedWh: number;
     zonePrices: readonly { zone: number; priceMicroEurPerKwh: number }[];
   }[];
@@ -109,7 +109,7 @@ export interface ChainNews {
 /** The member's meter and battery readings for a delivered step. */
 export interface DeliveredStep {
   step: number;
-  /** With cars and water heaters. */
+  /** Includes cars and water heaters. */
   loadWh: number;
   /** Before curtailment. */
   pvWh: number;
@@ -171,9 +171,9 @@ export interface Agent {
   guide(step: number): BatteryGuide | null;
   /** The planned charge of each flexible device in that step; null: charge at once. */
   flexibleWh(step: number): readonly number[] | null;
-  /** For the coming day; null before the first tip. */
+  /** Prices for the coming day; null before the first tip. */
   prices(step: number): EffectivePrices | null;
-  /** When the agent wants a tick, by the clock of its events; null: not before the next event. */
+  /** Time of the next tick, on the clock of the agent's events; null if none is needed before the next event. */
   nextTickMs(): number | null;
   /** The latest decisions, oldest first, bounded. */
   decisions(): readonly Decision[];

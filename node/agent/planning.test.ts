@@ -80,7 +80,7 @@ describe('a battery plan', () => {
     expect(limitMicroEurPerKwh).toBeGreaterThan(300_000 / 0.9 + 5000);
   });
 
-  it('charges from the grid ahead of a levy, even under a tariff that nobody entered', () => {
+  it('charges from the grid ahead of a levy, even under a tariff that is only a default', () => {
     const levied = { ...IDLE, loadWh: 900, rates: { ...IDLE.rates, buy: 500_000 } };
     expect(planDay([IDLE, levied]).gridWh(0)).toBeGreaterThanOrEqual(550);
   });

@@ -15,15 +15,15 @@ import type { ValueCurve } from './storage-value.ts';
 export const DISPATCHERS = ['look-ahead', 'greedy'] as const;
 export type Dispatcher = (typeof DISPATCHERS)[number];
 
-/** Expected gain per kWh below which the battery does not defer self-consumption: forecasts err. */
+/** Expected gain per kWh below which the battery does not defer self-consumption: forecasts are uncertain. */
 const CAUTION_MICRO_EUR_PER_KWH = 15_000;
-/** The way from the usual limit to the keenest one is tried in this many parts. */
+/** The range from the usual limit to the most aggressive one is searched in this many increments. */
 const LIMIT_PARTS = 6;
 /** The pool's price as a position in the band. */
 const POOL_POSITION = 0.5;
 
 export interface Quote {
-  /** At the meter, the home's own flow included; 0: nothing. */
+  /** Energy at the meter, including the home's own flow; 0 means no quote. */
   readonly energyWh: number;
   readonly limitMicroEurPerKwh: number;
 }
@@ -31,10 +31,10 @@ export interface Quote {
 /** Each method takes the charge at the start of the step. */
 export interface BatteryPlan {
   readonly bounds: BatteryBounds;
-  /** `wantedWh` is the energy that it expects a partner for. */
+  /** `wantedWh` is the energy for which a partner is expected. */
   ask(storedWh: number, wantedWh: number): Quote;
   bid(storedWh: number, wantedWh: number): Quote;
-  /** Import minus export that pays at the supplier's prices; 0: no set-point. */
+  /** The import minus export that is profitable at the supplier's prices; 0 means no set-point. */
   gridWh(storedWh: number): number;
   /** The same at the pool's price, up to the neighbours' forecast flow: for a member that cannot trade. */
   pooledWh(storedWh: number): number;
@@ -66,7 +66,7 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
   const netWh = step.loadWh - step.pvWh;
   const wear = battery.wearMicroEurPerKwh;
   const limitWh = powerLimitWh(battery.powerW, durationMs);
-  /** The best import less export if energy at the meter has this price. */
+  /** The best import minus export if energy at the meter has this price. */
   const meterWh = (worth: ValueCurve, storedWh: number, price: number, keptWh: number): number => {
     const spareWh = storedWh - Math.max(keptWh, worth.levelWh(price - wear));
     const wantedWh = Math.floor(

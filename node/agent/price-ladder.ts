@@ -3,7 +3,7 @@
 import type { StepRates } from './effective-prices.ts';
 import type { HomeEnergy } from './home-forecast.ts';
 
-/** A peak charge makes a kWh above the month's peak this many times as dear. */
+/** A peak charge makes a kWh above the month's peak this many times as expensive. */
 const PEAK_FACTOR = 4;
 
 export interface StepForecast extends HomeEnergy {

@@ -11,7 +11,7 @@ export interface PricingSituation {
   readonly genesis: Genesis;
   readonly step: number;
   readonly view: MarketView;
-  /** The member's side is expected to exceed the other, so that what it does not trade goes to the aggregator. */
+  /** The member's side is expected to exceed the other, so its untraded energy goes to the aggregator. */
   readonly isCrowded?: boolean;
 }
 
@@ -63,8 +63,8 @@ export function priceBand(
 }
 
 /**
- * The prices between members at which this one does as well as with the aggregator. Under netting a penalty does not
- * count: it applies to avoidable purchases only, and a bid above the tariff would lose against having no community.
+ * The local prices at which this member breaks even against the aggregator. Under netting, penalties are ignored: they
+ * apply only to avoidable purchases, and a bid above the tariff would be worse than having no community.
  */
 export function outsidePrices(situation: PricingSituation): AggregatorPrices {
   const { step, view } = situation;
@@ -79,12 +79,13 @@ export function outsidePrices(situation: PricingSituation): AggregatorPrices {
   return { buyMicroEurPerKwh, sellMicroEurPerKwh };
 }
 
-/** On the crowded side of a netted market, limits lie in the outer one of this many parts of the band. */
+/** On the crowded side of a netted market, limits lie in the outermost of this many parts of the band. */
 const CROWDED_PARTS = 10;
 
 /**
- * Zero intelligence within the tariffs (Gode and Sunder 1993): uniform between what the aggregator pays and what it
- * asks of this member, so that no order can be worse than the tariff; a bonus moves it towards the other side.
+ * Zero intelligence within the tariffs (Gode and Sunder 1993): uniform between the aggregator's feed-in price and its
+ * purchase price for this member, so that no order can be worse than the tariff; a bonus moves it towards the other
+ * side.
  */
 const zeroIntelligence: PricingStrategy = {
   name: 'zero-intelligence',

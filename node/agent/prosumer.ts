@@ -133,7 +133,7 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     decide(prosumer, event.view, event.nowMs);
   }
   const effects = prosumer.bargaining?.step(event, prosumer.view) ?? [];
-  // After the tip's news, which may include a contract of a step that has closed.
+  // Runs after the tip's events, which may include a contract for a step that has closed.
   if (event.type === 'tip')
     prosumer.bargaining?.closeBefore(openSteps(prosumer.options.genesis, event.view.clockMs).first - 1);
   if (prosumer.open.size > 0) effects.push(...placeOrders(prosumer, event.nowMs));

@@ -46,7 +46,7 @@ describe('point sizing', () => {
 });
 
 describe('hedged sizing', () => {
-  it('orders all from a member whose forecasts were right, and nothing from one that rarely was', () => {
+  it('orders the whole forecast after accurate forecasts, and nothing after poor ones', () => {
     const right = seen(() => 1);
     expect(right.order(1, DEFICIT, MARKET).energyWh).toBe(1000);
     expect(right.order(2, SURPLUS, ASKING).energyWh).toBe(1000);

@@ -145,12 +145,15 @@ function createHedgedSizing(): Sizing {
   };
 }
 
-/** Probability of falling short under netting. Sellers share one sky, so their errors do not cancel as buyers' do. */
+/**
+ * Probability of falling short under netting. Sellers have the same weather, so their errors do not cancel as buyers'
+ * do.
+ */
 const NETTED_DEFICIT_BPS = 7000;
-/** Charges that took the whole spread would lower a buyer's probability by this much: it gains less by a purchase. */
+/** If charges consumed the whole spread, a buyer's probability would fall by this much, as purchases gain less. */
 const CHARGED_DEFICIT_BPS = 6500;
 const NETTED_SURPLUS_BPS = 4000;
-/** The share of a buyer's excess that no other member's shortfall takes up. */
+/** The share of a buyer's excess that no other member's shortfall absorbs. */
 const UNNETTED_EXCESS = 0.3;
 
 /**

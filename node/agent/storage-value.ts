@@ -4,8 +4,8 @@
  */
 
 /**
- * Tranches of energy inside a store, Wh, from its bottom to its top by falling value, microEUR/kWh. A plan offers
- * the opportunities of its last step, steps back, and so on to its first. Every member does so in every step, so the
+ * Tranches of energy inside a store, Wh, from bottom to top by descending value, microEUR/kWh. A plan offers the
+ * opportunities of its last step, steps back, and so on to its first. Every member does so in every step, so the
  * tranches are kept as plain numbers.
  */
 export class ValueCurve {
@@ -45,7 +45,7 @@ export class ValueCurve {
     return mean;
   }
 
-  /** Between steps only. */
+  /** Call only between steps. */
   copy(): ValueCurve {
     const copy = new ValueCurve(this.capacityWh, 0);
     copy.wh = this.wh.slice(this.bottom);
@@ -53,7 +53,7 @@ export class ValueCurve {
     return copy;
   }
 
-  /** Within the step's power limit. No charge may be cheaper than a discharge of the same step pays. */
+  /** Offers charging within the step's power limit. No charge may cost less than a discharge in the same step earns. */
   offerCharge(wh: number, price: number): void {
     if (wh >= 1) this.chargedWh += this.merge(Math.floor(wh), price);
   }

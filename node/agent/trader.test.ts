@@ -36,7 +36,7 @@ const consumer = (sizing: SizingName = 'point') =>
   });
 
 describe('a trader under netting', () => {
-  it('bids the tariff less the charges on shared energy, whatever its bonus and penalty', () => {
+  it('bids the tariff minus the charges on shared energy, whatever its bonus and penalty', () => {
     const tariff = { ...TEST_POLICY.tariff, sharing: { ...DEFAULT_SHARING, networkMicroEurPerKwh: 2000 } };
     const policy = { ...TEST_POLICY, aggregatorFeeBps: 500, tariff };
     const view = netted({ policy, bonusBps: 11_000, penaltyBps: 11_000 });

@@ -27,7 +27,7 @@ export interface TraderOptions extends HomePlannerOptions {
 }
 
 export interface Trader extends Omit<HomePlanner, 'plan' | 'isAlone'> {
-  /** Once per step, in order. */
+  /** Call once per step, in order. */
   decide(step: number, view: MarketView): Decision;
 }
 

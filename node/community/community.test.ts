@@ -56,7 +56,7 @@ describe('drawn homes', () => {
     expect(larger).toBeLessThan(400);
   });
 
-  it('carry a roof that is larger than the usual connection', () => {
+  it('carry a PV system that is larger than the usual connection', () => {
     const large = drawHomes({ ...community, prosumers: 50, panels: { min: 26, max: 60 } }, 3n);
     expect(large.every(({ connectionW, pvWp }) => connectionW >= pvWp && pvWp > 6000)).toBe(true);
   });

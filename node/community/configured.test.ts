@@ -99,7 +99,7 @@ describe('a preset under a configuration', () => {
     ]);
   });
 
-  it('has connections as large as the largest roof', () => {
+  it('has connections as large as the largest PV system', () => {
     const connectionW = (panels: number) => {
       const { community } = withMembers(100, `, "pv_number_range": [0, ${panels + 1}]`);
       return community.connectionW;

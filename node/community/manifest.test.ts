@@ -41,7 +41,7 @@ describe('the manifest of a testnet', () => {
     expect(nodes.flatMap((node) => (node.oracle === null ? [] : [node.oracle]))).toEqual([0, 1, 2]);
   });
 
-  it('puts households on light nodes beside the miners, so many to a process', () => {
+  it('puts households on light nodes beside the miners, several per process', () => {
     const manifest = createManifest({ ...OPTIONS, preset: 'turin-100' });
     const { nodes } = manifest;
     const withRole = (role: string) => nodes.filter((node) => node.roles.some((held) => held === role));

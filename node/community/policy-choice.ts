@@ -1,4 +1,4 @@
-/** The meaning of `--policy NAME|FILE`. */
+/** Interprets `--policy NAME|FILE`. */
 import { OBJECTIVES } from '../market/regulator.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import { BASE_VERSION } from '../protocol/versions.ts';

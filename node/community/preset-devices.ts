@@ -31,7 +31,7 @@ const SHIFT_COSTS = [
   { untilShare: 0.6, fromMicroEur: 25_000, toMicroEur: 100_000 },
   { untilShare: 0.9, fromMicroEur: 100_000, toMicroEur: 300_000 },
 ];
-/** The remaining owners: above any price. */
+/** Cost for the remaining owners, higher than any price. */
 const NEVER_MICRO_EUR = 100_000_000;
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
@@ -57,7 +57,7 @@ function createShiftCosts(rng: Rng): () => number {
 /** A quarter hour between two full hours, in minutes. */
 const quarterHour = (rng: Rng, from: number, to: number): number => 15 * between(rng, 4 * from, 4 * to);
 
-/** A commuter's car, or one that leaves only for an errand. */
+/** Draws a commuter's car, or one that is used only for errands. */
 export function drawCar(
   rng: Rng,
   { isHomeByDay, shiftCostMicroEurPerKwh }: { isHomeByDay: boolean; shiftCostMicroEurPerKwh: number },

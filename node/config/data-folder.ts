@@ -19,7 +19,7 @@ export interface DataFolder {
   readonly token: string;
   /** Hash of the password of the page "My home", mode 0600. */
   readonly homePassword: string;
-  /** `{url, pid, startedMs}` of the running node; how the CLI finds it. */
+  /** `{url, pid, startedMs}` of the running node, which the CLI uses to find it. */
   readonly running: string;
   /** JSON lines. */
   readonly log: string;

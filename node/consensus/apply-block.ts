@@ -81,7 +81,7 @@ function withRoots(
   };
 }
 
-/** Signatures of a transaction against the keys of the state it is applied to. */
+/** Verifies a transaction's signatures against the keys in the state that it is applied to. */
 export function checkSignatures(
   rules: { genesis: Genesis; genesisRoot: Uint8Array; verifier: Verifier },
   state: StateStore,
@@ -109,7 +109,7 @@ export function checkSignatures(
   return kindOf(body) === 'evidence' ? checkEvidence(rules, state, payloadOf(body, 'evidence')) : null;
 }
 
-/** Both blocks carry work and the signature of the miner that they name. */
+/** Checks that both blocks have valid proof of work and are signed by the miner that they name. */
 function checkEvidence(
   rules: { genesis: Genesis; genesisRoot: Uint8Array; verifier: Verifier },
   state: StateStore,
@@ -240,7 +240,7 @@ export function bodyBytes(transactions: readonly Transaction[]): number {
   return transactions.reduce((sum, transaction) => sum + transactionBytes(transaction), BLOCK_OVERHEAD_BYTES);
 }
 
-/** The body's roots against the header's. Null: the block is valid. */
+/** Compares the body's roots with the header's. Returns null if the block is valid. */
 export function checkExecution(block: Block, execution: Execution): Violation | null {
   const { body } = block.signedHeader.header;
   const version = stateVersion(execution.state);

@@ -25,7 +25,7 @@ describe('conflicts', () => {
     expect(silentAt({ after: 100, upTo: 279 })).toEqual([]);
   });
 
-  it('cover the 720 blocks below, and no other height gets a vote', () => {
+  it('cover the previous 720 blocks; other heights get no vote', () => {
     expect(VOTE_WINDOW).toBe(720);
     const block = blockAt(HEIGHT, []);
     expect([279, 280, 999, 1000, 1001].map((height) => votesFor(block, height))).toEqual([
@@ -35,7 +35,7 @@ describe('conflicts', () => {
     expect(conflictsAt(HEIGHT, [{ after: 0, upTo: HEIGHT }])).toEqual(NO_CONFLICTS.map(() => 255));
   });
 
-  it("of several branches are the union of each branch's", () => {
+  it('combine over several branches as a union', () => {
     const reach = fc
       .record({ after: fc.nat({ max: 1100 }), length: fc.integer({ min: 1, max: 900 }) })
       .map(({ after, length }) => ({ after, upTo: after + length }));

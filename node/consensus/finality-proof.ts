@@ -34,7 +34,7 @@ interface Context {
 interface Run {
   finality: Finality;
   tip: HeaderNode;
-  /** Ascending. */
+  /** In ascending order. */
   notYetFinal: HeaderNode[];
 }
 

@@ -36,14 +36,14 @@ import { DAY_MS } from '../util/time.ts';
 import { NO_CONFLICTS } from './conflicts.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
 
-/** Miners below which a community is refused outside development. */
+/** Minimum number of miners outside development. */
 export const MIN_MINERS = 10;
 
 export function genesisRoot(genesis: GenesisValue): Uint8Array {
   return Genesis.hashTreeRoot(genesis);
 }
 
-/** The genesis rules. Null: it may start a chain. */
+/** Validates a genesis. Returns null if it can start a chain. */
 export function checkGenesis(genesis: GenesisValue, options: { development: boolean }): Violation | null {
   const { members, miners, oracles, regulators } = genesis;
   if (!options.development && miners.length < MIN_MINERS) {
@@ -109,7 +109,7 @@ function checkVersion(genesis: GenesisValue): Violation | null {
     : null;
 }
 
-/** The tables and weights of the price prediction. */
+/** Validates the tables and weights of the price prediction. */
 function checkPrediction({ params }: GenesisValue): Violation | null {
   const wrong = checkPredictionParams(params);
   return wrong === null ? null : violation('GENESIS_PREDICTION', wrong);

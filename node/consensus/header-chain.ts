@@ -23,7 +23,7 @@ export interface HeaderNode {
 
 /** Archived main-chain headers. */
 export interface HeaderSource {
-  /** The same object for as long as anyone holds it. Throws HISTORY_NOT_KEPT or a store error. */
+  /** Returns the same object for as long as it is referenced. Throws HISTORY_NOT_KEPT or a store error. */
   at(height: number): HeaderNode;
 }
 

@@ -61,7 +61,7 @@ describe('the target', () => {
     expect(next(100, 2n, 60_000)).toBe(2n);
   });
 
-  it('of the first block is the genesis target; then the parent’s own spacing counts', () => {
+  it("starts at the genesis target, then follows the parent's own spacing", () => {
     const genesis = fakeNode(null, { timestampMs: 1000, target: T });
     expect(targetAfter(genesis, 5000)).toBe(T);
     const first = fakeNode(genesis, { timestampMs: 11_000 });
@@ -186,7 +186,7 @@ describe('author spacing', () => {
     expect(requiredSpacing(six)).toBe(1);
   });
 
-  it('holds an author back for that many heights, genesis not counted', () => {
+  it('delays an author for that many heights, genesis not counted', () => {
     const tip = fakeBranch(null, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
     const soon = { timestampMs: tip.timestampMs + 2000 };
     const free = Array.from({ length: 10 }, (_, author) => mayAuthor(tip, { author, ...soon }, 2000));

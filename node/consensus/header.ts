@@ -46,7 +46,10 @@ export function targetAfter(parent: HeaderNode, spacingMs: number): bigint {
 /** Cache by parent: mining and validation need the same target. */
 const targets = new WeakMap<HeaderNode, { spacingMs: number; target: bigint }>();
 
-/** The cheap rules, work before signature, so that a flood costs its sender more than us. Null: the header is valid. */
+/**
+ * Runs the cheap checks. Proof of work is checked before the signature, so that a flood costs the sender more than the
+ * receiver. Returns null if the header is valid.
+ */
 export function checkHeader(rules: ChainRules, parent: HeaderNode, signed: SignedHeader): Violation | null {
   const { body } = signed.header;
   const { spacingMs, authorSpacing } = rules.genesis.params;

@@ -37,7 +37,7 @@ const recovering = ({ id }: HeaderNode) => ({
 const first = extend(genesisNode, { author: 1, ...adding(10) });
 const second = extend(first, { author: 2, ...adding(11) });
 
-it('lays a signal out as specified, and finds none in version 5', () => {
+it('encodes a signal as specified, and finds none in version 5', () => {
   const { conflicts } = adding(10);
   const tag = '776174746d6573682f6d696e65722f31';
   expect(toHex(conflicts)).toBe(`${tag}${'00'.repeat(32)}${toHex(keyOf(10))}0a${'00'.repeat(9)}`);
@@ -70,7 +70,7 @@ it('hands over one change at a time, after two quorums each', () => {
   ]);
 });
 
-it('never puts a signal in force that fewer than a quorum build on', () => {
+it('never activates a signal that less than a quorum builds on', () => {
   let tip = first;
   for (let height = 2; height <= 24; height++) tip = extend(tip, { author: height % 6 });
   expect(finalHeight(tip)).toBe(0);

@@ -92,7 +92,7 @@ export function changeSignal(transactions: readonly Transaction[]): Uint8Array |
     : encodeSignal({ kind: 'change', ...payloadOf(change.body, 'authority') });
 }
 
-/** Ties signals to `minersRoot`, which execution ties to the regulator's decrees. */
+/** Checks signals against `minersRoot`; execution in turn checks that root against the regulator's decrees. */
 export function checkSignal(schedule: MinerSchedule, parent: HeaderBody, body: HeaderBody): Violation | null {
   if (!rulesOfVersion(body.version).changesAuthorities) return null;
   const signal = signalOf(body);

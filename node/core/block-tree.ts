@@ -26,7 +26,7 @@ export interface ChainStart {
   execution: Execution;
   /** Final height before the start. It may exceed the loaded headers: ancestors of a final block are final too. */
   finalHeight: number;
-  /** Blocks up to here have no body on this node; absent: it has every block. */
+  /** Blocks up to this height have no body on this node. Absent if the node has every block. */
   baseHeight?: number;
 }
 
@@ -54,11 +54,11 @@ export interface BlockTree {
   /** The witness of the fork choice, once executed. It stays in the tree however deep it forks. */
   witness: HeaderNode | null;
   final: HeaderNode;
-  /** Blocks of the main chain up to here have no body on this node. */
+  /** Main-chain blocks up to this height have no body on this node. */
   baseHeight: number;
   /** Height of the oldest main-chain state in memory; null on a light node, which executes nothing. */
   oldestState: number | null;
-  /** No body at or below this height is kept; -1: there may be one. */
+  /** No body is kept at or below this height; -1 if nothing has been pruned yet. */
   bodilessHeight: number;
   /** Every leaf builds on this final block. */
   trimmedTo: HeaderNode;
@@ -187,7 +187,7 @@ export function addNode(tree: BlockTree, node: HeaderNode): boolean {
   tree.rivals.delete(parent);
   addLeaf(tree, node);
   while (tree.nodes.size - tree.main.length > tree.maxSideHeaders && dropWeakest(tree)) {
-    // One author at a time.
+    // Each pass evicts the headers of one author.
   }
   return tree.nodes.has(node.idHex);
 }
@@ -215,7 +215,7 @@ function dropWeakest(tree: BlockTree): boolean {
   return true;
 }
 
-/** Removes a leaf; its parent becomes a leaf where nothing else builds on it. */
+/** Removes a leaf; its parent becomes a leaf if nothing else builds on it. */
 function removeLeaf(tree: BlockTree, leaf: HeaderNode): void {
   const { nodes, children, leaves, rivals, invalid, bodies, executions } = tree;
   leaves.delete(leaf);
@@ -242,7 +242,10 @@ function removeBranch(tree: BlockTree, leaf: HeaderNode, kept: HeaderNode | null
   }
 }
 
-/** Removes the side branches that fork below `lowestFork`. Only a stall has any: otherwise finality removes them first. */
+/**
+ * Removes the side branches that fork below `lowestFork`. They exist only while finality is stalled; otherwise finality
+ * removes them first.
+ */
 function removeDeepBranches(tree: BlockTree): void {
   if (lowestFork(tree) <= tree.final.height) return;
   for (const leaf of tree.leaves) {

@@ -63,10 +63,10 @@ export interface Chain {
   miners(node: HeaderNode): readonly Miner[];
   minerSchedule(node: HeaderNode): MinerSchedule;
   readonly checkpoints: Checkpoints;
-  /** Blocks up to here have no body on this node; 0: it has every block. */
+  /** Blocks up to this height have no body on this node; 0 if the node has every block. */
   baseHeight(): number;
   raiseBase(height: number): void;
-  /** Why the node cannot follow the best branch without its operator; null: it can. */
+  /** Why the node cannot follow the best branch without operator action; null if it can. */
   safeMode(): string | null;
   enterSafeMode(reason: string): void;
   /** The lowest height from which a reorganisation happens in memory. */
@@ -79,7 +79,7 @@ export interface Chain {
   bestHeader(): HeaderNode;
   /** The executed block that justifies most of the main chain: the tip, or a side block that peers may lack. */
   witness(): HeaderNode;
-  /** The same by headers alone, for the branch of `bestHeader`. */
+  /** The witness for the branch of `bestHeader`, determined from headers alone. */
   headerWitness(): HeaderNode;
   /** Marks a block's body as unavailable from peers, or clears the mark. */
   setWithheld(idHex: string, isWithheld: boolean): void;
@@ -88,7 +88,7 @@ export interface Chain {
   /** Headers above the executed part of the best branch whose bodies are missing, lowest first. */
   missingBodies(limit: number): HeaderNode[];
   addHeader(signed: SignedHeader, nowMs: number): HeaderResult;
-  /** Checks a header on a parent outside the tree; null: it is valid. */
+  /** Validates a header against a parent outside the tree. Returns null if it is valid. */
   checkChild(parent: HeaderNode, signed: SignedHeader, nowMs: number): HeaderRefusal | null;
   /** Executes a block outside the tree. */
   executeOn(
@@ -111,7 +111,7 @@ export interface Chain {
   forget(): void;
   /** Whether a block of this author on this parent is known. */
   hasChildBy(parent: HeaderNode, author: number): boolean;
-  /** Main-chain headers up to here are read from the archive. */
+  /** Main-chain headers up to this height are read from the archive. */
   archivedHeight(): number;
   /** Lowest height from which every header is stored. */
   firstHeader(): number;
@@ -119,7 +119,7 @@ export interface Chain {
   evictBelow(root: HeaderNode): void;
   /** Null above the tip. For an archived height it may throw HISTORY_NOT_KEPT or a store error. */
   mainChainAt(height: number): HeaderNode | null;
-  /** Known blocks beside the main chain, above the final block. */
+  /** Known side-branch blocks above the final block. */
   sideBlocks(): HeaderNode[];
   sizes(): { sideHeaders: number; bodies: number; states: number };
 }

@@ -32,7 +32,7 @@ export type CoreEvent =
   | { type: 'upgradeFile'; requestId: number; transaction: Transaction }
   /** The host found the record of a block of the main chain damaged. */
   | { type: 'damaged'; height: number }
-  /** `once`: until the next own block, or until it is set again. */
+  /** With `once`, mining lasts until the next own block or the next `setMining` event. */
   | { type: 'setMining'; on: boolean | 'once' };
 
 /** A block to be written, with its receipts. */
@@ -70,7 +70,7 @@ export interface PersistBatch {
     finalHeight: number;
     finalId?: Uint8Array;
     snapshotHeight: number;
-    /** Blocks and receipts up to here are not needed any more; absent: all are kept. */
+    /** Blocks and receipts up to this height can be pruned. If absent, all are kept. */
     baseHeight?: number;
   };
   /** Durable guard: the block that this node signed on a parent. */
@@ -112,7 +112,7 @@ export type Effect =
       bytes: Uint8Array;
       timeoutMs: number;
     }
-  /** A light node's request to a full one; answered as `request` is. */
+  /** A light node's request to a full node; the response is delivered as for `request`. */
   | {
       type: 'askFull';
       requestId: number;

@@ -42,7 +42,7 @@ function mostWork(tree: BlockTree): bigint {
     .reduce((most, { work }) => (work > most ? work : most), 0n);
 }
 
-it('picks the most work that contains the highest justified block, after any tree changes', () => {
+it('picks the branch with most work that contains the highest justified block', () => {
   const block = fc.record({
     /** The parent: the first miner's newest block, the other miners' newest, or a recent one. */
     on: fc.constantFrom('alone', 'alone', 'others', 'recent'),

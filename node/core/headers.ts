@@ -49,7 +49,7 @@ export function addHeader(context: HeaderContext, signed: SignedHeader, nowMs: n
   return addNode(tree, node) ? { outcome: 'added', node } : { outcome: 'stale' };
 }
 
-/** Null: the header is valid on this parent and its timestamp is not too far ahead. */
+/** Returns null if the header is valid on this parent and its timestamp is not too far ahead. */
 export function checkChild(
   { rules, checkpoints }: HeaderContext,
   parent: HeaderNode,

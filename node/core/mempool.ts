@@ -71,7 +71,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
   const known = createLru<string, { transaction: Transaction; signers: string }>(limits.knownTransactions);
   /** Window end by slot, for transactions on the main chain. */
   const included = new Map<string, number>();
-  /** Nothing here has a window that ends before this. */
+  /** Lower bound on the window end of every entry. */
   let earliestEndMs = Number.POSITIVE_INFINITY;
   let bytes = 0;
   /** The sorted result of the last `list`. */
@@ -204,7 +204,7 @@ function mayBeAhead(state: StateStore, body: TransactionBody): boolean {
   );
 }
 
-/** Sequences of a kind per account and step. */
+/** The number of sequences allowed for a kind, per account and step. */
 function quotaOf({ genesis }: ChainRules, kind: TransactionKind): number {
   switch (KINDS[kind].quota) {
     case 'one':

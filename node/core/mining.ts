@@ -69,7 +69,9 @@ export function setUpgradeFile(machine: Machine, upgrade: Transaction): Violatio
   return null;
 }
 
-/** Longest wait of a node that lost records, since no peer may have them. Each block of a resync restarts it. */
+/**
+ * Maximum time that a node with lost records waits for peers, which may lack them too. Each resynced block resets it.
+ */
 const LISTEN_MS = 60_000;
 
 /**

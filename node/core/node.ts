@@ -88,7 +88,7 @@ export interface Core {
   sizes(): Readonly<Record<string, number>>;
 }
 
-/** No batch has this number: they count from 1. */
+/** Sentinel batch number; real batches are numbered from 1. */
 const FROM_DISK = 0;
 
 /** Throws when a replayed block breaks a rule: the caller verified them before. */

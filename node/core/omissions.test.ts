@@ -140,7 +140,7 @@ describe('an omission', () => {
 });
 
 describe('the totals', () => {
-  it('count a block that comes back after a reorganisation once', () => {
+  it('count a block once even if it returns after a reorganisation', () => {
     const omissions = createOmissions(rules);
     const mined = mineBlock(rules, { parent: genesisNode, state: genesisState, author: AUTHOR });
     const ages = [{ transaction: orderOf(1), ageMs: OLD }];

@@ -44,7 +44,7 @@ export interface Omissions {
 
 export function createOmissions(rules: ChainRules): Omissions {
   const toleranceMs = TOLERANCE_SPACINGS * rules.genesis.params.spacingMs;
-  // Its keys are miners of genesis: bounded.
+  // Bounded, because the keys are miners.
   const authors = new Map<number, { blocks: number; withOmissions: number; transactions: number }>();
   /** A block that comes back after a reorganisation is not counted twice. */
   const counted = new WeakSet<HeaderNode>();

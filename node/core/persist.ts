@@ -5,7 +5,7 @@ import type { Effect, PersistBatch } from './events.ts';
 import type { Producer } from './producer.ts';
 import type { Snapshots } from './snapshots.ts';
 
-/** The part of the core's state that writing needs. */
+/** The part of the core's state that is needed to write batches. */
 export interface Persister {
   readonly chain: Chain;
   readonly snapshots: Snapshots;

@@ -89,7 +89,7 @@ it('forgets own blocks below the reorganisation depth', () => {
   expect(producer.forget(final)).toEqual([]);
 });
 
-it('keeps signing records on disk that only the archive has passed', () => {
+it('keeps signing records on disk for archived blocks that are not final', () => {
   const own = { parent: new Uint8Array(32).fill(1), id: new Uint8Array(32), height: 100 };
   const producer = createProducer({ rules } as unknown as Chain, identity, { ownBlocks: [own] });
   expect(producer.forget(50, 100 + MAX_REORG_DEPTH)).toEqual([]);

@@ -41,7 +41,7 @@ export interface OwnBlock {
 /** The record of blocks that this node has signed. */
 export interface Signed {
   readonly ownBlocks: readonly OwnBlock[];
-  /** Nothing is signed up to this height: older guards are deleted, and finality is never reverted. Absent: 0. */
+  /** The miner must not sign up to this height: its guards are deleted, and finality is never reverted. Default 0. */
   readonly signedUpTo?: number;
 }
 

@@ -35,7 +35,7 @@ async function syncMs(silent: number): Promise<number> {
   }
 }
 
-it('loses a few round trips, and no timeout, to two silent peers', async () => {
+it('loses a few round trips to two silent peers, but never waits for a timeout', async () => {
   expect(await syncMs(2)).toBeLessThanOrEqual((await syncMs(0)) + 4 * ROUND_TRIP_MS);
 });
 

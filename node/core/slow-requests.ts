@@ -3,7 +3,7 @@ import type { Protocol } from '../protocol/wire.ts';
 
 /** A request is slow once this many later ones of its protocol have been answered. */
 const OVERTAKEN_BY = 3;
-/** Or after this multiple of the latest response time, for when no peer in use answers. */
+/** A request is also slow after this multiple of the latest response time, in case no peer in use responds. */
 const SLOW_FACTOR = 4;
 const MIN_SLOW_MS = 500;
 
@@ -11,11 +11,11 @@ export interface SlowRequests {
   /** Request ids must increase. */
   sent(requestId: number, protocol: Protocol, monoMs: number): void;
   answered(requestId: number, monoMs: number): void;
-  /** The request failed, or its peer disconnected. */
+  /** Stops tracking a request that failed or whose peer disconnected. */
   forget(requestId: number): void;
   /** The requests that have become slow since the last call. */
   take(monoMs: number): number[];
-  /** When the next one becomes slow by time; infinite if none is open. */
+  /** The time at which the next request becomes slow; infinite if none is pending. */
   nextMs(): number;
 }
 

@@ -7,7 +7,7 @@ export const SNAPSHOT_INTERVAL = 64;
 /** Heights between the states kept in held history, which can span years. */
 const HELD_INTERVAL = 4096;
 
-/** Blocks by which the base advances, and so the excess that a node holds beyond `keepBlocks`. */
+/** The number of blocks by which the base advances, and thus the most that a node holds beyond `keepBlocks`. */
 const pruningStep = (keepBlocks: number): number => Math.min(keepBlocks, Math.max(4096, keepBlocks / 16));
 
 export interface SnapshotPlan {
@@ -15,7 +15,7 @@ export interface SnapshotPlan {
   drop: HeaderNode[];
   /** Where a restart begins: the highest snapshot that no reorganisation in memory can undo. */
   restart: HeaderNode;
-  /** Blocks up to here can be pruned: the state at this height is kept, so later blocks can be re-executed. */
+  /** Blocks up to this height can be pruned: its state is kept, so later blocks can be re-executed. */
   baseHeight: number;
 }
 

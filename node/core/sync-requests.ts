@@ -1,4 +1,4 @@
-/** Which statuses, headers, bodies and snapshots to request from which peer. */
+/** Decides which statuses, headers, bodies and snapshots to request from which peer. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { encode } from '../protocol/codec.ts';
 import {
@@ -30,7 +30,7 @@ export interface PeerState {
   pending: Set<Protocol>;
   /** Failed requests since the last useful response; peers with fewer are preferred. */
   failures: number;
-  /** The last header that it sent; on a long branch of its own, more follow. */
+  /** The last header that the peer sent; more follow if it is on a long branch of its own. */
   reached: HeaderNode | null;
   /** New headers in the response that ended with `reached`. */
   addedHeaders: number;
@@ -49,7 +49,7 @@ export interface OutgoingRequest {
 export interface SyncTargets {
   /** Blocks of the main chain that are damaged on disk. */
   damaged: ReadonlyMap<string, HeaderNode>;
-  /** False: body requests wait for a snapshot. */
+  /** False while body requests are deferred for a snapshot download. */
   bodies: boolean;
   snapshot: SnapshotRequestPlan | null;
 }
@@ -162,7 +162,7 @@ function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
   const isAhead = ({ status }: PeerState): boolean => {
     if (status === null || (status.work <= best.work && status.justifiedHeight <= justified)) return false;
     const tip = chain.node(toHex(status.tipId));
-    // Beside a known tip, the peer may have a witness that is unknown here.
+    // Even if its tip is known, the peer may have a witness that this node lacks.
     return tip === undefined || status.justifiedHeight > Math.max(justified, chain.justifiedHeight(tip));
   };
   let isBehind = sync.wantHeaders.size > 0;
@@ -186,7 +186,10 @@ function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
   return out;
 }
 
-/** Its last response was full and led to the best header, and it has not been slow or failed since its last blocks. */
+/**
+ * Whether the peer's last response was full and led to the best header, and it has not been slow or failed since its
+ * last blocks.
+ */
 function isDelivering({ chain }: SyncState, { reached, addedHeaders, failures }: PeerState): boolean {
   return failures === 0 && addedHeaders === MAX_HEADERS && reached === chain.bestHeader();
 }

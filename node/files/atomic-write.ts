@@ -60,7 +60,7 @@ export function syncDirectory(dir: string): void {
   }
 }
 
-/** Where the symbolic links at `path` lead, even if nothing is there. Throws ELOOP. */
+/** Resolves the symbolic links at `path`, even if the target does not exist. Throws ELOOP. */
 export function followLinks(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })) return realpathSync.native(path);
   if (!lstatSync(path, { throwIfNoEntry: false })) return path;
@@ -79,7 +79,7 @@ function naming<T>(path: string, action: () => T): T {
 function inheritAccess(fd: number, replaced: Stats, mode: number | undefined): void {
   try {
     if (mode === undefined) fchmodSync(fd, replaced.mode & 0o777);
-    // A command run with sudo must not take a file away from the node's user.
+    // A command run with sudo must not change the file's owner.
     if (process.getuid?.() === 0) fchownSync(fd, replaced.uid, replaced.gid);
   } catch (error) {
     // FAT and some container mounts have neither modes nor owners.

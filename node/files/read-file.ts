@@ -82,7 +82,7 @@ function detectEncoding(bytes: Uint8Array): TextEncoding {
   if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) return 'utf-8';
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
-  // // Without a byte order mark, detect UTF-16 by the zero high bytes of digits and punctuation.
+  // Without a byte order mark, detect UTF-16 by the zero high bytes of digits and punctuation.
   const units = Math.min(bytes.length, SNIFF_BYTES) >> 1;
   let littleEndianLead = 0;
   for (let unit = 0; unit < units; unit++) {

@@ -10,7 +10,7 @@ const TURIN = { latitudeMicroDeg: 45_073_900, longitudeMicroDeg: 7_676_900 };
 const PV_FILE = dataFile('pv-turin.csv.gz');
 
 describe('solarPosition', () => {
-  it('knows the solstices and the equinox at Turin', () => {
+  it('matches the solstices and the equinox at Turin', () => {
     const noonElevation = (month: number, day: number) => {
       let best = -90;
       for (let minute = 0; minute < 1440; minute += 2) {

@@ -27,7 +27,7 @@ const RAD = Math.PI / 180;
 const SOLAR_CONSTANT_W_M2 = 1361;
 const DEFAULT_TILT_DEG = 40;
 const DEFAULT_AZIMUTH_DEG = 180;
-/** Height above the sea in the turbidity formulas; Turin's. */
+/** Altitude used in the turbidity formulas (Turin's). */
 const ALTITUDE_M = 240;
 const GROUND_ALBEDO = 0.2;
 /** Losses from cables, dirt and inverter: 14 %, as in PVGIS. */
@@ -62,11 +62,11 @@ interface SunGeometry {
 
 /** Sun position and clear-sky irradiances (W/m2) at one instant. */
 export interface ClearSky extends SunGeometry {
-  /** On the horizontal. */
+  /** Global horizontal irradiance. */
   readonly global: number;
-  /** On a plane that faces the sun. */
+  /** Direct normal irradiance. */
   readonly direct: number;
-  /** On the horizontal. */
+  /** Diffuse horizontal irradiance. */
   readonly diffuse: number;
 }
 

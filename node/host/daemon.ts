@@ -48,7 +48,7 @@ async function main(): Promise<void> {
     if (isStopping) return;
     isStopping = true;
     await Promise.all([...nodes.values()].map((node) => node.stop()));
-    // Sockets and timers of libraries may linger; everything of ours is closed.
+    // Libraries may still hold sockets and timers; all of ours are closed.
     process.exit(code);
   };
   const fatal = (error: unknown): void => {

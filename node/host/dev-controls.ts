@@ -1,4 +1,4 @@
-/** Faults that a development node imposes on its own links and clock. */
+/** Fault injection for a development node's own links and clock. */
 
 import type { Logger } from '../log/logger.ts';
 import type { Network } from '../p2p/interface.ts';

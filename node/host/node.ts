@@ -48,7 +48,7 @@ import { serveRpc } from './serve.ts';
 import { startVersionGuard } from './version-guard.ts';
 
 export interface RunningNode {
-  /** As of the first start: with port 0, a restart after a deep fork changes it. */
+  /** The URL of the first start. With port 0, a restart after a deep fork changes it. */
   readonly url: string;
   /** Logs the error that ends the process, with its stack, to the node's log. */
   logFatal(error: unknown): void;

@@ -76,7 +76,7 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
       onPeerUp: (peer) => runtime().dispatch({ type: 'peerUp', peer }),
       onPeerDown: (peer) => runtime().dispatch({ type: 'peerDown', peer }),
       onPeerIntroduced(peer, protocols) {
-        // A light node serves nothing that sync could request.
+        // A light node serves none of the sync protocols.
         if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
       },
       async onRequest({ protocol, from, bytes }) {

@@ -1,4 +1,4 @@
-/** Runs the start, the restarts and the stop of a node one after the other. */
+/** Serialises a node's start, restarts and stop. */
 import type { Assembly } from './assembly.ts';
 
 export interface Restarts {

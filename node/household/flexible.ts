@@ -1,5 +1,5 @@
 /**
- * Cars and water heaters as stores. Using a device adds to the energy that it is owed, and charging pays that back.
+ * Models cars and water heaters as storage. Using a device increases the energy owed to it, and charging reduces it.
  * Simulated homes, the agents' planner and the optimum share these limits.
  */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../util/time.ts';
@@ -33,9 +33,9 @@ export type FlexibleLoad = Car | WaterHeater;
 export interface FlexibleLimits {
   /** Added to the energy owed at the start of the step. */
   readonly needWh: number;
-  /** The most that it can charge. */
+  /** Maximum energy that it can charge. */
   readonly maxWh: number;
-  /** The most that may remain owed at the end. */
+  /** Maximum energy that may remain owed at the end of the step. */
   readonly slackWh: number;
 }
 
@@ -100,7 +100,7 @@ export function flexibleLimits(
 }
 
 /**
- * Runs a device for one step. It takes the `wantedWh` of its agent as far as deadline and comfort allow; without an
+ * Runs a device for one step. It charges the agent's `wantedWh` as far as deadline and comfort allow; without an
  * instruction it charges at once.
  */
 export function chargeFlexible(

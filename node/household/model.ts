@@ -17,7 +17,7 @@ export interface HomeModel {
   readonly battery?: (Battery & { readonly initialWh: number }) | undefined;
   /** Cars and water heaters. Their use adds to the measured or synthetic load. */
   readonly flexible?: readonly FlexibleLoad[] | undefined;
-  /** UTC ms of a run with a fixed end, by which the devices have their energy; absent: open-ended. */
+  /** The UTC ms bounds of a run with a fixed end, by which the devices must be charged. Absent if open-ended. */
   readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;
   /** Largest export at the meter. The battery charges first; the rest of the PV is curtailed. */
   readonly exportLimitW?: number | undefined;

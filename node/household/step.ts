@@ -16,7 +16,7 @@ export interface HomeState {
 }
 
 export interface HomeInput {
-  /** Without flexible devices. */
+  /** Excludes flexible devices. */
   readonly loadWh: number;
   readonly pvWh: number;
   /** By flexible device. */
@@ -31,7 +31,7 @@ export interface HomeGuide {
 
 /** Load + export + change of stored + loss = PV + import, exactly. It is also the state for the next step. */
 export interface HomeResult extends HomeState {
-  /** With flexible devices. */
+  /** Includes flexible devices. */
   readonly loadWh: number;
   /** After curtailment. */
   readonly pvWh: number;

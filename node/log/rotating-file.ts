@@ -5,7 +5,7 @@ import { type DestinationStream, pino } from 'pino';
 const MAX_LOG_BYTES = 32 * 1024 * 1024;
 const CHECKS_PER_FILE = 64;
 
-/** A full file replaces `<path>.1`. Links and devices are left alone. Writes are synchronous. */
+/** A full file is renamed to `<path>.1`. Links and devices are not rotated. Writes are synchronous. */
 export function openRotatingFile(path: string, maxBytes = MAX_LOG_BYTES): DestinationStream {
   const file = pino.destination({ dest: path, sync: true, mkdir: true });
   let uncheckedBytes = maxBytes;

@@ -4,7 +4,7 @@ import { SourceMap } from 'node:module';
 
 const LOCATION = /(file:\/\/\S+\.mjs):(\d+):(\d+)/g;
 
-/** Null where there is no usable map, as for a plug-in: that must not hide the error being reported. */
+/** Null if there is no usable map, as for a plug-in. A missing map must not hide the error being reported. */
 function readMap(bundleUrl: string): SourceMap | null {
   try {
     return new SourceMap(JSON.parse(readFileSync(new URL(`${bundleUrl}.map`), 'utf8')));

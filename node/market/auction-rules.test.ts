@@ -140,7 +140,7 @@ describe('a thin market', () => {
   const thin = (thinMarketMembers: number, orders: readonly TransactionBody[], rule = KDA) =>
     clear(marketOf(rule, { params: { thinMarketMembers } }), orders);
 
-  it('clears at the posted rate, and its receipt says 255', () => {
+  it('clears at the posted rate, and its receipt reports rule 255', () => {
     const { rows, clearing } = thin(3, BOOK.slice(1));
     // Two buyers; 115 000 is the middle. Two asks accept it.
     expect(clearing).toMatchObject({ rule: POSTED, orders: 5, tradedWh: 200 });

@@ -8,7 +8,7 @@ import { getOrInsert } from '../util/maps.ts';
 import { createLedger, type Ledger } from './ledger.ts';
 import type { StepInput } from './sharing/payments.ts';
 
-/** Sees the inputs of settlement while old blocks are executed again. Must not change the context. */
+/** Observes the inputs of settlement while old blocks are re-executed. Must not modify the context. */
 export interface SettlementObserver {
   /** A step that settles on delivery, before its payments are booked. */
   onStep(context: BlockContext, cleared: ClearedStep, input: StepInput, fundAfterNanoEur: bigint): void;

@@ -1,4 +1,4 @@
-/** Which steps the regulator may announce incentives for, and the limits of the rates (docs/protocol/incentives.md). */
+/** The steps that the regulator may announce incentives for, and the rate limits (docs/protocol/incentives.md). */
 import { currencyScale } from '../protocol/currency-scale.ts';
 import {
   type AnnouncedStep,
@@ -14,7 +14,7 @@ import { type AggregatorPrices, stepPrices } from './tariff.ts';
 import { openSteps, stepsPerDay } from './windows.ts';
 
 const MAX_RATE_MICRO_EUR_PER_KWH = 1_000_000;
-/** The least cost of passing a kWh through a battery that the reward's cap relies on. */
+/** The assumed minimum cost of cycling a kWh through a battery, used for the reward's cap. */
 const CYCLING_MICRO_EUR_PER_KWH = 4000;
 
 /** The highest rate that may be announced, in the tariff's currency. */
@@ -74,7 +74,7 @@ export function expectedTerms(
   state: PublicState,
   references?: ReadonlyMap<number, number>,
 ): (step: number) => { policy: Policy; prices: AggregatorPrices } {
-  // In the order in which they come into force.
+  // Sorted by the time at which they come into force.
   const pending = [...state.pendingPolicies()].sort((a, b) => a.fromStep - b.fromStep);
   return (step) => {
     const policy = pending.findLast(({ fromStep }) => fromStep <= step)?.policy ?? state.policy();

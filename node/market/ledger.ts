@@ -21,10 +21,12 @@ export interface Ledger {
   flush(): void;
 }
 
-/** A quarter of the turnover at which postings are refused. */
+/** Totals are offset from this size on: a quarter of the turnover at which postings are refused. */
 const OFFSET_FROM_NANO_EUR = 2n ** 60n;
 
-/** Lowers the credit and debit of a system account by the smaller of them, once that is large. Balances stay. */
+/**
+ * Lowers the credit and debit of a system account by the smaller of them, once that is large. Balances are unchanged.
+ */
 function offsetSystemTotals(state: StateStore): void {
   for (let account = AGGREGATOR; account <= TREASURY; account++) {
     const { creditNanoEur: credit, debitNanoEur: debit } = state.systemBalance(account);

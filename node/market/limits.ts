@@ -19,7 +19,7 @@ export function meterLimitWh(memberCount: number): number {
   return Math.min(MAX_METER_WH, Math.floor(MAX_COMMUNITY_METER_WH / memberCount));
 }
 
-/** Orders and contracts that a member may have in a step. */
+/** The maximum number of orders and contracts per member and step. */
 function entriesOf({ orderQuota, contractQuota }: Pick<Params, 'orderQuota' | 'contractQuota'>): number {
   return Math.max(1, orderQuota) + contractQuota;
 }

@@ -26,7 +26,7 @@ const anyCentiC = fc.integer({ min: -MAX_TEMPERATURE_CENTI_C, max: MAX_TEMPERATU
 const report = fc.record({ price: anyPrice, centiC: anyCentiC });
 
 describe('oracles', () => {
-  it('cannot lie alone: each accepted value stays within the range of the honest reports', () => {
+  it('cannot be manipulated by one liar: each value stays within the range of honest reports', () => {
     fc.assert(
       fc.property(
         fc.array(report, { minLength: 2, maxLength: 4 }),
@@ -50,7 +50,7 @@ describe('oracles', () => {
     );
   });
 
-  it('are believed when two of three agree on a lie: only more honest reports prevent it', () => {
+  it('accept a false value if two of three report it', () => {
     const lie = { price: 9_000_000, centiC: 9000 };
     const honest = { price: 100_000, centiC: 2000 };
     expect(accepted([honest, lie, lie])).toMatchObject(lie);
@@ -119,7 +119,7 @@ describe('missing oracle reports', () => {
     }
   });
 
-  it('include steps with only two: three are needed, so the old values persist', () => {
+  it('include steps with only two reports, so the old values persist', () => {
     const seen = history(4, (step) => [3, 2, 1, 3][step]!);
     expect(seen.map(({ price, staleFlags }) => [price, staleFlags])).toEqual([
       [50_000, 0],

@@ -64,7 +64,7 @@ describe('observations', () => {
     }
   });
 
-  it('keep the result inside the honest range when one of three lies', () => {
+  it('keep the result inside the honest range when one of three is false', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer(), fc.integer(), (honest, alsoHonest, lie) => {
         const median = lowerMedian([honest, lie, alsoHonest]);

@@ -9,7 +9,7 @@ import { ACTION_KINDS } from './actions.ts';
 /** Largest reward or penalty per member and period: 10, times the currency scale. */
 export const MAX_POLICY_NANO_EUR = 10n ** 10n;
 
-/** The other side of each kind, and the sign of the change to the posting's own account. */
+/** The counterparty of each kind of posting, and the sign of the change to the posting's own account. */
 export const POSTING_FLOWS: Readonly<Record<PostingKind, { counterparty: number; sign: bigint }>> = {
   payment: { counterparty: TREASURY, sign: 1n },
   payout: { counterparty: TREASURY, sign: -1n },

@@ -19,7 +19,7 @@ export interface StepAuction {
   readonly rule: number;
 }
 
-/** A block usually clears the book that its prediction has just tried, so its last auction is reused. */
+/** A block usually clears the book that its prediction has just trial-cleared, so the last auction is reused. */
 const lastOfBlock = new WeakMap<BlockContext, { given: AuctionedStep; result: StepAuction }>();
 
 /** Does not change the state. Call it only in a block's market phases, in which no member joins. */

@@ -121,7 +121,7 @@ describe('the aggregator’s price', () => {
     }
   });
 
-  it('follows the reference price without bands, whatever else the tariff says', () => {
+  it('follows the reference price without bands, regardless of the other tariff terms', () => {
     const tariff = { networkMicroEurPerKwh: 7, vatBps: 2200, feedInMicroEurPerKwh: 9 };
     expect(pricesAt('2025-01-15T11:00:00Z', tariff)).toEqual({
       buyMicroEurPerKwh: 120_750,

@@ -41,7 +41,7 @@ describe('windows', () => {
     }
   });
 
-  it('the calendar runs at its own pace', () => {
+  it('the calendar advances by the nominal step length', () => {
     expect(calendarMs(genesis, 0)).toBe(genesis.params.calendarStartMs);
     expect(calendarMs(genesis, 24)).toBe(genesis.params.calendarStartMs + 86_400_000);
   });

@@ -24,7 +24,7 @@ export function commitWindow(genesis: Genesis, step: number): { fromMs: number; 
   return { fromMs, untilMs: untilMs - genesis.params.revealWindowMs };
 }
 
-/** When the order of a step, or the commitment to it, may be sent. */
+/** The window for sending a step's order, or the commitment to it. */
 export function sendWindow(genesis: Genesis, step: number): { fromMs: number; untilMs: number } {
   return genesis.params.sealedOrders ? commitWindow(genesis, step) : orderWindow(genesis, step);
 }

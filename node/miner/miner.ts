@@ -48,7 +48,7 @@ export interface MinerOptions {
 export interface MinerStats {
   /** Between `start` and `stop`. */
   readonly running: boolean;
-  /** Hashes really performed since this miner was created, across restarts of its worker. */
+  /** Hashes actually performed since this miner was created, across restarts of its worker. */
   readonly hashesTotal: number;
   /** Measured over about the last 10 s, idle times included. */
   readonly hashesPerSecond: number;
@@ -148,7 +148,7 @@ async function start(state: MinerState): Promise<void> {
   try {
     await state.supervisor.start();
   } catch (error) {
-    // A stop and a second start may have come in between.
+    // The miner may have been stopped and restarted meanwhile.
     if (state.refreshTimer === timer) stopTimer(state);
     throw error;
   }
@@ -220,7 +220,7 @@ function timestampNow(job: MiningJob, { now }: MinerOptions): number {
 function workerJob(active: ActiveJob, options: MinerOptions): WorkerJob {
   const { job, generation, target } = active;
   const timestampMs = timestampNow(job, options);
-  // Copies: posting a view would clone the whole buffer behind it.
+  // Post copies: posting a view would clone its whole underlying buffer.
   const bodyRoot = Uint8Array.from(job.rootAt(timestampMs));
   const nonceStart = Uint8Array.from(options.randomBytes(32));
   assert(bodyRoot.length === 32 && nonceStart.length === 32, 'a body root and a nonce have 32 bytes');

@@ -2,7 +2,7 @@ import type { FoundMessage, WorkerJob } from './messages.ts';
 import { addToNonce, type Searcher } from './search.ts';
 import type { TokenBucket } from './token-bucket.ts';
 
-/** A search call blocks the worker's messages, so its length is steered into this range. */
+/** A search call blocks the worker's messages, so its duration is tuned to stay in this range. */
 const SHORT_CALL_MS = 5;
 const LONG_CALL_MS = 20;
 const MIN_CALL_HASHES = 512;

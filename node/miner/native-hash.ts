@@ -18,7 +18,7 @@ export interface BatchHasher {
 export const HASHER_NAMES: readonly HasherName[] = ['hashtree', 'as-sha256', 'node-crypto'];
 
 const LOADERS: Record<HasherName, () => Promise<HashInto>> = {
-  // Not a static import: the package is optional, and its absence must fail here and nowhere else.
+  // Not a static import: the package is optional, so a missing one must fail only here.
   hashtree: async () => {
     const native = createRequire(import.meta.url)('@chainsafe/hashtree') as { hashInto: HashInto };
     return native.hashInto;
@@ -51,7 +51,7 @@ export async function loadBatchHasher(only?: HasherName): Promise<BatchHasher> {
   });
 }
 
-/** The fallback that is always there: one `createHash` per 64-byte message. */
+/** The fallback that is always available: one `createHash` per 64-byte message. */
 export function hashWithNodeCrypto(input: Uint8Array, output: Uint8Array): void {
   if (input.length % 64 !== 0 || input.length !== 2 * output.length) {
     throw new RangeError(`${input.length} bytes in, ${output.length} out: not 64 in and 32 out per message`);

@@ -14,7 +14,7 @@ export interface SearchRequest {
 export interface SearchResult {
   /** The first hit in nonce order, or null when none of the nonces tried hits. */
   readonly nonce: Uint8Array | null;
-  /** Digests really computed: at most `maxHashes`, and including the rest of the batch that held the hit. */
+  /** Digests actually computed: at most `maxHashes`, and including the rest of the batch that held the hit. */
   readonly hashes: number;
 }
 
@@ -23,8 +23,8 @@ export interface Searcher {
 }
 
 /**
- * 32 KiB of messages and 16 KiB of digests: inside the second-level cache of any current core.
- * From 256 to 4 096 messages the rate differs by less than 2 %; below 64 the cost of the calls shows.
+ * 32 KiB of messages and 16 KiB of digests: inside the second-level cache of any current core. From 256 to 4 096
+ * messages the rate differs by less than 2 %; below 64 call overhead becomes noticeable.
  */
 export const DEFAULT_BATCH_SIZE = 512;
 
@@ -32,7 +32,7 @@ const MESSAGE_BYTES = 64;
 const DIGEST_BYTES = 32;
 const PREFIX_BYTES = 60;
 
-/** A proof-of-work search over buffers of its own; the result does not depend on hasher or batch size. */
+/** A proof-of-work search with its own buffers; the result does not depend on hasher or batch size. */
 export function createSearcher(hashInto: HashInto, batchSize: number = DEFAULT_BATCH_SIZE): Searcher {
   assert(Number.isInteger(batchSize) && batchSize > 0, 'batchSize is a positive integer');
   const input = new Uint8Array(batchSize * MESSAGE_BYTES);

@@ -28,7 +28,7 @@ let immediate: NodeJS.Immediate | null = null;
 let timer: NodeJS.Timeout | null = null;
 
 function schedule(delayMs: number): void {
-  // setImmediate lets messages in between two slices; a timer of 0 ms would idle for one.
+  // setImmediate lets messages be handled between slices; a 0 ms timer would idle for a millisecond.
   if (delayMs === 0) immediate = setImmediate(run);
   else timer = setTimeout(run, delayMs);
 }

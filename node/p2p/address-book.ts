@@ -20,7 +20,7 @@ export interface BookEntry {
 
 interface Entry extends BookEntry {
   peerId: string | null;
-  /** A peer of our chain was reached here, or advertised this as its own address. */
+  /** Whether a peer of our chain was reached at this address, or advertised it as its own. */
   known: boolean;
   failures: number;
   nextDialMs: number;
@@ -38,9 +38,9 @@ export interface AddressBook {
   own(peerId: string, addresses: readonly string[], fromLoopback: boolean): void;
   /** Records addresses of other peers that a peer shared; returns how many were new. */
   learn(addresses: readonly string[], fromLoopback: boolean): number;
-  /** The peer has stayed connected: its address is good. */
+  /** Marks the address as good, because the peer has stayed connected. */
   settle(peerId: string): void;
-  /** The peer belongs to another chain. */
+  /** Marks the peer as belonging to another chain. */
   foreign(peerId: string): void;
   remove(entry: BookEntry): void;
   share(limit: number, exceptPeerId: string, toLoopback: boolean): string[];

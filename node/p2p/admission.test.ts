@@ -79,7 +79,7 @@ test('without a handshake only the applicant protocol answers', async () => {
 test.each([
   ['a copy of the genesis', testMembership('x', both())],
   ['a longer chain but no genesis', { ...testMembership('x', both(), 9n), genesisBytes: bytesOf('guess') }],
-])('a stranger with %s is refused', async (_, membership) => {
+])('a non-member with %s is refused', async (_, membership) => {
   const a = await cluster.node({ membership: testMembership('a', both()) });
   const stranger = await cluster.node({ membership, seeds: [a.address()] });
   await until('refused', () => stranger.network.isRefused!());

@@ -74,7 +74,7 @@ function ownHello({ membership, node }: AdmissionState, connection: Connection):
   });
 }
 
-/** Records the peer's standing; false if it remains a stranger. */
+/** Records the peer's standing; false if it is not admitted. */
 function accept(state: AdmissionState, connection: Connection, hello: Hello | null): boolean {
   const { membership, node, settings } = state;
   const session = state.sessions.get(connection);

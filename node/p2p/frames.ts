@@ -58,7 +58,9 @@ export function asError(error: unknown): Error {
   return error instanceof Error ? error : new Error(`stream failed: ${String(error)}`);
 }
 
-/** Runs a task that obeys the signal; rejects with a `DeadlineError` after `timeoutMs` or when `stopping` fires. */
+/**
+ * Runs a task that honours the abort signal; rejects with a `DeadlineError` after `timeoutMs` or when `stopping` fires.
+ */
 export async function withDeadline<T>(
   timeoutMs: number,
   stopping: AbortSignal,

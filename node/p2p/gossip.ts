@@ -56,7 +56,7 @@ export function gossipService(options: {
       maxControlMessages: 64,
       maxPeerInfos: 16,
     },
-    // A busy machine responds late: one missed IWANT follow-up must not cost the link.
+    // A busy machine responds late: one missed IWANT follow-up must not drop the link.
     gossipsubIWantFollowupMs: 10_000,
     scoreParams: {
       appSpecificScore: (peerId) => -penalties.points(peerId),
@@ -67,7 +67,7 @@ export function gossipService(options: {
       behaviourPenaltyWeight: -1,
       behaviourPenaltyThreshold: 6,
     },
-    // Bad links end by the ban at 100 points, not by the graylist, because a ban logs its reason.
+    // Bad peers are dropped by the ban at 100 points, not by the graylist, because a ban logs its reason.
     scoreThresholds: { gossipThreshold: -40, publishThreshold: -60, graylistThreshold: -200 },
   });
   return (components) => service(components) as GossipRouter;

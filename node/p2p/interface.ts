@@ -65,7 +65,7 @@ export interface RequestOptions {
   /** From opening the stream to the last byte of the response. */
   timeoutMs: number;
   maxResponseBytes: number;
-  /** Where the peer may be dialled when no connection to it is open. */
+  /** Addresses to dial if no connection to the peer is open. */
   addresses?: readonly string[];
 }
 
@@ -102,7 +102,7 @@ export interface Network {
   peers(): PeerInfo[];
   meshPeers(topic: string): string[];
   bans(): Ban[];
-  /** Since `start`. */
+  /** Traffic since `start`. */
   traffic(): Traffic;
   /** Replaces the link policy and closes the connections that are now denied. */
   setLinkPolicy(policy: LinkPolicy): void;
@@ -145,7 +145,7 @@ export interface Membership {
 }
 
 export interface NetworkOptions {
-  /** As `generateIdentity` or `identityFromSeed` returned it. */
+  /** A key returned by `generateIdentity` or `identityFromSeed`. */
   privateKey: Uint8Array;
   /** `/ip4/127.0.0.1/tcp/PORT`; port 0 takes a free one. Null: the node only dials out. */
   listen: string | null;

@@ -25,13 +25,13 @@ describe('link rules', () => {
     expect(['a', 'b', 'c'].map((peer) => policy.shape!(peer)?.delayMs ?? null)).toEqual([null, 5, null]);
   });
 
-  it('match every peer with a star', () => {
+  it('match every peer with the * wildcard', () => {
     const policy = policyOf([rule({ peers: ['*'], swallow: true })]);
     expect(policy.shape!('anybody')).toEqual({ swallow: true, delayMs: 0, jitterMs: 0, bytesPerMs: null });
     expect(policy.denies('anybody', 'inbound')).toBe(false);
   });
 
-  it('add up', () => {
+  it('are combined', () => {
     const policy = policyOf([
       rule({ delayMs: 300, kbitPerSecond: 64 }),
       rule({ peers: ['*'], jitterMs: 20, kbitPerSecond: 8 }),

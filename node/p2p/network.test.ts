@@ -149,7 +149,7 @@ describe('gossip', () => {
 });
 
 describe('links', () => {
-  it('keeps chains apart', async () => {
+  it('does not connect nodes of different chains', async () => {
     const a = await cluster.node({ chain: 'one' });
     const b = await cluster.node({ chain: 'two', seeds: [a.address()] });
     const noticed = (node: TestNode) => node.logs.some(({ message }) => message === 'peer of another chain');
@@ -219,7 +219,7 @@ describe('links', () => {
     );
   });
 
-  it('closes links that a new policy denies, and heals when it allows them', async () => {
+  it('closes links that a new policy denies, and reconnects when it allows them', async () => {
     const a = await cluster.node();
     const b = await cluster.node({ seeds: [a.address()] });
     await until('linked', () => a.upPeers().length === 1 && b.upPeers().length === 1);

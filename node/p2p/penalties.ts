@@ -23,7 +23,9 @@ export interface Penalties {
   bans(): Ban[];
 }
 
-/** Penalty points that decay by one every 6 s, and bans of `banMs`; both bounded to 4 096 peers, oldest out. */
+/**
+ * Penalty points that decay by one every 6 s, and bans of `banMs`; both bounded to 4 096 peers, evicting the oldest.
+ */
 export function createPenalties(options: { now: () => number; banMs: number }): Penalties {
   const { now, banMs } = options;
   const scores = new Map<string, { points: number; sinceMs: number }>();

@@ -36,7 +36,7 @@ async function answerBytes(
   return (await from.network.request(to.network.peerId, 'echo', bytesOf('hi'), options)).length;
 }
 
-test('two nodes without a port talk through a relay, also after it restarts', async () => {
+test('two nodes without a port communicate through a relay, also after it restarts', async () => {
   const relay = await cluster.node(relayOptions());
   const [a, b] = await Promise.all([startHome('a', [relay]), startHome('b', [relay])]);
   for (let i = 0; i < 6; i++) expect(await answerBytes(a, b)).toBe(ANSWER_BYTES);

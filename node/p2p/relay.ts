@@ -19,7 +19,7 @@ const MIN_CIRCUIT_MS = 120_000;
 export interface RelayClient {
   /** Reserves a slot on each connected relay without one (a restart loses them). Closes surplus circuits. */
   maintain(): void;
-  /** Where this node can be reached through relays, seeds first. */
+  /** The relayed addresses of this node, seeds first. */
   addresses(): string[];
   dial(relayId: string, peerId: string): Promise<Connection>;
 }
@@ -155,7 +155,7 @@ async function openCircuit(
     relay = await node.dial(multiaddr(entry.address.text), { signal });
   }
   await admission.settled(relay);
-  // `node.dial` would queue behind a direct dial to the same peer, which a router lets time out.
+  // `node.dial` would queue behind a direct dial to the same peer, which times out if the peer is behind a router.
   return node.services.internals.transportManager.dial(
     relay.remoteAddr.encapsulate(`/p2p-circuit/p2p/${peerId}`),
     { signal, maxOutboundStreams: settings.maxConnections },

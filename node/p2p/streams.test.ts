@@ -126,7 +126,7 @@ describe('raw streams', () => {
     expect(scoreOf(b, a.network.peerId)).toBe(0);
   });
 
-  it('bans a peer that persists', async () => {
+  it('bans a peer that keeps misbehaving', async () => {
     const [a, b] = await pair({});
     const { peer, connection } = await cluster.raw(b);
     const peerId = peer.peerId.toString();

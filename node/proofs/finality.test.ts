@@ -134,7 +134,7 @@ describe('across miner changes', () => {
     expect(forge(invented, nodes)).toMatchObject(REFUSED);
   });
 
-  it('does not let a minority seat its own miners', () => {
+  it('does not let a minority add its own miners', () => {
     const seated = change(genesisNode, 3, { add: 11 });
     const alone = grow(seated, upTo(6), 30);
     expect(forge(seated, span(seated, alone))).toMatchObject({ final: false });

@@ -4,7 +4,7 @@ import type { Authorities, AuthorityChange } from './authority-types.ts';
 import type { StateStore } from './state-interface.ts';
 import type { Genesis, Miner } from './types.ts';
 
-/** Fewest miners of a community outside development. */
+/** Minimum number of miners outside development. */
 export const MIN_MINERS = 10;
 
 /** An absent key in a change, or a vacant oracle slot. */

@@ -149,7 +149,7 @@ describe('decode', () => {
     }
   });
 
-  it('is canonical for a state of the ring, too', () => {
+  it('is also canonical for a state with a step ring', () => {
     const bytesOf = encode(State, State.defaultValue());
     expect(decode(State, bytesOf)).toEqual(State.defaultValue());
     expect(decode(State, bytesOf.slice(1))).toBeNull();

@@ -90,7 +90,7 @@ function decodeShared<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
 
 function decodeUncached<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
   try {
-    // // The library's copies keep the input's class. No value may hold a Buffer, whose `slice` shares memory.
+    // The library's copies keep the input's class. No value may hold a Buffer, whose `slice` shares memory.
     const value = type.deserialize(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     return equalBytes(type.serialize(value), bytes) ? value : null;
   } catch {
@@ -129,7 +129,7 @@ export function decodeStoredHeader(bytes: Uint8Array, id: Uint8Array): SignedHea
   }
 }
 
-/** Root of what the signatures of a transaction cover. */
+/** The root of the data that a transaction's signatures cover. */
 export function bodyRoot(body: TransactionBody): Uint8Array {
   const known = bodyRoots.get(body);
   if (known !== undefined) return known;

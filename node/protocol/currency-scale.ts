@@ -1,4 +1,7 @@
-/** Limits that follow the size of a currency's unit. Amounts are never converted: they stay in micro- and nano-units. */
+/**
+ * Limits that scale with the value of a currency's unit. Amounts are never converted: they stay in micro- and
+ * nano-units.
+ */
 import type { Tariff } from './types.ts';
 
 export const MAX_CURRENCY_SCALE = 1000;

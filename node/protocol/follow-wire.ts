@@ -24,7 +24,7 @@ export const FollowRequest = new ContainerType(
   {
     /** The account whose transactions and state are requested; 2^32 - 1: none yet. */
     account: Uint32,
-    /** As in a request for headers. */
+    /** Same format as in a headers request. */
     locator: new ListCompositeType(Bytes32, MAX_LOCATOR),
     /** The tip that this peer last reported; zeros: none. The response waits a limited time for a new tip. */
     told: Bytes32,
@@ -65,7 +65,7 @@ const OwnTransactions = new ListCompositeType(ProvenTransaction, MAX_OWN);
 /** A peer's report on a block that another peer has already reported. */
 const Recheck = new ContainerType(
   {
-    /** 0: the block is not on its chain. */
+    /** 0 if the block is not on the peer's chain. */
     isKnown: Uint8,
     own: OwnTransactions,
   },

@@ -6,10 +6,10 @@ import { Uint32, Uint64 } from './ssz-basic.ts';
 export const MAX_ANNOUNCED_STEPS = 2880;
 
 const RATES = {
-  /** On metered import and export that was not shared. */
+  /** Charged on metered import and export that was not shared. */
   importLevyMicroEurPerKwh: Uint32,
   exportLevyMicroEurPerKwh: Uint32,
-  /** To each member on its own shared energy, imported or exported. */
+  /** Paid to each member on its own shared energy, imported or exported. */
   sharedRewardMicroEurPerKwh: Uint32,
 };
 
@@ -23,7 +23,7 @@ export const AnnouncePayload = new ContainerType(
   { typeName: 'AnnouncePayload' },
 );
 
-/** The highest levies announced since a member's last reading, and what it has paid on estimates since then. */
+/** The highest levies announced since a member's last reading, and the amount it has paid on estimates since then. */
 const OpenLevy = new ContainerNodeStructType(
   { member: Uint32, importLevyMicroEurPerKwh: Uint32, exportLevyMicroEurPerKwh: Uint32, paidNanoEur: Uint64 },
   { typeName: 'OpenLevy' },
@@ -31,9 +31,9 @@ const OpenLevy = new ContainerNodeStructType(
 
 export const IncentiveState = new ContainerType(
   {
-    /** Of steps that are not settled, ascending. */
+    /** Announcements for unsettled steps, in ascending order. */
     announced: new ListCompositeType(AnnouncedStep, 4096),
-    /** By ascending member. */
+    /** Sorted by member, ascending. */
     openLevies: new ListCompositeType(OpenLevy, 65_536),
   },
   { typeName: 'IncentiveState' },

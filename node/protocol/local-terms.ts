@@ -18,7 +18,7 @@ const LocalCalendar = new ContainerType(
   {
     /** IANA name in ASCII. No rule looks it up. */
     timeZone: new ByteListType(64),
-    /** Ascending. The first also applies before its instant, the last for ever. */
+    /** In ascending order. The first also applies before its instant, and the last applies indefinitely. */
     offsets: new ListCompositeType(UtcOffset, 128),
     /** Local days since 1970-01-01, ascending; priced as Sundays. */
     holidays: new ListBasicType(Uint32, 1024),

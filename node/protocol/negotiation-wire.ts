@@ -82,7 +82,7 @@ export function signFrame(genesisRoot: Uint8Array, signer: Signer, body: FrameBo
   return { body, signature: signer.sign(message) };
 }
 
-/** Whether the account's key signed it. */
+/** Whether the intent is signed by the account's key. */
 export function verifyIntent(
   verifier: Verifier,
   given: { genesisRoot: Uint8Array; publicKey: Uint8Array; intent: SignedIntent },

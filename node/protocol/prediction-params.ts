@@ -5,7 +5,7 @@ import { Int32, Uint8, Uint16 } from './ssz-basic.ts';
 
 /** Steps that a prediction looks ahead. */
 export const PREDICTION_STEPS = 24;
-/** Rows of the window of past steps, at most. */
+/** Maximum number of rows in the window of past steps. */
 export const MAX_PRICE_ROWS = 2048;
 /** Forecasts kept until their targets are settled, in a ring: slot = first target mod 64. */
 export const FORECAST_RING = 64;

@@ -110,7 +110,7 @@ export interface ProvenHeader {
 
 interface ProvenKey {
   publicKey: Uint8Array;
-  /** Of a key that a header at `height` introduced. */
+  /** Set if the key was introduced by a header at `height`. */
   later?: { height: number; vouchedBy: number };
 }
 
@@ -218,7 +218,7 @@ function checkAuthor(
   return key ?? failure('signature', `${where}.signature`, `${name} did not sign this header`);
 }
 
-/** Here a later key rests on the signature of one miner. */
+/** On this path, a key added after genesis is backed by only one miner's signature. */
 function addLaterKeys(
   file: ProofFile,
   keys: Map<number, ProvenKey[]>,

@@ -36,7 +36,7 @@ export interface FinalityProof {
 
 export interface ProofEntry {
   subject: ProofSubject;
-  /** Height of the header that it leads to. */
+  /** Height of the header that the proof leads to. */
   height: number;
   gindex: bigint;
   /** SSZ bytes of the subject. */

@@ -82,7 +82,7 @@ const Sharing = new ContainerType(
     correctionMicroEurPerKwh: Int32,
     /** Paid to the network operator on energy from members. */
     chargesNanoEur: Uint64,
-    /** From the fund, on `deliveredWh` and on a consumer's `sharedWh`. */
+    /** Paid from the fund on `deliveredWh` and on a consumer's `sharedWh`. */
     bonusNanoEur: Uint64,
     incentiveNanoEur: Uint64,
     /** Loss protection: received from and paid to trading partners. */
@@ -115,7 +115,7 @@ export const SettlementLine = extensible(
   },
   {
     sharing: Sharing,
-    /** Only where an announced rate applied to the member. */
+    /** Present only if an announced rate applied to the member. */
     incentives: SettledIncentives,
   },
   { typeName: 'SettlementLine' },
@@ -166,7 +166,7 @@ export const Prediction = new ContainerType(
     member: Uint32,
     firstTargetStep: Uint32,
     pricesMicroEurPerKwh: new ListBasicType(Int32, PREDICTION_STEPS),
-    /** 10 000 less the measured error of this horizon. */
+    /** 10 000 minus the measured error at this horizon. */
     confidencesBps: new ListBasicType(Uint16, PREDICTION_STEPS),
     /** In the order of `FACTOR_NAMES`; the community's price factors refer to the first target. */
     factorsBps: new ListBasicType(Uint32, 16),
@@ -175,7 +175,7 @@ export const Prediction = new ContainerType(
   { typeName: 'Prediction' },
 );
 
-/** The first target's order book, cleared on trial, and the deviations of the settled step. */
+/** The result of a trial clearing of the first target's order book, and the deviations of the settled step. */
 const BookOutlook = new ContainerType(
   {
     /** Eligible orders and contracts. */

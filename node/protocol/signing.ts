@@ -59,8 +59,8 @@ export function cachedMessage(signed: object, genesisRoot: Uint8Array, make: () 
 }
 
 /**
- * Encodings of the eight points of small order (y only; the sign bit is ignored), canonical and not: with such an R or
- * key the libraries disagree, so they are refused before any library is asked (Chalkias, Garillot, Nikolaenko 2020).
+ * Encodings of the eight points of small order (y only; the sign bit is ignored), canonical and not: libraries disagree
+ * on such an R or key, so these are rejected before any library is called (Chalkias, Garillot, Nikolaenko 2020).
  */
 const SMALL_ORDER = [
   '0000000000000000000000000000000000000000000000000000000000000000',

@@ -68,7 +68,7 @@ function writeBook(tree: StateStore, { step, ...book }: Book): void {
 }
 
 export function bufferedBooks(tree: StateStore, flushes: (() => void)[]) {
-  /** By slot of the ring. A book that was written owns its slot, as in the tree. */
+  /** Indexed by ring slot. A book that was written owns its slot, as in the tree. */
   const owners = new Array<Book | undefined>(STEP_RING).fill(undefined);
   flushes.push(() => {
     for (const book of owners) {

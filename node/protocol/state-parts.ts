@@ -82,7 +82,7 @@ function placesOf({ account, steps }: StateScope, layout: Layout): Place[] {
   return places;
 }
 
-/** The parts of a state; the members are left out where their root is the one given. */
+/** Extracts the parts of a state, omitting the members if their root equals the given one. */
 export function exportStateParts(
   tree: Node,
   scope: StateScope,
@@ -112,7 +112,7 @@ export interface KnownMembers {
 export interface ProvenParts {
   readonly tree: Node;
   readonly members: KnownMembers;
-  /** Undefined: not among the parts. */
+  /** Returns undefined if the path is not among the parts. */
   get<V>(...path: (string | number)[]): V | undefined;
 }
 
@@ -169,7 +169,7 @@ export function accountParts(
   const value = parts.get<Account>('accounts', account);
   const chunk = parts.get<Uint8Array>('reservedNanoEur', account);
   if (value === undefined || chunk === undefined) return null;
-  // Four to a chunk.
+  // Four values are packed into each chunk.
   const reservedNanoEur = new DataView(chunk.buffer, chunk.byteOffset).getBigUint64(8 * (account % 4), true);
   return { account: value, reservedNanoEur };
 }

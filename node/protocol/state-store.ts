@@ -55,7 +55,7 @@ export type InitialState = Omit<
 };
 
 export function createStateStore(initial: InitialState): StateStore {
-  // // Reuses the default's shared nodes: the empty step books are one tree, hashed once.
+  // Reuses the default's shared nodes: the empty step books are one tree, hashed once.
   const view = FullState.getViewDU(State.defaultViewDU().node);
   view.genesisRoot = new Uint8Array(initial.genesisRoot);
   view.market = MarketScalars.toViewDU(own(initial.market));
@@ -269,7 +269,7 @@ function governance(view: StateView, known: Known): GovernanceMethods {
       view.miners = Miners.toViewDU(miners.map(own));
     },
     minersRoot() {
-      // // Uses the tree, whose nodes cache their hashes: the miner set rarely changes.
+      // Uses the tree, whose nodes cache their hashes: the miner set rarely changes.
       const { miners } = view;
       miners.commit();
       return miners.hashTreeRoot();

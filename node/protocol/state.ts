@@ -158,7 +158,7 @@ export const PendingChange = new ContainerNodeStructType(
   { typeName: 'PendingChange' },
 );
 
-/** Offences kept per miner; more would add no information. */
+/** Maximum offences recorded per miner; more would add no information. */
 export const MAX_OFFENCES_PER_MINER = 8;
 /** A proven equivocation: two blocks by one author on the same parent. */
 export const Offence = new ContainerNodeStructType(

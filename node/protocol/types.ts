@@ -31,7 +31,7 @@ export const MAX_MEMBERS = 65_536;
 export const MAX_MINERS = 1024;
 export const MAX_STEP_ENTRIES = 8192;
 export const MAX_ZONES = 32;
-/** Signatures of one transaction: two parties of a contract, or a quorum of regulators. */
+/** Maximum signatures per transaction: both parties of a contract, or a quorum of regulators. */
 export const MAX_SIGNATURES = 4;
 /** Open steps kept in the state, in a ring: slot = step mod 64. */
 export const STEP_RING = 64;
@@ -113,7 +113,7 @@ export const TariffBand = new ContainerNodeStructType(
     /** Bit 0 Monday .. bit 6 Sunday. */
     weekdays: Uint8,
     fromMinute: Uint16,
-    /** Not included; at most 1440. */
+    /** Exclusive; at most 1440. */
     untilMinute: Uint16,
     energyMicroEurPerKwh: Uint32,
   },
@@ -133,7 +133,7 @@ export const SharingTerms = new ContainerType(
     networkMicroEurPerKwh: Uint32,
     leviesMicroEurPerKwh: Uint32,
     vatBps: Uint16,
-    /** Limits penalties and losses on undelivered energy to what a member has saved so far. */
+    /** Limits penalties and losses on undelivered energy to a member's savings so far. */
     lossProtection: new BooleanType(),
     /** The fund refunds its balance above this amount once a day. */
     fundReserveNanoEur: Uint64,
@@ -146,7 +146,7 @@ export const Tariff = extensible(
   {
     /** The first band containing a step's start applies. No bands: the reference price and the aggregator's margin. */
     bands: new ListCompositeType(TariffBand, 16),
-    /** Per kWh from the aggregator, on top of the band: network charge and levies; then VAT on all of it. */
+    /** Network charge and levies per kWh from the aggregator, added to the band price; VAT applies to the total. */
     networkMicroEurPerKwh: Uint32,
     leviesMicroEurPerKwh: Uint32,
     vatBps: Uint16,
@@ -200,7 +200,7 @@ export const Params = new ContainerType(
     clearingRule: Uint8,
     /** Contracts per member, side and step. */
     contractQuota: Uint16,
-    /** Fewer members than this on a side of a step's book: the posted mid-market rate instead of the rule; 0: never. */
+    /** If a side of a step's book has fewer members, the posted mid-market rate replaces the rule; 0 disables this. */
     thinMarketMembers: Uint8,
     sealedOrders: new BooleanType(),
     /** Length of the reveal window at the end of the order window; 0 without sealed orders. */
@@ -218,7 +218,7 @@ export const Params = new ContainerType(
     defaultTemperatureCentiC: Int32,
     /** Steps after which the default replaces the last accepted observation. */
     observationMaxAgeSteps: Uint16,
-    /** Where the reference price comes from: 0 the oracles' median, 1 the chain's own forecast of it. */
+    /** Source of the reference price: 0 the oracles' median, 1 the chain's own forecast of it. */
     referencePrice: Uint8,
     prediction: PredictionParams,
   },

@@ -30,7 +30,7 @@ describe('units', () => {
     expect(ceilDiv(dividend, divisor)).toBe(ceiling);
   });
 
-  it('scale prices up for the payer, negative ones too', () => {
+  it('scale prices rounding up, including negative ones', () => {
     expect(scalePriceUp(100_001, 10_500)).toBe(105_002);
     expect(scalePriceUp(-100_001, 10_500)).toBe(-105_001);
     expect(scalePriceUp(100_000, 10_000)).toBe(100_000);

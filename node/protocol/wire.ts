@@ -46,7 +46,7 @@ export const SnapshotRequest = new ContainerType(
   { blockId: Bytes32, offset: Uint32 },
   { typeName: 'SnapshotRequest' },
 );
-/** `size` of the whole state, 0 where the sender does not have it; the part is full unless it is the last. */
+/** `size` is that of the whole state, or 0 if the sender does not have it. Only the last part may be short. */
 export const SnapshotAnswer = new ContainerType(
   { size: Uint32, part: new ByteListType(SNAPSHOT_PART_BYTES) },
   { typeName: 'SnapshotAnswer' },

@@ -9,7 +9,7 @@ import { kwhText, moneyText } from './format.ts';
 export interface Outcome {
   /** The stand-alone cost runs each home's planner against its supplier's tariff, or prices the metered flows. */
   basis: 'own-home' | 'metered';
-  /** From sharing: stand-alone cost minus cost plus incentive. */
+  /** Saving from sharing: stand-alone cost minus cost plus incentive. */
   savingsNanoEur: string;
   costNanoEur: string;
   standAloneCostNanoEur: string;
@@ -98,7 +98,7 @@ export function outcomeSentences(outcome: Outcome | null): string[] {
     );
   }
   if (isNegative(fund)) sentences.push(`This includes ${amount(fund)} from the fund's grant.`);
-  // Refunds leave less than 1 nanoEUR per member behind.
+  // Refunds leave a remainder of less than 1 nanoEUR per member.
   else if (amount(fund) !== amount('0')) sentences.push(`Not counted: the fund gained ${amount(fund)}.`);
   if (stored !== 0) {
     sentences.push(

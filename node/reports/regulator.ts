@@ -1,4 +1,4 @@
-/** The regulator's payments in a run, and what its policy changed. */
+/** The regulator's payments in a run, and the effect of its policy. */
 import {
   addPayments,
   type CommunityFlows,
@@ -57,7 +57,7 @@ export function regulatorReportOf(run: {
 
 const CENT_NANO_EUR = 10_000_000;
 
-/** Amounts below a cent keep four decimals, so that a small payment does not read as none. */
+/** Amounts below a cent keep four decimals, so that a small payment is not shown as zero. */
 function amountText(nanoEur: string | number): string {
   const amount = Number(nanoEur);
   return (amount / 1e9).toFixed(amount !== 0 && Math.abs(amount) < CENT_NANO_EUR ? 4 : 2);

@@ -59,7 +59,7 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
     const text = JSON.stringify(body);
     const target = { url: options.url, headers, timeoutMs };
     const first = await exchange({ ...target, agent }, text);
-    // On a new connection: the other idle ones have probably been closed too.
+    // Retry on a new connection: the other idle ones have probably been closed too.
     return first === RETRY ? exchange({ ...target, agent: false }, text) : first;
   };
   const callAny = async (method: string, params?: unknown): Promise<unknown> => {

@@ -79,7 +79,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
       const reserved = entries.map((entry) => (batch ? refusalBytes(entry, limits) : 0));
       let free = limits.maxResponseBytes - reserved.reduce((sum, bytes) => sum + bytes + 1, batch ? 1 : -1);
       let isFull = false;
-      // Run sequentially, so that a batch loads the node no more at a time than a single request.
+      // Run sequentially, so that a batch puts no more concurrent load on the node than a single request.
       for (const [index, entry] of entries.entries()) {
         const room = free + reserved[index]!;
         let next: string | null;

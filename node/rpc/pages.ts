@@ -42,7 +42,7 @@ interface Page {
   gzip: Buffer;
   etag: string;
   type: string;
-  /** Names with a hash of their content never change. */
+  /** Files with a content hash in their name never change. */
   immutable: boolean;
 }
 

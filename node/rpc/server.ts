@@ -21,7 +21,7 @@ import { createToken, type Token } from './token.ts';
 export interface RpcServerOptions {
   /** 127.0.0.1, ::1 or localhost; any other address needs `insecureNonLoopback`. */
   host: string;
-  /** 0 takes a free one. */
+  /** 0 selects a free port. */
   port: number;
   /** Path of the write token's file while the server runs. */
   tokenPath: string;

@@ -51,7 +51,7 @@ interface Subscription {
   readonly id: string;
   readonly topic: Topic;
   readonly fromHeight: number | null;
-  /** Events that came before this subscription went live; null: it is live. */
+  /** Events queued before this subscription went live; null once it is live. */
   waiting: { data: unknown; text: string }[] | null;
   seq: number;
   dropped: number;
@@ -165,7 +165,7 @@ export function createSessions(options: SessionsOptions): Sessions {
 
 type Drop = (subscription: Subscription) => void;
 
-/** Handles the queue of a client, one message after the other. */
+/** Handles a client's queued messages sequentially. */
 async function work(session: Session, options: SessionsOptions, drop: Drop): Promise<void> {
   if (session.busy) return;
   session.busy = true;

@@ -51,7 +51,7 @@ export interface NodeAccess {
   readonly signer: Signer | null;
   /** Absent: the community takes open orders. */
   readonly sealed?: SealedOrders | undefined;
-  /** Times that the household's agent failed since the start. */
+  /** Number of agent failures since the start. */
   agentFailures(): number;
   /** The member's newest reading transaction since the start. */
   readonly lastReading?: () => SubmittedReading | null;

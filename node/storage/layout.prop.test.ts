@@ -51,7 +51,7 @@ describe('layout', () => {
     expect(parseKey(metaKey('x'.repeat(64)))).toEqual({ family: 'meta', name: 'x'.repeat(64) });
   });
 
-  it('parses nothing else as a key', () => {
+  it('rejects all other keys', () => {
     const id = new Uint8Array(32);
     const built = [tipKey(), addressesKey(), blockKey(1, id), receiptsKey(id)];
     for (const key of built) {

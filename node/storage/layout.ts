@@ -153,7 +153,7 @@ export function heightOfIdKey(blockId: Uint8Array): Uint8Array {
   return Uint8Array.of(FAMILIES.height.prefix, ...blockId.subarray(-8));
 }
 
-/** Far apart, so that one corrupt table block cannot take both. */
+/** The keys are far apart, so that one corrupt table block cannot destroy both. */
 export function archiveKeys(): Uint8Array[] {
   return [Uint8Array.of(FAMILIES.archive.prefix), metaKey('archive')];
 }
@@ -209,7 +209,7 @@ export function parseKey(key: Uint8Array): ParsedKey | null {
   if (key.length !== idAt + ID_BYTES) return null;
   const id = Uint8Array.prototype.slice.call(key, idAt);
   if (shape === 'id') return { family, id } as ParsedKey;
-  // // Startup parses every key, so read the big-endian u32 without allocating a DataView.
+  // Startup parses every key, so read the big-endian u32 without allocating a DataView.
   const height = key[1]! * 0x100_0000 + ((key[2]! << 16) | (key[3]! << 8) | key[4]!);
   return { family, height, id } as ParsedKey;
 }

@@ -8,8 +8,8 @@ const BOUND_BYTES = 8;
 
 export interface CompactionOptions {
   /**
-   * Runs a task while no write does; false if it was not run. After a failed write, LevelDB 1.20 returns from a manual
-   * compaction while its background thread still uses the caller's state, and the process crashes.
+   * Runs a task while no write is in progress; false if it was not run. After a failed write, LevelDB 1.20 returns from
+   * a manual compaction while its background thread still uses the caller's state, and the process crashes.
    */
   readonly betweenWrites: (task: () => Promise<void>) => Promise<boolean>;
   readonly sliceBytes?: number | undefined;

@@ -1,4 +1,4 @@
-/** Reads from a LevelDB MANIFEST which write-ahead log it expects. LevelDB verifies the checksums itself. */
+/** Reads the number of the expected write-ahead log from a LevelDB MANIFEST. LevelDB verifies the checksums itself. */
 import { readVarint } from './varint.ts';
 
 // Blocks of 32 KiB hold fragments of records: `CRC u32, length u16 LE, type u8, data`.

@@ -38,7 +38,7 @@ export async function openGuardedDb(
   const root = await prepareFolder(dir, foldersOf);
   if (openFolders.has(root)) throw lockedError(dir);
   openFolders.add(root);
-  // // In closing order: the lock is last.
+  // In closing order: the lock is last.
   const closers: (() => Promise<void>)[] = [];
   async function release(): Promise<void> {
     for (const close of closers) await close();

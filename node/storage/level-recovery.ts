@@ -12,7 +12,7 @@ const LOG_NAME = /^\d+\.log$/;
 const SEAL = 0xff;
 const BATCH_BYTES = 1024 * 1024;
 
-/** Where one store keeps its files; recovery runs only while `lock` is held. */
+/** The folders of one store. Recovery runs only while `lock` is held. */
 export type StoreFolders = {
   /** The LevelDB. */
   data: string;
@@ -20,9 +20,9 @@ export type StoreFolders = {
   lock: string;
   /** A LevelDB being built to replace a damaged one. */
   rebuilt: string;
-  /** The damaged one, between its replacement and its removal. */
+  /** The damaged database, between its replacement and its removal. */
   damaged: string;
-  /** An unused path at which to keep the damaged one instead of removing it, for data that no peer has. */
+  /** If set, the damaged database is kept at this unused path instead of being removed. For data that no peer has. */
   keepDamagedAs?: () => string;
   /** Picks the tables that are checked first; the others are read only if one of these is damaged. Default: all. */
   selectTables?: (paths: readonly string[]) => Promise<string[]>;
@@ -218,7 +218,7 @@ async function copyReadable(source: Db, target: Db): Promise<void> {
       bytes = 0;
     }
   } catch (error) {
-    if (!isCorruption(error)) throw error; // // the sealed blocks, already recorded
+    if (!isCorruption(error)) throw error; // the sealed blocks, already recorded
   }
   await writeBatch(target, batch, { sync: true });
 }

@@ -90,7 +90,7 @@ function createQueue() {
   let last: Promise<unknown> = Promise.resolve();
   return <T>(task: () => Promise<T>): Promise<T> => {
     const done = last.then(task);
-    last = done.catch(() => null); // // the task's caller receives the error
+    last = done.catch(() => null); // the task's caller receives the error
     return done;
   };
 }
@@ -109,7 +109,7 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
     try {
       await writeBatch(db, batch, { sync });
     } catch (error) {
-      // // LevelDB would append after a half-written record and lose those writes at the next start.
+      // LevelDB would append after a half-written record and lose those writes at the next start.
       if (isCorruption(error)) onDamage();
       failure = storeError(error, dir);
       log.warn({ dir, code: failure.code }, 'write failed; the store rejects further writes');

@@ -21,7 +21,7 @@ export async function openDb(dir: string): Promise<Db> {
   const db: Db = new Level(dir, {
     keyEncoding: 'view',
     valueEncoding: 'view',
-    // // One damaged compressed block loses all its records; ids and signatures hardly compress.
+    // One damaged compressed block loses all its records; ids and signatures hardly compress.
     compression: false,
     // LevelDB maps every open table into memory. These are its minimums: 64 open tables of 1 MiB.
     maxOpenFiles: 74,

@@ -153,8 +153,8 @@ describe('a full disk', () => {
   });
 });
 
-describe('no retry', () => {
-  it('follows any other failure, immediate or while waiting', async () => {
+describe('a write is not retried', () => {
+  it('after any other failure, immediate or while waiting', async () => {
     const disk = createDisk();
     const { store, heard } = patient(disk);
     disk.failure = 'EIO';
@@ -178,7 +178,7 @@ describe('no retry', () => {
     expect(second.order).toEqual(['03']);
   });
 
-  it('happens once the process is shutting down', async () => {
+  it('once the process is shutting down', async () => {
     const disk = createDisk();
     const { store } = patient(disk);
     disk.failure = 'ENOSPC';

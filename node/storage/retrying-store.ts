@@ -230,7 +230,7 @@ function afterRealTime(delayMs: number, action: () => void): () => void {
 async function retryIfSpace(state: RetryState): Promise<void> {
   try {
     const held = state.queue.reduce((sum, { bytes }) => sum + bytes, 0);
-    // // Every in-flight write must settle before the store is closed; the failed ones are retried.
+    // Every in-flight write must settle before the store is closed; the failed ones are retried.
     if (state.inFlight > 0 || !(await state.parts.hasSpace(2 * held))) return scheduleRetry(state);
     state.reopening = reopen(state);
     await state.reopening;
@@ -263,7 +263,7 @@ async function flushQueue(state: RetryState): Promise<void> {
 /** The open store for a read; waits for a reopening in progress. */
 async function readable(state: RetryState): Promise<Store> {
   if (state.closing !== null) throw closedError();
-  await state.reopening?.catch(() => null); // // a failure is reported by the null check below
+  await state.reopening?.catch(() => null); // a failure is reported by the null check below
   if (state.store === null) throw state.cause ?? closedError();
   return state.store;
 }
@@ -289,7 +289,7 @@ export async function folderHasSpace(dir: string, bytes: number): Promise<boolea
   try {
     const { bavail, bsize } = await statfs(dir);
     if (bavail * bsize < needed) return false;
-    // // Quotas and process limits are detected only by writing.
+    // Quotas and process limits are detected only by writing.
     const file = await open(path, 'w');
     try {
       await file.writeFile(new Uint8Array(needed));

@@ -55,7 +55,7 @@ const BY_MESSAGE: readonly (readonly [RegExp, Kind])[] = [
   [/permission denied|not permitted|read-only file system/i, NO_PERMISSION],
   [/not a directory/i, NOT_A_FOLDER],
   [/too many open files/i, TOO_MANY_FILES],
-  // // A truncated table.
+  // A truncated table.
   [/\.(ldb|sst): invalid argument/i, DAMAGED],
   [/no such file/i, DAMAGED],
 ];

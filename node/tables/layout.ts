@@ -61,7 +61,7 @@ function headerRows(above: readonly Row[], dateColumn: number): Row[] {
   const [last, before] = (uncommented.length > 0 ? uncommented : wide).toReversed();
   if (last === undefined) return [];
   const label = textAt(last, dateColumn);
-  // A first row with a broken date must not pass for the header. pandas names a lone column `0`.
+  // A first row with a broken date must not be mistaken for the header. pandas names a lone column `0`.
   const hasData =
     hasValue(last, dateColumn) &&
     (DATE_LIKE.test(label) ||

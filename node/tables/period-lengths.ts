@@ -1,4 +1,4 @@
-/** Infers period lengths from start times alone, telling a change of resolution from missing rows. */
+/** Infers period lengths from start times alone, distinguishing a change of resolution from missing rows. */
 import { HOUR_MS, QUARTER_MS } from '../util/time.ts';
 
 /** A resolution holds for whole days, the shortest of which has 23 hours. */

@@ -64,7 +64,7 @@ function readCells({ rows }: Table, columns: TimeColumns): TimeCell[] {
 
 function timeZoneOf(table: Table, columns: TimeColumns, localRow: Row, usual: string | undefined): string {
   const names = [columns.clock, columns.hour, columns.date].map((column) => table.names[column] ?? '');
-  // A zone beside a time of day, as in "exported 14:05 UTC", is about that time only.
+  // A zone beside a time of day, as in "exported 14:05 UTC", applies only to that time.
   const titles = table.titles.filter((title) => !/(?<![+\d-])\d\d?:\d\d/.test(title));
   const timeZone = [...names, ...titles].map(timeZoneNamedIn).find(Boolean) ?? usual;
   if (timeZone !== undefined) return timeZone;
@@ -150,7 +150,7 @@ function stampedPeriods(cells: readonly TimeCell[], order: DateOrder, marksEnd: 
 
 /**
  * `given` holds the user's choices, which override headings; `usual` the conventions of a recognized format, which
- * headings override. A UTC offset in a cell always counts. Throws TableError.
+ * headings override. A UTC offset in a cell always takes precedence. Throws TableError.
  */
 export function readTimeAxis(
   table: Table,

@@ -24,7 +24,7 @@ export class WattmeshError extends Error {
   }
 }
 
-/** Throws on a violated invariant; nothing catches it below the process boundary. */
+/** Throws on a violated invariant; it is caught only at the process boundary. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${message}`);
 }

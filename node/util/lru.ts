@@ -8,7 +8,7 @@ export interface Lru<K, V> {
 /** `max` >= 1 entries. */
 export function createLru<K, V>(max: number): Lru<K, V> {
   const entries = new Map<K, V>();
-  // // Reuse the iterator: a new one would scan every entry deleted since the map last grew. Renew it periodically: an
+  // Reuse the iterator: a new one would scan every entry deleted since the map last grew. Renew it periodically: an
   // idle one retains every hash table that the map has since replaced.
   let oldest = entries.keys();
   let puts = 0;

@@ -21,7 +21,7 @@ export function createRng(seed: bigint): Rng {
   }
   const rotl = (v: number, k: number) => (v << k) | (v >>> (32 - k));
   const nextUint32 = (): number => {
-    // // Read by index: destructuring uses an iterator, and every message draws several numbers.
+    // Read by index: destructuring uses an iterator, and every message draws several numbers.
     const s0 = state[0]!;
     const s1 = state[1]!;
     const s2 = state[2]! ^ s0;

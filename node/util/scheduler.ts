@@ -122,7 +122,7 @@ export function createScheduler(startMs = 0): Scheduler {
     runNext,
     runUntil(limitMs) {
       while (runNext(limitMs)) {
-        // Everything due until the limit, in order.
+        // Runs all actions that are due by the limit, in order.
       }
       nowMs = Math.max(nowMs, limitMs);
     },

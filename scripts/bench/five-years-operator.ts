@@ -26,7 +26,7 @@ type Action = (state: StateStore, step: number) => TransactionBody | null;
 export interface Operator {
   /** At most one transaction; call after every block. */
   transactions(state: StateStore, clockMs: number): TransactionBody[];
-  /** Payments less payouts: the balance of the community's bank account. */
+  /** Payments minus payouts: the balance of the community's bank account. */
   bankNanoEur(): bigint;
 }
 

@@ -7,7 +7,7 @@ export interface Panel {
   /** PromQL by legend. */
   queries: readonly (readonly [legend: string, expression: string])[];
   unit: string;
-  /** Columns of 24. */
+  /** Width in grid columns, out of 24. */
   width: number;
   kind?: 'stat';
 }
@@ -181,7 +181,7 @@ const COLUMNS = 24;
 const HEIGHT = { stat: 4, graph: 8 };
 const SOURCE = { type: 'prometheus', uid: 'prometheus' };
 
-/** Panels from left to right, a new row where one does not fit. */
+/** Lays out panels from left to right, starting a new row when one does not fit. */
 function placed(): object[] {
   let [x, y, rowHeight] = [0, 0, 0];
   return PANELS.map(({ title, text, queries, unit, width, kind }, id) => {
@@ -225,6 +225,6 @@ export function dashboardFile(): string {
     time: { from: 'now-15m', to: 'now' },
     panels: placed(),
   };
-  // Lists of one word on one line, as the project's formatter leaves them.
+  // Keep single-item lists on one line, as the project's formatter does.
   return `${JSON.stringify(dashboard, null, 2).replace(/\[\n\s+("[^"\n]*")\n\s+\]/g, '[$1]')}\n`;
 }

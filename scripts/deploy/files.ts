@@ -1,4 +1,6 @@
-/** The Compose files of a community, made from its preset: nodes, simulated meters, broker, Prometheus and Grafana. */
+/**
+ * The Compose files of a community, generated from its preset: nodes, simulated meters, broker, Prometheus and Grafana.
+ */
 import { createManifest } from '../../node/community/manifest.ts';
 import { dashboardFile } from './dashboard.ts';
 import { type Yaml, yamlText } from './yaml.ts';
@@ -152,7 +154,7 @@ function composeFile(options: ComposeOptions, names: readonly string[]): Record<
       'grafana-provider': { file: './grafana-provider.yml' },
       'grafana-dashboard': { file: './grafana-dashboard.json' },
     },
-    // One each: no two services share one.
+    // Each service gets its own; none is shared.
     volumes: Object.fromEntries(volumes.map((name) => [name, {}])),
   };
 }
@@ -167,7 +169,7 @@ max_queued_messages 100000
 log_dest stdout
 `;
 
-/** Name -> content of every file in testnet/deploy/compose that is made. Throws PRESET_UNKNOWN. */
+/** Content of every generated file in testnet/deploy/compose, by name. Throws PRESET_UNKNOWN. */
 export function composeFiles(options: ComposeOptions): Map<string, string> {
   const { nodes } = createManifest({ ...options, timeMs: 0, portBase: 1 });
   const names = nodes.map(({ name }) => name);

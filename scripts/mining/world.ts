@@ -143,7 +143,7 @@ export function createWorld(options: WorldOptions): MiningWorld {
     runBlocks(count, limitMs = Number.POSITIVE_INFINITY) {
       const until = state.found + count;
       while (state.found < until && scheduler.runNext(limitMs)) {
-        // Until enough blocks are found.
+        // Run until enough blocks are found.
       }
     },
     runFor: (durationMs) => scheduler.runUntil(scheduler.nowMs() + durationMs),

@@ -42,7 +42,7 @@ function decreesOf(now: number, state: StateStore): TransactionBody[] {
   return [decree('announce', at, { entries })];
 }
 
-/** In turn: three reports, two that agree, none, two that disagree, and two of a negative price. */
+/** Cycles through three reports, two that agree, none, two that disagree, and two of a negative price. */
 function reportsOf(step: number): TransactionBody[] {
   const price = 60_000 + 1000 * step;
   const turns = [[price, price, 0], [price + 1000, price], [], [price, price + 1001], [-400_000, -400_000]];

@@ -1,7 +1,7 @@
 /**
  * Best response to the belief that a partner's acceptance price is uniform within one margin of the expected price
  * (take-it-or-leave-it pricing as in Chatterjee and Samuelson 1983, "Bargaining under incomplete information",
- * Operations Research 31), every surplus weighted with the reliability that the chain shows of the partner.
+ * Operations Research 31), with every surplus weighted by the partner's on-chain reliability.
  */
 import { ASK } from '../../market/clearing/interface.ts';
 import { BPS_ONE } from '../../protocol/units.ts';

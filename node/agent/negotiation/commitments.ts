@@ -5,14 +5,14 @@ import { type ContractTerms, contractKey } from './messages.ts';
 export interface SignedContract {
   readonly terms: ContractTerms;
   readonly sequence: number;
-  /** Whether the chain holds it. */
+  /** Whether the contract is on the chain. */
   included: boolean;
 }
 
 export interface Commitments {
-  /** Neither offered nor signed nor included. */
+  /** Energy that is not offered, signed or included. */
   freeWh(): number;
-  /** Signed or included, and so unavailable to the auction too. */
+  /** Energy that is signed or included, and so is unavailable to the auction too. */
   committedWh(): number;
   /** Reserves energy for an outgoing offer. */
   hold(dialogue: string, energyWh: number): void;

@@ -1,4 +1,4 @@
-/** The dialogues of one member: offers, counter-offers, acceptances, contracts. The handshake: `negotiator.ts`. */
+/** A member's dialogues: offers, counter-offers, acceptances and contracts. See `negotiator.ts` for the handshake. */
 import { ASK } from '../../market/clearing/interface.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
 import type { Partner, ReceivedOffer, Response } from './interface.ts';

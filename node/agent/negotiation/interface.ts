@@ -31,7 +31,7 @@ export interface NegotiationView {
 export interface Partner {
   readonly account: number;
   readonly neighbourhood: number;
-  /** From its intent; an offer's energy where no intent was seen. */
+  /** Taken from its intent, or from the offer's energy if no intent was seen. */
   readonly minWh: number;
   readonly maxWh: number;
   /** Network fee of the legs between both neighbourhoods; 0 within one. */
@@ -171,7 +171,7 @@ export interface Negotiator {
   /** Valid directly after a tick: further ticks at that height have no effect before this time. */
   idleUntilMs(): number;
   step(event: NegotiationEvent): NegotiationEffect[];
-  /** Neither offered nor committed. */
+  /** Energy that is neither offered nor committed. */
   freeWh(): number;
   /** Energy left for the auction: the imbalance minus signed and included contracts. */
   remainingWh(): number;

@@ -418,7 +418,7 @@ describe('bounds', () => {
     expect(sent!.message).toMatchObject({ reason: 'busy' });
   });
 
-  it('counts contracts from before a restart, and withdraws what they leave no room for', () => {
+  it('counts contracts from before a restart, and withdraws offers that no longer fit', () => {
     const { driver } = proposing();
     const forgotten = contractTerms(proposalOf({ energyWh: 700, buyer: 5 }), 5, 6);
     const effects = driver.event({ type: 'included', nowMs: driver.nowMs, terms: forgotten });
@@ -486,7 +486,7 @@ describe('a strategy that fails', () => {
 });
 
 describe('the record', () => {
-  it('logs partner, energy, price and reason, and why others were passed over', () => {
+  it('logs partner, energy, price and reason, and why others were skipped', () => {
     const driver = seller();
     for (const account of [BUYER, 3, 4]) driver.hear(intentOf(account));
     driver.untilSent();

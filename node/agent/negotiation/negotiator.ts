@@ -312,7 +312,7 @@ function attempt(session: Session, pace: Pace): void {
   if ([...session.dialogues.values()].some(({ phase }) => phase === 'open')) return;
   const unit = Math.max(1, Math.floor(((options.endMs - options.startMs) * PACE_BPS) / 10_000));
   pace.nextAttemptMs = nowMs + unit + options.rng.below(2 * unit + 1);
-  // The proposal, its answer, and the answer to that.
+  // Needs room for the proposal, its response and the reply to that.
   if (!budget.hasRoom(3)) {
     return wait(session, pace, {
       kind: 'wait',

@@ -44,7 +44,7 @@ export interface Session {
   effects: NegotiationEffect[];
   nowMs: number;
   height: number;
-  /** Dialogues opened by this member so far: the next number. */
+  /** Number of dialogues that this member has opened, which is also the next dialogue number. */
   opened: number;
 }
 

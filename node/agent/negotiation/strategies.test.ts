@@ -47,7 +47,7 @@ describe('concession', () => {
     expect([0, 5_000, 10_000].map(concededBps)).toEqual([5_000, 7_500, 10_000]);
   });
 
-  it('would settle for the expected price at once and for the reservation price at the end', () => {
+  it('accepts the expected price at the start and the reservation price at the end', () => {
     const at = (elapsedBps: number) => aspiration(view({ elapsedBps }), partner());
     expect([0, 5_000, 10_000].map(at)).toEqual([190_000, 165_000, 140_000]);
   });

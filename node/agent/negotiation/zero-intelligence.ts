@@ -1,11 +1,11 @@
 /**
  * Zero intelligence with a budget constraint (Gode and Sunder 1993, "Allocative efficiency of markets with
- * zero-intelligence traders", Journal of Political Economy 101): partners and prices by chance, but no loss.
+ * zero-intelligence traders", Journal of Political Economy 101): random partners and prices, but never at a loss.
  */
 import { ASK } from '../../market/clearing/interface.ts';
 import type { NegotiationStrategy, NegotiationView, Partner } from './interface.ts';
 
-/** Beyond the expected price by at most one margin, so that a price stays sane where the tariff is wide. */
+/** At most one margin beyond the expected price, so that prices stay reasonable if the tariff spread is wide. */
 function farthest(view: NegotiationView, partner: Partner): number {
   const sign = view.side === ASK ? 1 : -1;
   const price = partner.expectedMicroEurPerKwh + sign * view.marginMicroEurPerKwh;

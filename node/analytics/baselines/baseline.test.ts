@@ -90,7 +90,7 @@ describe('welfare', () => {
     tariff: { feeMicroEurPerKwh: [20, 15] },
   });
 
-  it('is value less cost less both legs', () => {
+  it('is value minus cost minus both legs', () => {
     expect(welfareNanoEur(step, [{ seller: 3, buyer: 8, energyWh: 6 }])).toBe(6n * (250n - 100n - 35n));
   });
 

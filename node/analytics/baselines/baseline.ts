@@ -256,7 +256,7 @@ export function settlePool(
     if (netWh > 0) deficitWh += BigInt(netWh);
     else surplusWh -= BigInt(netWh);
   }
-  // All amounts are over twice the divisor, so that half a fee is an integer.
+  // All amounts have twice the divisor as their denominator, so that half a fee is an integer.
   const sold = 2n * dividendNanoEur - fees * divisor;
   const bought = 2n * (dividendNanoEur + grid * divisor) + fees * divisor;
   for (const [row, { netWh }] of step.members.entries()) {

@@ -93,7 +93,7 @@ describe('zero-intelligence auction', () => {
     expect([...prices].sort()).toEqual([100, 101, 102, 103]);
   });
 
-  it('never trades where value less cost does not cover the fee', () => {
+  it('never trades where value minus cost does not cover the fee', () => {
     for (let seed = 0n; seed < 50n; seed++) {
       expect(zeroIntelligence(pair(101), createRng(seed)).trades).toEqual([]);
     }

@@ -23,7 +23,7 @@ describe('mid-market rate', () => {
     expect(costs(midMarketRate, plainStep([10, -20, -20]))).toEqual([2_000n, -2_500n, -2_500n]);
   });
 
-  it('rounds buyers up and sellers down, the rest is the community’s', () => {
+  it('rounds buyers up and sellers down; the community keeps the remainder', () => {
     const step = plainStep([1, -1], { gridBuyMicroEurPerKwh: 4, gridSellMicroEurPerKwh: 1 });
     expect(run(midMarketRate, step)).toMatchObject({
       members: [{ costNanoEur: 3n }, { costNanoEur: -2n }],

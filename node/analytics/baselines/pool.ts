@@ -93,8 +93,8 @@ export const supplyDemandRatio: Baseline = createPool(({ deficitWh, surplusWh, g
 
 /**
  * Bill sharing: the community's purchase from the grid is shared over all deficits, its sale over all surpluses, in
- * proportion to energy; shared energy itself costs nothing. Long et al. (2017) as above, per step. Where the community
- * buys on balance its sellers get nothing: not every member gains.
+ * proportion to energy; shared energy itself costs nothing. Long et al. (2017) as above, per step. If the community is
+ * a net buyer, its sellers get nothing, so not every member gains.
  */
 export const billSharing: Baseline = createPool(({ deficitWh, surplusWh, gridSell }) => ({
   dividendNanoEur: surplusWh > deficitWh ? (surplusWh - deficitWh) * gridSell : 0n,

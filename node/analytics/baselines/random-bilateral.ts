@@ -3,7 +3,7 @@ import type { Rng } from '../../util/rng.ts';
 import type { Baseline, RowTrade } from './baseline.ts';
 import { settlePricedTrades, tradeFeeMicroEurPerKwh, tradersOf } from './baseline.ts';
 
-/** 4 096 buyers and as many sellers. */
+/** Enough for 4 096 buyers and as many sellers. */
 const MAX_MEETINGS = 2 ** 24;
 
 /** 0..count - 1 in random order (Fisher and Yates 1938, as by Durstenfeld 1964). */

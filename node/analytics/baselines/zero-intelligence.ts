@@ -70,9 +70,9 @@ function tradeAt(party: Party, open: OpenOrder, step: BaselineStep): RowTrade {
  * "Allocative efficiency of markets with zero-intelligence traders", Journal of Political Economy 101(1), 119-137.
  *
  * Traders shout one after the other in random order, a price drawn uniformly from those at which they cannot lose. A
- * shout that meets an open order trades at that order's price, and all open orders lapse; otherwise it stays open if
- * it betters its side of its zone. Energy is divisible: a trade takes what both have left. The market closes when one
- * side is through, or after 100 shouts per trader.
+ * shout that meets an open order trades at that order's price, and all open orders lapse; otherwise it stays open if it
+ * is the best on its side in its zone. Energy is divisible: a trade takes the smaller remaining quantity. The market
+ * closes when one side is exhausted, or after 100 shouts per trader.
  */
 export const zeroIntelligence: Baseline = (step, rng) => {
   const { buyers, sellers } = tradersOf(step);

@@ -119,7 +119,7 @@ describe('a chain replayed', () => {
     expect(difference.penalised).toEqual({ actual: 0, simulated: 1 });
   });
 
-  it('under a policy that suspends loses the trades of the suspended', () => {
+  it("under a policy that suspends loses the suspended members' trades", () => {
     const { suspensions, members, kpis } = compare(CHAOS);
     expect(suspensions.actual).toEqual([]);
     expect(suspensions.simulated.length).toBeGreaterThan(0);

@@ -23,7 +23,7 @@ export interface MemberTally {
   /** Energy bought from and sold to other members. */
   boughtWh: number;
   soldWh: number;
-  /** From and to the aggregator. */
+  /** Energy bought from and sold to the aggregator. */
   gridBoughtWh: number;
   gridSoldWh: number;
   rewardCount: number;

@@ -8,13 +8,13 @@ import { createExactSum, ratioOf } from './community-step.ts';
 export interface MemberBill {
   member: number;
   costNanoEur: bigint;
-  /** The same metered flows, battery and all, settled with the grid alone. */
+  /** The cost of the same metered flows, including the battery's, settled with the grid alone. */
   gridOnlyNanoEur: bigint;
-  /** Load less PV settled with the grid alone: neither market nor battery. */
+  /** The cost of load minus PV settled with the grid alone, without market or battery. */
   withoutBatteryNanoEur: bigint;
   /** Without a community: the same planner against the supplier's tariff where that is simulated, else grid-only. */
   standAloneNanoEur: bigint;
-  /** The same without a planner: the battery follows its own home, and devices charge at once. */
+  /** The same without a planner: the battery serves only its own home, and devices charge at once. */
   uncontrolledNanoEur: bigint;
   /** Received from a public scheme; not part of the cost. */
   incentiveNanoEur: bigint;

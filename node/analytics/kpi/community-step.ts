@@ -39,12 +39,12 @@ export interface MemberStep {
   /** Netted with other members after metering. */
   nettedBoughtWh: number;
   nettedSoldWh: number;
-  /** The grid, by way of the aggregator. */
+  /** Bought from the grid through the aggregator. */
   boughtGridWh: number;
   soldGridWh: number;
   /** Paid (positive) or earned (negative) over all tiers; rewards, penalties, fees, refunds and `offChain` included. */
   costNanoEur: bigint;
-  /** Metered less contracted net injection; signed. */
+  /** Metered minus contracted net injection; signed. */
   deviationWh: number;
   /** Net import without a community, planned and uncontrolled. Undefined: the metered flows are the baseline. */
   standAlone?: { readonly netWh: number; readonly uncontrolledWh: number } | undefined;

@@ -43,7 +43,7 @@ describe('self-consumption of PV', () => {
     ).toBe(600n);
   });
 
-  it('credits the battery when its energy is used, less its losses', () => {
+  it('credits the battery when its energy is used, minus its losses', () => {
     expect(ownUseWh([noon])).toBe(600n);
     expect(ownUseWh([noon, night])).toBe(850n);
     expect(selfConsumption(energyTotals([noon, night]))).toBe(0.85);

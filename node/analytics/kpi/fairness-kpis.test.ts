@@ -11,7 +11,7 @@ import {
 import { communityStep } from './testing/steps.ts';
 
 describe('gini', () => {
-  it('runs from 0 for equal amounts to (n - 1) / n for one who has all', () => {
+  it('runs from 0 for equal amounts to (n - 1) / n if one member has everything', () => {
     expect(gini([5n, 5n, 5n])).toBe(0);
     expect(gini([0n, 0n, 0n, 8n])).toBe(0.75);
     expect(gini([1n, 2n, 3n])).toBeCloseTo(2 / 9, 12);

@@ -23,8 +23,8 @@ export function gini(amounts: readonly bigint[]): number | null {
 }
 
 /**
- * Equality of savings: 1 - Gini, after Zhou, Wu, Long (2018), Applied Energy 222, 993-1022. Equal savings, losses too,
- * give 1; null where nobody saves or loses anything. `gini` states how negative savings are treated.
+ * Equality of savings: 1 - Gini, after Zhou, Wu, Long (2018), Applied Energy 222, 993-1022. Equal savings, or equal
+ * losses, give 1; null if all savings are 0. `gini` states how negative savings are treated.
  */
 export function equality(savingsNanoEur: readonly bigint[]): number | null {
   const coefficient = gini(savingsNanoEur);

@@ -136,11 +136,11 @@ export interface KpiReferences {
   manipulation?: readonly { honestNanoEur: bigint; bestNanoEur: bigint }[];
   priceForecasts?: readonly PricePair[];
   audit?: AuditOutcome;
-  /** Net exchange per step to compare peaks with; default: load less PV of the same steps. */
+  /** Net exchange per step to compare peaks with; default: load minus PV of the same steps. */
   exchangeWh?: readonly number[];
   /** Energy left in the batteries at the end; they start empty. */
   storedWh?: number;
-  /** The same in the stand-alone baseline. */
+  /** Energy left in the batteries in the stand-alone baseline. */
   standAloneStoredWh?: number;
   /** Renewable share of the grid's supply; default 0. */
   gridRenewableBps?: number;

@@ -7,7 +7,7 @@ export function netExchangeWh(steps: readonly CommunityStep[]): number[] {
   return steps.map((step) => Number(sumWh([step], (line) => line.importWh - line.exportWh)));
 }
 
-/** Load less PV per step: the exchange of the same households without batteries, the reference of the ratios below. */
+/** Load minus PV per step: the exchange of the same households without batteries, the reference of the ratios below. */
 export function loadLessPvWh(steps: readonly CommunityStep[]): number[] {
   return steps.map((step) => Number(sumWh([step], (line) => line.loadWh - line.pvWh)));
 }

@@ -106,7 +106,7 @@ export function createReferenceBook(genesis: Genesis): ReferenceBook {
         optimumCostNanoEur += settled.flows[line.member]?.offChain?.costNanoEur ?? 0n;
         bonuses.paidNanoEur += paymentsOf(line, tradesOf(line.member)).bonusNanoEur;
       }
-      // Trades do not promise a policy file's rewards.
+      // A policy file's rewards are not earned by trades.
       bonuses.paidNanoEur -= policyTotal(settled.lines, 'policyRewardNanoEur');
       if (bonusesDueNanoEur === undefined) areBonusesKnown = false;
       else bonuses.promisedNanoEur += bonusesDueNanoEur;

@@ -117,7 +117,7 @@ export function schemeOfRun(
   return { kpis, quality, bills: memberBills(communitySteps) };
 }
 
-/** A baseline on the metered net loads of a run. Trades of pools have no price of their own: no quality is stated. */
+/** A baseline on the metered net loads of a run. Pool trades have no individual price, so trade quality is omitted. */
 export function schemeOfBaseline(
   genesis: Genesis,
   reference: readonly SettledStep[],

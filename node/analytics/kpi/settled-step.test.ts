@@ -43,7 +43,7 @@ it.each([
   });
 });
 
-it('counts a sale that no meter saw as neither shared nor exported', () => {
+it('counts a sale that was not metered as neither shared nor exported', () => {
   const kpis = kpisOf(stepsOf(runSteps([{ flowsWh: [0, 500], bodies: [sale(0, 500)] }])));
   expect(kpis).toMatchObject({ boughtContractWh: 500n, sharedWh: 0n, soldAheadExportedWh: 0n });
 });

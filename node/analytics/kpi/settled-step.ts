@@ -134,7 +134,7 @@ export function breakEvenPrices({ policy }: Genesis, prices: AggregatorPrices): 
 export interface TradeQuality {
   trades: number;
   energyWh: number;
-  /** The seller got at least what the aggregator pays, the buyer paid at most what it asks; bonuses and fees included. */
+  /** Trades whose price, including bonuses and fees, was at least as good for that party as the aggregator's. */
   goodForSeller: number;
   goodForBuyer: number;
   goodForBoth: number;

@@ -6,7 +6,7 @@ export interface Summary {
   count: number;
   /** Null without values. */
   mean: number | null;
-  /** Of the sample, divisor count - 1; null below two values. */
+  /** Sample standard deviation (divisor count - 1); null with fewer than two values. */
   standardDeviation: number | null;
   /** Bounds of the two-sided 95 % confidence interval of the mean; null below two values. */
   ci95Low: number | null;
@@ -78,7 +78,7 @@ export function summarise(values: readonly number[]): Summary {
 
 /**
  * Summary of the differences b - a of paired values (the same seed under two rules): the paired t interval. It is
- * narrower than the two single intervals suggest, because what a seed adds to both cancels.
+ * narrower than the two single intervals suggest, because the seed's common effect cancels.
  */
 export function summarisePairs(pairs: readonly { a: number; b: number }[]): Summary {
   return summarise(pairs.map(({ a, b }) => b - a));

@@ -2,9 +2,9 @@
 import { ratioOf } from './community-step.ts';
 
 /**
- * Welfare efficiency W / W*, with W the sum over trades of energy x (buyer's value - seller's cost) less network fees
- * and W* its greatest value (allocative efficiency, Smith 1962; Gode and Sunder 1993, Journal of Political Economy
- * 101, 119-137). Negative where trades destroyed value; null where there was nothing to gain.
+ * Welfare efficiency W / W*, with W the sum over trades of energy x (buyer's value - seller's cost) minus network fees
+ * and W* its greatest value (allocative efficiency, Smith 1962; Gode and Sunder 1993, Journal of Political Economy 101,
+ * 119-137). Negative where trades destroyed value; null where there was nothing to gain.
  */
 export function welfareEfficiency(welfareNanoEur: bigint, optimumNanoEur: bigint): number | null {
   return ratioOf(welfareNanoEur, optimumNanoEur);
@@ -24,7 +24,7 @@ export function valueTapping(costs: {
   return possible <= 0n ? null : ratioOf(costs.gridOnlyNanoEur - costs.communityNanoEur, possible);
 }
 
-/** Price of regulation, W without the policy less W with it; negative where the policy added welfare. */
+/** Price of regulation, W without the policy minus W with it; negative where the policy added welfare. */
 export function priceOfRegulationNanoEur(welfare: {
   withoutPolicyNanoEur: bigint;
   withPolicyNanoEur: bigint;

@@ -34,7 +34,7 @@ async function readBase(access: NodeAccess, node: HeaderNode): Promise<Base> {
   return { node, state, firstStep };
 }
 
-/** The same object until pruning moves the base. */
+/** Returns the same object until pruning moves the base. */
 export async function baseOf(access: NodeAccess): Promise<Base> {
   const { chain } = access.core;
   const height = chain.baseHeight();

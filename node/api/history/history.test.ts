@@ -153,7 +153,7 @@ describe('running totals', () => {
     }
   });
 
-  it('spare a restarted node the old receipts, and are recomputed when corrupt', async () => {
+  it('let a restarted node skip old receipts, and are recomputed when corrupt', async () => {
     const { call, disk } = await archive();
     const expected = await call('prosumer_getStatement', { id: '1', ...RECENT });
     for (const { node } of MAIN.slice(0, 128)) disk.delete(toHex(receiptsKey(node.id)));

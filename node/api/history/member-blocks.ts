@@ -24,7 +24,7 @@ async function firstRecord(
   return Math.min(to, low * TOTALS_INTERVAL);
 }
 
-/** A height above which only payments and corrections reach a departed member. */
+/** A height above which a departed member is affected only by payments and corrections. */
 async function lastActiveHeight(
   genesis: Genesis,
   view: View,
@@ -35,7 +35,7 @@ async function lastActiveHeight(
     (sums.members[member]?.settledSteps ?? 0) + (blocksByAuthor[member] ?? 0);
   const total = activity(await view.totals());
   const idle = await firstRecord(view, heights, (totals) => activity(totals) === total);
-  // Steps that were still open then can forfeit a deposit.
+  // Steps that were still open at that time can still forfeit a deposit.
   const step = Math.max(
     view.base.firstStep,
     openSteps(genesis, marketClockMs(ancestorAt(view.tip, idle)!)).end,

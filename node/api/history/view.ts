@@ -91,7 +91,7 @@ export async function viewOf(queries: Queries): Promise<View> {
         yield node;
       }
       if (missing === 0) return;
-      // Pruning may have overtaken the query.
+      // The blocks may have been pruned during the query.
       requireKept(chain, from);
       await access.store.index.reportDamage(`it lacks blocks between heights ${from} and ${to}`);
     },

@@ -95,7 +95,7 @@ it('shows no figures for a month without a reading', async () => {
   });
 });
 
-it('takes the solar power kept at home from reported output less export', async () => {
+it('computes self-consumed solar energy as reported output minus export', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'wattmesh-home-'));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   const calendarStartMs = Date.parse('2027-06-01T10:00Z');

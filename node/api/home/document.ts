@@ -76,7 +76,7 @@ function isSimulated({ config, dataDir }: NodeAccess, fromStep: number): boolean
 
 type Read = Pick<HomeDocument, 'isSimulated'> & { figures: HomeFigures };
 
-/** Requests at one tip share one read of the history. Reads run in turn, so each continues from the last. */
+/** Requests at one tip share one read of the history. Reads run sequentially, so each continues from the last. */
 function createFigureReader(access: NodeAccess): (member: number, timeZone: string) => Promise<Read> {
   const queries = queriesOf(access);
   const readEnergy = createEnergyReader();
@@ -102,7 +102,7 @@ function createFigureReader(access: NodeAccess): (member: number, timeZone: stri
   return (member, timeZone) => {
     const tip = access.core.chain.tip().idHex;
     const start = (): Promise<Read> => read(member, timeZone);
-    // The failure of an earlier read goes to its own requests.
+    // An earlier read's failure is reported only to its own requests.
     if (last?.tip !== tip) last = { tip, read: last?.read.then(start, start) ?? start() };
     return last.read;
   };

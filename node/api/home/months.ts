@@ -89,7 +89,7 @@ function chargedFor({ postings, corrections }: Ledger, span: Span, linesNanoEur:
 const isCleared = ({ corrections }: Ledger, span: Span): boolean =>
   corrections.some((entry) => entry.purpose === 'clearing' && overlaps(entry, span));
 
-/** A clearing leaves whole cents. Anything else is a revised settlement whose invoice is still to come. */
+/** A clearing leaves whole cents. Any other amount is a revised settlement that has not been invoiced yet. */
 const isInvoiced = (ledger: Ledger, span: MonthSpan, chargedNanoEur: bigint): boolean =>
   span.isWhole && isCleared(ledger, span) && chargedNanoEur % CENT_NANO_EUR === 0n;
 

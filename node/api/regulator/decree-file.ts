@@ -8,7 +8,7 @@ import { fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 const DecreeFile = new ContainerType({
-  /** To sign, in sequence. The last is the action; any others keep a policy change in force at later steps. */
+  /** The transactions to sign, in order. The last is the action; any others keep a policy change in force later. */
   transactions: new ListCompositeType(Transaction, MAX_PENDING),
   /** Partly signed policy transactions that come first. */
   earlier: new ListCompositeType(Transaction, MAX_PENDING),

@@ -21,7 +21,7 @@ export function waitingDecrees(access: NodeAccess): TransactionBody[] {
   });
 }
 
-/** How many decrees must be included before one with this sequence; negative if its turn has passed. */
+/** How many decrees must be included before one with this sequence; negative if that sequence number has passed. */
 export function queuePosition(access: NodeAccess, sequence: number): number {
   const turns = (sequence - tipState(access).market().adminSequence + SEQUENCES) % SEQUENCES;
   return turns < SEQUENCES / 2 ? turns : turns - SEQUENCES;
@@ -47,7 +47,7 @@ export function withLatestExpiry(access: NodeAccess, body: TransactionBody): Tra
     const { untilStep } = payloadOf(body, kind);
     if (untilStep > 0) step = Math.min(step, untilStep - 1);
   } else if (kind === 'announce') {
-    // It is invalid once its first step opens for orders.
+    // An announcement is invalid once its first step opens for orders.
     const { orderWindowMs, stepMs } = genesisOf(access).params;
     step = Math.min(step, payloadOf(body, kind).entries[0]!.step - Math.ceil(orderWindowMs / stepMs));
   }

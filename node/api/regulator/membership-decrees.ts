@@ -47,7 +47,7 @@ export function leaveStepOf(
   );
 }
 
-/** A household gets more credit than the median founder only if the regulator names the amount. */
+/** A household gets more credit than the median founder only if the regulator specifies the amount. */
 function checkRequestedLimit(access: NodeAccess, registration: Uint8Array): void {
   const state = tipState(access);
   const requested = state.registrations().find(({ id }) => equalBytes(id, registration))?.member;

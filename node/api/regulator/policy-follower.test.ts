@@ -51,7 +51,7 @@ beforeEach(async () => {
 });
 
 it.each([false, true])(
-  'keeps what was announced or withdrawn by hand; restarted: %s',
+  'keeps manual announcements and withdrawals; restarted: %s',
   async (isRestarted) => {
     const step = steps().end - 4;
     expect([levyAt(step), levyAt(step + 1)]).toEqual([expect.any(Number), expect.any(Number)]);
@@ -66,7 +66,7 @@ it.each([false, true])(
   },
 );
 
-it('withdraws what it announced before a restart when the objective ends, but no later decree by hand', async () => {
+it('withdraws its own announcements from before a restart when the objective ends, but not manual ones', async () => {
   const step = steps().end - 4;
   start();
   await settle();

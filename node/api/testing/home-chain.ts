@@ -1,5 +1,5 @@
 /**
- * Four hours of October 2027 and seven of November. In each, member 0 takes 3 kWh and member 1 feeds in 1 kWh. The
+ * Four hours of October 2027 and seven of November. In each, member 0 imports 3 kWh and member 1 feeds in 1 kWh. The
  * aggregator sells at 30 ct and buys at 10, so shared energy costs 20.
  */
 
@@ -15,7 +15,7 @@ import { plannedChain } from './planned-chain.ts';
 const GIVEN = { params: { calendarStartMs: Date.parse('2027-10-31T20:00+01:00') } };
 const FLOWS_WH = [3000, -1000];
 
-/** For October, to member 0. */
+/** A posting to member 0 for October. */
 export type OctoberPosting = readonly [kind: PostingKind, cents: number, reference: string];
 
 /** The supplier's part of October, 8 kWh, is cleared; 30 ct of the remaining 80 are paid. */

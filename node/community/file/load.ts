@@ -112,7 +112,7 @@ function siteOf(source: CommunitySource, measurements: readonly Measurement[], r
   const inputs = measurements.map(coverageOf);
   const hours = readWeather(source);
   if (hours !== null) {
-    // Irradiance is stamped at the end of its hour, so the last hour has none.
+    // Irradiance is timestamped at the end of its hour, so the last hour has none.
     const range = { startMs: hours[0]!.startMs, endMs: hours.at(-1)!.startMs };
     inputs.push({ name: `the weather (${file.weather!.file})`, keyPath: ['weather'], ...range });
   }

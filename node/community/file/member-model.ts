@@ -93,7 +93,7 @@ function flowsOf(entry: MemberSection, energy: ChannelEnergy, steps: number, war
 const peakW = (wh: readonly number[], { stepMs }: StepGrid): number =>
   (wh.reduce((most, value) => Math.max(most, Math.abs(value)), 0) * HOUR_MS) / stepMs;
 
-/** The most that can cross the meter without a battery. */
+/** The peak power through the meter without a battery. */
 function meterPeakW(
   home: Home,
   { loadWh, pvWh }: Flows,

@@ -11,7 +11,7 @@ import { Home } from '../community.ts';
 import { CommunityFile } from './schema.ts';
 import { termsOf } from './terms.ts';
 
-/** Enough to rebuild the genesis without the data files. */
+/** The data needed to rebuild the genesis without the data files. */
 export const CommunityPlan = z.strictObject({
   file: CommunityFile,
   /** Start of step 0, UTC ms. */
@@ -35,7 +35,7 @@ export interface LoadedCommunity {
   readonly warnings: readonly string[];
 }
 
-/** By member number; none without a community file. */
+/** Names by member number; empty without a community file. */
 export const memberNames = (plan: CommunityPlan | undefined): string[] =>
   plan?.file.members.map(({ name }) => name) ?? [];
 

@@ -1,4 +1,4 @@
-/** Keys of a community file that change nothing in the command that reads it. */
+/** Warns of community file keys that have no effect on the current command. */
 import { dirname, resolve } from 'node:path';
 import { matchesFiles } from '../../meter-exports/choices.ts';
 import { CHANNELS } from '../../meter-exports/series.ts';

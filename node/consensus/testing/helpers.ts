@@ -1,4 +1,4 @@
-/** Fixtures of the tests of headers and blocks: signed transactions, mined blocks, branches of headers. */
+/** Test fixtures for headers and blocks: signed transactions, mined blocks and header branches. */
 import { describe, expect, it } from 'vitest';
 import { createBlockContext } from '../../market/context.ts';
 import {
@@ -224,7 +224,7 @@ export function describeRules(part: string, rows: readonly RuleRow[]): void {
 export interface MarketCase {
   community?: TestCommunity;
   account?: TestAccount;
-  /** Clock relative to the start of step 0; just before it. */
+  /** Clock relative to the start of step 0; defaults to just before it. */
   atMs?: number;
   height?: number;
   /** Additional state setup. */

@@ -23,7 +23,7 @@ export interface Source {
 /** `failed`: the peer claimed a better branch and did not deliver it. */
 export type Outcome = 'done' | 'failed';
 
-/** The event in progress. */
+/** Context of the event being handled. */
 interface Step {
   readonly now: Now;
   readonly effects: Effect[];
@@ -41,12 +41,12 @@ export interface DeepForks {
 interface Running {
   readonly peer: string;
   readonly task: Task<Outcome>;
-  /** Null: `answer` is ready. */
+  /** Null once `answer` is ready. */
   requestId: number | null;
   answer: Uint8Array | null;
 }
 
-/** The backoff after a failure doubles from one block spacing, at most this often. */
+/** The backoff starts at one block spacing and doubles after each failure, at most this many times. */
 const MAX_DOUBLINGS = 5;
 
 export function createDeepForks(chain: Chain, start: (source: Source) => Task<Outcome>): DeepForks {

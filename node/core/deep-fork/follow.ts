@@ -40,7 +40,7 @@ interface Download {
   snapshots: [Executed, Executed];
 }
 
-/** Done when the peer has nothing better, or no longer. */
+/** Finishes when the peer has no better branch, or its branch stops being better. */
 export function* followDeepFork(machine: Machine, source: Source): Task<Outcome> {
   const { chain } = source;
   if (chain.safeMode() !== null) return 'done';
@@ -73,7 +73,7 @@ function* followBranch(machine: Machine, source: Source, branch: Branch): Task<v
   yield* walk(source, branch, rival, (nodes) => executeAll(download, nodes));
 }
 
-/** The state at the snapshot height below the fork. Null: the host could not read it, and has logged why. */
+/** The state at the snapshot height below the fork. Null if the host could not read it, and has logged why. */
 function* loadOrigin({ chain }: Source, forkHeight: number): Task<Executed | null> {
   const height = Math.max(chain.baseHeight(), forkHeight - (forkHeight % SNAPSHOT_INTERVAL));
   const bytes = yield { type: 'loadState', height };
@@ -84,7 +84,7 @@ function* loadOrigin({ chain }: Source, forkHeight: number): Task<Executed | nul
     : null;
 }
 
-/** True: the download is over, by a switch or a failure. */
+/** Returns true if the download has ended, with a switch or a failure. */
 function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boolean> {
   const { source, rival } = download;
   for (let done = 0; done < nodes.length; ) {
@@ -109,7 +109,7 @@ function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boo
   return false;
 }
 
-/** False: a block is invalid. */
+/** Returns false if a block is invalid. */
 function executeAndStage(
   download: Download,
   nodes: readonly HeaderNode[],
@@ -139,7 +139,7 @@ function executeAndStage(
   return true;
 }
 
-/** True: the node has switched. */
+/** Returns true if the node has switched branches. */
 function applyVerdict({ machine, rival, last: { node }, snapshots }: Download): boolean {
   const verdict = compare(machine.chain, rival, node);
   if (verdict === 'better')

@@ -42,7 +42,7 @@ const DISCARDED: HeaderSource = {
   },
 };
 
-/** Appends the child of `rival.top`. Null: it is now the top. */
+/** Appends a child of `rival.top`. Returns null if it was accepted as the new top. */
 export function extend(
   chain: Chain,
   rival: CompetingBranch,

@@ -32,7 +32,7 @@ export function endsBelowDeepFork(
   return chain.final().height < lowest && last.height < lowest;
 }
 
-/** Null: no response, or a malformed one. */
+/** Returns null if the response is missing or malformed. */
 export function* requestFromPeer<T>(
   source: Source,
   protocol: Protocol,
@@ -73,11 +73,11 @@ export function* walk(
   }
 }
 
-/** The nodes of the headers up to the first that cannot be used. */
+/** Links headers into nodes, stopping at the first unusable one. */
 function link(source: Source, rival: CompetingBranch, headers: readonly SignedHeader[]): HeaderNode[] {
   const nodes: HeaderNode[] = [];
   for (const signed of headers) {
-    // The peer does not hold the requested block, or has left it since.
+    // The peer does not have the requested block, or has since switched to another branch.
     if (!equalBytes(signed.header.body.parent, rival.top.id)) break;
     const refusal = ifReadable(() => extend(source.chain, rival, signed, source.wallMs()));
     if (refusal?.outcome === 'invalid') source.penalise(100, refusal.violation);
@@ -92,7 +92,7 @@ export interface Finding {
   readonly verdict: 'better' | 'witness';
 }
 
-/** The first verdict among `wanted` on the peer's branch, by its headers. */
+/** Scans the peer's headers and returns the first verdict that is in `wanted`. */
 export function* search(
   source: Source,
   branch: Branch,

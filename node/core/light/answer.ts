@@ -58,7 +58,7 @@ export function ownTransactions({ transactions, tree }: ServedBlock, account: nu
   );
 }
 
-/** Blocks of the main chain after the first entry of a locator that lies on it, oldest first. */
+/** The main-chain blocks after the first locator entry that is on the main chain, oldest first. */
 export function blocksAfter(
   chain: Pick<Chain, 'node' | 'mainChainAt'>,
   locator: readonly Uint8Array[],

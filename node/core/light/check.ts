@@ -10,7 +10,7 @@ import { equalBytes } from '../../util/bytes.ts';
 import { transactionGindex } from './answer.ts';
 import { isSignedBy } from './scope.ts';
 
-/** Null: the block holds these transactions, and the member signed them. */
+/** Returns null if the block contains these transactions and the member signed them. */
 export function checkOwn(
   { transactionsRoot }: HeaderBody,
   own: readonly ProvenTransaction[],
@@ -26,7 +26,7 @@ export function checkOwn(
   return null;
 }
 
-/** Null: the facts match the header. Receipts are sent in full, so none can be omitted. */
+/** Returns null if the facts match the header. Receipts are sent in full, so none can be omitted. */
 export function checkFacts({ header }: SignedHeader, facts: BlockFacts, account: number): Violation | null {
   // The container mirrors the receipts, with omitted lists replaced by their roots, so its root is the same.
   if (!equalBytes(ReceiptFacts.hashTreeRoot(facts.receipts), header.body.receiptsRoot)) {

@@ -108,7 +108,7 @@ export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, byte
   const last = answer.headers.at(-1);
   if (last !== undefined) peer.reached = machine.chain.node(toHex(blockId(last.header))) ?? null;
   if (endsBelowDeepFork(machine.chain, answer.headers, peer.reached)) machine.deepForks.examine(peer.peer);
-  // The peer may be on another branch or behind: let the others take their turn.
+  // The peer may be behind or on another branch, so query the other peers first.
   const isStuck = machine.blocks.size === before && !hasState(machine, machine.chain.bestHeader());
   if (!isStuck) peer.restUntilMs = monoMs;
 }

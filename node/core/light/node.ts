@@ -35,7 +35,7 @@ export interface LightCoreOptions {
   /** The members of the genesis, with their root. */
   members: KnownMembers;
   archive?: HeaderArchive;
-  /** Nothing is known of blocks up to here: the node started from a checkpoint. */
+  /** No data is stored for blocks up to this height, because the node started from a checkpoint. */
   baseHeight?: number;
   /** The main chain as stored, after the archive's top or the genesis, oldest first. */
   headers: SignedHeader[];

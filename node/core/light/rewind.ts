@@ -1,4 +1,4 @@
-/** A light node leaves its branch for a deep fork by rewinding to the common block; following does the rest. */
+/** Switches a light node to a deep fork by rewinding to the common block; normal sync then fetches the new branch. */
 import { blockId } from '../../protocol/codec.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { MAX_HEADERS } from '../../protocol/wire.ts';

@@ -18,7 +18,7 @@ import {
 
 /** Block spacings after which a transaction that is not yet included is sent to another peer. */
 const RESEND_SPACINGS = 4;
-/** Two full nodes must refuse: one alone may lie, or be behind. */
+/** Rejections required from distinct full nodes: a single one may be dishonest or behind. */
 const REFUSALS = 2;
 const RETRY_MS = 1000;
 

@@ -1,4 +1,4 @@
-/** Where the electricity came from, and when it is cheapest. */
+/** Cards showing the sources of the home's electricity and its cheapest hours. */
 import type { HomeDocument, HomeEnergy, HomeMonth, HomePrice } from '../../rpc/home/document.ts';
 import { bestHours, type Hours } from './best-hours.ts';
 import { Card, Row } from './card.tsx';

@@ -22,7 +22,7 @@ interface Column {
   readonly words: string;
 }
 
-/** Keeps the rows of one zone and of the coupled day-ahead auction, where columns tell them apart. */
+/** Keeps the rows of one zone and of the coupled day-ahead auction, if columns distinguish them. */
 export function selectRows(
   table: Table,
   options: PriceReadOptions,
@@ -128,7 +128,7 @@ export function choosePriceColumn(
   if (!isPlausible(first) && options.priceColumn === undefined && wantedZone(options) === undefined) {
     throw new TableError(headerLine, `no column is marked as a price: ${labelsOf(all)}`, remedy);
   }
-  // The same price in another unit, or zones whose prices agree, leave nothing to choose.
+  // There is no ambiguity if the columns hold the same price in other units, or zones whose prices agree.
   const isSame = ({ name, words, index }: Column) =>
     (words !== first.words && withoutUnit(name) === withoutUnit(first.name)) ||
     rows.every(({ cells }) => cells[index] === cells[first.index]);

@@ -68,7 +68,7 @@ function* periodPrices(period: XmlNode, unit: PriceUnit, repeats: boolean): Gene
   }
 }
 
-/** Where resolutions overlap the finer one counts. Repeated series must agree. */
+/** If resolutions overlap, the finer one is used. Repeated series must agree. */
 function mergeSeries(prices: WholesalePrice[]): WholesalePrice[] {
   const byQuarter = new Map<number, WholesalePrice>();
   return prices

@@ -50,7 +50,7 @@ const ZONES: Readonly<Record<string, string>> = {
 
 const padded = (text: string): string => ` ${wordsOf(text).replace(/([a-z])(\d)/g, '$1 $2')} `;
 
-/** Longest first, so that `Centro Nord` is not taken for `NORD`. */
+/** Longest first, so that `Centro Nord` is not mistaken for `NORD`. */
 const SPELLINGS = Object.entries(ZONES)
   .flatMap(([zone, others]) => [zone, ...others.split(', ')].map((name) => ({ zone, words: padded(name) })))
   .sort((a, b) => b.words.length - a.words.length);

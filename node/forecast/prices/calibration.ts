@@ -25,7 +25,7 @@ import {
 
 /** Model settings, tuned on validation periods; see docs/guides/forecasting.md. */
 export interface ModelOptions {
-  /** Whether an hour's forecast may use the hours of its day that went before it. */
+  /** Whether an hour's forecast may use the earlier hours of its day. */
   readonly usesEarlierHours: boolean;
   /** Price normalisation: by the recent level and spread, or by the median and deviation of the last four years. */
   readonly frame: 'recent' | 'steady';
@@ -126,7 +126,7 @@ export function kernelDay(
   };
 }
 
-/** Learns from the rows before `start`. */
+/** Trains on the rows before `start`. */
 export function calibrate(
   table: PriceTable,
   holidays: Holidays,

@@ -17,7 +17,7 @@ describe('easterDay', () => {
 });
 
 describe('holidaysOf', () => {
-  it('knows the holidays of Italy and the days beside them', () => {
+  it("recognises Italy's holidays, but not the days next to them", () => {
     const italy = holidaysOf('italy');
     const of = (month: number, day: number) => italy(daysFromCivil(2025, month, day));
     expect([of(1, 1), of(1, 6), of(4, 20), of(4, 21), of(4, 25), of(6, 2), of(8, 15), of(12, 26)]).toEqual(
@@ -30,7 +30,7 @@ describe('holidaysOf', () => {
     expect(count).toBe(12);
   });
 
-  it('knows the holidays common to most of central and northern Europe', () => {
+  it('recognises the holidays common to most of central and northern Europe', () => {
     const europe = holidaysOf('europe');
     const of = (month: number, day: number) => europe(daysFromCivil(2015, month, day));
     expect([of(4, 3), of(4, 6), of(5, 14), of(5, 25), of(12, 25)]).toEqual(Array(5).fill(true));

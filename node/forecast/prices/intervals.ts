@@ -13,7 +13,7 @@ const LONG_RUN_SHARE = 0.35;
 const CONTROL_GAIN = 0.25;
 const TARGET_MISSES = 0.2;
 const HOURS = 24;
-/** Errors of neighbouring hours are read too: 91 days alone leave 9 errors beyond a decile. */
+/** Errors of neighbouring hours are included: 91 days alone leave only 9 errors beyond a decile. */
 const NEIGHBOURS = 1;
 const MIN_SIZE = 0.01;
 

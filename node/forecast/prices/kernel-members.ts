@@ -7,7 +7,7 @@ import { HOURS } from './market-days.ts';
 /** Kernel input for a day: standardised features, and outputs in the day's own frame. */
 export interface KernelDay {
   readonly features: Float64Array;
-  /** 24 numbers; of a day that is being forecast, as many as are known. */
+  /** 24 values; for a day that is being forecast, only those known so far. */
   readonly outputs: Float64Array;
   /** Yesterday's last hour in the day's frame. */
   readonly before: number;
@@ -24,7 +24,7 @@ export interface KernelSettings {
   /** Similarity is exp(-width |a - b|^2 / features). */
   readonly width: number;
   readonly noise: number;
-  /** Days that will be added. */
+  /** Capacity for days that will be added later. */
   readonly room: number;
 }
 

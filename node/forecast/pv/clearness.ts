@@ -9,7 +9,7 @@ const MOST_INDEX = 1.3;
 /** Weight of the usual clearness in the running means, in hours of full sun. */
 const PRIOR_WEIGHT = 0.5;
 
-/** Running clearness of a roof: energy over cloudless energy, older sunny hours fading by `decay` per hour of sun. */
+/** Running clearness of a roof: energy over clear-sky energy, with older hours decaying by `decay` per hour of sun. */
 export function runningClearness(values: Float64Array, clear: Float64Array, decay: number): Float64Array {
   const out = new Float64Array(values.length);
   let energy = PRIOR_WEIGHT * USUAL_CLEARNESS;

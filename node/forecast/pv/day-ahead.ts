@@ -101,7 +101,7 @@ export interface DayAheadOptions {
   readonly weather?: WeatherOutlook | undefined;
 }
 
-/** A model of a whole day; a forecast of any hour of day d reads the values of the days before d alone. */
+/** Models a whole day. A forecast for any hour of day d uses only the days before d. */
 export function createDayAhead(options: DayAheadOptions): PvModel {
   const { history, clear } = options;
   return createPvModel({ history, clear, inputs: dayInputs(options), ridge: RIDGE });

@@ -48,7 +48,7 @@ describe('createPvForecaster', () => {
     expect(share).toBeLessThan(0.66);
   });
 
-  it('learns how clear the sky is, soonest for the hours next to it', () => {
+  it("learns the sky's clearness, fastest for the nearest hours", () => {
     const noon = START_MS + 10 * DAY_MS + 10 * HOUR_MS;
     const forecaster = taught(HOUR_MS, 10, () => 0.9);
     for (let startMs = START_MS + 10 * DAY_MS; startMs < noon; startMs += HOUR_MS) {
@@ -100,7 +100,7 @@ describe('createPvForecaster', () => {
     expect(dayWh(forecaster, at + HOUR_MS)).not.toEqual(before);
   });
 
-  it('distrusts a meter that reports more than the sun can give', () => {
+  it('clamps readings above the possible solar output', () => {
     const forecaster = taught(HOUR_MS, 5, () => 0.8);
     const noon = START_MS + 5 * DAY_MS + 11 * HOUR_MS;
     forecaster.learn({ startMs: noon, energyWh: 4_000_000_000 });
@@ -154,7 +154,7 @@ const PV_FILE = dataFile('pv-turin.csv.gz');
 describe.skipIf(!existsSync(PV_FILE))(
   'createPvForecaster on PVGIS in Turin (skipped without its file)',
   () => {
-    it('beats yesterday by far at noon, last hour’s clearness for the next hour', () => {
+    it("beats the previous-day baseline at noon, and last hour's clearness an hour ahead", () => {
       const lines = gunzipSync(readFileSync(PV_FILE)).toString('utf8').trim().split('\n').slice(1);
       const system = { ...SYSTEM, pvWp: 1_000_000 };
       const output = lines.map((line) => Math.round(Number(line.split(',')[3]) * system.pvWp));

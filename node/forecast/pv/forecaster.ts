@@ -43,8 +43,8 @@ export interface PvForecaster {
    */
   learn(delivered: MeteredPv): boolean;
   /**
-   * Expected output of the step that begins at `startMs`, Wh, rounded to the nearest: 0 at night and without panels. Reads
-   * delivered steps alone.
+   * Expected output of the step that begins at `startMs`, Wh, rounded to the nearest: 0 at night and without panels.
+   * Uses only delivered steps.
    */
   expectedWh(startMs: number): number;
 }

@@ -118,7 +118,7 @@ function hourInputs(
   };
 }
 
-/** A model of the next hour; a forecast of hour i reads the values before i alone. */
+/** Models the next hour. A forecast for hour i uses only the values before i. */
 export function createHourAhead(
   history: PvHistory,
   clear: readonly Float64Array[],

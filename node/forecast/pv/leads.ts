@@ -1,7 +1,7 @@
 /** Forecast weights by lead time, fitted to PVGIS for Turin, 2021-2023, four roofs. */
 
 interface Lead {
-  /** Hours from the newest metered step to the end of the step that is forecast, at most. */
+  /** Maximum hours from the newest metered step to the end of the forecast step. */
   readonly untilHours: number;
   /** Weights of the clearness within the hour, the day, the month and the season; least squares on output. */
   readonly weights: readonly [number, number, number, number];

@@ -46,7 +46,7 @@ export interface HourlyRidgeOptions {
   readonly inputs: number;
   /** Penalty as a share of the mean diagonal of the moment matrix. */
   readonly lambda: number;
-  /** Hours before and after that share their samples. */
+  /** Number of hours before and after an hour whose samples it also uses. */
   readonly neighbours: number;
 }
 

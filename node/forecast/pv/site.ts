@@ -20,7 +20,7 @@ const MIN_SCALE = 0.3;
 const MAX_SCALE = 1.5;
 
 interface SunnyHour {
-  /** In the middle of the hour, or at its stamp. */
+  /** The clear sky in the middle of the hour, or at its timestamp. */
   readonly sky: ClearSky;
   readonly value: number;
 }

@@ -27,7 +27,7 @@ export interface Boundary {
   image: ReadonlyMap<string, Uint8Array>;
   /** Batches that are not synced. */
   pending: readonly (readonly StoreOp[])[];
-  /** Tip of the last commit that was synced, in hex; null before the first. */
+  /** Hex id of the tip of the last synced commit; null before the first. */
   syncedTip: string | null;
   /** Hex ids of the parents whose signing record was synced. */
   guards: readonly string[];

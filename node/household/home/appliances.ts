@@ -80,7 +80,7 @@ export const APPLIANCES: readonly Appliance[] = [
   },
 ];
 
-/** Hot water by electricity; the shares of the others shrink accordingly. */
+/** Electric hot water; the other appliances' shares shrink accordingly. */
 const BOILER: Appliance = {
   name: 'boiler',
   phases: [[1200, 35]],

@@ -12,12 +12,12 @@ export interface PlannedCharge {
   readonly chargeWh: readonly number[];
 }
 
-/** Whole Wh. */
+/** Energies are whole Wh. */
 interface DeviceState {
   /** At the start of the current block; `chargedWh` is cumulative. */
   readonly chargedWh: number;
   readonly owedWh: number;
-  /** The current block's charge, and what remains owed after it. */
+  /** The current block's charge, and the energy still owed after it. */
   readonly blockWh: number;
   readonly nextOwedWh: number;
   /** Charged under the current entry of the plan, this block included. */
@@ -39,7 +39,7 @@ const idleAt = (utcMs: number): ChargingSnapshot => ({
   plan: [],
 });
 
-/** Spreads what is left of a planned charge over the time left; without a plan, devices charge at once. */
+/** Spreads the rest of a planned charge over the remaining time; without a plan, devices charge at once. */
 function nextBlock(
   loads: readonly FlexibleLoad[],
   calendar: FlexibleCalendar,
@@ -89,7 +89,7 @@ export function createCharging(loads: readonly FlexibleLoad[], calendar: Flexibl
       while (utcMs >= state.untilMs) state = nextBlock(loads, calendar, state);
       return state.devices.reduce((watts, { blockWh }) => watts + (blockWh * HOUR_MS) / BLOCK_MS, 0);
     },
-    /** For an instant of the current block: the cumulative charge, and what was owed when the block began. */
+    /** For an instant of the current block: the cumulative charge, and the energy owed when the block began. */
     readAt: (utcMs: number) =>
       loads.map((_, i) => {
         const { chargedWh, owedWh, blockWh } = state.devices[i] ?? IDLE;

@@ -167,7 +167,7 @@ describe('the battery', () => {
     expect(kept.readAt(noonMs + 18 * HOUR_MS).storedWh).toBeLessThan(3500);
   });
 
-  it('does not sell what a lower cap leaves over, nor charge from the grid to reach a floor', () => {
+  it('does not export the excess over a lowered cap, nor charge from the grid to reach a floor', () => {
     const meter = meterOf();
     const { storedWh } = meter.readAt(noonMs);
     meter.bound({ floorWh: 0, capWh: 10 });
@@ -185,7 +185,7 @@ describe('the battery', () => {
     expect([Math.min(...powers), Math.max(...powers)]).toEqual([-300, 300]);
   });
 
-  it('loses a tenth of what it takes', () => {
+  it('loses a tenth of the charged energy', () => {
     const meter = meterOf();
     meter.readAt(START_MS + 3 * DAY_MS);
     const { loss, stored, pv, load, ...rest } = meter.snapshot();

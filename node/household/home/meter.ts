@@ -14,18 +14,18 @@ export interface HomeReading {
   readonly gridW: number;
   readonly loadW: number;
   readonly pvW: number;
-  /** Above 0: charging. */
+  /** Positive while charging. */
   readonly batteryW: number;
   readonly importWh: number;
   readonly exportWh: number;
-  /** Load includes cars and water heaters; PV excludes what was curtailed. */
+  /** Load includes cars and water heaters; PV excludes curtailed energy. */
   readonly loadWh: number;
   readonly pvWh: number;
   readonly curtailedWh: number;
   /** By car or water heater: its cumulative charge, and the energy that it still needs. */
   readonly flexible: readonly { readonly chargedWh: number; readonly owedWh: number }[];
   readonly storedWh: number;
-  /** Lost by the battery. */
+  /** Energy lost in the battery. */
   readonly lossWh: number;
   readonly temperatureCentiC: number;
 }
@@ -63,7 +63,7 @@ interface SetPoint {
 
 interface Limits extends BatteryLimits {
   readonly capacity: number;
-  /** Per slot. */
+  /** Export limit per slot. */
   readonly mostExport: number;
   readonly setPoint?: SetPoint | undefined;
 }
@@ -133,7 +133,7 @@ function figuresIn(slot: Slot, total: Totals, partMs: number) {
   };
 }
 
-/** Without a command. */
+/** The battery's limits when there is no command. */
 function plainLimits(options: HouseholdOptions<unknown>): Limits {
   const { capacityWh, powerW, efficiencyBps } = homeBattery(options);
   const capacity = capacityWh * HOUR_MS;
@@ -151,7 +151,7 @@ export interface HomeMeter {
   bound(bounds: BatteryCommand | null): void;
   /** Sets the plan for cars and water heaters, effective within five minutes. Outside it they charge at once. */
   follow(plan: readonly PlannedCharge[]): void;
-  /** As of the start of the slot that was read last. */
+  /** The state at the start of the slot that was read last. */
   snapshot(): HomeMeterSnapshot;
   /** Resumes from a snapshot of the same home; throws HOUSEHOLD_SNAPSHOT_INVALID. */
   restore(snapshot: HomeMeterSnapshot): void;

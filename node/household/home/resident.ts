@@ -44,7 +44,7 @@ const HABIT_CONTRAST = [2, 14] as const;
 /** Correlation of a home's habits at weekends with those of its working days. */
 const WEEKEND_LIKENESS = 0.8;
 const LEVEL_SIGMA = 0.2;
-/** Dirt and shade. */
+/** Maximum loss from dirt and shade. */
 const ROOF_LOSS_MAX = 0.08;
 /** Range of the share of mean consumption, excluding heating, due to the refrigerator and standby devices. */
 const FIXED_SHARES = [0.15, 0.4] as const;

@@ -47,7 +47,7 @@ function askQueues(book: Book, zoneCount: number): Queue[] {
   return keys.map((ofZone) => ({ keys: Float64Array.from(ofZone).sort(), next: 0 }));
 }
 
-/** The cheapest ask, ties by ascending row, with which a bid can trade; null where there is none. */
+/** The cheapest ask, ties by ascending row, with which a bid can trade; null if there is none. */
 function bestAsk(book: Book, fees: readonly number[], asks: readonly Queue[], of: BidContext) {
   const home = book.zone[of.buyerIndex]!;
   let bestKey = Infinity;

@@ -12,13 +12,13 @@ import { middle, supportOf, zonePricesOf } from './support.ts';
 
 /** The certified figures of one zone. */
 export interface ZoneCertificate {
-  /** Null where nothing traded. */
+  /** Null if nothing was traded. */
   priceMicroEurPerKwh: number | null;
   /** Bought minus sold. */
   netImportWh: number;
-  /** The highest limit of accepted asks and rejected bids; null where there is none. */
+  /** The highest limit of accepted asks and rejected bids; null if there is none. */
   lowMicroEurPerKwh: number | null;
-  /** The lowest limit of accepted bids and rejected asks; null where there is none. */
+  /** The lowest limit of accepted bids and rejected asks; null if there is none. */
   highMicroEurPerKwh: number | null;
 }
 
@@ -126,7 +126,7 @@ function statedMargins(book: Book, fees: readonly number[], certificate: Certifi
   return marginsAt(book, fees, hub, own);
 }
 
-/** Every order whose fill differs from what these margins give it. */
+/** Finds every order whose fill differs from the one that these margins imply. */
 function orderFaults(
   book: Book,
   margins: readonly (ZoneMargin | null)[],
@@ -146,7 +146,7 @@ function orderFaults(
   return faults;
 }
 
-/** Every stated figure that differs from what the fills imply. */
+/** Finds every stated figure that differs from the one that the fills imply. */
 function figureFaults(
   fees: readonly number[],
   support: Support,

@@ -9,7 +9,7 @@ import type { FillPair } from './pairing.ts';
 import { pairFills } from './pairing.ts';
 import { ration } from './ration.ts';
 
-/** @throws Error where the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range */
+/** @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range */
 export function assertBook(book: Book, feeMicroEurPerKwh: readonly number[]): void {
   assert(book.count >= 0 && book.count <= MAX_BOOK_ROWS, 'a book has at most 2^21 rows');
   for (const fee of feeMicroEurPerKwh) {

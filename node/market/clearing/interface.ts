@@ -30,13 +30,13 @@ export interface ZoneTariff {
 export interface Clearing {
   /** Per order of the book. */
   filledWh: Uint32Array;
-  /** Per zone; null where nothing traded in that zone. */
+  /** Per zone; null if the zone had no trades. */
   zonePriceMicroEurPerKwh: (number | null)[];
-  /** Null where no energy crossed zones. */
+  /** Null if no energy crossed zones. */
   hubPriceMicroEurPerKwh: number | null;
   /** Per zone: bought minus sold; sums to exactly 0. */
   zoneNetImportWh: number[];
-  /** Energy bought, which is the energy sold. */
+  /** Total energy bought, which equals the energy sold. */
   tradedWh: number;
 }
 

@@ -157,7 +157,7 @@ describe('kda against a min-cost-flow oracle', () => {
 });
 
 describe('kda invariants', () => {
-  it('balances energy and money and harms nobody', () => {
+  it('balances energy and money, and leaves no member worse off', () => {
     fc.assert(
       fc.property(markets(40), (market) => {
         const result = clear(market);

@@ -276,7 +276,7 @@ describe('kda at the bounds', () => {
     ]);
   });
 
-  it('refuses what it cannot clear exactly', () => {
+  it('refuses a book that it cannot clear exactly', () => {
     const big = createBook([]);
     expect(() => clearKda({ ...big, count: MAX_BOOK_ROWS + 1 }, { feeMicroEurPerKwh: [0] })).toThrow('2^21');
     expect(() => clearRows([[1, BID, 1, 1]], [0])).toThrow('zone');

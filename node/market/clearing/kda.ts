@@ -129,7 +129,7 @@ function assertFees(fees: readonly number[]): void {
  * that share the margin, largest remainder first, ties by ascending rank. Prices are midpoints of the valid interval,
  * floored. Sum over zones of net import x price = sum of |net import| x fee, exactly.
  *
- * @throws Error where the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
+ * @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
  */
 export const clearKda: ClearingRule = (book, tariff): Clearing => {
   const fees = tariff.feeMicroEurPerKwh;

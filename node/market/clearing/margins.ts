@@ -84,7 +84,7 @@ function before(book: Book, a: Candidate, b: Candidate): boolean {
   return a.row < b.row;
 }
 
-/** Shares per zone; null where a row has neither its floored share nor, with a remainder, 1 Wh more. */
+/** Shares per zone; null if a row has neither its floored share nor, with a remainder, 1 Wh more. */
 function zoneShares(
   book: Book,
   rows: readonly number[],

@@ -38,7 +38,7 @@ export function importRangeWh(curves: Curves, zone: number, fee: number, hubPric
   return { low: least(hubPrice), high: least(hubPrice - 1) };
 }
 
-/** The hub prices at which the zones' net imports can sum to zero; null where the book has one side only. */
+/** The hub prices at which the zones' net imports can sum to zero; null if the book has one side only. */
 export function hubInterval(curves: Curves, fees: readonly number[]): PriceInterval | null {
   const has = (side: number) => fees.some((_, zone) => curves.totalWh(zone, side) > 0);
   if (!has(BID) || !has(ASK)) return null;
@@ -48,15 +48,15 @@ export function hubInterval(curves: Curves, fees: readonly number[]): PriceInter
   return zeroInterval(importWh, -reach, reach);
 }
 
-/** The prices at which a zone clears alone; null where it has one side only. */
+/** The prices at which a zone clears alone; null if it has one side only. */
 export function ownInterval(curves: Curves, zone: number): PriceInterval | null {
   if (curves.totalWh(zone, BID) === 0 || curves.totalWh(zone, ASK) === 0) return null;
   return zeroInterval((price) => leastImportWh(curves, zone, price), -INT32_SPAN - 1, INT32_SPAN);
 }
 
 /**
- * Uniform price per zone, null where nothing traded.
-
+ * Uniform price per zone, null if it had no trades.
+ *
  * An importing zone pays P + f, an exporting one gets P - f. A balanced zone takes the midpoint of its own interval,
  * clamped to P - f .. P + f, so that the prices of two zones never differ by more than the fees between them. If no
  * energy crossed zones, P is the hub price that shifts the balanced zones least.

@@ -1,4 +1,4 @@
-/** Which prices support given fills, in linear time: the dual side of the call auction. */
+/** Computes in linear time the prices that support given fills: the dual of the call auction. */
 
 import { clamp } from '../../protocol/units.ts';
 import type { Book } from './interface.ts';
@@ -69,7 +69,7 @@ export function supportOf(book: Book, fees: readonly number[], filledWh: ArrayLi
   return { zones, hub, consistent: balanced && supported };
 }
 
-/** The zone prices `clearKda` sets for consistent fills; null where nothing traded. */
+/** The zone prices `clearKda` sets for consistent fills; null for a zone without trades. */
 export function zonePricesOf(support: Support, fees: readonly number[]): (number | null)[] {
   const own = support.zones.map((zone) => (zone.traded ? middle(zone.price) : null));
   let reference = middle(support.hub);

@@ -3,7 +3,7 @@ import { assertBook, auctionOf, networkFee, offeredWh, pairFilled, shareProRata 
 import type { Book } from './interface.ts';
 import { ASK, BID } from './interface.ts';
 
-/** The legs that orders pay: none while every order comes from one zone. */
+/** The leg fees that orders pay; none if all orders come from one zone. */
 function chargedLegs(book: Book, fees: readonly number[]): readonly number[] {
   let only: number | null = null;
   for (let i = 0; i < book.count; i++) {
@@ -14,7 +14,7 @@ function chargedLegs(book: Book, fees: readonly number[]): readonly number[] {
   return fees.map(() => 0);
 }
 
-/** Rows of a side with energy, the best at the hub first, ties by ascending rank. */
+/** The non-empty rows of a side, sorted by best hub price, ties by ascending rank. */
 function bestFirst(book: Book, side: number, hubLimit: Float64Array): number[] {
   const rows: number[] = [];
   for (let i = 0; i < book.count; i++) if (book.side[i] === side && book.energyWh[i] !== 0) rows.push(i);

@@ -11,7 +11,7 @@ const trade = {
 };
 
 describe('promisedBonus', () => {
-  it('is what the buyer saves and what the seller gains', () => {
+  it("is the buyer's saving and the seller's gain", () => {
     // 102 000 000 / 1.05 = 97 142 857.14, paid up to the next nanoEUR.
     expect(promisedBonus(trade)).toEqual({ sellerNanoEur: 5_000_000n, buyerNanoEur: 4_857_142n });
     const none = { sellerBonusBps: 10_000, buyerBonusBps: 10_000 };

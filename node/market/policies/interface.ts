@@ -38,7 +38,7 @@ export interface AuditedStep {
 
 /** The regulator's per-member state, kept between steps. */
 export interface Standing {
-  /** Steps that the objective rewarded and penalised; both only grow. */
+  /** Number of steps that the objective rewarded and penalised; neither decreases. */
   readonly rewardCount: number;
   readonly penaltyCount: number;
   readonly bonusBps: number;
@@ -70,7 +70,7 @@ export type Reason = (typeof REASONS)[number];
 export interface PolicyDecision {
   readonly member: number;
   readonly standing: Standing;
-  /** True where this audit suspends; an older suspension may still run. */
+  /** True if this audit suspends the member; an older suspension may still be in effect. */
   readonly suspend: boolean;
   /** Bit set over `REASONS`. */
   readonly reasons: number;

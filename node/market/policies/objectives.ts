@@ -16,7 +16,7 @@ export const OBJECTIVE_RULES: readonly { readonly name: string; readonly audit: 
   { name: 'maximum-chaos', audit: maximumChaos },
 ];
 
-/** Audits a step under a policy's objective. Throws where the objective is unknown: `checkPolicy` comes first. */
+/** Audits a step under a policy's objective. Throws if the objective is unknown, so call `checkPolicy` first. */
 export function auditStep(
   policy: Pick<Policy, 'objective' | 'bonusTiers' | 'penaltyTiers'>,
   step: AuditedStep,

@@ -148,7 +148,7 @@ describe('every objective, any step', () => {
     });
   });
 
-  it('rotates under maximum-chaos: a suspended member trades nothing and is free in the next step', () => {
+  it('rotates under maximum-chaos: a suspended member trades nothing and can trade in the next step', () => {
     const trade = { metering: 'exact' as const, importWh: 0, exportWh: 0, gridBoughtWh: 0, gridSoldWh: 0 };
     const size = [400, 300, 200, 100];
     const standings = size.map(() => INITIAL_STANDING);

@@ -31,7 +31,7 @@ describe('smoothing', () => {
 });
 
 describe('the realised price', () => {
-  it('is what was paid per kWh, rounded down; none without a purchase', () => {
+  it('is the price paid per kWh, rounded down, or null without a purchase', () => {
     expect(realisedPrice({ energyWh: 3, paidNanoEur: 10n })).toBe(3);
     expect(realisedPrice({ energyWh: 3, paidNanoEur: -10n })).toBe(-4);
     expect(realisedPrice({ energyWh: 0, paidNanoEur: 0n })).toBeNull();

@@ -115,7 +115,7 @@ describe('the prediction of version 7', () => {
   });
 });
 
-it('clears at the price of the step when the trial assumed another', () => {
+it("clears at the step's actual price if the trial clearing assumed another", () => {
   const genesis = createTestGenesis({ version: 7, members: 2, miners: 1, zones: 2 });
   const market = createTestMarket(genesis);
   market.accept(

@@ -1,6 +1,6 @@
 /**
- * The price that the next step's order book implies. A trial clearing gives the agreed trades; what members will buy
- * beyond them is netted in the pool as far as spare energy is expected, and comes from the aggregator otherwise.
+ * The price that the next step's order book implies. A trial clearing gives the agreed trades; any further demand is
+ * netted in the pool as far as spare energy is expected, and comes from the aggregator otherwise.
  */
 import type { BookOutlook } from '../../protocol/receipts.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
@@ -23,7 +23,7 @@ export interface Target extends AuctionedStep {
   readonly prices: AggregatorPrices;
 }
 
-/** Clears the target's book as it stands, without changing the state. */
+/** Clears the target's current book without changing the state. */
 export function bookOutlook(
   context: BlockContext,
   target: Target,
@@ -47,7 +47,7 @@ export function bookOutlook(
   let firmWh = 0;
   let optionalWh = 0;
   let askWh = 0;
-  // An order that would not accept the pool price is mostly a store's option, which lapses if it is not filled.
+  // An order that rejects the pool price is usually an optional battery order, which lapses if it is not filled.
   for (const [i, { side, limitMicroEurPerKwh: limit }] of orders.entries()) {
     if (side !== BID) askWh += limit < pool.poolMicroEurPerKwh ? leftWh[i]! : 0;
     else if (limit > pool.poolMicroEurPerKwh) firmWh += leftWh[i]!;
@@ -70,7 +70,7 @@ export function bookOutlook(
 export function bookPrice(book: BookOutlook, askedMicroEurPerKwh: number): number | null {
   if (book.entries === 0) return null;
   const { agreedWh, chargesMicroEurPerKwh: charges } = book;
-  // The extra Wh prices a step in which nobody is expected to buy.
+  // The extra Wh gives a price even to a step with no expected purchases.
   const needWh = 1 + book.bidWh + Math.floor(book.shortWh / SETTLED_DIVISOR);
   const spareWh =
     Math.floor(book.askWh / ASK_DIVISOR) +

@@ -120,7 +120,7 @@ function adjustmentOf(inputs: PredictionInputs, params: PredictionParams): Adjus
   };
 }
 
-/** The share of a target by its history alone; `left` is what remains of the push by then. */
+/** A target's share based on history alone; `left` is the fraction of the adjustment that remains by then. */
 function adjustedShare(usualBps: number, pushBps: number, left: number): number {
   return clamp(usualBps + scaled(pushBps, left), 0, MAX_FACTOR_BPS);
 }

@@ -45,7 +45,7 @@ export interface Homes {
   readonly demandW: number;
   readonly pvWp: number;
   readonly batteryWh: number;
-  /** Of the first home with PV, in hundredths of a degree. */
+  /** Latitude of the first home with PV, in hundredths of a degree. */
   readonly latitude: number;
   readonly longitude: number;
 }

@@ -116,14 +116,14 @@ describe('after a settled step', () => {
     expect(inputs.settled.demandWh).toBe(3000);
   });
 
-  it('it is the reference price where nobody bought', () => {
+  it('the price of the step is the reference price if nobody bought', () => {
     const { receipts } = run(2, { importWh: () => 0, price: () => 77_000 });
     const { inputs } = issued(receipts, 0);
     expect(inputs.boughtWh).toBe(0);
     expect(inputs.settled).toMatchObject({ priceMicroEurPerKwh: 77_000, demandWh: 0 });
   });
 
-  it('errors move by how far each earlier prediction was off, from the error in genesis', () => {
+  it("errors start at the genesis value and adapt to each earlier prediction's error", () => {
     const price = (step: number) => 100_000 + 1000 * ((step * 7) % 5);
     const { receipts } = run(6, { price });
     const start = 2000;

@@ -87,7 +87,7 @@ function measureErrors({ state, genesis }: BlockContext, step: number, price: nu
   for (let i = 0; i < PREDICTION_STEPS && i <= step; i++) {
     const predicted = state.forecastPrice(step - i, i);
     if (predicted === null) continue;
-    // A young chain takes the plain mean, so that the genesis' starting error fades within hours.
+    // A new chain uses the plain mean, so that the initial error from the genesis fades within hours.
     const weightBps = predictsFromMarket
       ? Math.max(leastBps, Math.floor(BPS_ONE / (step - i + 1)))
       : leastBps;
@@ -164,7 +164,7 @@ function targetsOf(
   });
 }
 
-/** The shares to expect of the targets and of the settled step where the window has none. */
+/** Prior shares for the targets and the settled step, used if the window has no data for them. */
 function priorShares(
   { state, genesis }: BlockContext,
   { window, targets, row }: { window: Window; targets: readonly Target[]; row: PriceRow },

@@ -80,7 +80,7 @@ describe('a contract', () => {
     expect(feeOf(-100_000)).toBe(35);
   });
 
-  it('of a negative price reserves what the seller pays, and of the buyer only what is above zero', () => {
+  it("with a negative price reserves the seller's payment, and only a positive cost for the buyer", () => {
     const market = marketOf({ zones: 2, policy: { zoneFeeMicroEurPerKwh: [5, 30] } });
     market.accept(market.startMs(0) - 1, [agreed(-100_000)]);
     expect(reserved(market)).toEqual([0, 1_000_000, 0, 0]);
@@ -176,7 +176,7 @@ describe('contracts and orders of a step', () => {
     expect(late.flatMap(({ settlements }) => settlements.map(({ step }) => step))).toEqual([2, 2, 2, 2]);
   });
 
-  it('never leave a reservation, and every balance follows from the trades', () => {
+  it('leave no reservation behind, and every balance follows from the trades', () => {
     const agreements = fc.array(
       fc.record({
         seller: fc.nat({ max: 3 }),

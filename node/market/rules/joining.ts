@@ -1,4 +1,4 @@
-/** How a household becomes a member: it registers, the regulator admits it. */
+/** Joining: a household registers, and the regulator admits it. */
 import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
 import type { Account, Registration } from '../../protocol/state.ts';
@@ -16,7 +16,10 @@ import { checkWindow, type Rule } from './shared.ts';
 /** Steps after which a pending registration expires. */
 export const REGISTRATION_STEPS = 96;
 
-/** The account number of a registration: the first four bytes of its key, so that two of a step do not collide. */
+/**
+ * The account number of a registration: the first four bytes of its key, so that registrations in one step do not
+ * collide.
+ */
 export function registrantOf(key: Uint8Array): number {
   return new DataView(key.buffer, key.byteOffset, 4).getUint32(0);
 }
@@ -76,7 +79,7 @@ export function checkHousehold(context: BlockContext, member: Member): Violation
     : null;
 }
 
-/** Whether a member has the key, or is about to have it. */
+/** Whether a member has this key or a pending change to it. */
 export function isKeyTaken(context: BlockContext, key: Uint8Array): boolean {
   const { state } = context;
   for (let held = 0; held < state.memberCount(); held++) {
@@ -117,7 +120,7 @@ export const registerRule: Rule = {
   },
 };
 
-/** The payload of `admit` or `admitWithLimit`; `terms` replace what the household asked for. */
+/** The payload of `admit` or `admitWithLimit`; `terms` override the household's requested terms. */
 export function admissionOf(body: TransactionBody): {
   registration: Uint8Array;
   miner: boolean;

@@ -75,7 +75,7 @@ function community(version = 6, members = 3) {
 }
 
 describe('postings', () => {
-  it('free credit, once per reference, all or nothing', () => {
+  it('free up credit atomically, once per reference', () => {
     const chain = community();
     const order = bid({ step: 1, account: 1, energyWh: 1000, limit: 250_000 });
     chain.amend(1, { creditLimitNanoEur: 0n });
@@ -99,7 +99,7 @@ describe('postings', () => {
     expect([1, AGGREGATOR].map(chain.balance)).toEqual([-3n * EUR, 3n * EUR]);
   });
 
-  it('bound a policy by amount, period and the fund', () => {
+  it("limit a policy's postings by amount, period and fund balance", () => {
     const chain = community();
     chain.at(5);
     expect(chain.post(entry('penalty', 1, 11, 0, 1))).toBe('POSTING_RANGE');
@@ -198,7 +198,7 @@ it('an expulsion drops the scheduled departure, which nobody could cancel afterw
   expect(chain.state().pendingChanges()).toMatchObject([{ member: 2 }]);
 });
 
-it('a day ends with nobody left to bill', () => {
+it('a day ends correctly with no members left to bill', () => {
   const chain = community();
   chain.state().setMember(0, { ...chain.state().member(0), connectionW: 0 });
   for (const member of [1, 2]) chain.declare(member, { leaveStep: 0 });

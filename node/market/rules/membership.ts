@@ -116,7 +116,7 @@ export const declareRule: Rule = oncePerStep(0, {
   apply: (context, body) => applyAmendment(context, payloadOf(body, 'declare'), bodyRoot(body)),
 });
 
-/** A record moves no register, so it cannot disturb readings that are in flight. */
+/** A meter record changes no register, so it cannot affect readings that are in flight. */
 export const meterRule: Rule = oncePerStep(1, {
   check: (context, body) => checkMemberSlot(context, body) ?? checkMember(context, body.account),
   apply(context, body) {

@@ -1,4 +1,4 @@
-/** Reports of the oracles. */
+/** Rules for oracle reports. */
 
 import { oracleKey } from '../../protocol/authorities.ts';
 import { payloadOf } from '../../protocol/codec.ts';

@@ -30,7 +30,7 @@ function checkRegisters(last: Registers, reading: Registers, limitWh: number): V
   return null;
 }
 
-/** The feeder carries no more than all connections together. */
+/** The feeder's flow cannot exceed the sum of all connections. */
 function checkFeeder(context: BlockContext, body: TransactionBody): Violation | null {
   const { genesis, state } = context;
   if (genesis.feederKey.every((byte) => byte === 0)) {

@@ -196,7 +196,7 @@ function checkOffence(context: BlockContext, author: number, parent: Uint8Array)
     : violation('EVIDENCE_ENOUGH', `${known.length} offences of member ${author} are on record`);
 }
 
-/** Two blocks of one author on one parent; their signatures are checked with the transaction's. */
+/** Evidence is two blocks by one author on one parent. Their signatures are checked with the transaction's. */
 export const evidenceRule: Rule = {
   check(context, body) {
     const refused = checkMemberSlot(context, body);

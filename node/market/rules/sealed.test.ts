@@ -90,7 +90,7 @@ describe('sealed orders', () => {
     expect(market.state().reservedNanoEur(2)).toBe(0n);
   });
 
-  it('of a copied commitment stay hidden: it is bound to its member', () => {
+  it('with a copied commitment cannot be revealed: it is bound to its member', () => {
     const market = marketOf();
     const { commit, reveal } = pairOf(market, buyer);
     const copy = { ...commit, account: 2 };
@@ -156,7 +156,7 @@ describe('clearing a step of sealed orders', () => {
     expect(market.accept(market.startMs(0), []).clearings[0]).toMatchObject({ unrevealed: 1 });
   });
 
-  it('otherwise waits at most as long again: each author counts once, and only in the reveal window', () => {
+  it('otherwise waits at most another reveal window, counting each author in the window once', () => {
     const market = marketOf();
     // Author 3 made the block of the commitments, before the window.
     commitAll(market, [buyer]);

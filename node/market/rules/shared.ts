@@ -46,7 +46,7 @@ export function checkWindow(
   return null;
 }
 
-/** The account is a member that has neither left nor been expelled. */
+/** Checks that the account is a member that has neither left nor been expelled. */
 export function checkMember(context: BlockContext, account: number): Violation | null {
   if (account >= context.state.memberCount()) return violation('TX_UNKNOWN_ACCOUNT', `no member ${account}`);
   const { status } = context.state.member(account);
@@ -58,7 +58,7 @@ export function checkMember(context: BlockContext, account: number): Violation |
   return null;
 }
 
-/** An active member that is not suspended for the step. */
+/** Checks that the account is an active member that is not suspended for the step. */
 export function checkTrader(context: BlockContext, account: number, step: number): Violation | null {
   const refused = checkMember(context, account);
   if (refused) return refused;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { ask, contract, EUR } from '../testing/helpers.ts';
 import { flatTariff, runSteps } from './testing/community.ts';
 
-it.each([1, -1])('a staged loss draws no relief for energy that the pool covered (direction %i)', (sign) => {
+it.each([1, -1])('a staged loss earns no relief for energy that the pool covered (direction %i)', (sign) => {
   // Member 0 passes EUR 10 to member 1, then fails an agreement with member 2 at the pool price.
   const staged = contract({ step: 0, seller: 1, buyer: 0, energyWh: 1000, price: 10_000_000 });
   const [seller, buyer] = sign > 0 ? [0, 2] : [2, 0];

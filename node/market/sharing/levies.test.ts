@@ -67,7 +67,7 @@ describe('levies', () => {
     ]);
   });
 
-  it('credit a late reading with what its estimate paid', () => {
+  it('credit a late reading with the levy paid on its estimate', () => {
     const day = Array(23).fill({ flowsWh: [0, 0] });
     const missed = { flowsWh: [3000, 0], rates: rates(200_000), silent: [0] };
     const run = announced([{ flowsWh: [1000, 0] }, ...day, missed, { flowsWh: [0, 0] }]);

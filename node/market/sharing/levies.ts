@@ -1,4 +1,4 @@
-/** Announced levies in the settlement of a step, and those that a missing reading leaves open. Pure. */
+/** Pure functions for announced levies in a step's settlement, including those left open by a missing reading. */
 import {
   type IncentiveRates,
   isSameRates,
@@ -14,7 +14,7 @@ type Levies = Omit<GapLevy, 'paidNanoEur'>;
 
 const NO_GAP: GapLevy = { importLevyMicroEurPerKwh: 0, exportLevyMicroEurPerKwh: 0, paidNanoEur: 0n };
 
-/** A gap after one more step without a reading; undefined as long as no levy was announced in it. */
+/** Extends a gap by one step without a reading; undefined if no levy was announced during the gap. */
 export function extendGap(
   open: GapLevy | undefined,
   announced: Levies,
@@ -27,7 +27,7 @@ export function extendGap(
   return { importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh, paidNanoEur: gap.paidNanoEur + paidNanoEur };
 }
 
-/** The energy that the reward applies to, and that levies spare. */
+/** The energy that earns the reward and is exempt from levies. */
 export const sharedWhOf = ({ allocatedWh, sharing, netImportWh, netExportWh }: Participant): number =>
   Math.min(allocatedWh ?? sharing.sharedWh, netImportWh + netExportWh);
 
@@ -68,7 +68,7 @@ export function levyOf(
     valueNanoEur(leviedImportWh, rates.importLevyMicroEurPerKwh) +
     valueNanoEur(leviedExportWh, rates.exportLevyMicroEurPerKwh);
   const paidNanoEur = metered.metering === 'catch-up' ? (openLevy?.paidNanoEur ?? 0n) : 0n;
-  // The fund may have refunded what was paid on estimates, so an excess waits for the final settlement.
+  // The fund may have refunded levies paid on estimates, so any excess is left to the final settlement.
   const levyNanoEur = dueNanoEur > paidNanoEur ? dueNanoEur - paidNanoEur : 0n;
   return { ...rates, leviedImportWh, leviedExportWh, levyNanoEur, rewardNanoEur: 0n };
 }

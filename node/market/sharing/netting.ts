@@ -93,7 +93,7 @@ export function net(participants: readonly Participant[], terms: SharingTerms, p
       netImportWh,
     })),
   );
-  // The same key on the meters alone: no agreement can change the base of the incentive.
+  // Apply the same key to the meter readings alone, so that no agreement can change the base of the incentive.
   const shared = allocate(
     terms,
     exact.map(({ metered: { member }, netImportWh, netExportWh }) => ({

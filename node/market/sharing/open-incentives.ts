@@ -26,7 +26,7 @@ export function closeStep(
   dropAnnounced(state, step + 1);
 }
 
-/** Steps below `end` close without settlement: their levies fall on every member's next reading. */
+/** Closes the steps below `end` without settlement; their levies are charged on each member's next reading. */
 export function closeOutage({ state, ledger }: BlockContext, end: number): void {
   const missed = state.announced().filter(({ step }) => step < end);
   if (missed.length === 0) return;

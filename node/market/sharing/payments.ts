@@ -50,7 +50,7 @@ export interface StepResult {
   readonly participants: readonly Participant[];
   readonly deliveries: readonly Delivery[];
   readonly reliefs: { from: number; to: number; amountNanoEur: bigint }[];
-  /** After the step. */
+  /** The fund's balance after the step. */
   fundNanoEur: bigint;
   /** Rewards earned, before scaling to the fund's balance. */
   rewardsDueNanoEur: bigint;
@@ -84,7 +84,7 @@ export function settleSharing(input: StepInput): StepResult {
   return result;
 }
 
-/** Guarded, a price worse than the pool's counts as the pool's, so no member can pass its saving to another. */
+/** With `guardsRelief`, a price worse than the pool's counts as the pool's, so members cannot transfer savings. */
 function countSavings(
   { participants, deliveries }: StepResult,
   prices: AggregatorPrices,
@@ -122,9 +122,9 @@ function resalePrice({ metered: { longWh }, sharing }: Participant): number {
 
 /**
  * A member whose total saving is negative recovers its loss on undelivered energy from the other party of that
- * agreement, out of that party's saving. The fund pays nothing, or two members could stage a loss and collect it.
- * Guarded, a party with a better price than the pool's has no claim, because it gains whenever the pool covers its
- * shortfall; the others claim only the distance to the pool price.
+ * agreement, out of that party's saving. The fund pays nothing, or two members could stage a loss and collect it. With
+ * `guardsRelief`, a party with a better price than the pool's has no claim, because it gains whenever the pool covers
+ * its shortfall; the others claim only the distance to the pool price.
  */
 function relieveLosses({ deliveries, reliefs }: StepResult, isGuarded: boolean): void {
   const relieve = (claimant: Participant, payer: Participant, lossNanoEur: bigint): void => {
@@ -151,7 +151,7 @@ function relieveLosses({ deliveries, reliefs }: StepResult, isGuarded: boolean):
   }
 }
 
-/** Not capped at the saving: two members could move theirs back and forth and never pay. */
+/** Penalties are not capped at the saving: two members could move savings back and forth and never pay. */
 function chargePenalties(result: StepResult, prices: AggregatorPrices): void {
   const { participants, deliveries } = result;
   // A seller that is short buys on behalf of its buyers, so their factors apply too.

@@ -37,12 +37,12 @@ export function sharingCostNanoEur({ sharing, incentives }: SharingPayments): bi
   return incentives ? cost + incentives.levyNanoEur - incentives.rewardNanoEur : cost;
 }
 
-/** From the fund: the delivery bonus, the tariff's incentive and the announced reward. */
+/** Total received from the fund: the delivery bonus, the tariff's incentive and the announced reward. */
 export function rewardsNanoEur({ sharing, incentives }: SharingPayments): bigint {
   return sharing ? sharing.bonusNanoEur + sharing.incentiveNanoEur + (incentives?.rewardNanoEur ?? 0n) : 0n;
 }
 
-/** To the fund: the announced levy. */
+/** The announced levy, paid to the fund. */
 export const levyNanoEur = ({ incentives }: SharingPayments): bigint => incentives?.levyNanoEur ?? 0n;
 
 /** Net payment of an account for a trade; 0 if it is not a party. */

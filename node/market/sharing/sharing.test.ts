@@ -94,7 +94,7 @@ describe('rewards and penalties', () => {
     expect(runSteps(repeat(24, [0, 100]), given).balances).toEqual(cents(100, 28));
   });
 
-  it('relieves a failed seller only of what exceeds its saving', () => {
+  it('relieves a failed seller only of the loss that exceeds its saving', () => {
     // Each saves 4 cents; the failed sale then moves 10 cents to the buyer, of which 6 come back.
     const { state, lines } = runSteps([
       { flowsWh: [-400, 400] },

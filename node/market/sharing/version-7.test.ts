@@ -112,7 +112,7 @@ describe('a negative purchase price', () => {
   const balancesAt = (tariff: Tariff, flowsWh: number[], version = 7) =>
     run(tariff, [{ flowsWh, bodies: thrice(0, -500) }], version).balances.map(money);
 
-  it('leaves a fixed feed-in price as it is, and every member as well off as alone', () => {
+  it('leaves a fixed feed-in price unchanged, and no member worse off than stand-alone', () => {
     expect(balancesAt(tariffOf(FIXED), [-2000])).toEqual([0.16]);
     expect(balancesAt(tariffOf(FIXED), [-2000, 3000])).toEqual([0.16, 1.5]);
     expect(balancesAt(tariffOf(FIXED, 'EUR', 6), [-2000], 6)).toEqual([-1]);
@@ -135,7 +135,7 @@ describe('a negative purchase price', () => {
     expect(run(tariff, steps).lines.map(({ sharing }) => sharing!.sellMicroEurPerKwh)).toEqual([0, 80_000]);
   });
 
-  it.each([[[]], [[0]], [[1]]])('pays for no round trip, with the silent members %j', (silent) => {
+  it.each([[[]], [[0]], [[1]]])('makes no round trip profitable, with silent members %j', (silent) => {
     const bodies = [
       ...thrice(0, -500),
       contract({ step: 0, seller: 0, buyer: 1, energyWh: 5000, price: 0 }),
@@ -165,7 +165,7 @@ describe('loss relief', () => {
   it.each([
     [6, { pair: 0.15, buyer: -1.65 }],
     [7, { pair: 0, buyer: -1.5 }],
-  ])('after a saving was passed to a friend: version %i', (version, expected) => {
+  ])('after a saving was passed to a colluding member: version %i', (version, expected) => {
     expect(overSelling({ version, price: 250_000, exportWh: 0, stagedPrice: 10_000_000 })).toEqual(expected);
   });
 

@@ -1,4 +1,4 @@
-/** Fixtures of the tests: a small community with real keys, and a market that is driven block by block. */
+/** Test fixtures: a small community with real keys, and a market that is driven block by block. */
 import { createHash } from 'node:crypto';
 import { genesisStateValue } from '../../consensus/genesis.ts';
 import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
@@ -134,7 +134,7 @@ export function createTestState(genesis: GenesisValue, given: TestAccount = {}):
   return upgradeState(state, { version: genesisVersion(genesis), fromStep: 0 });
 }
 
-/** A market without headers: every `block` is what applyBlock does to the state. */
+/** A market without headers: each `block` call changes the state as applyBlock does. */
 export interface TestMarket {
   readonly genesis: GenesisValue;
   state(): StateStore;

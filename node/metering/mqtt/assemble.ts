@@ -70,7 +70,7 @@ function settingsOf(meter: MeterSource): Settings {
   return settings;
 }
 
-/** The state to continue from. Another device starts new counters; new offsets say where its counters continue. */
+/** The state to continue from. A different device starts new counters; new offsets set their starting values. */
 function resume(meter: MeterSource, head: StoredReading, tracking: Tracking | null): RegisterState {
   const { format, offsets } = settingsOf(meter);
   if (tracking?.offsets === offsets && tracking.sequence >= head.sequence) {
@@ -86,7 +86,7 @@ function resume(meter: MeterSource, head: StoredReading, tracking: Tracking | nu
   });
 }
 
-/** A native message's registers, moved by the offsets or by whatever the counters have added since. */
+/** A native message's registers, shifted by the offsets or by the energy that the counters have added since. */
 function translate(
   meter: MeterSource,
   { figures }: Telemetry,
@@ -103,7 +103,7 @@ function translate(
   return { importWh: register('import'), exportWh: register('export') };
 }
 
-/** The samples of one message that count, before the meter's stored state is known. */
+/** Selects the samples of a message that are counted, without using the meter's stored state. */
 function countedOf(meter: MeterSource, samples: readonly Sample[]): Sample[] {
   const choice = { inputs: meter.inputs ?? undefined, isThreePhase: hasThirdInput(samples) };
   return samples.filter((sample) => isCounted(sample, choice));

@@ -17,7 +17,7 @@ import { readingTopic } from './reading.ts';
 
 export interface PublishOptions {
   readonly retain?: boolean;
-  /** An external MQTT 5 broker deletes the retained message after this long. The embedded one ends with the node. */
+  /** An external MQTT 5 broker deletes the retained message after this long. The embedded one stops with the node. */
   readonly expiresInMs?: number | undefined;
 }
 
@@ -45,7 +45,7 @@ export interface BrokerOptions {
   /** 0 selects a free port. */
   port: number;
   meters: readonly MeterSource[];
-  /** Which meter owns a topic. */
+  /** Returns the meter that owns a topic. */
   meterOf(topic: string): MeterSource | null;
   /** Passwords are derived from it (`brokerPassword`). */
   secret: Uint8Array;
@@ -241,7 +241,7 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
     },
     stats: () => ({ ...stats }),
     async close() {
-      // The last message releases the battery, but a stalled subscriber must not hold up the node.
+      // The last message releases the battery, but a stalled subscriber must not block the node.
       await Promise.race([published, delay(CLOSE_GRACE_MS, null, { ref: false })]);
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       await new Promise<void>((resolve) => aedes.close(resolve));

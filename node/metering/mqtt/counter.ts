@@ -15,7 +15,7 @@ export interface Point {
 
 export interface Limits {
   readonly maxPowerW: number;
-  /** Messages closer together than this are one burst, such as a queue that drains. */
+  /** Messages closer together than this are one burst, such as a draining queue. */
   readonly burstMs: number;
   /** A 0 is known to be a measurement, for example because the meter's other counters are running. */
   readonly trustsZero?: boolean;
@@ -36,12 +36,12 @@ export interface Counter {
   /** The series before its last rise, in case that rise was a small spike. */
   readonly previous: Series | null;
   readonly suspects: readonly Point[];
-  /** Allowance that is left from a silence, for the rest of the burst that ended it or until `spareUntilMs`. */
+  /** Allowance left over from a silence, valid for the rest of the burst that ended it or until `spareUntilMs`. */
   readonly spareWh: number;
   readonly spareUntilMs: number;
 }
 
-/** `corrected`: the last rise was a spike and is taken back. `restarted`: a suspect was confirmed. */
+/** `corrected`: the last rise was a spike and is reverted. `restarted`: a suspect was confirmed. */
 export type Verdict = 'counted' | 'corrected' | 'restarted' | 'backwards' | 'implausible';
 
 /** A larger difference between two timestamps is a clock being set, not time passing. */
@@ -101,7 +101,7 @@ function advance(series: Series, point: Point): Series {
 /** The series that begins at a confirmed suspect. */
 function restartAt({ series, previous }: Counter, start: Point, limits: Limits): Series {
   const { point, totalWh, former } = series;
-  // A return: the value is nearer to the former series than to the present one, and continues it.
+  // The counter has returned: the value is closer to the former series than to the present one, and continues it.
   if (
     former !== null &&
     start.valueWh - former.point.valueWh < Math.abs(start.valueWh - point.valueWh) &&

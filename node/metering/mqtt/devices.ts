@@ -18,7 +18,7 @@ export type JsonPath = string | readonly string[];
 
 /** One value of a device. Fields of one quantity are added up, and so are the elements of a list. */
 export interface Field {
-  /** `gross` is a register that counts both directions: import is `gross` less `export`. */
+  /** `gross` is a register that counts both directions: import is `gross` minus `export`. */
   readonly quantity: 'import' | 'export' | 'gross' | 'power' | 'export-power';
   /** `{device}` stands for the device name. */
   readonly topic: string;

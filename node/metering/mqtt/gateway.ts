@@ -21,7 +21,7 @@ import type { CounterEvent } from './registers.ts';
 export interface Message {
   readonly topic: string;
   readonly payload: Uint8Array;
-  /** A copy that the broker kept, sent because of a new subscription. */
+  /** A retained message, which the broker sent because of a new subscription. */
   readonly retain?: boolean;
   /** MQTT's DUP flag: possibly delivered before. */
   readonly dup?: boolean;
@@ -127,7 +127,7 @@ function createTiming(options: GatewayOptions) {
     const lagMs = receivedMs - atMs;
     if (isBehind(meterId, receivedMs, lagMs) || -lagMs > maxAheadMs) return 'restamped';
     const isDevice = map !== 'wattmesh';
-    // A real clock says nothing about a shifted or accelerated calendar.
+    // A real clock cannot be compared with a shifted or accelerated calendar.
     const isOffCalendar = Math.abs(wallMs() - receivedMs) > MAX_AHEAD_MS;
     const followsWall = isDevice || Math.abs(wallMs() - atMs) <= DELAYED_MS;
     if (isOffCalendar && followsWall && Math.abs(lagMs) > DELAYED_MS) return 'restamped';

@@ -3,7 +3,7 @@ import { currencyOf } from '../../protocol/locale.ts';
 
 /** The member's figures shown in Home Assistant. Null: not known yet. */
 export interface MemberFigures {
-  /** Above 0: from the grid, W. */
+  /** Power in W; positive when importing from the grid. */
   powerW: number | null;
   importWh: number | null;
   exportWh: number | null;

@@ -24,7 +24,7 @@ export interface HomeFigures {
 /** The message on the battery topic; null: plain self-consumption. */
 export type BatteryBounds = NonNullable<z.infer<typeof Bounds>>;
 
-/** The message on the charging topic: by step, what each car and water heater should charge. */
+/** The message on the charging topic: the energy that each car and water heater should charge in each step. */
 export type ChargingPlan = z.infer<typeof Plan>;
 
 const MAX_BYTES = 512;

@@ -107,7 +107,7 @@ function readField(json: unknown, field: Field, deviceWiring: Wiring | undefined
   for (const [index, given] of (Array.isArray(found) ? found : [found]).entries()) {
     if (given === undefined || given === null) continue;
     const value = readNumber(given, field);
-    // A part may be unused, so it must not cost the message its totals.
+    // An invalid part may be unused, so it must not cause the message's totals to be rejected.
     if (field.partOf && (typeof value === 'string' || (value < 0 && !isPower(field)))) continue;
     if (typeof value === 'string') return value;
     const isNegated = negativeIf !== undefined && valueAt(json, keysOf(negativeIf[0])) === negativeIf[1];

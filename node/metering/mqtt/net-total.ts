@@ -1,5 +1,5 @@
 /**
- * Recognizes an import register that is really import less export, like Tasmota's `Total` on a Shelly EM, and derives
+ * Recognizes an import register that is really import minus export, like Tasmota's `Total` on a Shelly EM, and derives
  * import from it. Pure.
  */
 import { type Counter, openCounter, type Point } from './counter.ts';
@@ -46,7 +46,10 @@ function continued(watch: NetWatch, samples: readonly Sample[], shown: NetWatch[
   return rises.every(({ value }) => value <= 2 * ROUNDING_WH) ? watch : null;
 }
 
-/** No import register is negative. One such message may be a fault, so the message before must lead up to it. */
+/**
+ * An import register is never negative. A single such message may be a fault, so the previous one must be consistent
+ * with it.
+ */
 function isBelowZero(watch: NetWatch, samples: readonly Sample[], next: NetWatch | null): boolean {
   return samples.some(
     (sample) =>

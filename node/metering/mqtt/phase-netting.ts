@@ -2,7 +2,7 @@
  * Nets a device's phases as most utility meters do: energy that one phase imports while another exports counts in
  * neither register. Pure.
  *
- * The summed registers are netted once per report. Import less export is always exact.
+ * The summed registers are netted once per report. Import minus export is always exact.
  */
 import { DAY_MS, HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../util/time.ts';
 import { elapsedMs, type Instant, type Limits } from './counter.ts';
@@ -10,7 +10,7 @@ import { eachRegister, type Registers } from './reading.ts';
 
 /** The summed registers at the end of a report. */
 interface Mark extends Registers, Instant {
-  /** Taken off both registers so far. */
+  /** Energy subtracted from both registers so far. */
   readonly cancelledWh: number;
   /** Summed and cancelled energy of recent reports without gaps. */
   readonly history: Registers & { readonly cancelledWh: number; readonly ms: number };
@@ -19,7 +19,7 @@ interface Mark extends Registers, Instant {
 /** Plain JSON, stored with each reading. */
 export interface Netting {
   readonly mark: Mark;
-  /** The mark before, in case the last report held a spike. */
+  /** The previous mark, in case the last report contained a spike. */
   readonly previous: Mark;
   /** A report that is still arriving: its start, its channels, and its newest message. */
   readonly open: { sinceMs: number; channels: readonly string[]; last: Registers & Instant } | null;
@@ -67,7 +67,7 @@ function nextMark(from: Mark, to: Registers & Instant, { maxPowerW }: Limits): M
   const rise = eachRegister((name) => Math.max(0, to[name] - from[name]));
   const overlapWh = Math.min(rise.importWh, rise.exportWh);
   const ms = elapsedMs(from, to);
-  // More than one phase can carry also means a gap: a broker's queue that dropped messages.
+  // More energy than one phase can carry also indicates a gap, as when a broker's queue dropped messages.
   const isGap = ms > MAX_REPORT_MS || overlapWh > ((maxPowerW / 3) * Math.max(ms, MINUTE_MS)) / HOUR_MS;
   const cancelledWh = isGap ? cancelledInGapWh(from, overlapWh, ms) : overlapWh;
   const kept = (value: number) => (from.history.ms > HISTORY_MS ? Math.floor(value / 2) : value);
@@ -110,7 +110,7 @@ export function netMessage(before: Netting, message: SummedMessage, limits: Limi
     : { ...netting, heardMs, open: { sinceMs: open?.sinceMs ?? receivedMs, channels, last } };
 }
 
-/** With netting switched off, energy passes unchanged and what was cancelled stays cancelled. */
+/** With netting switched off, energy passes unchanged and earlier cancellations are kept. */
 export function passMessage(before: Netting, message: SummedMessage): Netting {
   const { channels: _, ...last } = message;
   const mark = { ...before.mark, ...last };

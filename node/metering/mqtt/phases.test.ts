@@ -162,7 +162,7 @@ describe('Tasmota', () => {
     expect((await tasmota(rows)).energy).toEqual([40, 80]);
   });
 
-  it('does not take one negative value for a net total', async () => {
+  it('does not mistake one negative value for a net total', async () => {
     const rows = [
       [50, 9],
       [50.02, 9],
@@ -224,7 +224,7 @@ describe('netting', () => {
     ).toEqual([0, 18]);
   });
 
-  it('keeps import less export exact, and both registers rising', () => {
+  it('keeps import minus export exact, and both registers rising', () => {
     const report = fc.tuple(fc.nat(2000), fc.nat(3000), fc.nat(3000));
     fc.assert(
       fc.property(fc.array(report, { minLength: 1 }), (reports) => {

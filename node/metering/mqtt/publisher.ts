@@ -60,7 +60,7 @@ export interface MeterPublisher {
   publish(figures: MeterFigures): number;
   /** Publishes the home's non-meter figures; they are dropped while the broker is down. */
   publishHome(figures: HomeFigures): void;
-  /** The highest sequence so far, of earlier processes too where there is a spool; null: none. */
+  /** The highest sequence so far, including earlier processes if there is a spool; null if none. */
   lastSequence(): number | null;
   stats(): PublisherStats;
   /** Resolves with true once every reading is confirmed, or false on timeout. */

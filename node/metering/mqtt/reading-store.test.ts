@@ -457,7 +457,7 @@ describe('a damaged folder', () => {
       }
     }));
 
-  it('in use is refused by name', () =>
+  it('in use is refused with a named error', () =>
     withFolder(async (dir) => {
       const store = await openStore(dir);
       await expect(openStore(dir)).rejects.toMatchObject({ code: 'METER_STORE_LOCKED' });

@@ -8,7 +8,7 @@ export function eachRegister<Value>(make: (name: keyof Registers) => Value): Reg
   return { importWh: make('importWh'), exportWh: make('exportWh') };
 }
 
-/** Cumulative registers, continued across resets of the device. They fall only to take back a small spike. */
+/** Cumulative registers, continued across resets of the device. They decrease only to revert a small spike. */
 export interface Reading {
   readonly meterId: string;
   /** Increases with every reading; identifies it together with the meter id. 0..2^53 - 1. */
@@ -19,7 +19,7 @@ export interface Reading {
   readonly importWh: number;
   /** Energy fed into the grid (OBIS 1-0:2.8.0), Wh. */
   readonly exportWh: number;
-  /** Above 0: drawn from the grid, below: fed into it, W. */
+  /** Power in W: positive when drawn from the grid, negative when fed into it. */
   readonly powerW: number;
   /** PV generation, W; null: the meter does not measure it. */
   readonly pvW: number | null;
@@ -67,7 +67,7 @@ export const REFUSED = [
   'wrong-meter',
   /** The signature does not match the meter's key. */
   'bad-signature',
-  /** A register below the one of an earlier sequence, or above the one of a later. */
+  /** A register is below that of an earlier sequence, or above that of a later one. */
   'backwards',
   /** More energy than the power limit allows since the last reading. */
   'implausible',

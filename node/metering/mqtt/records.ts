@@ -98,7 +98,7 @@ export function trackingKey(meterId: string): Uint8Array {
   return prefixed(TRACKING, meterId, 0).key;
 }
 
-/** Above every key of the meter's readings. */
+/** Upper bound on the keys of the meter's readings. */
 export function readingsEnd(meterId: string): Uint8Array {
   return readingKey(meterId, Number.MAX_SAFE_INTEGER);
 }

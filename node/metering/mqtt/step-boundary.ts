@@ -8,8 +8,8 @@ export interface Boundary extends Registers {
   /** The last valid reading at or before the boundary. */
   readonly before: StoredReading;
   /**
-   * `measured`: `before` is close enough. `interpolated`: between `before` and the next reading.
-   * `stale`: `before`, for lack of better.
+   * `measured`: `before` is close enough. `interpolated`: between `before` and the next reading. `stale`: `before`, as
+   * a fallback.
    */
   readonly basis: 'measured' | 'interpolated' | 'stale';
   /** Readings stored after those that were used; only they can reveal a small spike. */

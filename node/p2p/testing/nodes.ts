@@ -120,7 +120,7 @@ async function createTestNode(options: TestOptions): Promise<TestNode> {
   return node;
 }
 
-/** Waits until the condition holds; generous, because tests share the machine. */
+/** Waits until the condition holds. The timeout is generous because tests share the machine. */
 export async function until(what: string, condition: () => boolean): Promise<void> {
   await expect.poll(condition, { message: what, timeout: 60_000, interval: 20 }).toBe(true);
 }

@@ -16,7 +16,7 @@ import { proveAuthors } from '../../services/chain/author-proofs.ts';
 
 const keyOf = (member?: number) => (member === undefined ? NO_KEY : accountSigner(member).publicKey);
 
-/** Ten miners, so seven are a quorum. */
+/** Uses ten miners, so the quorum is seven. */
 export function createSignedChain(version: number, finalityDepth = 1) {
   const made = createTestChain({ version, members: 12, miners: 10, params: { finalityDepth } });
   const { rules, genesisState } = made;

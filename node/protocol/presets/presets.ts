@@ -120,7 +120,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     },
     policy: SEED_POLICY,
     community: { ...TURIN_COMMUNITY, prosumers: 12, neighbourhoods: 3 },
-    // // A demo must show trades in its first minutes, before households have learnt their forecast errors.
+    // A demo must show trades in its first minutes, before households have learnt their forecast errors.
     household: {
       pricing: 'zero-intelligence',
       battery: 'look-ahead',
@@ -151,10 +151,10 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     params: { ...BASE_PARAMS, clearingRule: 1, referencePrice: 1 },
     // 2 % of the price on each side; the policy counts both legs together.
     policy: { ...SEED_POLICY, networkFeeBps: 400 },
-    // // That project samples with numpy.random.randint(0, 20), which excludes 20.
+    // That project samples with numpy.random.randint(0, 20), which excludes 20.
     community: { ...TURIN_COMMUNITY, panels: { min: 0, max: 19 } },
     household: { pricing: 'seed', battery: 'greedy', sizing: 'point', negotiation: 'off' },
-    // // That project assumes perfect forecasts and lossless batteries.
+    // That project assumes perfect forecasts and lossless batteries.
     study: {
       label: 'seed parity',
       forecast: 'perfect',
@@ -186,7 +186,7 @@ const VERSION_5_PRESETS: readonly Preset[] = [
     },
     policy: { ...SEED_POLICY, objective: 0, tariff: PILOT_TARIFF },
     community: { ...TURIN_COMMUNITY, prosumers: 20 },
-    // // An advance: the fund pays the incentive on shared energy, which the state reimburses in arrears.
+    // An advance: the fund pays the incentive on shared energy, which the state reimburses in arrears.
     grantNanoEur: 200n * EUR,
     steps: 96,
   },

@@ -146,7 +146,7 @@ export function eurText(nanoEur: bigint): string {
 }
 
 function transactionsCell(trades: readonly Trade[], hour: number): string {
-  // Written out, because JSON.stringify is several times slower. No value needs escaping.
+  // Built manually, because JSON.stringify is several times slower. No value needs escaping.
   const list = trades.map(
     ({ seller, buyer, energyWh, priceMicroEurPerKwh: price, kind }) =>
       `{"sender":"${accountName(seller)}","receiver":"${accountName(buyer)}","amount":${kilo(energyWh)},"price_per_kWh":${eurPerKwh(price)},"type":"${KINDS[TRADE_KINDS[kind]!]}","hour":${hour}}`,

@@ -55,7 +55,7 @@ export interface ExportResult {
   height: number;
   /** Above 0 where the node does not store the older blocks. */
   fromStep: number;
-  /** False: the node lacks the receipts of some blocks. */
+  /** False if the node lacks the receipts of some blocks. */
   complete: boolean;
 }
 

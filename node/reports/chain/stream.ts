@@ -66,7 +66,7 @@ export async function* streamChain(
     const to = Math.min(range.to, from + pageBlocks - 1);
     const blocks = await readBlocks(source.call, from, to);
     data = withBlocks(data, blocks, fromStep);
-    // The first row counts the blocks since the settlement before it, as every row does.
+    // Like every row, the first one counts the blocks since the previous settlement.
     const before = blocks.findLast(
       ({ receipts }) => (receipts?.settlements.at(-1)?.step ?? fromStep) < fromStep,
     );

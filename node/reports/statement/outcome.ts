@@ -1,4 +1,4 @@
-/** The figures that statements and community totals lead with. */
+/** The headline figures of statements and community totals. */
 import type { Outcome } from '../../rpc/schema/outcome.ts';
 import { withCurrency, withKwh } from '../format.ts';
 

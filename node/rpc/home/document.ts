@@ -35,7 +35,7 @@ export interface HomeEnergy {
 }
 
 export interface HomeAccount {
-  /** Invoices less recorded payments; null: no invoice is recorded. */
+  /** Invoices minus recorded payments; null: no invoice is recorded. */
   readonly openNanoEur: NanoEur | null;
   /** The rest of the ledger's balance. */
   readonly notInvoicedNanoEur: NanoEur;
@@ -54,7 +54,7 @@ export type HomeTask =
   | 'ended';
 
 export interface HomePrice {
-  /** Of a quarter-hour. */
+  /** Start of a quarter-hour. */
   readonly startMs: number;
   readonly perKwh: number;
 }
@@ -62,7 +62,7 @@ export interface HomePrice {
 export interface HomeFigures {
   /** Newest first; months in which the member was not settled are left out. */
   readonly months: readonly HomeMonth[];
-  /** Of the first of `months`; null without one, or without any reading in it. */
+  /** Energy of the first entry of `months`; null if there is none or it has no reading. */
   readonly energy: HomeEnergy | null;
   readonly account: HomeAccount;
 }

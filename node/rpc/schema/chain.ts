@@ -33,7 +33,7 @@ function pageParams() {
   });
 }
 
-/** `[hash, transactions]` is taken like `[height, hash, transactions]`. */
+/** `[hash, transactions]` is treated like `[height, hash, transactions]`. */
 function hashFirst(values: readonly unknown[]): readonly unknown[] {
   return typeof values[0] === 'string' ? [null, ...values] : values;
 }

@@ -4,7 +4,7 @@ import * as z from 'zod';
 /** Maximum and default number of rows in a list. */
 export const MAX_LIMIT = 500;
 export const DEFAULT_LIMIT = 100;
-/** Bytes of an encoded transaction that `tx_submit` takes. */
+/** Maximum size in bytes of an encoded transaction for `tx_submit`. */
 export const MAX_TRANSACTION_BYTES = 65_536;
 
 /** 0..2^53 - 1, or up to `max`. */
@@ -31,7 +31,7 @@ export function ms() {
   return uint();
 }
 
-/** nanoEUR as a decimal string: totals pass 2^53. */
+/** nanoEUR as a decimal string: totals exceed 2^53. */
 export function nanoEur() {
   return z.string().regex(/^-?(?:0|[1-9][0-9]{0,30})$/);
 }
@@ -41,7 +41,7 @@ export function hash() {
   return z.string().regex(/^[0-9a-f]{64}$/);
 }
 
-/** A hash in parameters: `0x` and upper case are taken too, handlers get lower case without prefix. */
+/** A hash parameter. Accepts `0x` and upper case; handlers get lower case without the prefix. */
 export function hashParam() {
   return z
     .string()

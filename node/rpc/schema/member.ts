@@ -6,8 +6,8 @@ import { MEMBER_STATUSES } from './prosumer.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
 
 /**
- * unknown: the community does not know the node's key; submitted: its registration waits for a block; registered: for
- * the regulator; admitted: it is a member.
+ * unknown: the community does not know the node's key; submitted: its registration awaits a block; registered: it
+ * awaits the regulator; admitted: it is a member.
  */
 const JOIN_STATUSES = ['unknown', 'submitted', 'registered', 'admitted'] as const;
 

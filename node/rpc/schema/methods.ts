@@ -1,4 +1,4 @@
-/** The one table of methods. */
+/** The table of all RPC methods. */
 
 import type * as z from 'zod';
 import { auditMethods } from './audit.ts';

@@ -8,7 +8,7 @@ import { warningFields } from './warnings.ts';
 
 export const NODE_ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-operator', 'light'] as const;
 
-/** Readiness of each part; the same that `/readyz` answers from. */
+/** Readiness of each part, as also used by `/readyz`. */
 export function health() {
   return z.strictObject({
     live: z.boolean(),

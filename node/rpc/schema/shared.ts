@@ -66,7 +66,7 @@ export function blockSummary() {
 
 type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
 
-/** Any JSON whose integers JavaScript keeps. */
+/** Any JSON value whose integers JavaScript represents exactly. */
 export function json(): z.ZodType<Json> {
   const value: z.ZodType<Json> = z.lazy(() =>
     z.union([z.string(), z.int(), z.boolean(), z.null(), z.array(value), z.record(z.string(), value)]),
@@ -116,7 +116,7 @@ export function zonePrices() {
   return z.array(z.strictObject({ zone: uint(255), priceMicroEurPerKwh: int32() }));
 }
 
-/** The feeder's meter beside the sum of the members' meters. */
+/** The feeder's meter compared with the sum of the members' meters. */
 export function feederCheck() {
   return z.strictObject({
     step: uint32(),

@@ -107,7 +107,7 @@ export async function submitApplication(applicant: Applicant) {
   return { id: transactionIdHex(transaction), step: openStep, registration: toHex(bodyRoot(body)) };
 }
 
-/** Saves the genesis if the applicant is admitted; otherwise returns what it is waiting for. */
+/** Saves the genesis if the applicant is admitted; otherwise returns the reason for waiting. */
 async function tryToJoin(applicant: Applicant): Promise<string | null> {
   const { folder, config } = applicant;
   const { status, registration } = await applicationStatus(applicant);
@@ -123,7 +123,7 @@ async function tryToJoin(applicant: Applicant): Promise<string | null> {
   return null;
 }
 
-/** Resolves once `genesis.json` is written. Reports each change of status, and outlasts unreachable seeds. */
+/** Resolves once `genesis.json` is written. Reports each change of status, and retries unreachable seeds. */
 export async function awaitAdmission(applicant: Applicant, report: (message: string) => void): Promise<void> {
   const { name } = termsOf(applicant);
   let reported = '';

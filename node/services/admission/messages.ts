@@ -5,7 +5,7 @@ import { HomeConfig } from '../../config/node-config.ts';
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const hex = z.string().regex(/^(?:[0-9a-f]{2})*$/);
 const step = z.int().min(0).max(0xffff_ffff);
-/** Text from a peer that reaches the terminal. */
+/** Text from a peer, with control characters replaced so that it is safe to print. */
 const printable = z
   .string()
   .max(512)

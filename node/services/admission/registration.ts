@@ -31,7 +31,7 @@ export function memberOfHome(home: HomeConfig, key: Uint8Array, meterKey: Uint8A
   };
 }
 
-/** The household as it registers. Throws MEMBER_KEYS_MISSING, MEMBER_HOME_MISSING. */
+/** The household data to register. Throws MEMBER_KEYS_MISSING, MEMBER_HOME_MISSING. */
 export function householdOf(given: {
   config: NodeConfig;
   signer: Signer | null;
@@ -56,7 +56,7 @@ export function householdOf(given: {
   return { signer, member: memberOfHome(home, signer.publicKey, meterKey) };
 }
 
-/** The registration of a key that waits for a block. */
+/** A key's registration that is awaiting inclusion in a block. */
 export function submittedRegistration(core: Core, key: Uint8Array): TransactionBody | null {
   const entry = core.mempool.list().find(({ transaction: { body } }) => {
     return kindOf(body) === 'register' && equalBytes(payloadOf(body, 'register').member.key, key);

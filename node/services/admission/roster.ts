@@ -1,4 +1,4 @@
-/** Which keys may connect to a members-only chain. */
+/** Decides which keys may connect to a members-only chain. */
 import type { Chain } from '../../core/chain.ts';
 import { isProven } from '../../core/light/proven-state.ts';
 import type { KeyStatus } from '../../p2p/interface.ts';

@@ -19,7 +19,7 @@ it.each(SHARING_KEYS)("reads terms with the %s key, which omit the members' shar
   expect(read(policy)).toEqual(policy);
 });
 
-it('refuses terms that it cannot show', () => {
+it('refuses terms that it cannot display', () => {
   expect(() => read(policyWith(0, 'Nowhere/City'))).toThrow('cannot be read');
   expect(() => read(policyWith(9))).toThrow('cannot be read');
   expect(() => policyOfTerms({})).toThrow('cannot be read');

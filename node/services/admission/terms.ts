@@ -13,11 +13,11 @@ import { mean } from '../../util/statistics.ts';
 import { latestPerStep, policyStartMs } from '../policy/schedule.ts';
 import type { PublicTerms } from './messages.ts';
 
-/** A tenth of a degree, about 10 km: the region and no street. */
+/** A tenth of a degree, about 10 km, which reveals the region but not the street. */
 const PUBLIC_GRID_MICRO_DEG = 100_000;
 
 export function roundLocation(microDeg: number, gridMicroDeg: number): number {
-  // Never -0, which JSON would keep as 0 and a comparison would not.
+  // Avoid -0, which JSON writes as 0 and which would then compare as different.
   return Math.round(microDeg / gridMicroDeg) * gridMicroDeg + 0;
 }
 

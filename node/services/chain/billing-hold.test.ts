@@ -89,7 +89,7 @@ it.each([
     'a billing folder on an unmounted drive',
     () => symlinkSync(join(dataDir, 'disk'), join(dataDir, 'billing')) ?? startNode({}),
   ],
-])('keeps everything before the first close on a node with %s, and says why', (_, start) => {
+])('keeps everything before the first close on a node with %s, and reports why', (_, start) => {
   const node = start();
   expect(node.runTo('2027-06-01')).toBe(0);
   expect(node.notice()).toBe(

@@ -1,4 +1,4 @@
-/** The months that a billing node keeps from pruning: closing, correcting and co-signing a month read its blocks. */
+/** The months that a billing node must not prune: closing, correcting and co-signing a month read its blocks. */
 import { lstatSync } from 'node:fs';
 import { dataFolder } from '../../config/data-folder.ts';
 import type { Chain } from '../../core/chain.ts';
@@ -20,9 +20,9 @@ interface BillingNode extends Pick<NodeAccess, 'config' | 'dataDir'> {
 }
 
 interface BillingHold {
-  /** Blocks with this timestamp or a later one stay. */
+  /** Blocks with this timestamp or a later one are kept. */
   readonly fromMs: number;
-  /** Why, as the end of a sentence. */
+  /** The reason, worded as the end of a sentence. */
   readonly reason: string;
   /** The action that would release blocks. */
   readonly remedy: string;
@@ -37,14 +37,14 @@ function holdOf(chain: Chain, closed: readonly string[], keptMonths: number): Bi
   const { genesis } = chain.rules;
   const { timeZone } = localeOf(chain.execution(chain.tip()).state.policy());
   const monthOf = (step: number) => localDateAt(calendarMs(genesis, step), timeZone).slice(0, 7);
-  // A month that began before the base cannot be closed here, so it holds nothing.
+  // A month that began before the base cannot be closed on this node, so no blocks are kept for it.
   const base = ifReadable(() => chain.mainChainAt(chain.baseHeight()));
   const baseStep = base && base.height > 0 ? stepAt(genesis, base.timestampMs) : -1;
   const firstWhole = baseStep < 0 ? monthOf(0) : addMonths(monthOf(baseStep), 1);
   let open = firstWhole;
   while (closed.includes(open)) open = addMonths(open, 1);
   const first = addMonths(open, -keptMonths);
-  // A day more covers orders placed ahead, and a change of the time zone.
+  // The extra day covers orders placed in advance and a change of time zone.
   const fromStep = first <= monthOf(0) ? 0 : stepsOfMonth(genesis, first, timeZone).fromStep;
   const marginStep = fromStep - stepsPerDay(genesis);
   const revisable = first < open && firstWhole < open;

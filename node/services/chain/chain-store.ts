@@ -164,7 +164,7 @@ const operations = new WeakMap<Block, readonly StoreOp[]>();
 
 function receiptsOperation(id: Uint8Array, receipts: ReceiptsValue): StoreOp {
   const known = receiptsOperations.get(receipts);
-  // Blocks in which nothing happens may share one value.
+  // Empty blocks may share one value.
   if (known !== undefined && known.id === id) return known.operation;
   const operation = put(receiptsKey(id), encodeOnce(Receipts, receipts));
   receiptsOperations.set(receipts, { id, operation });

@@ -27,11 +27,11 @@ export function chooseTip(
   for (const { parent } of nodes.values()) parents.add(parent);
   const leaves = [...nodes.values()].filter((node) => !parents.has(node) && node !== committed);
   const reached = reachedWithBodies(nodes, records, commit?.snapshotHeight ?? 0);
-  // Only a deep fork's switch leaves the branch of the snapshot.
+  // Only a switch to a deep fork leaves the snapshot's branch.
   const snapshot = committed === undefined ? null : ancestorAt(committed, commit!.snapshotHeight);
   const holds = (tip: HeaderNode, node: HeaderNode | null) =>
     node === null || ancestorAt(tip, node.height) === node;
-  // The committed one first: it wins ties.
+  // The committed branch comes first, so it wins ties.
   const candidates = (committed === undefined ? leaves : [committed, ...leaves])
     .filter((tip) => holds(tip, final) && holds(tip, snapshot))
     .map((tip) => ({ tip, reached: reached.get(tip) ?? tip }));

@@ -31,7 +31,7 @@ export function proveFinality(
   };
 }
 
-/** Each earlier miner change until it is in force, then the block until it is final. */
+/** Selects the headers from each earlier miner change until it is in force, then from the block until it is final. */
 function selectHeaders(
   genesis: Genesis,
   node: HeaderNode,

@@ -35,14 +35,14 @@ export interface LoadedChain {
   damagedHeights: number[];
   /** Blocks up to this height, and all receipts, are unread; `checkRecords` reads them in the background. */
   unreadTo: number;
-  /** Blocks up to here are not kept. */
+  /** Blocks up to this height are not stored. */
   baseHeight: number;
   /** Sequence of the last commit record. */
   sequence: bigint;
 }
 
 export interface LoadOptions {
-  /** Decides which branch is justified highest. */
+  /** Used to find the branch with the highest justified block. */
   finality: Finality;
   /** The member to guard against signing a second block on the same parent; null for none. */
   member: number | null;

@@ -1,4 +1,4 @@
-/** Old states that a full node keeps, so that executing old blocks again need not start at its base. */
+/** Old states that a full node keeps, so that re-executing old blocks need not start at its base. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { ifReadable } from '../../core/header-archive.ts';
 import { SNAPSHOT_INTERVAL } from '../../core/snapshots.ts';
@@ -13,7 +13,7 @@ export const MILESTONE_INTERVAL = 64 * SNAPSHOT_INTERVAL;
 
 export interface Milestone {
   readonly node: HeaderNode;
-  /** After `node`. */
+  /** The state after `node`. */
   readonly state: StateStore;
 }
 

@@ -42,7 +42,7 @@ export interface OpenChain {
   archive: Archive;
   refetchFacts?: ScrubParts['refetchFacts'];
   damage: Damage[];
-  /** Blocks up to here, and all receipts, have yet to be read. */
+  /** Blocks up to this height, and all receipts, have not been read yet. */
   unreadTo: number;
 }
 

@@ -21,8 +21,8 @@ import { indexEntries } from './index/block-index.ts';
 /** Blocks removed at once. A batch takes a few turns of the event loop, and a sync adds dozens of blocks in each. */
 const BATCH = 256;
 /**
- * The store is compacted whenever a multiple of this height is pruned: every six days at 30 s per block. Left to
- * itself, LevelDB keeps more deleted data than a month of blocks takes.
+ * The store is compacted whenever a multiple of this height is pruned: every six days at 30 s per block. Otherwise
+ * LevelDB retains more deleted data than a month of blocks occupies.
  */
 const COMPACT_EVERY = 16_384;
 
@@ -72,7 +72,7 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
   };
 }
 
-/** One family at a time, because closing the store waits for the compaction under way. */
+/** Compacts one family at a time, because closing the store waits for the running compaction. */
 async function compact(store: Store): Promise<void> {
   for (const family of Object.keys(FAMILIES) as Family[]) {
     const { from, to } = familyRange(family);
@@ -110,7 +110,7 @@ async function removeSome(
     ops.push({ type: 'del', key: receiptsKey(parsed.id) });
     removed.push({ ...parsed, bytes: 'damaged' in entry ? null : entry.value });
   }
-  // In parallel: one read per turn of the event loop falls behind a sync.
+  // Read in parallel: one read per event loop turn cannot keep up with a sync.
   const entries = isIndexed ? await Promise.all(removed.map((block) => entriesOf(store, block))) : [];
   for (const { key } of entries.flat()) ops.push({ type: 'del', key });
   // Synced before the blocks are deleted: a crash may lose part of a batch.
@@ -119,7 +119,7 @@ async function removeSome(
   return { removed, keys };
 }
 
-/** The entries of a corrupt record stay behind, below every height that is searched. */
+/** The index entries of a corrupt record are not deleted, but lie below every height that is searched. */
 async function entriesOf(store: Store, { height, id, bytes }: Removed): Promise<StoreOp[]> {
   const receipts = await nullIfDamaged(store.get(receiptsKey(id)));
   return indexEntries(height, {

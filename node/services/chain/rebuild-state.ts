@@ -1,4 +1,4 @@
-/** Old states, obtained by executing stored blocks again, one at a time. */
+/** Rebuilds old states by re-executing stored blocks one at a time. */
 import { checkExecution, executeBody, isViolation } from '../../consensus/apply-block.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import type { ChainRules } from '../../consensus/header.ts';
@@ -67,7 +67,7 @@ export async function rebuildState(
 
 /** The serialised state after a main-chain block at or above the base. Throws STORE_RECORD_DAMAGED. */
 export async function stateAfter(chain: Chain, store: Store, height: number): Promise<Uint8Array> {
-  // A branch, because the main chain may change between two reads.
+  // Use a fixed branch, because the main chain may change between two reads.
   const top = chain.mainChainAt(height)!;
   const nodeAt = (at: number) => ancestorAt(top, at)!;
   const base = nodeAt(chain.baseHeight());

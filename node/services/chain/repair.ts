@@ -222,7 +222,7 @@ async function isBlockStored(
 /** Handles records that verification does not read: separate header records and those of abandoned branches. */
 async function settle({ core, store }: RepairState, { what, height, hash }: DamageRecord): Promise<void> {
   if (hash === null || what === 'tip' || what === 'snapshot') return;
-  // By height first: the archive's id index may be corrupt too.
+  // Look up by height first: the archive's id index may be corrupt too.
   const main = height === null ? null : ifReadable(() => core.chain.mainChainAt(height));
   if (main === undefined) return;
   const node = main?.idHex === hash ? main : core.chain.node(hash);

@@ -24,7 +24,7 @@ export interface StoredChain {
   finalHeight: number;
   /** State of the last of `headers`; null: begin at genesis. */
   snapshot: Uint8Array | null;
-  /** Blocks up to here are not on disk, and need not be. */
+  /** Blocks up to this height are neither stored nor needed. */
   baseHeight: number;
 }
 

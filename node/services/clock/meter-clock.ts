@@ -1,4 +1,4 @@
-/** The time by which readings are placed: the system clock, unless other clocks show that it is wrong. */
+/** The clock used to timestamp readings: the system clock, unless other clocks show that it is wrong. */
 import type { GatewayOptions } from '../../metering/mqtt/gateway.ts';
 import type { ReadingStore } from '../../metering/mqtt/reading-store.ts';
 import { DAY_MS } from '../../util/time.ts';

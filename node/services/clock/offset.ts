@@ -1,8 +1,6 @@
 /** Decides from the peers' clocks whether the system clock is right. Every clock, the node's own included, has one vote. */
 
-/**
- * Clocks this close agree. Equals the smallest allowance for a block's timestamp to be ahead without being deferred.
- */
+/** Clocks within this distance agree. Equals the minimum tolerance for a block's future timestamp. */
 export const CLOCK_TOLERANCE_MS = 10_000;
 
 export interface ClockOffset {
@@ -12,11 +10,11 @@ export interface ClockOffset {
   readonly offsetMs: number;
   /** Peers that were measured. */
   readonly peers: number;
-  /** Those of them that support `offsetMs`. */
+  /** The measured peers that agree with `offsetMs`. */
   readonly agreeing: number;
 }
 
-/** Always one of the values, so that a single extreme one cannot move it; of two middle ones, the nearer to 0. */
+/** Returns one of the values, so that a single outlier cannot move it. Of two middle values, picks the one nearer 0. */
 function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const low = sorted[(sorted.length - 1) >> 1]!;

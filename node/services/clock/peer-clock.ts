@@ -10,7 +10,7 @@ export const TIME_PROTOCOL = { name: 'time', maxRequestBytes: 16, maxResponseByt
 const MAX_ROUND_TRIP_MS = 4000;
 const TICK_MS = 2000;
 const POLL_MS = 300_000;
-/** For a peer that differs or did not respond. */
+/** Retry interval for a peer that disagrees or did not respond. */
 const RETRY_MS = 20_000;
 const SAMPLE_LIFE_MS = 3 * POLL_MS;
 const MAX_SAMPLES = 64;
@@ -18,7 +18,7 @@ const MAX_SAMPLES = 64;
 const CLOCK_STEP_MS = 2000;
 
 export interface PeerClock {
-  /** Null: not measured. A clock that was found wrong stays so without peers, until it is set. */
+  /** Null if not measured. A clock found to be wrong stays flagged, even without peers, until it is set. */
   offset(): ClockOffset | null;
   /** The system clock minus each measured peer's. */
   offsetsMs(): readonly number[];

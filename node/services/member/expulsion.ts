@@ -1,4 +1,4 @@
-/** Which readings an expelled member still sends. */
+/** Determines which readings an expelled member still sends. */
 import type { StateStore } from '../../protocol/state-interface.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 

@@ -87,7 +87,7 @@ function submitAll({ submit, log }: LiveMemberOptions, transactions: readonly Tr
   }
 }
 
-/** Submits transactions, and keeps what the warning monitor needs of them. */
+/** Submits transactions and records the details that the warning monitor needs. */
 function createSubmitter(options: LiveMemberOptions) {
   let lastReading: SubmittedReading | null = null;
   return {

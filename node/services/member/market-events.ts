@@ -22,7 +22,7 @@ export type TipNotice = Extract<Notice, { type: 'tip' }>;
 /** Maximum blocks whose receipts are read at once: a node that is catching up needs only the latest. */
 const MAX_BLOCKS = 64;
 
-/** The view of someone who has no account: it has no height, factors or suspension. */
+/** The market view without an account: it has no height, factors or suspension. */
 export function publicViewOf(genesis: Genesis, state: StateStore, clockMs: number): MarketView {
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
   const references = referencesOf(genesis, state, clockMs);

@@ -1,4 +1,4 @@
-/** The services beside the core on a member's node: the agent and its negotiations, the meters and the oracle. */
+/** The services that run alongside the core on a member's node: agent, negotiation, meters and oracle. */
 
 import { contractBody } from '../../agent/bargaining.ts';
 import type { Agent, AgentEffect } from '../../agent/interface.ts';
@@ -67,7 +67,7 @@ interface Household {
   readonly talks: NegotiationTransport;
 }
 
-/** The admission left the chain, the key was replaced, or the home's equipment changed. */
+/** Whether the admission was reverted, the key was replaced, or the home's equipment changed. */
 function isOutdated(household: Household, account: number | null, state: StateStore): boolean {
   if (household.account !== account) return true;
   const [old, now] = [household.member, state.member(account)];

@@ -21,7 +21,7 @@ import type { Signer, Verifier } from '../../protocol/signing.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import { activeKey, createIntentCheck } from './intent-check.ts';
 
-/** How to reach another member's node. */
+/** Addressing information for another member's node. */
 export interface Route {
   readonly peerId: string;
   readonly addresses: readonly string[];

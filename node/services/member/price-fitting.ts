@@ -12,7 +12,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import { PRIORS } from './priors.ts';
 
 export interface PriceThreadData extends PriceReadOptions {
-  /** File of past prices; null: only what the chain reports is known. */
+  /** File of past prices; if null, only the chain's prices are used. */
   readonly path: string | null;
   /** Offset of the file's timestamps ahead of the chain's calendar. */
   readonly shiftMs: number;

@@ -4,7 +4,7 @@ import { usualTemperatureAt } from '../../feeds/climate.ts';
 import { typicalPriceAt } from '../../feeds/synthetic-year.ts';
 import { createLru } from '../../util/lru.ts';
 
-/** Every forecast asks for the same hours again, and each costs a time zone lookup. */
+/** Cached: every forecast requests the same hours, and each costs a time zone lookup. */
 const typicalPrices = createLru<number, number>(1024);
 
 function cachedTypicalPriceAt(utcMs: number): number {

@@ -36,7 +36,7 @@ const KeptOrder = z.strictObject({
 });
 export type KeptOrder = z.infer<typeof KeptOrder>;
 
-/** Where sealed orders are kept across restarts. */
+/** Storage that keeps sealed orders across restarts. */
 export interface SealedFile {
   load(): KeptOrder[];
   save(orders: readonly KeptOrder[]): void;

@@ -10,7 +10,7 @@ interface SolarSample {
   readonly pvWh: number;
 }
 
-/** The running month, with room to spare. */
+/** Covers the current month, plus a margin. */
 const KEEP_MS = 40 * DAY_MS;
 /** How far a device's clock may run ahead of the node's. */
 const MAX_AHEAD_MS = 5 * 60_000;
@@ -35,7 +35,7 @@ export function createSolarLog(path: string, nowMs: () => number): (report: Sola
   return (report) => {
     const limitMs = nowMs() + MAX_AHEAD_MS;
     if (report.atMs > limitMs) return;
-    // Samples ahead of the clock block no report, but are kept: the clock itself may be wrong.
+    // Samples ahead of the clock are kept, since the clock itself may be wrong, but they do not block new reports.
     if (lastMs === undefined || lastMs > limitMs || report.atMs - lastMs > DAY_MS)
       lastMs = readSolarLog(path).findLast(({ atMs }) => atMs <= limitMs)?.atMs;
     const startsNew = (periodMs: number): boolean =>

@@ -92,7 +92,7 @@ const faultsOf = (effects: readonly NegotiationEffect[]) =>
   reasonsOf(effects).filter((reason) => reason.startsWith('fault'));
 
 describe('a strategy from a file', () => {
-  it('chooses, offers and answers, with its reasons in the decisions', () => {
+  it('chooses partners, makes offers and responds, and logs its reasons', () => {
     const driver = sellerWith(load(pluginOf({})).strategy);
     driver.hear(intentOf(BUYER));
     expect(driver.untilSent()).toMatchObject({
@@ -125,7 +125,7 @@ describe('a strategy from a file', () => {
     expect(new Set(first).size).toBe(3);
   });
 
-  it('works on copies', () => {
+  it('receives copies of its arguments', () => {
     const { strategy } = load(pluginOf({ choose: 'partners[0].account = 9; return partners;' }));
     expect(faultsOf(negotiate(strategy))).toEqual([
       expect.stringContaining('unknown or duplicate partner 9'),

@@ -8,7 +8,7 @@ import { loadPlugin, type ThreadOptions } from '../plugins/thread.ts';
 
 /** Response timeout; the node blocks while it waits. 50 ms was too short on a busy machine. */
 const ANSWER_MS = 200;
-/** In virtual time waiting costs nothing, and a busy machine must not change the outcome. */
+/** Waiting takes no virtual time, and a busy machine must not change the outcome. */
 const SIMULATED_ANSWER_MS = 2000;
 
 export interface FileStrategy extends NegotiationStrategy {

@@ -12,7 +12,7 @@ type Plugin = Record<string, unknown>;
 const isScript = scriptSeed !== undefined;
 if (isScript) Math.random = createRng(scriptSeed).next;
 
-/** Console output travels with the answer: a worker's streams lose it while the main thread is blocked. */
+/** Console output is sent with the response: a worker's streams lose it while the main thread is blocked. */
 let printed = '';
 for (const level of ['debug', 'log', 'info', 'warn', 'error'] as const) {
   console[level] = (...values: unknown[]) => {

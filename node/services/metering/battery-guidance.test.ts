@@ -111,7 +111,7 @@ describe('a modelled 3 kW inverter', () => {
     expect(runInverter({ ...sale, intervalMs: 300_000 }).leastPauseSeconds).toBeGreaterThanOrEqual(300);
   });
 
-  it('is free of set-point and bounds from the end of the step in which the node crashes', () => {
+  it('returns to self-consumption at the end of the step in which the node crashes', () => {
     expect(runInverter({ ...sale, crashAt: 1000 })).toMatchObject({ lastChangeSecond: 1800, inForce: null });
   });
 });

@@ -1,4 +1,4 @@
-/** Publishes what the agent wants a home's cars and water heaters to charge. */
+/** Publishes the agent's charging plan for a home's cars and water heaters. */
 import type { Agent } from '../../agent/interface.ts';
 import type { PlannedCharge } from '../../household/home/charging.ts';
 import { calendarMs } from '../../market/windows.ts';

@@ -9,7 +9,7 @@ import { createStepReader, type StepReader } from './step-reader.ts';
 
 type FeederOptions = Pick<MemberServicesOptions, 'config' | 'genesis' | 'core' | 'metering' | 'onError'>;
 
-/** The chain lets the feeder carry twice the sum of all connections. */
+/** The chain allows the feeder up to twice the sum of all connections. */
 function settledFeeder(state: StateStore): SettledMeter {
   const market = state.market();
   let connectionW = 0;

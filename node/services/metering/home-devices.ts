@@ -1,4 +1,4 @@
-/** The exchange with a home's other devices: their reports in, commands and Home Assistant's sensors out. */
+/** Communication with a home's other devices: receives their reports, and sends commands and Home Assistant sensors. */
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Broker } from '../../metering/mqtt/broker.ts';
 import type { MemberFigures } from '../../metering/mqtt/home-assistant.ts';

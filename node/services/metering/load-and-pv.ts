@@ -7,7 +7,7 @@ import { eachRegister, type Reading } from '../../metering/mqtt/reading.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { HOUR_MS } from '../../util/time.ts';
 
-/** How late after a step's end figures still count for it, in percent of the step. */
+/** Maximum delay after a step's end at which figures still count for it, in percent of the step. */
 const MOST_LATE_PERCENT = 10;
 /** Covers meters that report hourly; a longer gap is an outage and says nothing about single steps. */
 export const MAX_INTERPOLATED_MS = HOUR_MS + 300_000;

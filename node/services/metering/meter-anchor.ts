@@ -1,4 +1,4 @@
-/** Ties a meter's registers to the chain's, so that only energy since the meter was connected is billed. */
+/** Maps a meter's registers to the chain's, so that only energy since the meter was connected is billed. */
 
 import { calendarMs, connectionLimitWh, readingWindow, trueUpEndMs } from '../../market/windows.ts';
 import {
@@ -23,9 +23,9 @@ import { WattmeshError } from '../../util/errors.ts';
 export interface SettledMeter extends Registers {
   /** The first step that they do not cover. */
   readonly nextStep: number;
-  /** Billed by substitution since then. */
+  /** Energy billed by substitution since then. */
   readonly substitutedWh: number;
-  /** The chain refuses readings that imply more. */
+  /** Connection limit; the chain rejects readings that imply more power. */
   readonly connectionW: number;
   /** Null: none yet. Absent: the chain keeps no record of this meter. */
   readonly record?: MeterRecord | null;
@@ -117,7 +117,9 @@ async function isSettledFromHere({ store, meter, settled }: StepContext): Promis
   return close !== null && isWithin(close, settled, 0);
 }
 
-/** The anchor of the last close; null if there is none, or if another source has moved the chain's registers since. */
+/**
+ * The anchor of the last close; null if there is none, or if another source has changed the chain's registers since.
+ */
 export async function currentAnchor(context: StepContext, isSigned: boolean): Promise<Anchor | null> {
   const { anchor, attested } = context.store.lastClose(context.meter.meterId) ?? {};
   // Signed readings since that close may hold a jump, which only a new anchor leaves out.
@@ -138,7 +140,7 @@ export async function newAnchor(context: StepContext): Promise<Anchor> {
     readingWindow(genesis, step).untilMs >= trueUpEndMs(genesis, settled.nextStep);
   const boundary = await startOfStep(context, isBilled ? step : settled.nextStep);
   const start = boundary?.before ?? (await firstReading(context))!;
-  // Offsets state that the meter continues the chain's registers.
+  // Configured offsets declare that the meter continues the chain's registers.
   const isAligned = meter.importOffsetWh > 0 || meter.exportOffsetWh > 0 || meter.isFeeder === true;
   const jumps = await jumpsSince(context, start);
   // An interpolated boundary could include part of a jump.

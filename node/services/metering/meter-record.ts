@@ -1,4 +1,4 @@
-/** Keeps a meter's anchor in step with its on-chain record of closing and opening registers. */
+/** Keeps a meter's anchor in sync with its on-chain record of closing and opening registers. */
 import { calendarMs, connectionLimitWh, stepsPerDay } from '../../market/windows.ts';
 import { IMPLAUSIBLE_SLACK_WH } from '../../metering/mqtt/counter.ts';
 import { eachRegister, REGISTERS, type Registers } from '../../metering/mqtt/reading.ts';
@@ -19,7 +19,7 @@ export const isReplacement = ({ closing }: MeterChange): boolean => !isWithin(NO
 export const followsRecord = (anchor: Anchor | undefined, record: MeterChange): boolean =>
   anchor?.tie !== undefined && isWithin(anchor.tie.offset, offsetOf(record), 0);
 
-/** The first record of a member: what its meter showed at the registers settled so far. */
+/** A member's first record: the meter's values at the registers settled so far. */
 export function openingRecord(settled: Registers, offset: Registers): MeterChange {
   const base = eachRegister((name) => Math.max(settled[name], offset[name]));
   return { closing: NO_ENERGY, opening: eachRegister((name) => base[name] - offset[name]), base };
@@ -86,7 +86,7 @@ export async function recordedAnchor(
   );
   const tied = eachRegister((name) => counted[name] + shift[name]);
   const stepWh = connectionLimitWh(genesis, settled.connectionW);
-  // Without a previous anchor the record may describe an earlier device, so only the unmetered steps give room.
+  // Without a previous anchor the record may describe an earlier device, so allow only for the unmetered steps.
   const slackWh = current === null ? 0 : stepWh * stepsPerDay(genesis);
   const fits = REGISTERS.every((name) => {
     const reversibleWh = overcountWh(record, name, slackWh) + Math.max(0, counted.tie?.shift[name] ?? 0);

@@ -34,11 +34,11 @@ export interface Metering {
   isConnected(): boolean;
   /** The community's calendar, UTC ms. */
   nowMs(): number;
-  /** Why the home's newest report was refused; null: it was not. */
+  /** Why the home's newest report was rejected; null if it was accepted. */
   homeProblem(): string | null;
   /** By meter: why its latest step got no reading. */
   readonly stepProblems: Map<string, WattmeshError>;
-  /** Called once the chain knows the member. A joiner's default meter then also answers to the member's name. */
+  /** Called once the chain knows the member. A joiner's default meter then also accepts the member's name. */
   admit(account: number, connectionW: number): void;
   /** The password of a meter at the embedded broker. */
   passwordOf(meterId: string): string;

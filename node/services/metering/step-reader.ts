@@ -23,7 +23,7 @@ import { openingRecord, recordedAnchor } from './meter-record.ts';
 import type { Metering } from './metering.ts';
 
 export interface StepReader {
-  /** The tip moved: a step may be over. */
+  /** Call when the tip changes, since a step may have ended. */
   onTip(): void;
   /** Resolves when no step is being closed. */
   idle(): Promise<void>;
@@ -36,7 +36,7 @@ export interface StepReaderOptions {
   readonly account: number;
   readonly meterId: string;
   readonly metering: Pick<Metering, 'store' | 'gateway' | 'stepProblems'>;
-  /** As of the tip. */
+  /** The settled registers as of the tip. */
   readonly settled: () => SettledMeter;
   readonly core: Pick<Core, 'clockMs'>;
   /** A member that joined later is metered from this step on. */
@@ -219,7 +219,7 @@ export function createStepReader(options: StepReaderOptions): StepReader {
     if (step === null) return;
     closing = close(step)
       .catch((error: unknown) => {
-        // Stopping closes the store under a read that is in progress.
+        // Stopping may close the store while a read is in progress.
         if (!isStopped) options.onError(error);
       })
       .finally(() => {

@@ -1,4 +1,4 @@
-/** How far a step's trade is delivered: metered up to the newest reading, and as requested since. */
+/** Delivery progress of a step's trade: metered up to the newest reading, and assumed as requested since then. */
 import { calendarMs } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { HOUR_MS, MINUTE_MS } from '../../util/time.ts';
@@ -8,7 +8,7 @@ const MAX_READING_AGE_MS = HOUR_MS + 5 * MINUTE_MS;
 /** Time constant of the mean error. */
 const ERROR_MEMORY_MS = 15 * MINUTE_MS;
 
-/** Energies and powers are import less export. */
+/** Energies and powers are import minus export. */
 export interface Progress {
   readonly deliveredWh: number;
   /** How far the meter recently ran above the set-point, as when a load exceeds the battery's power. */

@@ -222,7 +222,7 @@ describe('with the limits of a real node', () => {
     expect(first.mock.urls).toHaveLength(1);
   });
 
-  it('leaves the fallback alone while the first service works', async () => {
+  it('does not query the fallback while the first service works', async () => {
     const { second, price } = await twoServices();
     expect([await price(), second.mock.urls]).toEqual([88_500, []]);
   });
@@ -235,7 +235,7 @@ describe('with the limits of a real node', () => {
     expect(await price()).toBe(88_500);
   });
 
-  it('names both failures', async () => {
+  it('reports both failures', async () => {
     const { first, second, feed, price } = await twoServices();
     first.mock.status = 401;
     second.mock.status = 404;

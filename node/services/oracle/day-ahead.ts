@@ -143,7 +143,7 @@ export function openDayAheadPrices(settings: Settings, options: DayAheadOptions)
   let refresh = Promise.resolve();
   return {
     at(utcMs, lengthMs = 1) {
-      // An earlier step that has since been answered or passed drops out after two requests.
+      // A step that has since been priced or has passed is dropped after two requests.
       requests = [...requests.slice(-1), [utcMs, lengthMs]];
       refresh = refreshInOrder(feeds, utcMs, lengthMs);
       return meanOver(feeds, utcMs, lengthMs);

@@ -83,7 +83,7 @@ describe('openObservations', () => {
     expect([at(-0.01), at(0), at(1), at(2)]).toEqual([null, 90_000, 95_000, null]);
   });
 
-  it('reports the mean of the quarter-hours of a step, and says why a step has no price', async () => {
+  it('reports the mean of the quarter-hours of a step, and reports why a step has no price', async () => {
     const prices = join(folder(), 'quarters.csv');
     const rows = ['00:00,6', '00:15,10', '00:30,14', '00:45,18', '01:00,5', '01:15,5', '02:45,5'];
     writeFileSync(prices, rows.map((row) => `2025-10-01 ${row}`).join('\n'));

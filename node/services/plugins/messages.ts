@@ -13,7 +13,7 @@ export interface PluginThreadData extends PluginKind {
   /** The plug-in's file as a URL. */
   readonly url: string;
   readonly port: MessagePort;
-  /** One Int32: answers given so far. */
+  /** One Int32: the number of responses sent so far. */
   readonly answers: SharedArrayBuffer;
 }
 
@@ -26,7 +26,7 @@ export interface PluginCall {
 }
 
 export type PluginAnswer =
-  /** Once, before the first call, with the optional functions that the plug-in has. */
+  /** Sent once before the first call; lists the optional functions that the plug-in implements. */
   | { readonly type: 'loaded'; readonly name: string | null; readonly optionalMethods: readonly string[] }
   | { readonly type: 'unusable'; readonly why: string }
   | { readonly type: 'value'; readonly value: unknown }

@@ -1,4 +1,4 @@
-/** Validates what a policy returns and converts it to integer orders. */
+/** Validates a policy's return value and converts it to integer orders. */
 
 import { inspect } from 'node:util';
 import { z } from 'zod';

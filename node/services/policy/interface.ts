@@ -20,7 +20,7 @@ export interface PolicyMember {
   readonly sharedWh: number;
   readonly gridBoughtWh: number;
   readonly gridSoldWh: number;
-  /** Of this step, before the policy's decision; negative for income. */
+  /** Cost of this step before the policy's decision; negative for income. */
   readonly cost: number;
   /** The member cannot trade in steps below this one. Includes decisions on earlier steps once they are in a block. */
   readonly suspendedUntilStep: number;
@@ -29,10 +29,10 @@ export interface PolicyMember {
 /** Levies and the reward of one step, per kWh: from 0 to 1, times the currency's scale. A missing amount is 0. */
 export interface PolicyIncentive {
   readonly step: number;
-  /** On metered import and export that was not shared. */
+  /** Charged on metered import and export that was not shared. */
   readonly importLevyPerKwh?: number;
   readonly exportLevyPerKwh?: number;
-  /** To each member on its own shared energy, imported or exported. */
+  /** Paid to each member on its own shared energy, imported or exported. */
   readonly sharedRewardPerKwh?: number;
 }
 
@@ -67,7 +67,7 @@ export interface PolicyStep extends PolicyOutlook {
   readonly gridSellPerKwh: number;
   /** The fund's current balance. Rewards are paid from it and from this decision's penalties. */
   readonly fund: number;
-  /** Without members who have left or been expelled. */
+  /** Excludes members who have left or been expelled. */
   readonly members: readonly PolicyMember[];
 }
 
@@ -78,7 +78,7 @@ export interface PolicyDecision {
   /** For 1 to 672 steps, from the next step that clears. */
   readonly suspensions?: readonly { readonly member: string; readonly steps: number }[];
   readonly expulsions?: readonly { readonly member: string }[];
-  /** Each replaces what was announced for its step. Steps outside `upcoming` are skipped and reported. */
+  /** Each replaces the announcement for its step. Steps outside `upcoming` are skipped and reported. */
   readonly incentives?: readonly PolicyIncentive[];
 }
 

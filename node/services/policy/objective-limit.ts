@@ -7,7 +7,7 @@ import { getOrInsert } from '../../util/maps.ts';
 import { meanBy } from '../../util/statistics.ts';
 
 const MEMORY_DAYS = 14;
-/** Levies tried between 0 and the highest. */
+/** Number of levy levels tried between 0 and the maximum. */
 const LEVELS = 40;
 
 /**
@@ -22,7 +22,7 @@ export interface MemberUse {
   unsharedImportWh: number;
   /** The chargeable part of its gain from sharing. */
   allowanceNanoEur: number;
-  /** Levies less rewards, refunds and allowances, without decay. */
+  /** Levies minus rewards, refunds and allowances, without decay. */
   overpaidNanoEur: number;
 }
 
@@ -33,7 +33,7 @@ type Savings = Pick<StateStore, 'savingsNanoEur' | 'member'>;
 export interface UseHistory {
   /** `state` includes the lines. `weightOf` is the part of the levy that applied in a step. */
   observe(lines: readonly SettlementLine[], state: Savings, weightOf: (step: number) => number): void;
-  /** Of the members of the last settled step; null until a whole day has settled. */
+  /** Usage of the members in the last settled step; null until a whole day has settled. */
   members(): readonly MemberUse[] | null;
 }
 
@@ -72,9 +72,9 @@ export function createUseHistory(genesis: Genesis): UseHistory {
 }
 
 /**
- * The highest import levy that every member could pay out of its allowance if its recent energy repeated, and the reward
- * that this levy finances, in microEUR/kWh. A member gets the reward on its shared energy and an equal share of what the
- * fund has left. One that has paid beyond its allowance pays nothing until its gains make up for it.
+ * The highest import levy that every member could pay out of its allowance if its recent energy repeated, and the
+ * reward that this levy finances, in microEUR/kWh. A member gets the reward on its shared energy and an equal share of
+ * the fund's remainder. One that has paid beyond its allowance pays nothing until its gains make up for it.
  */
 export function affordableRates(
   members: readonly MemberUse[],

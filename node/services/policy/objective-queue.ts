@@ -1,4 +1,4 @@
-/** Tracks which rates on the chain are this node's own, so that it leaves those set by hand or by another node. */
+/** Tracks which on-chain rates this node set, so that it does not overwrite those set manually or by another node. */
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { type AnnouncedStep, type IncentiveRates, isSameRates, NO_RATES } from '../../protocol/incentives.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';

@@ -24,7 +24,9 @@ export interface ExpectedPeriod {
 type RateRule = (period: ExpectedPeriod) => (step: ExpectedStep) => Partial<Rates>;
 type Rates = Record<'importLevy' | 'exportLevy' | 'sharedReward', number>;
 
-/** Of the purchase price: enough to outweigh a battery's wear and the inconvenience of the more flexible homes. */
+/**
+ * Share of the purchase price, enough to outweigh a battery's wear and the inconvenience of the more flexible homes.
+ */
 const STRONG_LEVY_SHARE = 0.25;
 
 /**
@@ -44,7 +46,7 @@ const hasSurplus = ({ steps }: ExpectedPeriod): boolean => steps.some(({ demandW
 
 /** The part of stored energy that is left to save money, after losses and wear. */
 const STORAGE_YIELD = 0.85;
-/** Above the break-even price by this share, a step has the full levy. */
+/** The full levy applies to a step whose price exceeds break-even by this share. */
 const RAMP_SHARE = 0.1;
 
 /**

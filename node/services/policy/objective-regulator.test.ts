@@ -54,7 +54,7 @@ describe('a built-in objective', () => {
     expect(state.announced().map(({ step }) => step)).toEqual([1, 2, 3, 4]);
   });
 
-  it('leaves a step that was announced by hand', () => {
+  it('does not overwrite a step that was announced manually', () => {
     const { state, decrees, mine } = chainOf('maximise-p2p');
     mine(-2, decrees(-2));
     expect(decrees(-2)).toEqual([]);
@@ -126,7 +126,7 @@ describe('the levy of maximise-p2p', () => {
     expect(ratesAfterDay(homes)).toEqual({ importLevy: 0, sharedReward: 0 });
   });
 
-  it('is the same in cheap and dear hours, so that batteries do not charge from the grid to avoid it', () => {
+  it('is the same in cheap and expensive hours, so that batteries do not charge from the grid to avoid it', () => {
     const steps = [200_000, 300_000].map((buyMicroEurPerKwh) => ({
       prices: { buyMicroEurPerKwh, sellMicroEurPerKwh: 60_000, chargesMicroEurPerKwh: 10_000 },
       demandWh: 1000,
@@ -136,7 +136,7 @@ describe('the levy of maximise-p2p', () => {
     expect(steps.map((step) => ratesOf(step).importLevyMicroEurPerKwh)).toEqual([27_000, 27_000]);
   });
 
-  it('spares a step whose import is cheaper than stored solar energy', () => {
+  it('exempts a step whose import is cheaper than stored solar energy', () => {
     const steps = [100_000, 105_000, 150_000].map((buyMicroEurPerKwh, i) => ({
       prices: { buyMicroEurPerKwh, sellMicroEurPerKwh: buyMicroEurPerKwh - 10_000, chargesMicroEurPerKwh: 0 },
       demandWh: i === 0 ? -1000 : 1000,

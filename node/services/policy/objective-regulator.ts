@@ -89,7 +89,7 @@ function objectivesOf(genesis: Genesis, state: StateStore, clockMs: number): Map
   );
 }
 
-/** Under `none`, and before protocol 7, it only withdraws what an earlier objective announced. */
+/** Under `none`, and before protocol 7, it only withdraws an earlier objective's announcements. */
 export function createObjectiveRegulator(genesis: Genesis): Regulator {
   const intervalSteps = Math.ceil(stepsPerDay(genesis) / ANNOUNCEMENTS_PER_DAY);
   const queue = createAnnouncementQueue();

@@ -20,7 +20,7 @@ import { policyStepOf, upcomingSteps } from './view.ts';
 export interface Regulator {
   /** Takes every final block in order, with the newest state and clock. Sanctions cite `evidence`. */
   observe(receipts: Receipts, state: StateStore, evidence: Uint8Array, clockMs: number): void;
-  /** Transactions for the block at `clockMs`: every open order but those among the actions of non-final blocks. */
+  /** Transactions for the block at `clockMs`: every open order except those among the actions of non-final blocks. */
   decrees(state: StateStore, clockMs: number, unconfirmed?: readonly RegulatorAction[]): TransactionBody[];
   /** Takes the announcements on the main chain in order, before `decrees`; at first those of the last two days. */
   noteAnnouncement?(body: TransactionBody): void;
@@ -29,7 +29,7 @@ export interface Regulator {
 interface OpenOrder extends Cause {
   readonly order: Order;
   readonly result: PolicyResult;
-  /** Of every transaction issued for it; a reorganisation may bring back an earlier one. */
+  /** Roots of every transaction issued for the order; a reorganisation may bring back an earlier one. */
   readonly roots: Set<string>;
   /** The steps of the announcement that was issued last. */
   announcedSteps: number[];

@@ -88,7 +88,7 @@ export function newCheckpoint(chain: Chain): CheckpointFile {
   };
 }
 
-/** A miner counts as missing without a block among this many per seat. */
+/** A miner counts as missing if it authored none of the most recent blocks, this many per miner. */
 const RECENT_BLOCKS_PER_MINER = 3;
 
 /**

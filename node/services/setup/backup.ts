@@ -26,7 +26,7 @@ const Backup = z
     upgrade: z.string().optional(),
     checkpoints: z.string().optional(),
     register: z.string().optional(),
-    /** The home's model and tariff, which the settings name; by path relative to the data folder. */
+    /** The home's model and tariff files that the settings refer to, keyed by path relative to the data folder. */
     home: z.record(z.string(), z.string()).optional(),
     /** Base64 of the gzipped content, by path relative to the billing folder. */
     billing: z.record(z.string(), z.string()).optional(),

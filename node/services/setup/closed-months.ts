@@ -1,4 +1,4 @@
-/** Which months a billing folder holds, without loading the billing code. */
+/** Lists the months in a billing folder, without loading the billing code. */
 import { existsSync, readdirSync } from 'node:fs';
 
 /** `YYYY-MM`, in order. A month is closed once its subfolder exists. */

@@ -16,7 +16,7 @@ export interface InitOptions {
   p2pPort: number;
   /** Address to listen on for peers. */
   p2pHost: string;
-  /** Where the home's meter sends its readings; left out: the node reads the simulated home itself. */
+  /** Destination of the meter's readings. If absent, the node reads the simulated home directly. */
   metering?: { port: number };
   /** Seed of the simulated home and its weather; random by default. Keys are always random. */
   seed?: number;

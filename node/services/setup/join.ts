@@ -56,7 +56,7 @@ export interface Joined {
   termsFile: string | null;
 }
 
-/** A dwelling of 90 m2 for two from 1980, without PV. */
+/** A 90 m2 dwelling built in 1980, with two residents and no PV. */
 const TYPICAL = {
   neighbourhood: 0,
   connectionW: 6000,

@@ -13,7 +13,7 @@ import { WattmeshError } from '../../util/errors.ts';
 /** The text of `genesis.json`: the genesis with the nonce of its block. Throws the genesis rule that is broken. */
 export function genesisFileText(genesis: Genesis, options: { development: boolean }): string {
   requireGenesis(genesis, options);
-  // The library's default is too slow for the nonce search; a faster hasher stays.
+  // The library's default hasher is too slow for the nonce search. A faster one that is already installed is kept.
   if (installed.name === 'noble') setHasher(hasher);
   const block = createGenesisBlock(genesis, createGenesisState(genesis));
   return genesisToJson({ genesis, nonce: block.signedHeader.header.nonce });

@@ -4,7 +4,7 @@ import type { HomeConfig, NodeConfig } from '../../config/node-config.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
-/** The `household` and `metering` sections of a real home. The agent does not count on controlling the battery. */
+/** The `household` and `metering` sections of a real home. The agent does not assume that it controls the battery. */
 export function realHomeSettings(home: HomeConfig) {
   const seed = String(randomBytes(6).readUIntBE(0, 6));
   return { household: { seed, home, battery: 'greedy', batteryTrading: false }, metering: {} } as const;

@@ -9,7 +9,7 @@ import { isTimeZone, offsetMsAt } from '../../time/time-zone.ts';
 import { DAY_MS } from '../../util/time.ts';
 
 const EXPIRY_NOTICE_DAYS = 180;
-/** Days from now on which the chain's offset is compared with the system's. */
+/** Number of coming days for which the chain's offset is compared with the system's. */
 const COMPARED_DAYS = [0, 7, 14, 21, 28];
 const EXTEND = 'the regulator runs: wattmesh regulator extend-calendar';
 

@@ -40,7 +40,7 @@ describe('reading warnings', () => {
   it.each([
     [12_001, 'READING_IMPLAUSIBLE'],
     [5999, 'READING_BACKWARDS'],
-  ])('names the rule that refuses %i Wh after 6000 Wh, and clears', (registerWh, rule) => {
+  ])('reports the rule that rejects %i Wh after 6000 Wh, and clears', (registerWh, rule) => {
     const settle = member();
     expect(settle(6000)).toEqual([]);
     expect(settle(registerWh)).toMatchObject([
@@ -50,7 +50,7 @@ describe('reading warnings', () => {
     expect(settle(7000)).toEqual([]);
   });
 
-  it('names the cause of a missing reading', () => {
+  it('reports the cause of a missing reading', () => {
     const settle = member();
     const meter = { id: 'main', latestMs: null, problem: undefined };
     const causeOf = (facts: Partial<ReadingFacts>) => settle(null, facts)[0]?.message;
@@ -67,7 +67,7 @@ describe('reading warnings', () => {
 describe('price warnings', () => {
   const config = { oracle: 0, feeds: FeedsConfig.parse({ prices: 'prices.csv' }) };
 
-  it.each([1, 2])('says before the first step that %i oracles cannot set a price', (oracles) => {
+  it.each([1, 2])('warns before the first step that %i oracles cannot set a price', (oracles) => {
     const [found] = priceWarnings(config, createTestGenesis({ oracles }), null);
     expect(found?.message).toMatch(/115 EUR\/MWh.*3 oracles.*feeds\.prices has no effect/);
   });
@@ -94,7 +94,7 @@ describe('price warnings', () => {
   });
 });
 
-it('logs a lasting warning once, and its end', () => {
+it('logs a persistent warning once, and again when it clears', () => {
   const lines: unknown[] = [];
   const write = (_fields: unknown, message?: unknown) => void lines.push(message);
   const log = createTransitionLog({ info: write, warn: write });

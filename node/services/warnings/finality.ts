@@ -9,7 +9,7 @@ import { genesisOf, type NodeAccess } from '../node-access.ts';
 
 /** A healthy chain shows a quorum of authors well within this many finality depths, or quorums if those are larger. */
 const WINDOW_DEPTHS = 3;
-/** Fast chains get this long for a restart or a slow launch. */
+/** Minimum silence before a warning, so that fast chains have time for a restart or a slow launch. */
 const MIN_SILENCE_MS = 600_000;
 /** With a quorum present, finality may lag by this many windows; it does so after competing branches. */
 const MAX_LAG_WINDOWS = 4;
@@ -25,7 +25,7 @@ export interface FinalityFacts {
   hasPeers: boolean;
 }
 
-/** Members by name, shortened if they are many. */
+/** Formats member names, truncating a long list. */
 export function namesText(members: readonly number[]): string {
   const names = members.slice(0, MAX_NAMES).map(accountName).join(', ');
   return members.length > MAX_NAMES ? `${names} and ${members.length - MAX_NAMES} more` : names;

@@ -31,14 +31,14 @@ describe('stalled finality', () => {
     );
   });
 
-  it('is noticed when no blocks come at all', () => {
+  it('is detected when no blocks arrive at all', () => {
     expect(warningsAfter(12, 10, { silentMs: 30 * 60_000 })).toEqual([]);
     expect(warningsAfter(12, 10, { silentMs: 37 * 60_000, hasPeers: false })).toMatchObject([
       { message: expect.stringContaining('0 of 10'), remedy: expect.stringContaining('no peers') },
     ]);
   });
 
-  it('is noticed although every miner is active', () => {
+  it('is detected even if every miner is active', () => {
     expect(warningsAfter(144, 10)).toEqual([]);
     expect(warningsAfter(145, 10)[0]?.message).toMatch(/10 of 10 miners are active and 7 are needed$/);
   });

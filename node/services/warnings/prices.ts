@@ -73,7 +73,7 @@ function cutWarnings(genesis: Genesis, state: StateStore): Warning[] {
   return [{ code: 'PRICE_CUT', message, remedy }];
 }
 
-/** The price that a step without enough reports has taken. */
+/** The fallback price used for a step without enough reports. */
 function fallbackOf(genesis: Genesis, state: StateStore, step: number): { isStale: boolean; text: string } {
   const since = state.market().wholesaleStepPlus1;
   if (since > 0 && rulesOfStep(state, step).toleratesMissingOracle) {

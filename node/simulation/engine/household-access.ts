@@ -120,7 +120,7 @@ function minerOf({ machine, node }: { machine: Machine; node: HouseholdNode }, t
       running: true,
       hashesTotal: total(),
       hashesPerSecond: (1000 * total()) / Math.max(1, scheduler.nowMs()),
-      // As the daemon declares it.
+      // Same value as in the daemon.
       declaredHashesPerSecond: Math.round(node.config.mining.hashPower * rules.genesis.params.hashUnit),
       hasher: 'as-sha256',
       hashersPassedOver: [],

@@ -7,7 +7,7 @@ import { DAY_MS, HOUR_MS } from '../../util/time.ts';
 /** Differs from every other band, so that a holiday changes the price at any hour. */
 const SUNDAY_BAND = { weekdays: 64, fromMinute: 0, untilMinute: 1440, energyMicroEurPerKwh: 85_000 };
 
-/** Clock changes and holidays fall just after `startMs`, so that short runs meet them. Needs sharing terms. */
+/** Clock changes and holidays fall just after `startMs`, so that short runs cover them. Needs sharing terms. */
 export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number): Policy {
   if (policy.tariff.sharing === undefined || rng.below(4) === 0) return policy;
   const pick = <T>(values: readonly T[]): T => values[rng.below(values.length)]!;

@@ -30,7 +30,7 @@ export interface LinkCounts {
   reordered: number;
   /** Sent in a direction that is cut. */
   cut: number;
-  /** Had to wait for bandwidth. */
+  /** Delayed by the bandwidth limit. */
   slowed: number;
 }
 
@@ -46,10 +46,10 @@ export interface SimNetwork {
   forward(node: number, messageId: string): void;
   /** Cuts the direction from one set of nodes to another. */
   cut(from: readonly number[], to: readonly number[]): void;
-  /** Opens every direction. */
+  /** Restores all links in both directions. */
   heal(): void;
   setConditions(conditions: LinkConditions): void;
-  /** Conditions of every link of one node; null: those of all. */
+  /** Sets the conditions of all of a node's links; null restores the network-wide ones. */
   setNodeConditions(node: number, conditions: LinkConditions | null): void;
   /** Replaces the topology, as when nodes dial new peers after losing theirs. */
   setLinks(links: readonly (readonly number[])[]): void;
@@ -83,7 +83,7 @@ interface Net {
   readonly rng: Rng;
   readonly handlers: Handlers;
   readonly isCut: Uint8Array;
-  /** When the link is free again, by direction; only where bandwidth or order matters. */
+  /** The time at which each direction of a link is free again; tracked only if bandwidth or order matters. */
   readonly freeAt: Float64Array;
   readonly arrived: Float64Array;
   readonly own: (LinkConditions | null)[];

@@ -2,7 +2,7 @@
 import type { Policy } from '../../protocol/types.ts';
 import type { Rng } from '../../util/rng.ts';
 
-/** Adds valid terms with any key. One policy in six stays without, so that the defaults apply. */
+/** Adds valid terms with any key. One policy in six gets none, so that the defaults apply. */
 export function withRandomSharing(rng: Rng, policy: Policy, members: number): Policy {
   if (rng.below(6) === 0) return policy;
   const pick = <T>(values: readonly T[]): T => values[rng.below(values.length)]!;

@@ -9,7 +9,7 @@ import type { Rng } from '../../util/rng.ts';
 
 const RATES = [0, 0, 1500, 30_001, 200_000];
 
-/** `scheduleAtStep`: a chain of version 6 is asked to upgrade once that step has cleared; null: never. */
+/** `scheduleAtStep`: a version 6 chain schedules the upgrade once that step has cleared; null means never. */
 export function version7Decrees(
   rng: Rng,
   core: Core,

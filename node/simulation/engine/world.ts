@@ -40,7 +40,7 @@ export interface Adversary {
   perform?(machine: Machine, effect: Effect): boolean;
   /** The response to a peer; undefined: respond honestly. */
   answer?(machine: Machine, asked: RequestEffect): Uint8Array | null | undefined;
-  /** Timestamp of a block of its own. */
+  /** The timestamp for a block that it mines. */
   timestampMs?(machine: Machine, earliestMs: number): number;
   /** Called every second of virtual time. */
   tick?(machine: Machine): void;
@@ -75,7 +75,7 @@ export interface World {
   readonly executions: SharedExecutions;
   readonly observer: Observer;
   readonly limits: Partial<CoreLimits>;
-  /** Templates are made continuously, as the daemon does, or when the work is found. */
+  /** If true, templates are built continuously, as in the daemon; otherwise only when a block is found. */
   readonly eager: boolean;
   readonly traffic: ((node: number, core: Core, wallMs: number) => Transaction[]) | null;
   readonly trace: Trace;

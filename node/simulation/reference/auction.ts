@@ -56,7 +56,7 @@ function middle({ low, high }: Interval): bigint {
   return quotientDown(low + high, 2n);
 }
 
-/** `I(p)`: bids above the price less asks up to it. */
+/** `I(p)`: bids above the price minus asks up to it. */
 function leastImport(zone: Zone, price: bigint): bigint {
   const wanted = zone.bids.filter((bid) => bid.limitMicroEurPerKwh > price);
   const offered = zone.asks.filter((ask) => ask.limitMicroEurPerKwh <= price);

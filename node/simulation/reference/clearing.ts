@@ -235,7 +235,7 @@ function offersOf(
   });
 }
 
-/** Records what settlement needs under version 6; section 10. */
+/** Records the data that settlement needs under version 6; section 10. */
 function withClearedStep(
   state: ReferenceState,
   step: number,

@@ -24,7 +24,7 @@ function accountsOf(state: ReferenceState): number[] {
   return [...state.members.keys(), ...SYSTEM_ACCOUNTS];
 }
 
-/** Energy received in netting less energy given. */
+/** Energy received in netting minus energy given. */
 function nettedWh({ sharing }: SettlementLine): bigint {
   return sharing === undefined ? 0n : BigInt(sharing.nettedBoughtWh - sharing.nettedSoldWh);
 }

@@ -17,7 +17,7 @@ const WEEK_MS = 7n * DAY_MS;
 const GREATEST_UINT53 = 2n ** 53n - 1n;
 
 export interface SettlingPrices extends StepPrices {
-  /** Refund price of import that was settled by substitution. */
+  /** Refund price for import that was settled by substitution. */
   readonly refund: bigint;
 }
 

@@ -70,7 +70,7 @@ export function referenceGenesis(genesis: Genesis): ReferenceState {
  */
 export function referenceClockMs(timestamps: readonly number[]): number {
   const last = timestamps.slice(-CLOCK_BLOCKS);
-  // The lower median: as many are below it as above, or one fewer.
+  // The lower median: the number of values below it equals the number above, or is one fewer.
   const ascending = [...last].sort((a, b) => a - b);
   while (ascending.length > 2) {
     ascending.pop();

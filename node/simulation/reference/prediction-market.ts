@@ -94,7 +94,7 @@ export function bookOutlook(
   };
 }
 
-/** The share that the first target's book implies; null where it implies none. */
+/** The share that the first target's book implies; null if there is none. */
 export function bookShare({ book, askedMicroEurPerKwh }: PredictionInputs): bigint | null {
   const asked = BigInt(askedMicroEurPerKwh[0]!);
   if (book === undefined || book.entries === 0 || asked <= 0n) return null;

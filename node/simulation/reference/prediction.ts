@@ -42,7 +42,7 @@ export interface PaidHousehold {
 
 type Values = (step: number) => bigint | null;
 
-/** The past as the prediction after `settledStep` sees it. */
+/** The history available to the prediction after `settledStep`. */
 function pastOf(progress: Progress, settledStep: number) {
   const { state, genesis } = progress;
   const { stepNominalMs, calendarStartMs, prediction } = genesis.params;
@@ -79,7 +79,7 @@ function pastOf(progress: Progress, settledStep: number) {
     });
   const sameKind = weightsOf(true);
   const otherKind = weightsOf(false);
-  /** Of the same time of day, on the last days up to `known`. */
+  /** The usual value for the same time of day, over the last days up to `known`. */
   const usual = (values: Values, step: number, known: number, prior: bigint): bigint => {
     let daysBack = 1;
     while (step - daysBack * perDay > known) daysBack++;

@@ -72,7 +72,7 @@ function gridTrades(line: SettledLine): GridTrade[] {
 function gridEnergies({ importWh, exportWh, metering }: Metered, boughtWh: bigint, soldWh: bigint) {
   const needWh = greatest(0n, importWh - boughtWh) + greatest(0n, soldWh - exportWh);
   const spareWh = greatest(0n, exportWh - soldWh) + greatest(0n, boughtWh - importWh);
-  // Within one step the two cancel.
+  // Within one step, the two cancel out.
   const cancelledWh = metering === 'catch-up' ? 0n : least(needWh, spareWh);
   return { gridBoughtWh: needWh - cancelledWh, gridSoldWh: spareWh - cancelledWh };
 }

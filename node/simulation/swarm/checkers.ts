@@ -91,7 +91,7 @@ export function createCheckers(
       },
       onNotice(machine, notice) {
         if (notice.type !== 'tip') return;
-        // Honest nodes adopt a deep fork without notices, so its blocks are judged where they were first connected.
+        // Honest nodes adopt a deep fork without notices, so its blocks are checked where they were first connected.
         if (honest(machine) || hasDeepForks)
           for (const block of notice.connected) ledger.check(machine, block);
         if (!honest(machine)) return;

@@ -35,7 +35,7 @@ export function noCoverage(): Coverage {
 const versionOf = (node: HeaderNode): number => node.signed.header.body.version;
 const isActivation = (node: HeaderNode): boolean => versionOf(node) > versionOf(node.parent!);
 
-/** Wraps the observer of an upgrading chain to count the faults that meet the activation. */
+/** Wraps the observer of an upgrading chain to count the faults that coincide with the activation. */
 export function countActivations(
   observer: Observer,
   coverage: Coverage,

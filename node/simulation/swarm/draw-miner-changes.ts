@@ -7,7 +7,7 @@ type Random = ReturnType<typeof createPlanRng>;
 
 /** Ten miners and four successors. */
 export const CHANGING_NODES = 14;
-/** Two quorums of seven in sets of ten that differ by one miner share three. */
+/** Two quorums of seven, in sets of ten that differ by one miner, have three miners in common. */
 const TOLERATED = 2;
 const LOST = 4;
 

@@ -15,8 +15,8 @@ interface Outage {
 }
 
 /**
- * Half of the seeds have the real depth and one outage of 7 hours to 3 weeks, log-uniform. The others shorten the depth,
- * so that three outages cost less and meet the plan's other faults.
+ * Half of the seeds have the real depth and one outage of 7 hours to 3 weeks, log-uniform. The others shorten the
+ * depth, so that three outages cost less and overlap the plan's other faults.
  */
 export function withOutages(plan: Plan): Plan {
   const random = createPlanRng(BigInt(plan.seed), 'outages');
@@ -66,7 +66,7 @@ const OUTAGES: readonly ((random: PlanRng, outage: Outage) => Fault[])[] = [
   (_, outage) => outage.everyone.map((node) => cutOff([node], outage)),
   // Neither side has a quorum.
   (random, outage) => [cutOff(someOf(random, outage, 4, 5), outage)],
-  // Up to four parts, which separate a few blocks apart.
+  // Up to four partitions, which split off a few blocks apart.
   (random, outage) => {
     const laterMs = Math.round(random.between(0, 300_000));
     const second = { ...outage, atMs: outage.atMs + laterMs, forMs: outage.forMs - laterMs };

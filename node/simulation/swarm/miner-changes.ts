@@ -1,4 +1,4 @@
-/** Plays the regulator and the operators of a plan whose miners change. The first core node is the regulator's. */
+/** Simulates the regulator and the operators of a plan whose miners change. The first core node is the regulator's. */
 import { heightOf, pendingSets } from '../../consensus/miner-set.ts';
 import type { Core } from '../../core/node.ts';
 import { openSteps } from '../../market/windows.ts';
@@ -116,7 +116,7 @@ export async function checkHandover(simulation: Simulation, cast: RunContext): P
   for (const node of plan.core) simulation.setHashRate(node, hashRate(plan, node));
   for (let i = 0; i < HANDOVER_SPACINGS && machines.some(isBehind); i++) await simulation.run(plan.spacingMs);
   const behind = machines.find(isBehind);
-  // The checkers of a start then see the changes replayed from disk.
+  // After a restart, the checkers see the changes replayed from disk.
   simulation.crash(plan.core[0]!);
   await simulation.restart(plan.core[0]!);
   if (behind !== undefined) checkers.report('handover', behind, 'the changed miners finalise nothing');

@@ -117,7 +117,7 @@ export const Plan = z.strictObject({
   adversaries: z.array(z.strictObject({ node, kind: z.enum(ADVERSARIES) })),
   /** Node limits far below the defaults. */
   tinyLimits: z.boolean(),
-  /** Absent: the usual one. */
+  /** Default: the normal depth. */
   reorgDepth: z.int().min(1).max(720).optional(),
   /** The core is a quorum, and must finalise again. */
   expectsFinality: z.boolean().optional(),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type LevelStore, openLevelStore } from '../level-store.ts';
 import { type Db, openDb } from '../level-walk.ts';
 
-/** A logger for tests that drops everything. */
+/** A test logger that discards everything. */
 export const silentLog = { info() {}, warn() {} };
 
 /** Makes a folder for one test and removes it afterwards. */
@@ -22,7 +22,7 @@ export function openForTest(dir: string): Promise<LevelStore> {
   return openLevelStore(dir, { log: silentLog });
 }
 
-/** Works on the LevelDB of a closed store without the framing of records. */
+/** Gives direct access to the LevelDB of a closed store, bypassing record framing. */
 export async function withRawLevel(dir: string, body: (db: Db) => Promise<void>): Promise<void> {
   const db = await openDb(join(dir, 'data'));
   try {

@@ -1,4 +1,4 @@
-/** Damage to the files of a closed LevelDB. */
+/** Helpers that corrupt the files of a closed LevelDB. */
 import { readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../util/errors.ts';

@@ -32,7 +32,7 @@ export const NODE_BATTERY: StudyBattery = {
 type StudyFlow = HouseFlow & { readonly standAlone?: StandAloneFlow };
 
 export interface StudyMember {
-  /** Null: nothing is worth an order, or the member is suspended. */
+  /** Null if the energy is too small for an order, or the member is suspended. */
   order(step: number, view: MarketView): Payloads['order'] | null;
   /** Runs the home through the next step. */
   deliver(step: number, realised: HomeEnergy): StudyFlow;
@@ -74,7 +74,7 @@ export function createComparedMember(options: TraderOptions, model: HomeModel | 
     },
     deliver(step, realised) {
       forecast?.reset();
-      // First, as the member's delivery trains the forecast.
+      // Runs first, because the member's delivery trains the forecast.
       const standAlone = alone.deliver(step, realised);
       return Object.assign(member.deliver(step, realised), { standAlone });
     },

@@ -63,7 +63,7 @@ export async function runUnderPolicy(
   );
 }
 
-/** The fund starts empty, so that members finance all that it pays. */
+/** The fund starts empty, so that members finance all its payouts. */
 export async function runObjective(
   community: StudiedCommunity,
   objective: string,

@@ -18,7 +18,7 @@ export interface PoolLimits {
   power: number;
   /** PV that may be curtailed besides `spill`. */
   curtail: number;
-  /** With idle devices. */
+  /** Imports with idle devices. */
   imports: number;
   /** In the order of the pool's kinds. */
   readonly stores: { need: number; max: number; slack: number }[];

@@ -26,7 +26,7 @@ export interface DispatchWindow<Step extends DispatchStep> {
   readonly states: readonly PoolState[];
   /** The leading steps whose dispatch is kept; the others are look-ahead. */
   readonly keptSteps: number;
-  /** Whether simultaneous import and export could pay. A meter may then only alternate within a step. */
+  /** Whether simultaneous import and export could be profitable. A meter may then only alternate within a step. */
   readonly takesTurns: boolean;
   /** Per shared kWh in an hour; null without an incentive. */
   readonly incentiveOf: ((hour: readonly Step[]) => number) | null;

@@ -15,7 +15,7 @@ export interface CostedStep extends DispatchStep {
 }
 
 export interface OptimumTotals {
-  /** Suppliers' bills and charges on shared energy, less the incentive. */
+  /** Suppliers' bills and charges on shared energy, minus the incentive. */
   readonly costNanoEur: bigint;
   readonly incentiveNanoEur: bigint;
   /** Energy that crosses the community's boundary. */

@@ -11,7 +11,7 @@ import type { PlanPeriod } from './prices.ts';
 export interface UncontrolledHome {
   /** Import minus export, by step. */
   readonly netWh: Int32Array;
-  /** With cars and water heaters, and after curtailment. */
+  /** Includes cars and water heaters; measured after curtailment. */
   readonly loadWh: number;
   readonly pvWh: number;
   readonly curtailedWh: number;

@@ -30,7 +30,7 @@ export interface EvaluatedMember extends AloneMember {
 
 /** One way to run the community. */
 interface Operation {
-  /** Less the incentive. */
+  /** Net of the incentive. */
   readonly cost: number;
   readonly incentive: number;
   readonly gridImportWh: number;
@@ -41,7 +41,7 @@ interface Operation {
 export interface Evaluation extends PlanCases<Operation> {
   readonly community: LoadedCommunity;
   readonly members: readonly EvaluatedMember[];
-  /** The least cost when the incentive is ignored. */
+  /** The minimum cost if the incentive is ignored. */
   readonly optimumCost: number;
   readonly sharedWh: number;
   readonly notices: readonly string[];
@@ -111,7 +111,8 @@ async function optimumOf(
     };
   };
   const solved = await solve();
-  // A single home cannot gain from sharing; ignore the cents by which the programme beats whole Wh and a full battery.
+  // A single home cannot gain from sharing, so ignore the few cents that the programme gains by ignoring whole-Wh
+  // rounding and a full battery.
   const plain = members.length === 1 ? { ...solved, cost: members[0]!.controlledAloneCost } : solved;
   const { incentive } = plan.file.tariff;
   const best = incentive && isEligible(members.length) ? await solve(incentive) : plain;

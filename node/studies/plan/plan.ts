@@ -26,7 +26,7 @@ export interface PlanRequest {
 }
 
 const DEFAULT_DISCOUNT_PERCENT = 3;
-/** About the EU's electricity generation in 2023, by the European Environment Agency. */
+/** Approximately the intensity of EU electricity generation in 2023, according to the European Environment Agency. */
 const DEFAULT_CO2_KG_PER_KWH = 0.21;
 
 interface Prepared {

@@ -16,7 +16,7 @@ export function selfSufficiencyOf(evaluation: Evaluation): PlanCases<number> | n
   return byCase((name) => roundTo(Math.max(0, 1 - evaluation[name].gridImportWh / loadWh), 4));
 }
 
-/** Rounds differences, not costs: a member who gains nothing shows no cent of gain or loss. */
+/** Rounds differences, not costs: a member who gains nothing shows exactly zero. */
 function membersOf({ members, community }: Evaluation): PlanMember[] {
   const column = (of: (member: EvaluatedMember) => number) => centsAddingUp(members.map(of));
   const standAlone = column((member) => member.standAloneCost);

@@ -10,11 +10,14 @@ export interface PlanCases<T> {
 }
 
 export interface PlanCosts {
-  /** No community; batteries follow their own home, and cars charge on arrival. */
+  /** Cost without a community: batteries serve only their own home, and cars charge on arrival. */
   standAloneCost: number;
-  /** No community; each home at its own least cost. At constant prices it is taken to equal `standAloneCost`. */
+  /**
+   * Cost without a community, with each home at its own minimum. At constant prices it is taken to equal
+   * `standAloneCost`.
+   */
   bestAloneCost: number;
-  /** `bestAloneCost`, less what control gains even at constant prices, such as charging a car from the roof. */
+  /** `bestAloneCost` minus the gain from control even at constant prices, such as charging a car from the roof. */
   controlledAloneCost: number;
   /** The stand-alone flows, shared pro rata in each step. */
   nettedCost: number;
@@ -32,14 +35,16 @@ export interface PlanMember extends PlanCosts {
 
 export interface PlanVariant extends PlanCosts {
   name: string;
-  /** The community's least cost. */
+  /** The community's minimum cost. */
   optimumCost: number;
-  /** Under Italy's scheme: the least cost less the incentive, and the incentive in it. */
+  /** Under Italy's scheme: the minimum cost net of the incentive, and that incentive. */
   optimumLessIncentive?: number;
   optimumIncentive?: number;
   /** The optimum is a relaxation, which real devices may not reach even with perfect foresight. */
   isOptimumLowerBound: boolean;
-  /** From sharing, with the incentive: netted against stand-alone, and optimum against `controlledAloneCost`. */
+  /**
+   * Saving from sharing, including the incentive: netted versus stand-alone, and optimum versus `controlledAloneCost`.
+   */
   saving: PlanCases<number>;
   loadKwh: number;
   /** After curtailment; this and the next two are those of the netted case. */
@@ -69,7 +74,7 @@ export interface PlanOutcome {
   yearlyGain: number;
   /** `investment` / `yearlyGain`; 0 without an investment, null without a gain. */
   paybackYears: number | null;
-  /** `yearlyGain` at the end of each year of the lifetime, discounted, less `investment`. Null without a lifetime. */
+  /** `yearlyGain` at the end of each year of the lifetime, discounted, minus `investment`. Null without a lifetime. */
   netPresentValue: number | null;
   co2AvoidedKgPerYear: number;
   /** The part of `yearlyGain` that comes from coordination and has no owners; the members' gains are the rest. */
@@ -86,13 +91,15 @@ export interface PlanStake {
   netPresentValue: PlanCases<number> | null;
 }
 
-/** A variant against today's community. */
+/** A variant compared with today's community. */
 export interface PlanComparison extends PlanCases<PlanOutcome> {
   investment: number;
   lifetimeYears: number | null;
   runningCostPerYear: number;
   members: PlanStake[];
-  /** Worse off than today, after their investment: in both cases; or in one case or through an unallocated loss. */
+  /**
+   * Members worse off than today after their investment: in both cases, or in only one or through an unallocated loss.
+   */
   losers: string[];
   possibleLosers: string[];
   /** The variant's changes, and each party's costs and earnings. */
@@ -112,7 +119,7 @@ export interface SweepPoint {
 }
 
 export interface PlanSweep {
-  /** Null: on a meter of its own. */
+  /** Null if the installation has its own meter. */
   member: string | null;
   /** Null: not given. */
   pvCostPerKwp: number | null;

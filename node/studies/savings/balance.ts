@@ -4,7 +4,7 @@ import type { SavingsReport } from './types.ts';
 
 type Term = readonly [label: string, wh: number];
 
-/** In tenths of a kWh. `rest` names the term that completes the sum; it also takes the rounding. */
+/** In tenths of a kWh. `rest` names the term that completes the sum; it also absorbs the rounding. */
 function sumRows(terms: readonly Term[], rest: string, [label, totalWh]: Term): string[][] {
   const tenths = (wh: number) => Math.round(wh / 100);
   const restTenths = terms.reduce((left, [, wh]) => left - tenths(wh), tenths(totalWh));

@@ -1,4 +1,4 @@
-/** The netted cost: batteries follow their own home, devices charge at once, and the flows are shared pro rata. */
+/** The netted cost: batteries serve only their own home, devices charge at once, and the flows are shared pro rata. */
 import { createExactSum } from '../../analytics/kpi/community-step.ts';
 import type { SettledStep } from '../../analytics/kpi/settled-step.ts';
 import { poolPrices } from '../../market/sharing/terms.ts';
@@ -30,7 +30,7 @@ export function createNettedCost(genesis: Genesis, spec: IncentiveSpec | undefin
       cost.addProduct(sharedWh, poolPrices(genesis.policy.tariff, prices).chargesMicroEurPerKwh);
       incentive?.add(settled);
     },
-    /** Less the incentive on these flows. */
+    /** Net of the incentive on these flows. */
     costNanoEur: (): bigint => cost.total() - (incentive?.result().totalNanoEur ?? 0n),
   };
 }

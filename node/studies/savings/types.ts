@@ -6,11 +6,11 @@ export interface SavingsRow {
   standAloneCostNanoEur: string;
   /** In the community, with rewards, levies, penalties and refunds, but before `incentiveNanoEur`. */
   costNanoEur: string;
-  /** From sharing: stand-alone cost - cost + incentive. */
+  /** Saving from sharing: stand-alone cost - cost + incentive. */
   savingNanoEur: string;
   /** Paid by a public scheme. Null: the tariff has none. */
   incentiveNanoEur: string | null;
-  /** Without a community and without a planner: the battery follows its own home, and devices charge at once. */
+  /** Cost without a community or planner: the battery serves only its own home, and devices charge at once. */
   uncontrolledCostNanoEur: string;
   /** Uncontrolled cost - stand-alone cost. It needs no community, and is not part of the saving. */
   ownDevicesGainNanoEur: string;
@@ -65,13 +65,16 @@ export interface SavingsReport {
   fundChangeNanoEur: string;
   /** By local month (YYYY-MM) and hour. */
   sharedEnergy: { month: string; byHourWh: number[] }[];
-  /** The community's cost if batteries follow their own home, devices charge at once and the flows are netted; less the incentive. */
+  /**
+   * The community's cost, net of the incentive, if batteries serve only their own home, devices charge at once and the
+   * flows are netted.
+   */
   nettedCostNanoEur: string;
-  /** The members' costs less the fund's gain and the incentive. */
+  /** The members' costs minus the fund's gain and the incentive. */
   actualCostNanoEur: string;
   /**
-   * Less the incentive. Null: not requested. `isLowerBound`: dissimilar batteries were merged, so the true optimum may
-   * cost more.
+   * Net of the incentive. Null: not requested. `isLowerBound`: dissimilar batteries were merged, so the true optimum
+   * may cost more.
    */
   optimum: { costNanoEur: string; isLowerBound: boolean } | null;
   /** Flexibility capture: (netted - actual) / (netted - optimum). Null without an optimum, or with nothing to capture. */

@@ -30,7 +30,7 @@ function open(): OpenTarget {
       try {
         const request = parseDocument('request', textOf(input), FoundingRequest);
         requireSignatures(request, 'request');
-        // Through JSON, where -0 is 0.
+        // Round-trip through JSON, which turns -0 into 0.
         assert.deepEqual(JSON.parse(JSON.stringify(request)), signed);
         return 'accepted';
       } catch (error) {

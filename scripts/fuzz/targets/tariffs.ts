@@ -17,7 +17,7 @@ function run(input: Uint8Array): string {
   try {
     const { data } = tariffSchema.safeParse(readJsonText(new TextDecoder().decode(input)).value);
     if (data === undefined) return 'refused';
-    // Each new place would start a process.
+    // Each new location would start a process.
     if (data.holidays?.some(placeOfRule)) return 'place';
     const currency = ['EUR', 'CZK', 'HUF'].find((code) => currencyProblemOf(data, code) === null);
     if (currency === undefined) return 'refused';

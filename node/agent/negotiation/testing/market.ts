@@ -38,7 +38,7 @@ export interface Scenario {
   lossPercent: number;
   /** Members that go permanently silent at a random time, percent. */
   silentPercent: number;
-  /** Neighbourhoods besides the own one whose intents a member reads. */
+  /** Neighbourhoods other than its own whose intents a member reads. */
   otherZones: number;
   /** Whether members see other members' contracts in blocks; light nodes do not. */
   readsBlocks: boolean;

@@ -51,7 +51,7 @@ afterAll(() => {
 
 const atNode = (...argv) => run(...argv, '--community', community, '--rpc', server.url);
 
-it('does not take the rounding of an opening balance for a payment', async () => {
+it('does not mistake the rounding of an opening balance for a payment', async () => {
   const { err } = await atNode('billing', 'close', '--month=2027-12', '--data-dir', dir);
   expect(err).toContain('The ledger agrees');
 });

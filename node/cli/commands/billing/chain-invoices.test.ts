@@ -100,7 +100,7 @@ it('bills corrections that no official data cover, with their VAT, and the ledge
   expect(page).not.toContain('within the same interval');
 });
 
-it('does not take an open difference of an earlier month for a payment', async () => {
+it('does not mistake an open difference of an earlier month for a payment', async () => {
   expect((await close('2027-12')).err).toContain('The ledger agrees');
   const hours = Array.from(
     { length: 24 },

@@ -178,7 +178,7 @@ async function ledgerPostings(
   if (issuesOf(books).some((issue) => issue.month > month)) return { entries: clearing };
   const firstStep = firstInvoicedStep({ books }, period);
   const payments = paymentsToCopy(ledger, period, books, { invoices, clearing, firstStep });
-  // An open difference of an earlier month would be taken for a payment.
+  // An open difference from an earlier month would be mistaken for a payment.
   const earlier = [...new Set(issuesOf(books).map((issue) => issue.month))].filter(
     (name) => name < month && name >= firstChainMonth(period),
   );

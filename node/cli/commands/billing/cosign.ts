@@ -1,4 +1,4 @@
-/** `wattmesh billing cosign`: signs postings only if this node computes the same. */
+/** `wattmesh billing cosign`: signs postings only if this node computes the same ones. */
 
 import { isClearingHash, MAX_POSTINGS_AT_ONCE, type Posting } from '../../../accounting/corrections.ts';
 import { centsOf, centsText } from '../../../billing/cents.ts';
@@ -33,7 +33,7 @@ type Options = NodeOptions & OfficialOptions & { transaction: string; out: strin
 
 const isCorrection = ({ kind }: Posting): boolean => kind.startsWith('correction');
 
-/** With the hashes of their references. */
+/** Returns the postings with the hashes of their references. */
 function postingsIn(hex: string, name: string): Posting[] {
   const bytes = fromHex(hex.replace(/^0x/i, '').toLowerCase());
   const body = bytes && decode(Transaction, bytes)?.body;

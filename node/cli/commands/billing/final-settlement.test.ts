@@ -71,7 +71,7 @@ it('reads the same steps in pages of any size', async () => {
   expect((await readChainMonth(paged as Client, period)).recorded).toEqual(recorded);
 });
 
-it('shows the differences of all members, with the released JSON fields, and keeps nothing', async () => {
+it('shows the differences of all members, with the released JSON fields, and stores nothing', async () => {
   const result = JSON.parse((await billing(0, 'reconcile', ...flatFile(1), '--json')).out);
   expect(result).toMatchObject({ fromStep: 0, untilStep: 4, currency: 'EUR' });
   expect(result.members).toMatchObject([

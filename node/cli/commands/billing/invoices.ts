@@ -94,7 +94,7 @@ function invoiceLines(issue: Issue, invoice: Invoice): string[] {
   ];
 }
 
-/** Money that the new documents neither claim nor pay out, and that could be overlooked. */
+/** Warns of amounts that the new documents neither claim nor pay out, which could be overlooked. */
 function openItemWarnings(books: Books, { invoices, revision }: Issue): string[] {
   const unconfirmed = invoices.flatMap(({ pending }) => pending.map(({ number }) => number));
   const invoiced = new Set(invoices.map(({ account }) => account));
@@ -212,7 +212,7 @@ function closedLines({ dir }: Books, issue: Issue): string[] {
   ];
 }
 
-/** Returns the books afterwards. */
+/** Returns the updated books. */
 export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader): Promise<Books> {
   if (args.reprice && !args.revise) throw usageError('--reprice changes a closed month', 'add --revise');
   const request = { ...openBooks(args), reprice: args.reprice ?? false };

@@ -67,7 +67,7 @@ it('follows the guide from downloads to sent invoices in four commands', async (
   );
 });
 
-it('never mails twice, whatever the server does', async () => {
+it('never sends an email twice, whatever the server does', async () => {
   const { close, billing, edit } = street();
   const behaviour = { refuse: 'hall@example.org', hangUp: true };
   const mails = await mailServer(edit, behaviour);
@@ -136,7 +136,7 @@ it('does not double a debt when only the return of its debit is booked', async (
   expect((await close('2027-02')).bills[2]).toMatchObject({ total: 38.09, amountDue: 80.07 });
 });
 
-it('confirms a debit that arrives less a fee, and recognises payments after the next close', async () => {
+it('confirms a debit that arrives minus a fee, and recognises payments after the next close', async () => {
   const { close, billing, write } = street(({ members }) =>
     Object.assign(members[1], { iban: 'IT60X0542811101000000123456' }),
   );

@@ -1,4 +1,4 @@
-/** `wattmesh billing preview|close --community FILE`: chooses where the month's totals come from. */
+/** `wattmesh billing preview|close --community FILE`: selects the source of the month's totals. */
 import { type FileOptions, monthFromFiles } from '../../../billing/from-files/month.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';

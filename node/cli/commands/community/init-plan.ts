@@ -13,7 +13,7 @@ export function membersOf(meters: readonly FoundMeter[]): (FoundMeter & DraftMem
   const isOwn = (id: string) => id !== '' && meters.filter((meter) => meter.id === id).length === 1;
   return meters.flatMap((meter) => {
     const alike = meters.filter(({ fileKey }) => fileKey === meter.fileKey);
-    // A name that is only a direction, such as "export.csv", pairs nothing.
+    // A file name that is only a direction, such as "export.csv", is not paired.
     const isPair = /\/[^/]+$/.test(meter.fileKey) && channelsOf(alike).sort().join() === 'export,import';
     const own = isPair ? alike : [meter];
     if (own[0] !== meter) return [];

@@ -66,7 +66,7 @@ describe('doctor', () => {
     expect([checkSignatures('sodium').state, checkSignatures('node').state]).toEqual(['ok', 'note']);
   });
 
-  it('calls the clock ok only after a measurement', () => {
+  it('reports the clock as ok only after a measurement', () => {
     const nowMs = Date.UTC(2026, 0, 1);
     const measured = (offsetsMs: number[]) => checkClock(nowMs, { clock: estimateClockOffset(offsetsMs) });
     expect(measured([20])).toMatchObject({ state: 'ok', remedy: null });

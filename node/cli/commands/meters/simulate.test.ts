@@ -325,7 +325,7 @@ describe('the meters of a testnet', () => {
   });
 });
 
-describe('what leaves the process', () => {
+describe("the simulator's output", () => {
   let said: string[];
   beforeEach(() => {
     said = [];
@@ -340,7 +340,7 @@ describe('what leaves the process', () => {
     return result.figures;
   };
 
-  it('are JSON lines that a gateway would accept', async () => {
+  it('is JSON lines that a gateway would accept', async () => {
     const summary = await simulateMeters({ ...ARGS, meters: 2, for: '4s', stdout: true });
     expect(said.length).toBe(6);
     expect(said.every((line) => line.endsWith('}\n'))).toBe(true);

@@ -1,4 +1,4 @@
-/** `wattmesh prosumer decisions`: what a node's household decided, and why. */
+/** `wattmesh prosumer decisions`: the decisions of a node's household agent, with reasons. */
 import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';

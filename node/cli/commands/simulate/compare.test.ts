@@ -136,7 +136,7 @@ describe('simulate compare', () => {
     }
   });
 
-  it("assumes the capabilities of real nodes, except in the seed's study, which states this", async () => {
+  it("assumes the capabilities of real nodes, except in the seed's study, which is labelled", async () => {
     const { document } = await compare({ forecast: undefined });
     expect(document).toMatchObject({ forecast: 'own', sizing: 'point', study: null });
     expect(compareMarkdown(document)).not.toContain('Study mode');
@@ -146,7 +146,7 @@ describe('simulate compare', () => {
     expect(compareMarkdown(seed.document)).toContain('Study mode "seed parity"');
   });
 
-  it('lets the caller set what members know and how they order', () => {
+  it("lets the caller set members' forecasts and order sizing", () => {
     const preset = findPreset('polito-2025')!;
     const nobody = { forecast: undefined, sizing: undefined, battery: undefined };
     const node = { dispatcher: 'look-ahead', efficiencyBps: 9000, isPowerLimited: true };

@@ -45,7 +45,7 @@ describe('a simulated community with a custom strategy', () => {
     expect((await simulate(MEMBER)).files).toEqual(files);
   });
 
-  it('knows its members', async () => {
+  it("validates the member's name", async () => {
     await expect(simulate(12)).rejects.toMatchObject({ code: 'USAGE' });
   });
 });

@@ -1,4 +1,4 @@
-/** How shared energy follows from trades and netting. */
+/** Shows how shared energy is derived from trades and netting. */
 import type { Result } from '../../../rpc/schema/methods.ts';
 import { messages } from '../../messages.ts';
 

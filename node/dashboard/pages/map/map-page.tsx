@@ -29,7 +29,7 @@ export default function MapPage() {
       <Await query={members}>
         {() => {
           const latest = Math.max(0, info.data?.step ?? 0);
-          // Default to the newest step with trades between members: at night nobody has a surplus.
+          // Default to the newest step with trades between members: there is no surplus at night.
           const traded = [contract, fill].map(({ data }) => data?.items[0]?.step ?? 0);
           const step = stepOf(query, latest) ?? Math.min(latest, Math.max(...traded));
           return (

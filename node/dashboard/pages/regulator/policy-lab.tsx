@@ -62,7 +62,7 @@ export function PolicyLab() {
             value={objective}
             onChange={(event) => {
               setObjective(event.target.value as Objective);
-              // Only what was simulated can be signed.
+              // Only a policy that was simulated can be signed.
               setState({ busy: false, found: null, failure: null });
             }}
           >

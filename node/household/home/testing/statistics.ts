@@ -33,7 +33,7 @@ export function grouped(values: readonly number[], per: number): number[] {
 export interface Figures {
   /** Mean over all pairs of the correlation of two homes, hour by hour. */
   pairwise: number;
-  /** Standard deviation over mean, mean over homes: of hours, of days, of the finer intervals. */
+  /** Coefficient of variation, averaged over homes: of hours, of days and of the finer intervals. */
   hourly: number;
   daily: number;
   fine: number;

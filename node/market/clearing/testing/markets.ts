@@ -1,4 +1,4 @@
-/** Random markets and their accounts for the tests of this folder. */
+/** Random markets and their accounting, for the tests in this folder. */
 import fc from 'fast-check';
 import type { Rng } from '../../../util/rng.ts';
 import type { Auction, AuctionTerms } from '../auction.ts';

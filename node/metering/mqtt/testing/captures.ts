@@ -1,4 +1,4 @@
-/** Made-up captures in the formats of real devices, with the energy that each must give. */
+/** Synthetic captures in the formats of real devices, with the expected energy of each. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { PayloadMap } from '../devices.ts';

@@ -7,7 +7,7 @@ import { CHILD_SECRET, silentLog as log, registersAt } from './helpers.ts';
 export interface MetersArguments {
   url: string;
   meters: string[];
-  /** Over all meters. */
+  /** Total rate of all meters. */
   perSecond: number;
   spoolDir: string;
   confirm: 'puback' | 'stored';

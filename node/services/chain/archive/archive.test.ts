@@ -143,7 +143,7 @@ describe('a start', () => {
     expectChain(node);
   });
 
-  it('replaces a lost snapshot from the highest sound milestone, without the blocks below it', async () => {
+  it('replaces a lost snapshot from the highest intact milestone, without the blocks below it', async () => {
     const snapshots = [...fullRecords.keys()]
       .map((key) => fromHex(key)!)
       .filter((key) => parseKey(key)?.family === 'snapshot');
@@ -174,7 +174,7 @@ it('serves a peer from block 0, which prunes and restarts', async () => {
   expect([header(64), heightOfIdKey(nodes[64]!.id)].map(node.store.raw.getSync)).toEqual([null, null]);
 });
 
-it('waits out a disk that fills up while a segment is archived', async () => {
+it('waits for space if the disk fills up while a segment is archived', async () => {
   const disk = createMemoryStore();
   const failures = [new WattmeshError({ code: 'STORE_NO_SPACE', message: 'full', remedy: 'free space' })];
   const store: Store = {
@@ -270,7 +270,7 @@ describe('the scrub', () => {
     return { repaired: run.damage().map(({ repaired }) => repaired), bodies };
   }
 
-  it('finds nothing in a sound store', async () => {
+  it('finds no damage in an intact store', async () => {
     expect(await scrub(peer, [])).toEqual({ repaired: [], bodies: [] });
   });
 
@@ -315,7 +315,7 @@ describe('the scrub', () => {
     expect([...executed].sort((a, b) => a - b)).toEqual(expected);
   });
 
-  it('keeps a corrupt block open while no peer has supplied it', async () => {
+  it("keeps a corrupt block's repair pending until a peer supplies it", async () => {
     const { core, store } = await openFull(corrupt(fullRecords, [block(300)]).store);
     const damage = [{ what: 'block', height: 300, hash: nodes[300]!.idHex, reason: 'corrupt' }] as const;
     const { repair, stop } = startTestNode({ core, store, damage, unreadTo: 0 });

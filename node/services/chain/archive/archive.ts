@@ -96,7 +96,7 @@ export class Archive implements HeaderArchive {
     const changes = changesAt(this.finality, last);
     const extent = { floor: this.#extent.floor, top: last.height, baseHeight, changes };
     const entries = nodes.map((node) => entryOf(this.finality, node));
-    // Not synced: a start derives a lost segment again.
+    // Not synced: a lost segment is derived again at start-up.
     await this.store.write([...putSegment(last.height, entries), ...putExtent(extent)], { sync: false });
     if (changes.length !== this.#extent.changes.length)
       this.#minerSets = minerSetsOf(this.#origin.genesis, changes);

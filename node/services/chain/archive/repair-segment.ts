@@ -59,7 +59,7 @@ export function checkSegment(store: Store, end: number): Damage | null {
   };
 }
 
-/** From local records where possible, else from peers. False: not possible now. */
+/** Repairs from local records if possible, otherwise from peers. Returns false if neither is possible now. */
 export async function repairSegment(parts: Parts, end: number): Promise<boolean> {
   if (await repairLocally(parts, end)) return true;
   for (const ask of parts.peers()) {

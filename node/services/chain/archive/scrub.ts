@@ -29,7 +29,7 @@ export interface ScrubParts {
 }
 
 export interface Scrub {
-  /** Reads every kept record once, the window's first. */
+  /** Reads every kept record once, starting with those in the window. */
   pass(pause: () => Promise<unknown>): Promise<void>;
   /** Repeats passes, and retries failed repairs, until `signal` aborts it. */
   run(signal: AbortSignal, first: { atOnce: boolean }): Promise<never>;

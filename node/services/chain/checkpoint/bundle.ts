@@ -1,6 +1,6 @@
 /**
  * A sync checkpoint is `HEIGHT:HASH`, where HASH is the SHA-256 of a bundle: all that is needed to validate the headers
- * above HEIGHT. A block id would not do, because no header commits to total work, finality or the miners in force.
+ * above HEIGHT. A block id is not sufficient, because no header commits to total work, finality or the miners in force.
  */
 import { createHash } from 'node:crypto';
 import { ContainerType, ListCompositeType } from '@chainsafe/ssz';
@@ -20,7 +20,7 @@ import {
   Segment,
 } from '../archive/records.ts';
 
-/** Twelve cover the reach of a vote. The headers of a thirteenth form the new node's window. */
+/** Twelve segments cover the vote window. The headers of a thirteenth form the new node's window. */
 const ARCHIVED_SEGMENTS = 12;
 const HEADERS = (ARCHIVED_SEGMENTS + 1) * SEGMENT_LENGTH;
 
@@ -28,7 +28,7 @@ export const Bundle = new ContainerType({
   genesisId: Bytes32,
   headers: new ListCompositeType(SignedHeader, HEADERS),
   segments: new ListCompositeType(Segment, ARCHIVED_SEGMENTS),
-  /** Up to the end of `segments`. */
+  /** Miner changes up to the end of `segments`. */
   changes: MinerChanges,
 });
 

@@ -62,7 +62,7 @@ describe('a full node', () => {
     expect((await meet(store, await peerOn(justifies192))).tip().idHex).toBe(tipOf(finalising));
   });
 
-  it('names a restart snapshot on the new branch although that is close to the tip', async () => {
+  it('selects a restart snapshot on the new branch even if it is close to the tip', async () => {
     const stalled = await storeOn(branchOf(1100, [0, 1, 2]));
     const peer = branchOf(1200, [0, 1]).peerAt(1200);
     for (let start = 0; start < 2; start++) await syncTo(await openFull(stalled), ALL, peer);
@@ -129,7 +129,7 @@ describe('a full node', () => {
 });
 
 describe('a block that only an abandoned branch justifies', () => {
-  it('is left by a node that never saw that branch', async () => {
+  it('is abandoned by a node that never saw that branch', async () => {
     const chain = await meet(await storeOn(justifies192), await peerOn(without195));
     expect(chain.tip().idHex).toBe(tipOf(without195));
   });
@@ -137,7 +137,7 @@ describe('a block that only an abandoned branch justifies', () => {
   it.each([
     ['has left that branch', justifies195, justifies192],
     ['has only heard of that branch', justifies192, justifies195],
-  ])('is held, across restarts, by a node that %s, which convinces others', async (_, first, second) => {
+  ])('is kept across restarts by a node that %s, and adopted by its peers', async (_, first, second) => {
     const store = await storeOn(first);
     await meet(store, await peerOn(second));
     const chain = await meet(store, await peerOn(without195));

@@ -47,7 +47,7 @@ export async function readWitness(store: Store, damage: Damage[]): Promise<Signe
   return [];
 }
 
-/** The branches that are not reported yet. No `branch`: its record is corrupt. */
+/** The branches that have not been reported yet. `branch` is absent if the record is corrupt. */
 export async function readAbandoned(
   store: Store,
 ): Promise<{ key: Uint8Array; branch: AbandonedBranch | null }[]> {

@@ -19,7 +19,7 @@ import { openReporter } from './reporter.ts';
 const dir = mkdtempSync(join(tmpdir(), 'wattmesh-abandoned-'));
 afterAll(() => rmSync(dir, { recursive: true }));
 
-it('lists what only the abandoned branch held, once the node has caught up, and warns the regulator', async () => {
+it("lists the abandoned branch's lost transactions after catching up, and warns the regulator", async () => {
   const left = makeLongChain(90, (height) => (height <= 10 ? inTurn(height) : 0));
   const main = makeLongChain(100, (height) => (height <= 10 ? inTurn(height) : 1));
   const raw = createMemoryStore();

@@ -1,4 +1,4 @@
-/** Reports the transactions of a branch that a deep fork replaced, and submits again those that are still valid. */
+/** Reports the transactions of a branch that a deep fork replaced, and resubmits those that are still valid. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Chain } from '../../../core/chain.ts';
@@ -105,7 +105,7 @@ function* blocksOf(
   for (const top of tops.reverse()) yield* segmentBelow(top).slice(0, -1).reverse();
 }
 
-/** Submits a transaction again and returns its row; null: the main chain holds it. */
+/** Resubmits a transaction and returns its row; null if the main chain already contains it. */
 async function resolve(
   parts: ReportParts,
   transaction: Transaction,

@@ -19,7 +19,7 @@ const AbandonedSummary = z.object({
 });
 export type AbandonedSummary = z.infer<typeof AbandonedSummary>;
 
-/** Oldest first. No `summary`: the file was edited and is unreadable. */
+/** Oldest first. `summary` is absent if the file was edited and is unreadable. */
 export function readSummaries(dir: string): { folder: string; summary: AbandonedSummary | null }[] {
   if (!existsSync(dir)) return [];
   return readdirSync(dir)

@@ -24,12 +24,12 @@ interface Content {
 }
 
 export interface BlockIndex {
-  /** Starts indexing, on a store that is empty or migrated. A node that answers no queries need not. */
+  /** Starts indexing on an empty or migrated store. Not needed on a node that serves no queries. */
   enable(): void;
   isEnabled(): boolean;
   /** Writes the records of a batch and their index entries atomically, synced. */
   commit(batch: PersistBatch, records: StoreOp[]): Promise<void>;
-  /** Candidate heights in [from, to], ascending, commits under way included. Throws INDEX_DAMAGED. */
+  /** Candidate heights in [from, to], ascending, including in-flight commits. Throws INDEX_DAMAGED. */
   heights(term: Uint8Array, from: number, to: number): Promise<number[]>;
   /** Makes the next start rebuild the index, and throws INDEX_DAMAGED. */
   reportDamage(reason: string): Promise<never>;
@@ -61,7 +61,7 @@ export function progressRecord(height: number): StoreOp {
 export function createBlockIndex(store: Store): BlockIndex {
   let isEnabled = false;
   let isDamaged = false;
-  /** Entries of commits under way. A full disk can hold them up indefinitely, so readers do not wait. */
+  /** Entries of in-flight commits. A full disk can hold them up indefinitely, so readers do not wait. */
   const unwritten = new Set<readonly StoreOp[]>();
 
   async function reportDamage(reason: string): Promise<never> {

@@ -9,7 +9,7 @@ import { nullIfDamaged } from '../../../storage/store-errors.ts';
 /** Increase it when `RunningTotals` or the way it is summed changes: older records are then recomputed. */
 const FORMAT = 1;
 
-/** Null: to be recomputed. */
+/** Returns null if the totals must be recomputed. */
 export async function readTotals<T>(store: Store, { height, id }: HeaderNode): Promise<T | null> {
   const bytes = await nullIfDamaged(store.get(totalsKey(height, id)));
   if (bytes === null || bytes[0] !== FORMAT) return null;

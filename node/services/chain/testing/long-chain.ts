@@ -49,7 +49,7 @@ export const openLight = (store: Store, limits: ReadOptions['limits'] = {}): Pro
 
 /** Block 1 adds an eleventh miner, which authors from block 100 on. */
 export const inTurn = (height: number): number => height % (height < 100 ? 10 : 11);
-/** Three authors are no quorum. */
+/** Three authors do not form a quorum. */
 export const stalling = (height: number): number => (height < 200 ? inTurn(height) : height % 3);
 
 /** `nodes`, by height, are plainly linked in memory: the reference for what an archive returns. */
@@ -59,7 +59,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
   const { spacingMs } = rules.genesis.params;
   const nodes: HeaderNode[] = [made.genesisNode];
   const blocks = new Map<string, Block>();
-  /** Encoded, after every 64th block. */
+  /** Encoded states after every 64th block. */
   const states = new Map<number, Uint8Array>();
   let state = made.genesisState;
   for (let height = 1; height <= length; height++) {
@@ -111,8 +111,8 @@ export function serving({ core, store }: Opened): PeerRequest {
 }
 
 /**
- * Syncs until the tip has this height, the node asks for nothing more, or it wants a restart. Returns the peak of
- * headers beside the main chain.
+ * Syncs until the tip has this height, the node sends no more requests, or it requests a restart. Returns the peak
+ * number of side-branch headers.
  */
 export async function syncTo({ core, store }: Opened, height: number, ask: PeerRequest): Promise<number> {
   const now = { wallMs: Number.MAX_SAFE_INTEGER, monoMs: 0 };

@@ -7,7 +7,7 @@ export interface Scenario {
   /** Mean power of the trade in every step, W; negative: a sale. */
   readonly tradeW: number;
   readonly meterSeconds: number;
-  /** Load less PV at a second, W. */
+  /** Load minus PV in a given second, W. */
   readonly netLoadW: (second: number) => number;
   /** When the auction's result arrives, in seconds into each step. */
   readonly knownAt?: number;

@@ -1,4 +1,4 @@
-/** For tests only: the readings of one meter in memory, as a step reader asks for them. */
+/** For tests only: an in-memory store of one meter's readings, for a step reader. */
 import type { MeterSource } from '../../../metering/mqtt/meter-source.ts';
 import type { StoredReading } from '../../../metering/mqtt/reading.ts';
 import type { ReadingStore } from '../../../metering/mqtt/reading-store.ts';

@@ -124,7 +124,7 @@ export function acceptFounding(options: AcceptOptions) {
   createFiles([
     { path: folder.config, text: documentText(config) },
     ...registerFiles(folder.register, memberNames(founding.requests, founding.plan)),
-    // Last: deployments start the node when this file appears.
+    // Written last: deployments start the node when this file appears.
     { path: folder.genesis, text: founding.genesisText },
   ]);
   return { founding, member, outcome: 'accepted' } as const;

@@ -1,7 +1,7 @@
 /** The address at which a founder's node accepts connections. */
 import { isIPv4, isIPv6 } from 'node:net';
 
-/** Where a node with this public multiaddress listens; null if others could not dial it. */
+/** The listen address for a public multiaddress; null if others could not dial it. */
 export function parseAddress(address: string): { host: string; port: number } | null {
   const [, kind, name = '', digits] =
     /^\/(ip[46]|dns[46]?)\/([\w.:-]+)\/tcp\/([1-9]\d*)$/.exec(address) ?? [];

@@ -54,7 +54,7 @@ function inFileOrder(file: CommunityFile, all: readonly LabelledRequest[]): Foun
         remedy: 'add the member to the file, or leave out the request',
       });
     }
-    // The release of protocol 6 signed the same default credit limit in every currency.
+    // The protocol 6 release signed the same default credit limit in every currency.
     if (!isSame(request.home, founderHome(file, index, 6)))
       requireAgreement(label, request.home, founderHome(file, index));
     return { index, request };

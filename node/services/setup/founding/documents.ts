@@ -62,7 +62,7 @@ const Plan = z.strictObject({
   oracles: z.array(z.uint32()).max(MAX_ORACLES),
   /** Members that sign no request. Their numbers follow the founders'. */
   withoutNode: z.array(z.strictObject({ name: name(), home: HomeConfig })).optional(),
-  /** The protocol version of the genesis. Absent: 6, whose release wrote no such field. */
+  /** The protocol version of the genesis. Defaults to 6, because that release did not write this field. */
   protocol: z.int().min(6).optional(),
 });
 export type Plan = z.infer<typeof Plan>;
@@ -73,7 +73,7 @@ export const memberNames = (
   { withoutNode = [] }: Plan,
 ): { name: string }[] => [...requests, ...withoutNode].map((member) => ({ name: member.name }));
 
-/** Holds no genesis: each founder derives it, so the builder cannot add anything that `accept` does not show. */
+/** Contains no genesis: each founder derives it, so the builder cannot add anything that `accept` does not show. */
 export const FoundingFile = z
   .strictObject({
     format: z.literal('wattmesh-founding'),

@@ -1,4 +1,4 @@
-/** When a founded community's first step begins. */
+/** Determines when a founded community's first step begins. */
 import { localDateAt, localDayStartUtcMs, nextDate } from '../../../time/local-time.ts';
 import { offsetMsAt, wallClockResolver } from '../../../time/time-zone.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../util/time.ts';

@@ -18,7 +18,7 @@ const signers = new Map<string, Signer>(
   ].map((signer) => [toHex(signer.publicKey), signer]),
 );
 
-/** Keys that must sign, in order; of the regulators the last ones. */
+/** The keys that must sign, in order. For regulators, the last ones are used. */
 function keysOf(genesis: Genesis, state: ReferenceState, body: TransactionBody): (Uint8Array | undefined)[] {
   const { account } = body;
   const { oracles, regulators, regulatorThreshold } = currentAuthorities({ genesis, state });

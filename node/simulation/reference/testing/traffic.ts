@@ -182,7 +182,7 @@ interface Meter {
   readonly ends: Map<number, { importWh: number; exportWh: number }>;
 }
 
-/** Meters whose registers grow from step to step, and owners who now and then misreport them. */
+/** Meters whose registers grow from step to step, and owners who occasionally misreport them. */
 function createMeters(rng: Rng, genesis: Genesis) {
   const { params } = genesis;
   const meters: Meter[] = [];

@@ -1,4 +1,4 @@
-/** Fixtures of the tests: a run of two hours, computed by hand, in the form of the published file. */
+/** Test fixtures: a run of two hours, computed by hand, in the form of the published file. */
 import { WattmeshError } from '../../../util/errors.ts';
 import { type ParsedRun, parseHours } from '../run-file.ts';
 

@@ -28,7 +28,7 @@ export interface SupplierPrices {
 /** Amounts for the period of the data; the page scales them to a year. */
 interface Amounts {
   readonly standAloneCost: number;
-  /** From sharing, incentives included, against `standAloneCost`. */
+  /** Saving from sharing, including incentives, relative to `standAloneCost`. */
   readonly saving: Range;
   /** Uncontrolled cost minus the cost when planned alone. It needs no community, and is not part of `saving`. */
   readonly ownDevicesGain?: number | undefined;
@@ -42,7 +42,7 @@ export interface FirstPageMember extends Amounts {
   readonly storedValue?: number | undefined;
 }
 
-/** Against today's community. Yearly amounts are already scaled. */
+/** A variant compared with today's community. Yearly amounts are already scaled. */
 export interface FirstPageVariant {
   readonly name: string;
   readonly investment: number;
@@ -66,8 +66,8 @@ export interface FirstPage {
   readonly days: number;
   readonly members: readonly FirstPageMember[];
   /**
-   * Plans only: the total saving with perfect control, against the members' costs less their `ownDevicesGain`. If it is
-   * given, the members' amounts are those without control; otherwise their costs already include that gain.
+   * Plans only: the total saving with perfect control, against the members' costs minus their `ownDevicesGain`. If it
+   * is given, the members' amounts are those without control; otherwise their costs already include that gain.
    */
   readonly bestSaving?: number | undefined;
   /** The part of the total saving that is Italy's incentive. */

@@ -271,7 +271,7 @@ function seasonalSentences({ say, number, moneyRange }: Writer, page: FirstPage)
   return [say('seasonal', { days: number(page.days < 2 ? page.days : Math.round(page.days)), amount })];
 }
 
-/** In a short run, what batteries hold at the end can outweigh the saving. */
+/** In a short run, the batteries' final charge can outweigh the saving. */
 function storedSentences({ say, money, perYear }: Writer, { members }: FirstPage, total: Yearly): string[] {
   const cents = perYear(members.reduce((sum, { storedValue = 0 }) => sum + storedValue, 0));
   if (Math.abs(cents) <= NOTABLE_SHARE * Math.abs(total.saving[0])) return [];
