@@ -61,14 +61,14 @@ describe('access', () => {
     expect(await readFile(tokenPath, 'utf8')).not.toContain('old');
   });
 
-  it('leaves the token of another process alone', async () => {
+  it('does not remove the token of another process', async () => {
     const { server, tokenPath } = await startTestServer();
     await writeFile(tokenPath, 'of another process');
     await server.stop();
     expect(await readFile(tokenPath, 'utf8')).toBe('of another process');
   });
 
-  it('does not stay open without a token file', async () => {
+  it('does not keep listening if the token file cannot be written', async () => {
     const server = createRpcServer({
       ...plainOptions,
       tokenPath: join(await temporaryFolder(), 'no', 'token'),

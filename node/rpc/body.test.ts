@@ -24,7 +24,7 @@ describe('parseBody', () => {
     expect(reasons('[]')).toEqual(['RPC_INVALID_REQUEST']);
   });
 
-  it('refuses the key __proto__ at any place and however written', () => {
+  it('refuses the key __proto__ at any depth and in any encoding', () => {
     for (const params of ['{"__proto__":{}}', '{"a":[{"__proto__":1}]}', '{"\\u005f_proto__":{}}']) {
       expect(reasons(`{"jsonrpc":"2.0","method":"m","params":${params}}`)).toEqual(['RPC_INVALID_REQUEST']);
     }

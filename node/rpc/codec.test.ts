@@ -8,7 +8,7 @@ describe('values that JavaScript numbers cannot hold', () => {
     }
   });
 
-  it('writes work without and targets with leading zeros', () => {
+  it('writes work without leading zeros, and targets with them', () => {
     expect(numberToHex(0n)).toBe('0');
     expect(numberToHex(2n ** 200n)).toBe(`1${'0'.repeat(50)}`);
     expect(targetToHex(2n ** 244n - 1n)).toBe(`000${'f'.repeat(61)}`);

@@ -240,7 +240,7 @@ describe('health and metrics', () => {
 });
 
 describe('start and stop', () => {
-  it('names a busy port and leaves the other node and its token alone', async () => {
+  it('reports a busy port without affecting the other node or its token', async () => {
     const { port, tokenPath, token, url } = await startTestServer();
     const second = createRpcServer({ ...plainOptions, port, tokenPath });
     await expect(second.start()).rejects.toMatchObject({

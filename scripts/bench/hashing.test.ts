@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { benchHashRate, parseOpensslSpeed } from './hashing.ts';
 
 describe('hash rate benchmark', () => {
-  it('reports value, yardstick and their ratio', async () => {
+  it('reports value, baseline and their ratio', async () => {
     const result = await benchHashRate(5);
     expect(result.name).toBe('miner-hash-rate');
     expect(result.yardstick.value).toBeGreaterThan(0);

@@ -104,7 +104,7 @@ const COMPOSE = ['docker-compose', 'docker compose'].find(
 );
 
 it.skipIf(COMPOSE === undefined)(
-  'Compose itself takes them, and wants a genesis time (skipped where it is not installed)',
+  'are accepted by Compose, which requires a genesis time (skipped if it is not installed)',
   () => {
     const config = (WATTMESH_GENESIS_TIME?: string) =>
       spawnSync('sh', ['-c', `${COMPOSE} --file ${FOLDER}compose.yaml config --format json`], {

@@ -154,7 +154,7 @@ function composeFile(options: ComposeOptions, names: readonly string[]): Record<
       'grafana-provider': { file: './grafana-provider.yml' },
       'grafana-dashboard': { file: './grafana-dashboard.json' },
     },
-    // Each service gets its own; none is shared.
+    // Each service has its own volume.
     volumes: Object.fromEntries(volumes.map((name) => [name, {}])),
   };
 }

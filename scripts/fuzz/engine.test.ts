@@ -39,7 +39,7 @@ describe('the engine', () => {
     ['reject', 'broken', /RangeError: planted/],
     ['change', 'broken', /input was mutated/],
   ] as const)(
-    'finds a fault that can %s, at every seed, and makes it two bytes',
+    'finds a fault that can %s, at every seed, and minimises it to two bytes',
     async (fault, kind, message) => {
       for (let seed = 0; seed < SEEDS; seed++) {
         const { finding, again } = await huntOnce(fault, seed);

@@ -30,7 +30,7 @@ describe('fuzz targets', () => {
   });
 
   it.each(TARGETS.map((target) => [target.name, target] as const))(
-    '%s keeps its promises',
+    '%s holds its invariants',
     async (_, target) => {
       const corpus = readCorpus(CORPUS, target.name);
       const fuzzer = await createFuzzer(target, { seed: SEED, corpus });

@@ -55,7 +55,7 @@ describe('retargets', () => {
   });
 });
 
-describe('a world of miners', () => {
+describe('simulated miners', () => {
   const run = (seed: bigint) => {
     const world = createWorld({
       seed,
@@ -112,7 +112,7 @@ describe('difficulty', () => {
     expect(mean).toBeLessThan(1.05 * T);
   });
 
-  it('does not rush after eight hours of sleep, where an absolute schedule does', () => {
+  it('produces no burst of blocks after an eight-hour pause, unlike an absolute schedule', () => {
     expect(blocksAfterSleep(cell).mean).toBeLessThan(1.2 * 60);
     expect(blocksAfterSleep({ ...cell, retarget: asert(300_000) }).mean).toBeGreaterThan(5 * 60);
   });
@@ -177,7 +177,7 @@ describe('author spacing', () => {
     expect(nextHour.mean / 720).toBeLessThan(1.03);
   });
 
-  it('leaves no way for two insiders to overtake in secret, and cannot hold three', () => {
+  it('prevents two insiders from overtaking in secret, but not three', () => {
     const form = byAdmittedMiners();
     expect(secretBranch({ spacingMs: T, insiders: 2, power: 199, form })).toBeNull();
     expect(secretBranch({ spacingMs: T, insiders: 2, power: 199, form: BY_RECENT_AUTHORS })).not.toBeNull();

@@ -53,7 +53,7 @@ const COUNTEREXAMPLE: readonly Stage[] = [
   { sides: SECOND, authors: [3, 4, 5, 6] },
 ];
 
-describe('one partition that moves once, nobody dishonest', () => {
+describe('one partition that moves once, with only honest miners', () => {
   it('makes two conflicting blocks final under one quorum, in 30 blocks', () => {
     const { finals, conflicts } = play(oneQuorum(GIVEN), COUNTEREXAMPLE);
     expect(finals).toEqual([1, 1, 1, 5, 5, 5, 5, 5, 5, 5]);

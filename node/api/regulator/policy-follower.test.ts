@@ -50,21 +50,18 @@ beforeEach(async () => {
   await settle();
 });
 
-it.each([false, true])(
-  'keeps manual announcements and withdrawals; restarted: %s',
-  async (isRestarted) => {
-    const step = steps().end - 4;
-    expect([levyAt(step), levyAt(step + 1)]).toEqual([expect.any(Number), expect.any(Number)]);
-    await announce(step, LEVY);
-    await announce(step + 1, 0);
-    await settle();
-    if (isRestarted) start();
-    await settle();
-    await setPolicy({ networkFeeBps: 77 });
-    await settle();
-    expect([levyAt(step), levyAt(step + 1)]).toEqual([LEVY, undefined]);
-  },
-);
+it.each([false, true])('keeps manual announcements and withdrawals; restarted: %s', async (isRestarted) => {
+  const step = steps().end - 4;
+  expect([levyAt(step), levyAt(step + 1)]).toEqual([expect.any(Number), expect.any(Number)]);
+  await announce(step, LEVY);
+  await announce(step + 1, 0);
+  await settle();
+  if (isRestarted) start();
+  await settle();
+  await setPolicy({ networkFeeBps: 77 });
+  await settle();
+  expect([levyAt(step), levyAt(step + 1)]).toEqual([LEVY, undefined]);
+});
 
 it('withdraws its own announcements from before a restart when the objective ends, but not manual ones', async () => {
   const step = steps().end - 4;

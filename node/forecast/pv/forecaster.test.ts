@@ -154,7 +154,7 @@ const PV_FILE = dataFile('pv-turin.csv.gz');
 describe.skipIf(!existsSync(PV_FILE))(
   'createPvForecaster on PVGIS in Turin (skipped without its file)',
   () => {
-    it("beats the previous-day baseline at noon, and last hour's clearness an hour ahead", () => {
+    it('beats the previous-day and previous-hour baselines', () => {
       const lines = gunzipSync(readFileSync(PV_FILE)).toString('utf8').trim().split('\n').slice(1);
       const system = { ...SYSTEM, pvWp: 1_000_000 };
       const output = lines.map((line) => Math.round(Number(line.split(',')[3]) * system.pvWp));

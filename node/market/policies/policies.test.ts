@@ -148,7 +148,7 @@ describe('maximise-renewables', () => {
     expect(run({ importWh: 401, gridBoughtWh: 401 }, neighbours)).toEqual(['BOUGHT_ABOVE_AVERAGE']);
   });
 
-  it('counts no reward on a substituted reading, and nothing where a reading catches up', () => {
+  it('counts no reward on a substituted reading, and nothing on a catch-up reading', () => {
     const user = { importWh: 10, gridBoughtWh: 10 };
     expect(run(user, SURPLUS)).toEqual(['USED_SURPLUS', 'IGNORED_SURPLUS']);
     expect(run({ ...user, metering: 'substituted' }, SURPLUS)).toEqual(['IGNORED_SURPLUS']);
@@ -203,7 +203,7 @@ describe('maximise-community-profit', () => {
     expect(run(supplier, SURPLUS, DEFAULT + 1)).toEqual(['KEPT_AGREEMENT']);
   });
 
-  it('counts no reward on a substituted reading, and nothing where a reading catches up', () => {
+  it('counts no reward on a substituted reading, and nothing on a catch-up reading', () => {
     const kept = { importWh: 1000, boughtWh: 1000 };
     expect(run(kept, SURPLUS)).toEqual(['KEPT_AGREEMENT']);
     expect(run({ ...kept, metering: 'substituted' }, SURPLUS)).toEqual([]);

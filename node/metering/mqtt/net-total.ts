@@ -47,7 +47,7 @@ function continued(watch: NetWatch, samples: readonly Sample[], shown: NetWatch[
 }
 
 /**
- * An import register is never negative. A single such message may be a fault, so the previous one must be consistent
+ * An import register is never negative. One negative value may be a fault, so the previous message must be consistent
  * with it.
  */
 function isBelowZero(watch: NetWatch, samples: readonly Sample[], next: NetWatch | null): boolean {

@@ -66,7 +66,7 @@ describe('energy behind the meters', () => {
     expect(kpis).toMatchObject({ loadWh: 1400n, pvWh: 200n, dischargedWh: 180n, storedWh: 80n });
   });
 
-  it('is empty with a reason where one home did not', () => {
+  it('is empty, with a reason, if one home did not report it', () => {
     const run = measured((member) => (member === 'p-0000' ? flows : null));
     expect(run.kpis).toMatchObject({ importWh: 1000n, loadWh: null, dischargedWh: null, storedWh: null });
     expect(kpisCsv(run)).toMatch(/^loadWh,,Wh,"behind-the-meter data is missing/m);

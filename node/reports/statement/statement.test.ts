@@ -142,7 +142,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       expect(await reason({ policy: {}, tradeId: 'a'.repeat(64) })).toBe('RPC_INVALID_PARAMS');
     });
 
-    it('are refused by whoever trusts another genesis, and accepted by the genesis file', async () => {
+    it('are refused under a different trusted genesis, and accepted with the genesis file', async () => {
       const text = proofTextOf([await fixture.call('chain_getProof', { policy: {} })]);
       const file = join(folder, 'genesis.json');
       writeFileSync(file, genesisToJson(fixture.community.document));
@@ -185,7 +185,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       await expect(statementProofs(asClient, nothing)).rejects.toMatchObject({ code: 'USAGE' });
     });
 
-    it('as values parses back to its lines', async () => {
+    it('as CSV parses back to its lines', async () => {
       const statement = await fixture.call('prosumer_getStatement', { id: '1' });
       for (const { lines } of [statement, sample()]) {
         const [names, ...rows] = parseCsv(statementCsv({ ...statement, lines }));

@@ -27,7 +27,7 @@ function setUp() {
   return { app, path, clock, password: createPassword(path), logIn, cookieFor, status };
 }
 
-it('stores only a hash, and accepts the password however a phone types it', async () => {
+it('stores only a hash, and accepts the password regardless of case and separators', async () => {
   const { path, password, logIn } = setUp();
   expect(password).toMatch(/^(\w{4}-){3}\w{4}$/);
   expect(readFileSync(path, 'utf8')).toMatch(/^[0-9a-f]{64}\n$/);

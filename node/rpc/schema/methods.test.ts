@@ -59,7 +59,7 @@ describe('the table of methods', () => {
     expect(method.params().safeParse({ ...method.example().params, unheardOf: 1 }).success).toBe(false);
   });
 
-  it.each(METHOD_NAMES)('%s: has no number that JavaScript could change', (name) => {
+  it.each(METHOD_NAMES)("%s: has no number outside JavaScript's safe range", (name) => {
     expect(looseNumbers(schemasOf(name))).toEqual([]);
   });
 

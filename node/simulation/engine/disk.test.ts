@@ -122,7 +122,7 @@ describe('simulated disk: syncs', () => {
 });
 
 describe('simulated disk: crashes', () => {
-  it('leaves every prefix and nothing else', async () => {
+  it('leaves exactly the possible prefixes', async () => {
     expect([...(await outcomes('prefix'))].sort()).toEqual([
       '',
       '10,11,12',

@@ -32,7 +32,7 @@ it('finalises again after six and four miners were apart for nine hours', async 
   await expectHealing(network, HOUR_MS);
 });
 
-it('takes back a miner that was offline for 54 hours', async () => {
+it('resynchronises a miner that was offline for 54 hours', async () => {
   const network = await foundedNetwork({ hasHub: true });
   network.cut([[9]]);
   await network.simulation.run(54 * HOUR_MS);

@@ -83,7 +83,7 @@ describe('a node whose justified block is proved on a side branch', () => {
     expect(headersFrom(node, [trunk[0]!])).toEqual([shared[0]!.node.signed]);
   });
 
-  it('neither serves nor obeys a side block that is invalid', () => {
+  it('neither serves nor follows an invalid side block', () => {
     const { transactionsRoot } = witness.node.signed.header.body;
     const signedHeader = mineHeader(rules, shared.at(-1)!.node, { author: 6, transactionsRoot });
     const node = nodeWith([...shared, ...own, { block: { signedHeader, transactions: [] } }]);
@@ -108,7 +108,7 @@ it('a peer that has every other block fetches the side block and leaves the bran
   expect(peer.penalties()).toEqual([]);
 });
 
-it('a chain without bodies, as a light node has, outlives the execution of the side block', () => {
+it("a light node's chain without bodies survives the execution of the side block", () => {
   const { chain } = createVictim().core;
   const add = (blocks: Mined[]) => {
     for (const { node, execution } of blocks) {

@@ -65,7 +65,7 @@ describe('referenceInvariants', () => {
     for (const result of [orders, cleared, settled]) expect(referenceInvariants(genesis, result)).toEqual([]);
   });
 
-  it('finds money that no receipt explains, and money from nowhere', () => {
+  it('finds unexplained transfers and created money', () => {
     const minted = withState(settled, (state) => ({ accounts: creditOf(state, 3, 1n) }));
     expect(referenceInvariants(genesis, minted)).toEqual([
       'account 3 has 1 nanoEUR that no receipt explains',
@@ -109,7 +109,7 @@ describe('referenceInvariants', () => {
     ]);
   });
 
-  it('finds fees that went to nobody when the policy changes within the block', () => {
+  it('finds fees that were credited to no account when the policy changes within the block', () => {
     const { policy } = settled.state;
     const changed = withState(cleared, () => ({ policy: { ...policy, minerFeeShareBps: 0 } }));
     expect(cleared.receipts.trades.some(({ feeNanoEur }) => feeNanoEur > 0n)).toBe(true);

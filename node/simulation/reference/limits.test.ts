@@ -241,7 +241,7 @@ describe('node and reference where the regulator reaches a bound', () => {
     { members: 4, params: { orderQuota: 600, contractQuota: 1038 } },
     // 341 members at (1 + 8 + 3) entries are the maximum for two steps per block, as steps below 4 spacings need.
     { members: 340, params: { orderQuota: 1, contractQuota: 8, stepMs: 7999 } },
-  ])('agree that $members members may become one more, and no further', ({ members, params }) => {
+  ])('agree that $members members may grow by one, and no further', ({ members, params }) => {
     const few = createTestGenesis({ members: 1, miners: 1, params });
     const others = Array.from({ length: members - 1 }, (_, i) => ({
       ...few.members[0]!,
@@ -328,7 +328,7 @@ it.each([
   [7, 2n ** 60n, 0n],
   [7, 2n ** 60n - 1n, 2n ** 60n - 1n],
   [6, 2n ** 60n, 2n ** 60n],
-])('version %i leaves of a common system total of %s: %s', (version, systemTotal, left) => {
+])('version %i offsets a common system total of %s to %s', (version, systemTotal, left) => {
   const genesis = { ...createTestGenesis({ members: 2, grantNanoEur: 5n }), version };
   const pair = createPair(genesis, { systemTotal });
   pair.block(genesis.timeMs);

@@ -55,7 +55,7 @@ describe('a plan', () => {
     }
   });
 
-  it('has fewer dishonest miners than two quorums share', () => {
+  it('has fewer dishonest miners than the overlap of two quorums', () => {
     expect([1, 2, 3, 4, 6, 7, 9, 10, 40].map(toleratedMiners)).toEqual([0, 1, 2, 1, 3, 2, 4, 3, 13]);
   });
 

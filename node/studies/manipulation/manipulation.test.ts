@@ -48,7 +48,7 @@ describe('the best response', () => {
     expect([c, f]).toEqual([0, 0]);
   });
 
-  it('under trade reduction is the truth, for orders of one energy (McAfee 1992)', () => {
+  it('under trade reduction is truthful, for orders of one energy (McAfee 1992)', () => {
     expect(gains('trade-reduction')).toEqual([0, 0, 0, 0, 0, 0]);
     const rng = createRng(42n);
     for (let i = 0; i < 10; i++) {
@@ -81,7 +81,7 @@ describe('the best response', () => {
     expect(bestNanoEur).toBe(667n * 3500n);
   });
 
-  it('under the pairwise midpoint is to hide what the energy is worth', () => {
+  it("under the pairwise midpoint is to misreport the energy's value", () => {
     // Truthful, the bid of 10 meets the ask of 3 at 6 500. Reporting just enough to come second it meets the ask of 5.
     const [a] = gains('pairwise-midpoint');
     const { report } = bestResponse(AUCTION_RULES['pairwise-midpoint'], MARKET, 0);
@@ -92,7 +92,7 @@ describe('the best response', () => {
   });
 });
 
-describe('what an auction is worth to a member', () => {
+describe("a member's surplus from an auction", () => {
   const auctionOf = (rows: readonly ReturnType<typeof order>[], row: number) =>
     surplusNanoEur(
       { orders: rows, terms },
@@ -146,7 +146,7 @@ describe('the table', () => {
     );
   });
 
-  it('never gains less with more to choose from', () => {
+  it('never gains less with a larger choice of reports', () => {
     for (const rule of Object.keys(AUCTION_RULES)) {
       const [limits, all] = [row(rule, 12), row(rule, 12, 'limit and energy')];
       expect(all.meanGainMicroEurPerKwh).toBeGreaterThanOrEqual(limits.meanGainMicroEurPerKwh);

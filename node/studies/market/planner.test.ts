@@ -7,7 +7,7 @@ import { NODE_BATTERY, type StudyBattery } from './planner.ts';
 const durationMs = 3_600_000;
 const genesis = { members: [{ batteryWh: 1000 }], params: { stepNominalMs: durationMs } } as Genesis;
 
-it("a study's battery takes two hours and loses a tenth, or takes one step, or loses nothing", () => {
+it("a study's battery is power-limited and lossy by default, and either can be disabled", () => {
   const charged = (change: Partial<StudyBattery>) =>
     greedyBattery({
       ...homeBatteries(genesis, { ...NODE_BATTERY, ...change })[0]!,

@@ -123,7 +123,7 @@ it('carries energy through several windows', async () => {
   expect((await solve([{ kwh: 10, kw: 10, efficiencyBps: 9000 }], steps)).cents).toBeCloseTo(30, 4);
 });
 
-it('reports a lower bound when unlike batteries are merged', async () => {
+it('reports a lower bound when dissimilar batteries are merged', async () => {
   const homes = Array.from({ length: MAX_POOLS + 1 }, (_, i) => ({
     kwh: 1,
     kw: 1,
@@ -161,7 +161,7 @@ it('keeps room in the battery for what the export limit would curtail', async ()
   expect([cents, gridExportWh]).toEqual([expect.closeTo(-4 * 8, 4), 4000]);
 });
 
-it('curtails at a negative price only where an export limit gives the means', async () => {
+it('curtails at a negative price only in homes with an export limit', async () => {
   const homes = [{ kwh: 1, kw: 1 }, { model: { exportLimitW: 9000 } }];
   expect((await solve(homes, flat([[-3, -4]], 30, -5))).cents).toBeCloseTo(2 * 5, 4);
 });

@@ -85,7 +85,7 @@ it('names the member whose devices gain less under another tariff', async () => 
   expect(comparison!.possibleLosers).toEqual(['Flat']);
 });
 
-it('says that a loss from coordination can fall on anyone', async () => {
+it('reports that a loss from coordination can fall on any member', async () => {
   const store = { name: 'Store', load: null, battery: { kwh: 4, roundTripEfficiency: 1 } };
   const community = writeCommunity([FARM, FLAT, store], FILES, {
     variants: [{ name: 'v', removeMembers: ['Store'] }],

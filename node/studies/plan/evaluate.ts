@@ -111,8 +111,7 @@ async function optimumOf(
     };
   };
   const solved = await solve();
-  // A single home cannot gain from sharing, so ignore the few cents that the programme gains by ignoring whole-Wh
-  // rounding and a full battery.
+  // A single home cannot gain from sharing, so discard the few cents that the idealised programme saves.
   const plain = members.length === 1 ? { ...solved, cost: members[0]!.controlledAloneCost } : solved;
   const { incentive } = plan.file.tariff;
   const best = incentive && isEligible(members.length) ? await solve(incentive) : plain;

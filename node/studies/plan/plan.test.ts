@@ -24,7 +24,7 @@ const planOf = async (variant: object, terms = {}, members: object[] = MEMBERS) 
 const gains = ({ comparison }, name = 'netted') => comparison.members.map((each) => each.yearlyGain[name]);
 
 describe("today's community", () => {
-  it('has the costs of a calculation by hand, and is flagged as seasonal', async () => {
+  it('matches the costs computed by hand, and is flagged as seasonal', async () => {
     const report = await plan({ community: fileWith([]) });
     expect(report).toMatchObject({ days: 1, isSeasonal: true, currency: 'EUR' });
     expect(report.variants).toMatchObject([

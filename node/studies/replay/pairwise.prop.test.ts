@@ -14,7 +14,7 @@ const orders = fc
   .map((rows) => rows.map((row, member) => ({ member, ...row })));
 
 describe('matchPairwise', () => {
-  it('agrees with 1 Wh at a time', () => {
+  it('agrees with matching 1 Wh at a time', () => {
     fc.assert(
       fc.property(orders, (rows) => {
         const units = (side: string, direction: number) =>

@@ -24,7 +24,7 @@ const page = (members, more = {}) => ({
 });
 const cellsOf = (table) => table.rows.map(({ cells }) => cells);
 
-it('scales a short period to a year, says so, and adds up in whole cents', () => {
+it('scales a short period to a year, labels it, and adds up in whole cents', () => {
   const members = [member('A', 100, [10.001, 10.001]), member('B', 60, [2.001, 2.001])];
   const view = firstPageView(page(members, { days: 73 }), 'en');
   expect(cellsOf(view.tables[0]).map((cells) => cells.slice(2))).toEqual([
@@ -38,7 +38,7 @@ it('scales a short period to a year, says so, and adds up in whole cents', () =>
   expect(firstPageView(page(members), 'en').cautions).toEqual([]);
 });
 
-it('names who would lose and who might, and shows differing tariffs', () => {
+it('lists certain and possible losers, and shows differing tariffs', () => {
   const prices = { buyPerKwh: [0.14, 0.42], feedInPerKwh: [0.4, 0.4] };
   const members = [member('A', -50, [-3, -1], { prices }), member('B', 100, [5, -2]), member('C', 0, [7, 7])];
   const view = firstPageView(page(members), 'en');
@@ -74,14 +74,14 @@ it.each([
   [1000, [null, null], 'never'],
   [1000, [30, 30], '30.0 years (longer than its life of 20 years)'],
   [0, [0, 0], 'no investment'],
-])('words the payback of %i after %j years', (investment, paybackYears, text) => {
+])('formats the payback of %i after %j years', (investment, paybackYears, text) => {
   const variants = [
     { name: 'Roof', investment, paybackYears, lifetimeYears: 20, yearlyGain: [1, 2], losers: [] },
   ];
   expect(cellsOf(firstPageView(page([], { variants }), 'en').tables[0])[0][3]).toBe(text);
 });
 
-it("keeps users' text as text", () => {
+it('escapes user-supplied text', () => {
   const name = '<img src=x> {amount} & $&';
   const variants = [
     { name, investment: 1, paybackYears: [1, 1], lifetimeYears: 2, yearlyGain: [1, 1], losers: [name] },
