@@ -240,7 +240,7 @@ async function retryIfSpace(state: RetryState): Promise<void> {
     if (isLackOfSpace(error)) return scheduleRetry(state);
     for (const held of state.queue.splice(0)) held.reject(error);
     // Later writes are still queued, and only a retry resolves or rejects them.
-    lookLater(state);
+    scheduleRetry(state);
   } finally {
     state.reopening = null;
   }
