@@ -27,7 +27,7 @@ export interface Home {
 export interface PrivateTerms {
   /** Cars and water heaters that follow the agent. */
   readonly flexible?: readonly FlexibleLoad[] | undefined;
-  /** A plant, or a battery on its own meter: the typical load of a home does not apply. */
+  /** True for a plant, or a battery on its own meter: the typical load of a home does not apply. */
   readonly hasNoLoad?: boolean | undefined;
   /** The simulated period, UTC ms. A car's stay that crosses either end is omitted. */
   readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;

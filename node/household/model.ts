@@ -33,7 +33,7 @@ export interface HomeModel {
   readonly added?: { readonly pvWp: number; readonly heating: boolean } | undefined;
   /** `loadWh` and `pvWh` are the meter's import and export; self-consumption is unknown. */
   readonly isNetMetered?: boolean | undefined;
-  /** A plant, or a battery on its own meter: nothing consumes, apart from `flexible`. */
+  /** True for a plant, or a battery on its own meter: there is no load apart from `flexible`. */
   readonly hasNoLoad?: boolean | undefined;
   /** Added to an instant to find the same solar time and season in the synthetic climate. */
   readonly climateShiftMs?: number | undefined;

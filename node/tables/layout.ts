@@ -54,7 +54,7 @@ export function hasDatedRows({ rows }: Grid): boolean {
   return rows.some((row) => isDated(row.cells[column]) && hasValue(row, column));
 }
 
-/** Of the rows above the data: none, the names, or the names and their units. */
+/** Selects the header among the rows above the data: none, the names, or the names and their units. */
 function headerRows(above: readonly Row[], dateColumn: number): Row[] {
   const wide = above.filter((row) => row.cells.length > 1);
   const uncommented = wide.filter((row) => !isComment(row) || row.cells[0] === '#');

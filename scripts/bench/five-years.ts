@@ -1,4 +1,6 @@
-/** Five years of 30 members: prints each year's figures, and fails if anybody was locked out or a bound was reached. */
+/**
+ * Five years of 30 members: prints each year's figures, and fails if any member was locked out or a bound was reached.
+ */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { setFlagsFromString } from 'node:v8';

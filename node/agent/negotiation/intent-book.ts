@@ -87,7 +87,7 @@ function createPartner(
     feeMicroEurPerKwh: fee,
     limitMicroEurPerKwh: options.limitMicroEurPerKwh - forFee,
     reservationMicroEurPerKwh: reservation - forFee,
-    // The seller expects its own zone's price, the buyer its own less the fee.
+    // The seller expects its own zone's price, the buyer its own minus the fee.
     expectedMicroEurPerKwh: Math.floor((own + theirs - fee) / 2),
     reliabilityBps: known.reliabilityBps,
   };

@@ -32,7 +32,7 @@ export interface SettledStep {
   /** The aggregator's prices, before penalties. */
   readonly prices: AggregatorPrices;
   readonly orders: readonly Pick<OrderEntry, 'account' | 'side' | 'energyWh'>[];
-  /** Of all kinds, in the order of their numbers. */
+  /** Trades of all kinds, ordered by sequence number. */
   readonly trades: readonly Trade[];
   /** Bonuses that its trades earned, whether or not the fund could pay them; absent if unknown. */
   readonly bonusesDueNanoEur?: bigint;

@@ -3,7 +3,7 @@ import type { MethodName, ParamsInput, Result } from '../../rpc/schema/methods.t
 
 /** An error returned by the node, or a failure to get a valid response. */
 export class RpcFailure extends Error {
-  /** Stable code, such as `STEP_UNKNOWN`. */
+  /** Stable code, such as `BLOCK_NOT_FOUND`. */
   readonly code: string;
   readonly remedy: string;
 

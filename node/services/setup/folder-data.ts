@@ -108,7 +108,7 @@ export function folderContents(folder: DataFolder) {
 const jsonIfPresent = (path: string): unknown =>
   existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : null;
 
-/** The text of the files that the settings name, such as the home's model and tariff, by that name. */
+/** The contents of the files that the settings refer to, such as the home's model and tariff, keyed by file name. */
 function namedFilesOf(folder: DataFolder, { feeds, household }: NodeConfig, warn: (message: string) => void) {
   const files: Record<string, string> = {};
   for (const name of [feeds.homeModel, household?.tariffFile]) {

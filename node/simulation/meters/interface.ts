@@ -11,7 +11,7 @@ export interface MeterPort {
   publish(figures: MeterFigures): unknown;
   /** Publishes the home's device data; absent if not needed. */
   publishHome?(figures: HomeFigures): void;
-  /** Whether it is connected to its broker; absent: it has none. */
+  /** Whether it is connected to its broker; absent if it has none. */
   isUp?(): boolean;
   /** Number of readings in flight. */
   waiting(): number;

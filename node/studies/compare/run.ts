@@ -80,7 +80,7 @@ export interface SchemeRuns {
 
 export interface Comparison {
   readonly schemes: readonly SchemeRuns[];
-  /** From the reference run of the first seed. */
+  /** Figure data from the reference run of the first seed. */
   readonly figures: FigureData;
   readonly steps: number;
   readonly members: number;

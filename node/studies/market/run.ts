@@ -89,7 +89,7 @@ export interface StudyOptions {
   /** Called for every settled step, in order. */
   readonly onStep: (step: SettledStep) => void;
   /**
-   * Its transactions may also book payments, let members leave and admit others to vacant homes, but not expel anybody.
+   * Its transactions may also book payments, let members leave and admit others to vacant homes, but not expel members.
    */
   readonly regulator?: Participants['regulator'];
   /** Called with the receipts of every block. */

@@ -10,7 +10,7 @@ import type { PlanStake } from './types.ts';
 export interface Party {
   readonly name: string;
   readonly role: PlanStake['role'];
-  /** Of the investment, the running cost and the return; all shares add up to 1, or to 0 if there is nothing to own. */
+  /** Share of the investment, running cost and return. Shares sum to 1, or to 0 if there is nothing to own. */
   readonly share: number;
   /** The change of this party's bill goes to the owners. */
   readonly earnsForOwners: boolean;

@@ -152,7 +152,7 @@ async function variantOf(run: Run, prepared: Prepared): Promise<PlanVariant> {
   return { name, ...summaryOf(changed, assumptions.co2KgPerKwh), command, comparison };
 }
 
-/** Of warnings that differ only in their numbers, keeps the one for the largest size. */
+/** If warnings differ only in their numbers, keeps the one for the largest size. */
 async function sweepOf(run: Run, request: SweepRequest) {
   const warnings = new Map<string, string>();
   const result = await sweep(request, run.today, run.assumptions, async (variant) => {

@@ -119,7 +119,7 @@ export const savingsTitle = ({ from, to, timeZone }: SavingsReport): string =>
 /** Maximum number of losers named in terminal output that omits the member list. */
 const UNLISTED_LOSERS = 5;
 
-/** For the terminal. */
+/** The savings report as lines for the terminal. */
 export function savingsLines(report: SavingsReport, { listMembers }: { listMembers: boolean }): string[] {
   const { columns, rows } = savingsTable(report);
   const titles = columns.map((column, i) => (i === 0 ? column : `>${column}`));
