@@ -181,7 +181,6 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
     usage,
   });
   await writeBooks(watch, summary, { data: data ?? NO_DATA, flowsOf, powers: miners.powers, kpis });
-  for (const line of usageLines(usage)) output.line(line);
   return summary;
 }
 
@@ -249,13 +248,15 @@ async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise
   };
   for (const line of summaryLines(summary)) output.line(line);
   if (data.complete) output.line(readingsLine(buildGenesis(testnet.manifest), data));
+  for (const line of usageLines(summary.usage)) output.line(line);
   output.line('Checks');
   for (const check of summary.checks) {
     output.line(`  ${check.ok ? 'ok    ' : 'FAILED'} ${check.name}: ${check.detail}`);
   }
+  output.line('Result files');
   for (const [name, content] of Object.entries(files)) {
     const path = join(testnet.dir, name);
     writeFileAtomic(path, content);
-    output.line(path);
+    output.line(`  ${path}`);
   }
 }

@@ -32,9 +32,8 @@ function introduction(testnet: Testnet, preset: Preset, steps: number): string[]
 
 /** A human-readable summary of `down`. */
 export function downLine({ stopped, killed, left, busyPorts }: DownResult): string {
-  const total = stopped + killed;
-  const ended = total === 0 ? 'Nothing was running' : `Stopped ${total} node${total === 1 ? '' : 's'}`;
-  const hard = killed > 0 ? `, ${killed} of them with SIGKILL` : '';
+  const ended = stopped + killed === 0 ? 'Nothing was running' : 'Stopped the testnet';
+  const hard = killed > 0 ? ` (${killed} needed SIGKILL)` : '';
   if (left.length > 0) return `${ended}${hard}; still running: pid ${left.map(({ pid }) => pid).join(', ')}`;
   const ports = busyPorts.length > 0 ? `; ports still in use: ${busyPorts.join(', ')}` : '';
   return `${ended}${hard}; nothing left running${ports}.`;
@@ -79,6 +78,9 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
   } finally {
     output.frameEnd();
     if (!keep) output.line(downLine(await stopTestnet(present(testnet), STOP_GRACE_MS)));
-    else output.line('The testnet keeps running; stop it with: npx wattmesh testnet down');
+    else
+      output.line(
+        'The testnet keeps trading, so its dashboard shows more steps. Stop it: npx wattmesh testnet down',
+      );
   }
 }
