@@ -21,11 +21,11 @@ import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { stopProcesses } from './processes.ts';
 import { runningNodes, type Testnet } from './state.ts';
 
-/** CPU time to start a process, and each node in it. */
-const PROCESS_START_MS = 1200;
-const NODE_START_MS = 600;
+/** CPU time to start a process, and each node in it, with a margin: a repeated start costs more than a short wait. */
+const PROCESS_START_MS = 1800;
+const NODE_START_MS = 800;
 /** The meters start after the nodes, on one core. */
-const METERS_START_MS = 2000;
+const METERS_START_MS = 3000;
 /** A longer wait for the first block would count as a loss of hash power and lower the difficulty. */
 const MAX_GRACE_MS = 30_000;
 /** A repeated start may take this many times as long as the one before. */
