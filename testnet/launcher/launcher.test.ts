@@ -58,6 +58,8 @@ const UP: UpOptions = {
 async function open(more: Partial<UpOptions> = {}) {
   const opened = await openTestnet({ ...UP, dir: join(home, 'net'), ...more });
   testnet = opened.testnet;
+  // The stub nodes start at once: do not wait for a genesis time that allows for real ones.
+  testnet.manifest.timeMs = Math.min(testnet.manifest.timeMs, Date.now());
   return opened;
 }
 
