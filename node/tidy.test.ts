@@ -52,7 +52,7 @@ const MAY_IMPORT: Record<string, string> = {
   library: 'agent community consensus market proofs rpc services studies',
   dashboard: 'accounting billing charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p services',
-  'testnet/launcher': 'community config feeds files p2p reports rpc services testnet/setup',
+  'testnet/launcher': 'community config feeds files market p2p reports rpc services testnet/setup',
   'testnet/checks': 'community config market reports rpc testnet/launcher',
   'testnet/run':
     'analytics community files market reports rpc studies testnet/checks testnet/launcher testnet/setup',
