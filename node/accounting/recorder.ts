@@ -1,6 +1,5 @@
 /** Executes blocks again and records the inputs of each step's provisional settlement. */
 
-import { ACTION_KINDS } from '../market/actions.ts';
 import type { BlockContext, BlockInput, SettlementObserver } from '../market/context.ts';
 import { fallbackValues } from '../market/observations.ts';
 import { executeBlock } from '../market/pipeline.ts';
@@ -8,6 +7,7 @@ import type { StepMember } from '../market/sharing/netting.ts';
 import { stepPrices } from '../market/tariff.ts';
 import { stepsPerDay } from '../market/windows.ts';
 import { FUND } from '../protocol/accounts.ts';
+import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import type { IncentiveRates } from '../protocol/incentives.ts';
 import type { ClearingReceipt, Receipts } from '../protocol/receipts.ts';
 import type { ClearedStep } from '../protocol/state.ts';

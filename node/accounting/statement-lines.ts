@@ -1,9 +1,9 @@
 /** A member's statement lines for one block: each change to the member's account, with its reason. */
 
-import { ACTION_KINDS } from '../market/actions.ts';
 import { POSTING_FLOWS, postedNanoEur, referenceHex } from '../market/postings.ts';
 import { calendarMs } from '../market/windows.ts';
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, NOBODY } from '../protocol/accounts.ts';
+import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
 import {
   type Receipts,

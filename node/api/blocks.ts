@@ -1,8 +1,9 @@
 /** Blocks, headers and receipts in their RPC form. */
+
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { ACTION_KINDS } from '../market/actions.ts';
 import { reasonNames } from '../market/policies/decisions.ts';
 import { postedNanoEur, referenceHex } from '../market/postings.ts';
+import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import { encode } from '../protocol/codec.ts';
 import {
   type ClearingReceipt,

@@ -1,7 +1,8 @@
 /** `chain_getProof`: Merkle proofs from a block's contents, receipts or state to the block hash. */
+
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
-import { ACTION_KINDS } from '../market/actions.ts';
 import { accountName, isSystemAccount, SYSTEM_ACCOUNT_BASE } from '../protocol/accounts.ts';
+import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import { encode } from '../protocol/codec.ts';
 import {
   type BranchProof,

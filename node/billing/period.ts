@@ -2,7 +2,7 @@
 import { minuteText } from '../reports/statement/rows.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { WattmeshError } from '../util/errors.ts';
-import { DAY_MS } from '../util/time.ts';
+import { addMonths, DAY_MS } from '../util/time.ts';
 
 export type Period = Result<'billing_getPeriod'>;
 
@@ -15,12 +15,6 @@ export const stepTime = (period: Period, step: number): string =>
 
 export const spanText = (period: Period, steps: { fromStep: number; untilStep: number }): string =>
   `${stepTime(period, steps.fromStep)} to ${stepTime(period, steps.untilStep)}`;
-
-export function addMonths(month: string, count: number): string {
-  return new Date(Date.UTC(Number(month.slice(0, 4)), Number(month.slice(5)) - 1 + count))
-    .toISOString()
-    .slice(0, 7);
-}
 
 export const daysBetween = (from: string, until: string): number =>
   (Date.parse(until) - Date.parse(from)) / DAY_MS;

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { ACTION_KINDS } from '../market/actions.ts';
 import {
   createTestGenesis,
   createTestMarket,
@@ -7,6 +6,7 @@ import {
   decree,
   TEST_POLICY,
 } from '../market/testing/helpers.ts';
+import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import { NO_RATES } from '../protocol/incentives.ts';
 import { exportStateParts, readState } from '../protocol/state-parts.ts';
 import { deserializeState } from '../protocol/state-store.ts';

@@ -1,10 +1,11 @@
 /** The money flow of each kind of posting, and the references that make postings unique. */
+
 import { digest } from '@chainsafe/as-sha256';
 import { AGGREGATOR, FUND, TREASURY } from '../protocol/accounts.ts';
+import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import type { PostingKind } from '../protocol/membership.ts';
 import type { RegulatorAction } from '../protocol/receipts.ts';
 import { concatBytes } from '../util/bytes.ts';
-import { ACTION_KINDS } from './actions.ts';
 
 /** Largest reward or penalty per member and period: 10, times the currency scale. */
 export const MAX_POLICY_NANO_EUR = 10n ** 10n;

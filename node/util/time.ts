@@ -23,3 +23,10 @@ export function spanText(ms: number): string {
   const shown = parts.slice(first, first + 2).filter(([count]) => count > 0);
   return shown.map(([count, unit]) => `${count} ${unit}`).join(' ');
 }
+
+/** The month `count` months after `month`, both as `YYYY-MM`. */
+export function addMonths(month: string, count: number): string {
+  return new Date(Date.UTC(Number(month.slice(0, 4)), Number(month.slice(5)) - 1 + count))
+    .toISOString()
+    .slice(0, 7);
+}

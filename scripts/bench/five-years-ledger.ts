@@ -1,10 +1,11 @@
 /** Monitors a long study: debts, list lengths and ledger consistency. */
+
 import { ArrayType, ContainerType, ListBasicType, ListCompositeType, type Type } from '@chainsafe/ssz';
 import { centsOf } from '../../node/billing/cents.ts';
-import { ACTION_KINDS } from '../../node/market/actions.ts';
 import { totalBalanceNanoEur } from '../../node/market/ledger.ts';
 import { stepsPerDay } from '../../node/market/windows.ts';
 import { accountName, TREASURY } from '../../node/protocol/accounts.ts';
+import { ACTION_KINDS } from '../../node/protocol/action-kinds.ts';
 import { STATUS } from '../../node/protocol/membership.ts';
 import { Receipts } from '../../node/protocol/receipts.ts';
 import { State } from '../../node/protocol/state.ts';

@@ -1,7 +1,6 @@
 /** Transactions of a community's operator and its moving households: monthly payments, departures and admissions. */
 
 import { centsOf, NANO_PER_CENT } from '../../node/billing/cents.ts';
-import { addMonths } from '../../node/billing/period.ts';
 import { deriveKeySeed, publicKeyOf } from '../../node/community/keys.ts';
 import { referenceOf } from '../../node/market/postings.ts';
 import { registrantOf } from '../../node/market/rules/joining.ts';
@@ -14,6 +13,7 @@ import { amendmentOf, POSTING_KINDS, STATUS } from '../../node/protocol/membersh
 import type { StateStore } from '../../node/protocol/state-interface.ts';
 import type { Genesis, TransactionBody } from '../../node/protocol/types.ts';
 import { localDateAt, localDayStartUtcMs } from '../../node/time/local-time.ts';
+import { addMonths } from '../../node/util/time.ts';
 
 /** Days of the month. Bills are paid in the month after theirs, and a joiner takes a home left on the 1st. */
 const DAYS = { close: 1, join: 3, pay: 15, notice: 20 };

@@ -1,10 +1,10 @@
 /** Per-member totals of a replayed chain over a window of steps, from block receipts. */
 
 import { energyByTier, indexTrades, paymentsOf } from '../../accounting/member-step.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
 import type { BlockContext } from '../../market/context.ts';
 import { stepPrices } from '../../market/tariff.ts';
 import { isSystemAccount } from '../../protocol/accounts.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import type { SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { Genesis, Policy } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';

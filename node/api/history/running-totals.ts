@@ -3,8 +3,8 @@
 import { addTotals } from '../../accounting/digest.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { SNAPSHOT_INTERVAL } from '../../core/snapshots.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
 import { emptyReceipts } from '../../market/context.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { concernsBilling, hasResults } from '../../services/chain/index/terms.ts';
 import { readTotals, writeTotals } from '../../services/chain/index/totals-record.ts';

@@ -1,8 +1,8 @@
 /** Pages of the regulator's actions, read from receipts, and the pending changes. */
 
 import type { HeaderNode } from '../../consensus/header-chain.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
 import { accountName, NOBODY } from '../../protocol/accounts.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { bodyRoot, transactionIdHex } from '../../protocol/codec.ts';
 import type { RegulatorAction } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';

@@ -1,13 +1,12 @@
 /** Joining and the regulator's decrees through the handlers, in a community in which two of three regulators must sign. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
 import { OBJECTIVES } from '../../market/regulator.ts';
 import { createBody, encode } from '../../protocol/codec.ts';
 import { transactionMessage } from '../../protocol/signing.ts';
 import { Transaction } from '../../protocol/types.ts';
 import type { ParamsInput, Result } from '../../rpc/schema/methods.ts';
-import { ACTION_NAMES, OBJECTIVE_NAMES } from '../../rpc/schema/regulator.ts';
+import { OBJECTIVE_NAMES } from '../../rpc/schema/regulator.ts';
 import { toHex } from '../../util/bytes.ts';
 import { createFixture, type Fixture, VERSIONS } from '../testing/access.ts';
 
@@ -64,7 +63,6 @@ async function untilStep(step: number): Promise<void> {
 }
 
 it('the interface uses the same names as the rules', () => {
-  expect(ACTION_NAMES).toEqual(ACTION_KINDS);
   expect(OBJECTIVE_NAMES).toEqual(OBJECTIVES);
 });
 

@@ -2,8 +2,8 @@
 
 import type { StepOutcome } from '../../accounting/step-outcome.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
 import { accountName, FUND } from '../../protocol/accounts.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
 import type { Queries } from '../queries.ts';

@@ -1,6 +1,7 @@
 /** The chain's policy history, read from block receipts. */
+
 import type { HeaderNode } from '../../consensus/header-chain.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { Policy } from '../../protocol/types.ts';
 import { genesisOf } from '../../services/node-access.ts';

@@ -5,7 +5,8 @@ import { DIRECTIONS, type Direction, type Outage } from '../../accounting/offici
 import { cancelledIn } from '../../accounting/period.ts';
 import { sum } from '../../market/sharing/keys.ts';
 import { withKwh } from '../../reports/format.ts';
-import { addMonths, finalSteps, spanText, stepTime } from '../period.ts';
+import { addMonths } from '../../util/time.ts';
+import { finalSteps, spanText, stepTime } from '../period.ts';
 import type { SettledMember, SettledMonth } from './settle-month.ts';
 
 const isOfficial = ({ official, readings }: SettledMember, i: number): boolean =>

@@ -1,9 +1,10 @@
 /** Closes or revises a month in the books. Billing from files and from a chain both end here. */
+
 import { existsSync } from 'node:fs';
 import { accountKey } from '../../community/file/billing-schema.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import { addMonths } from '../period.ts';
+import { addMonths } from '../../util/time.ts';
 import { issueFolder, removeDrafts, writeDocuments } from './documents.ts';
 import type { Issue } from './invoice.ts';
 import type { IssueRequest } from './issue.ts';

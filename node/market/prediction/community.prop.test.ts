@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decode, encode } from '../../protocol/codec.ts';
 import type { PredictionParams } from '../../protocol/prediction-params.ts';
-import { HOURLY_PREDICTION, SEED_FACTORS } from '../../protocol/presets/prediction.ts';
+import { HOURLY_PREDICTION } from '../../protocol/presets/prediction.ts';
 import { Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import {
   communityPrediction,
@@ -10,6 +10,7 @@ import {
   forecastReferences,
   householdPrediction,
 } from './community.ts';
+import { SEED_FACTORS } from './testing/seed-factors.ts';
 import { createWindow } from './window.ts';
 
 const calendar = { calendarStartMs: 1_755_208_800_000, stepNominalMs: 3_600_000 };

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { FactorTables } from '../../protocol/prediction-params.ts';
-import { SEED_FACTORS } from '../../protocol/presets/prediction.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
 import { HOUR_MS } from '../../util/time.ts';
 import {
@@ -12,6 +11,7 @@ import {
   productBps,
   scaled,
 } from './factors.ts';
+import { SEED_FACTORS } from './testing/seed-factors.ts';
 
 const home = { neighbourhood: 0, residents: 3, areaM2: 100, heating: 3, yearBuilt: 1990 };
 const factorsOf = (change: Partial<typeof home>, importWh = 500, stepNominalMs = HOUR_MS) =>

@@ -1,5 +1,7 @@
 /** The regulator's changes of miners, oracles and its own keys (docs/protocol/authorities.md). */
+
 import { accountName, NOBODY } from '../../protocol/accounts.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import {
   authoritiesOf,
   changedMiners,
@@ -19,7 +21,7 @@ import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
 import { MAX_MINERS, MAX_SIGNATURES, type TransactionBody } from '../../protocol/types.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
-import { ACTION_KINDS, addAction } from '../actions.ts';
+import { addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
 import { MIN_REPORTS } from '../observations.ts';
 import { type Violation, violation } from '../violation.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { bodyRoot } from '../../protocol/codec.ts';
 import type { Member } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
-import { ACTION_KINDS } from '../actions.ts';
 import { meterLimitWh } from '../limits.ts';
 import {
   ask,

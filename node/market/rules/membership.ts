@@ -1,11 +1,12 @@
 /** Changes to a member's assets, limits and meter, and its departure (docs/protocol/membership.md). */
+import type { ActionKind } from '../../protocol/action-kinds.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { type Amendment, CHANGE, NEVER, selectedFields } from '../../protocol/membership.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
 import type { PendingChange } from '../../protocol/state.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import { MAX_PENDING } from '../../protocol/types.ts';
-import { type ActionKind, addAction } from '../actions.ts';
+import { addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
 import { MAX_GENESIS_NANO_EUR, meterLimitWh } from '../limits.ts';
 import { type Violation, violation } from '../violation.ts';

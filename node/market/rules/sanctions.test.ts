@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { NOBODY } from '../../protocol/accounts.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { bodyRoot, createBody } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import { Header, type Policy, SignedHeader, type TransactionBody } from '../../protocol/types.ts';
 import { toHex } from '../../util/bytes.ts';
-import { ACTION_KINDS } from '../actions.ts';
 import {
   accountSigner,
   appeal,

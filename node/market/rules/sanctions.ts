@@ -1,6 +1,7 @@
 /** Suspension, expulsion, new keys and new policies by the regulator; appeals and evidence by members. */
 
 import { NOBODY } from '../../protocol/accounts.ts';
+import type { ActionKind } from '../../protocol/action-kinds.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { CHANGE, STATUS } from '../../protocol/membership.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
@@ -9,7 +10,7 @@ import { MAX_PENDING, type Member, type TransactionBody } from '../../protocol/t
 import { BPS_ONE } from '../../protocol/units.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import { equalBytes } from '../../util/bytes.ts';
-import { type ActionKind, addAction } from '../actions.ts';
+import { addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
 import { checkPolicy } from '../regulator.ts';
 import { type Violation, violation } from '../violation.ts';

@@ -1,12 +1,13 @@
 /** The regulator's upgrade transaction, and which transactions a version admits. */
 
 import { NOBODY } from '../../protocol/accounts.ts';
+import type { ActionKind } from '../../protocol/action-kinds.ts';
 import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
 import { KINDS } from '../../protocol/kinds.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { TransactionBody, TransactionKind, Upgrade } from '../../protocol/types.ts';
 import { BASE_VERSION, rulesOfState, rulesOfStep, stateVersion } from '../../protocol/versions.ts';
-import { type ActionKind, addAction } from '../actions.ts';
+import { addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
 import { activationMs, upgradeState } from '../upgrade.ts';
 import { type Violation, violation } from '../violation.ts';

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readdir, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -7,10 +8,11 @@ import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { createGroupCommit, type Op } from './group-commit.ts';
 import { openReadings } from './open-readings.ts';
 import type { Outcome } from './reading.ts';
+import { readingBytes } from './reading.ts';
 import { MAX_REFUSED, openReadingStore } from './reading-store.ts';
 import { readingKey } from './records.ts';
 import { openRegisters } from './registers.ts';
-import { provesReading, telemetryProof, telemetryRoot } from './telemetry-root.ts';
+import { telemetryRoot } from './telemetry-root.ts';
 import {
   ARRIVAL,
   openStore,
@@ -386,23 +388,12 @@ describe('a step', () => {
 });
 
 describe('the telemetry root', () => {
-  it('proves every reading of a step and no other', () => {
-    fc.assert(
-      fc.property(fc.integer({ min: 1, max: 40 }), fc.nat(), (count, seed) => {
-        const readings = Array.from({ length: count }, (_, n) => readingOf(n));
-        const root = telemetryRoot(readings);
-        const index = seed % count;
-        const siblings = telemetryProof(readings, index);
-        const proof = { index, count, siblings, root };
-        expect(provesReading(readings[index]!, proof)).toBe(true);
-        expect(provesReading(readingOf(index, { importWh: 1 }), proof)).toBe(false);
-        expect(provesReading(readings[index]!, { ...proof, index: index + 1 })).toBe(false);
-        expect(provesReading(readings[index]!, { ...proof, siblings: [...siblings, root] })).toBe(false);
-        if (count > 1) {
-          expect(provesReading(readings[index]!, { ...proof, siblings: siblings.slice(1) })).toBe(false);
-        }
-      }),
-    );
+  it('is the Merkle tree hash of RFC 6962', () => {
+    const sha = (...parts: Uint8Array[]) => createHash('sha256').update(Buffer.concat(parts)).digest();
+    const readings = [0, 1, 2, 3, 4].map((n) => readingOf(n));
+    const [a, b, c, d, e] = readings.map((reading) => sha(Buffer.of(0), readingBytes(reading)));
+    const node = (left: Buffer, right: Buffer) => sha(Buffer.of(1), left, right);
+    expect(Buffer.from(telemetryRoot(readings))).toEqual(node(node(node(a!, b!), node(c!, d!)), e!));
   });
 
   it('changes with every reading, their order and their number', () => {

@@ -36,53 +36,6 @@ export const MEASURED_FACTORS: FactorTables = {
   ],
 };
 
-const quarterly = (winter: number, summer: number): number[] => [
-  ...[winter, winter, 10_000, 10_000, 10_000, summer, summer, summer, 10_000, 10_000, 10_000, winter],
-];
-
-/**
- * The factors of the EnergyPulse project (its `internal/ml/model.go`), unchanged: hand-set, not fitted to data. Its
- * volatility came from the wall clock and is omitted; its region was a city name, here Turin. Available to a custom
- * genesis, but no preset uses them: over 960 steps of polito-2025 (seed 42) the error of household prices was 16.5
- * instead of 10.5 EUR/MWh.
- */
-export const SEED_FACTORS: FactorTables = {
-  region: [],
-  residents: [
-    { from: 0, factorBps: 9500 },
-    { from: 3, factorBps: 10_000 },
-    { from: 5, factorBps: 11_000 },
-  ],
-  areaM2: [
-    { from: 0, factorBps: 9800 },
-    { from: 60, factorBps: 10_000 },
-    { from: 151, factorBps: 10_700 },
-  ],
-  heating: [9000, 8500, 10_500, 10_000, 10_000],
-  yearBuilt: [
-    { from: 0, factorBps: 11_000 },
-    { from: 1980, factorBps: 10_000 },
-    { from: 2016, factorBps: 9200 },
-  ],
-  consumptionWhPerHour: [
-    { from: 0, factorBps: 10_000 },
-    { from: 3001, factorBps: 11_500 },
-  ],
-  season: quarterly(11_500, 11_000),
-  hour: Array.from({ length: 24 }, (_, hour) => {
-    if (hour >= 23 || hour < 7) return 7500;
-    if (hour >= 8 && hour <= 11) return 13_000;
-    return hour === 19 || hour === 20 ? 14_000 : 10_500;
-  }),
-  temperatureCentiC: [
-    { from: -10_000, factorBps: 12_500 },
-    { from: 200, factorBps: 10_000 },
-    { from: 1800, factorBps: 9000 },
-    { from: 2401, factorBps: 10_000 },
-    { from: 3201, factorBps: 12_000 },
-  ],
-};
-
 /** Weights for steps of one hour, chosen on a market-only year of turin-100 with seed 7. */
 export const HOURLY_PREDICTION: PredictionParams = {
   windowDays: 14,

@@ -1,20 +1,12 @@
 /** The member life cycle and postings, from protocol 6. */
+
 import * as z from 'zod';
 import { HEATING_TYPES } from '../../protocol/households.ts';
+import { POSTING_KINDS } from '../../protocol/membership.ts';
 import { MAX_ZONES } from '../../protocol/types.ts';
 import { accountName, accountParam, asOf, hash, hashParam, int32, nanoEur, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
-
-const POSTING_NAMES = [
-  'payment',
-  'payout',
-  'deposit',
-  'correction-credit',
-  'correction-debit',
-  'reward',
-  'penalty',
-] as const;
 
 export const amountParam = () =>
   z.string().regex(/^(?:0|[1-9][0-9]{0,18})$/, 'expected whole nanoEUR, 0 or more');
@@ -33,7 +25,7 @@ const departureFields = () => ({
 
 function posting() {
   return z.strictObject({
-    kind: z.enum(POSTING_NAMES),
+    kind: z.enum(POSTING_KINDS),
     account: accountParam().describe('a member; "fund" for a deposit'),
     amountNanoEur: amountParam(),
     reference: z

@@ -1,7 +1,8 @@
 /** Schemas of a proof up to the block hash, and of the request for one. */
+
 import * as z from 'zod';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { accountParam, asOf, hash, hashParam, hexBytes, uint, uint32 } from './common.ts';
-import { ACTION_NAMES } from './regulator.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_HEADER, SAMPLE_ID, SAMPLE_PARENT } from './samples.ts';
 import { header } from './shared.ts';
 
@@ -43,7 +44,7 @@ export function proofParams() {
       action: z
         .strictObject({
           id: hashParam().optional().describe('root of the receipt, or of the body that ordered it'),
-          kind: z.enum(ACTION_NAMES).optional(),
+          kind: z.enum(ACTION_KINDS).optional(),
           member: accountParam().optional(),
         })
         .refine((given) => given.id !== undefined || given.kind !== undefined, {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { localRowSchema } from '../../tariffs/local-row.ts';
 import { authorityProposals } from './authorities.ts';
 import {
@@ -31,42 +32,6 @@ export const OBJECTIVE_NAMES = [
   'maximise-renewables',
   'maximise-community-profit',
   'maximum-chaos',
-] as const;
-
-/** Names of the regulator's actions in receipts. */
-export const ACTION_NAMES = [
-  'admit',
-  'suspend',
-  'lift',
-  'expel',
-  'expelled',
-  'policy',
-  'policy-in-force',
-  'rotate-key',
-  'key-rotated',
-  'appeal',
-  'equivocation',
-  'suspended-by-policy',
-  'upgrade',
-  'upgrade-in-force',
-  'miner-change',
-  'oracle-change',
-  'regulator-change',
-  'payment',
-  'payout',
-  'deposit',
-  'correction-credit',
-  'correction-debit',
-  'reward',
-  'penalty',
-  'member-updated',
-  'rotate-meter-key',
-  'meter-key-rotated',
-  'leave',
-  'leave-cancelled',
-  'left',
-  'meter-recorded',
-  'announce',
 ] as const;
 
 /** Kinds of scheduled changes that take effect at a later step. */
@@ -233,7 +198,7 @@ const SAMPLE_DECREE = {
 
 function action() {
   return z.strictObject({
-    kind: z.enum(ACTION_NAMES),
+    kind: z.enum(ACTION_KINDS),
     member: accountName().nullable().describe('null: applies to all members'),
     fromStep: uint32(),
     untilStep: uint32().describe(
@@ -311,7 +276,7 @@ export const regulatorMethods = {
     params: () =>
       z.strictObject({
         member: memberParam().optional(),
-        kind: z.enum(ACTION_NAMES).optional(),
+        kind: z.enum(ACTION_KINDS).optional(),
         limit: limitParam(),
         cursor: cursorParam(),
       }),

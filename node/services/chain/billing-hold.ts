@@ -1,4 +1,5 @@
 /** The months that a billing node must not prune: closing, correcting and co-signing a month read its blocks. */
+
 import { lstatSync } from 'node:fs';
 import { dataFolder } from '../../config/data-folder.ts';
 import type { Chain } from '../../core/chain.ts';
@@ -8,6 +9,7 @@ import { localeOf } from '../../protocol/locale.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import { stepsOfMonth } from '../../tariffs/periods.ts';
 import { localDateAt } from '../../time/local-time.ts';
+import { addMonths } from '../../util/time.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { closedMonths } from '../setup/closed-months.ts';
 
@@ -26,11 +28,6 @@ interface BillingHold {
   readonly reason: string;
   /** The action that would release blocks. */
   readonly remedy: string;
-}
-
-function addMonths(month: string, count: number): string {
-  const [year, number] = month.split('-').map(Number) as [number, number];
-  return new Date(Date.UTC(year, number - 1 + count)).toISOString().slice(0, 7);
 }
 
 function holdOf(chain: Chain, closed: readonly string[], keptMonths: number): BillingHold {

@@ -1,8 +1,8 @@
 /** Calls a policy for each settled step and tracks its orders until they are on the chain. Used by every host. */
 
 import type { PolicyResult } from '../../analytics/kpi/policy.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
 import { openSteps } from '../../market/windows.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { bodyRoot } from '../../protocol/codec.ts';
 import type { Receipts, RegulatorAction, SettlementLine, Trade } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';

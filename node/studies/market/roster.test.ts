@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ACTION_KINDS, type ActionKind, NO_TRANSACTION } from '../../market/actions.ts';
+import { NO_TRANSACTION } from '../../market/actions.ts';
+import { ACTION_KINDS, type ActionKind } from '../../protocol/action-kinds.ts';
 import type { RegulatorAction } from '../../protocol/receipts.ts';
 import { createRoster } from './roster.ts';
 

@@ -1,5 +1,5 @@
 /** Maps members to a study's homes, following the chain's admissions and departures. */
-import { ACTION_KINDS } from '../../market/actions.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import type { RegulatorAction } from '../../protocol/receipts.ts';
 import { assert } from '../../util/errors.ts';
 

@@ -1,10 +1,11 @@
 /** Runs a community's agents under one policy, in the market-only study. */
+
 import { kpisOfTotals } from '../../analytics/kpi/kpi-table.ts';
 import { addPayments, createFlowTally, noPayments } from '../../analytics/kpi/regulation.ts';
 import { createRunTotals } from '../../analytics/kpi/run-totals.ts';
 import { communityStepOf } from '../../analytics/kpi/settled-step.ts';
 import type { PolicyChoice } from '../../community/policy-choice.ts';
-import { ACTION_KINDS } from '../../market/actions.ts';
+import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import {
   genesisUnder,

@@ -1,4 +1,5 @@
 /** `wattmesh billing preview|close --community FILE` at a node: invoices from the chain's final settlement. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MAX_POSTINGS_AT_ONCE, type Posting } from '../../../accounting/corrections.ts';
@@ -15,10 +16,11 @@ import {
 } from '../../../billing/final/settle-month.ts';
 import { type IssueRequest, latestInvoices } from '../../../billing/invoices/issue.ts';
 import { type Books, issuesOf, readBooks } from '../../../billing/invoices/journal.ts';
-import { addMonths, type Period, stepTime } from '../../../billing/period.ts';
+import { type Period, stepTime } from '../../../billing/period.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { stepsOfMonth } from '../../../tariffs/periods.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { addMonths } from '../../../util/time.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';

@@ -1,4 +1,5 @@
 /** `wattmesh billing preview|close --community FILE`. */
+
 import { join } from 'node:path';
 import { ordersOf } from '../../../billing/bank/sepa.ts';
 import { centsText } from '../../../billing/cents.ts';
@@ -16,12 +17,12 @@ import { type Books, issuesOf } from '../../../billing/invoices/journal.ts';
 import { summaryOf } from '../../../billing/invoices/summary.ts';
 import { termsWarnings } from '../../../billing/invoices/terms.ts';
 import type { MonthData } from '../../../billing/invoices/totals.ts';
-import { addMonths } from '../../../billing/period.ts';
 import { viewOf } from '../../../billing/print/view.ts';
 import { unusedKeyWarnings } from '../../../community/file/unused-keys.ts';
 import { kwhText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import { checkMonth } from '../../../tariffs/periods.ts';
+import { addMonths } from '../../../util/time.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { printResult } from '../../output.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';

@@ -1,4 +1,5 @@
 /** Reads the official data that `billing reconcile` and `billing cosign` are given, and settles their months. */
+
 import { resolve } from 'node:path';
 import type { Direction } from '../../../accounting/official-readings.ts';
 import { readChainMonth } from '../../../billing/final/chain-month.ts';
@@ -7,7 +8,7 @@ import { readRecords, type SettlementRecord } from '../../../billing/final/recor
 import { type SettledMonth, settleMonth } from '../../../billing/final/settle-month.ts';
 import type { Register } from '../../../billing/lists.ts';
 import { assignMeters, type Official } from '../../../billing/official-meters.ts';
-import { addMonths, finalSteps, type Period, spanText, stepStartMs } from '../../../billing/period.ts';
+import { finalSteps, type Period, spanText, stepStartMs } from '../../../billing/period.ts';
 import { readCommunityFile } from '../../../community/file/read.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { readPriceFile } from '../../../feeds/wholesale/load.ts';
@@ -17,6 +18,7 @@ import { ProfileReader } from '../../../meter-exports/reader.ts';
 import { type Period as Interval, periodOf } from '../../../meter-exports/series.ts';
 import { localDateAt } from '../../../time/local-time.ts';
 import { WattmeshError } from '../../../util/errors.ts';
+import { addMonths } from '../../../util/time.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';

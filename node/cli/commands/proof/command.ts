@@ -1,7 +1,8 @@
 /** `wattmesh proof trade|transaction|settlement|balance|action|policy|clearing|verify`. */
+
 import type { Argv } from 'yargs';
+import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
 import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
-import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
 import { nodeLocale } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
@@ -124,7 +125,7 @@ function actionCommand(y: Argv): Argv {
     (options) =>
       withExportOptions(options)
         .positional('id', { type: 'string', describe: 'Action ID from "regulator actions"' })
-        .option('kind', { choices: ACTION_NAMES, describe: 'Select the latest action of this kind' })
+        .option('kind', { choices: ACTION_KINDS, describe: 'Select the latest action of this kind' })
         .option('member', { type: 'string', describe: 'Filter by member' })
         .check((args) => {
           if (args.id === undefined && args.kind === undefined)

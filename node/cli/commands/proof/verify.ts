@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { ACTION_KINDS } from '../../../market/actions.ts';
 import type { CheckedCertificate } from '../../../proofs/certificate-file.ts';
 import { finalityLines } from '../../../proofs/finality-notes.ts';
 import { accountName, NOBODY } from '../../../protocol/accounts.ts';
+import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { SettledIncentives } from '../../../protocol/incentives.ts';
 import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';

@@ -1,11 +1,11 @@
 /** `wattmesh regulator policy|registrations|actions|simulate-policy`; decree commands are in sibling files. */
 
 import type { Argv } from 'yargs';
+import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
 import { currencyOf, DEFAULT_LOCALE } from '../../../protocol/locale.ts';
 import { moneyText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
-import { ACTION_NAMES } from '../../../rpc/schema/regulator.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
@@ -103,7 +103,7 @@ function actionsCommand(y: Argv): Argv {
     (options) =>
       withNodeOptions(options)
         .option('member', { type: 'string', describe: 'Filter by member, such as p-0003' })
-        .option('kind', { choices: ACTION_NAMES, describe: 'Filter by kind' })
+        .option('kind', { choices: ACTION_KINDS, describe: 'Filter by kind' })
         .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
         .option('cursor', { type: 'string', describe: 'Pagination cursor (nextCursor of the previous page)' })
         .example('$0 regulator actions --member p-0012', 'List the actions affecting one member')

@@ -1,9 +1,11 @@
 /** A month's statements and what has been paid since. The node serves no names. */
+
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';
 import { type Bill, readBills } from '../../../billing/bills.ts';
 import { centsText } from '../../../billing/cents.ts';
-import { addMonths, finalSteps, type Period, spanText } from '../../../billing/period.ts';
+import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
+import { addMonths } from '../../../util/time.ts';
 import { AccountLink, Await, Figure, Panel, Table } from '../../app/parts.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';

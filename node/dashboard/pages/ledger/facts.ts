@@ -1,8 +1,9 @@
 /** A proof's contents in RPC form, with accounts, kinds and reasons by name. */
-import { ACTION_KINDS } from '../../../market/actions.ts';
+
 import { reasonNames } from '../../../market/policies/decisions.ts';
 import { OBJECTIVES } from '../../../market/regulator.ts';
 import { accountName, NOBODY } from '../../../protocol/accounts.ts';
+import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
 import { kindOf } from '../../../protocol/codec.ts';
 import type { ProvenFact } from '../../../protocol/proof-check.ts';
 import { METERINGS, TRADE_KINDS } from '../../../protocol/receipts.ts';

@@ -1,5 +1,5 @@
 /** The terms under which a block is indexed (docs/adr/0038-indexes-and-running-totals.md). */
-import { ACTION_KINDS } from '../../../market/actions.ts';
+import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
 import { transactionId } from '../../../protocol/codec.ts';
 import { type Receipts, RegulatorAction, Trade } from '../../../protocol/receipts.ts';
 import type { Block } from '../../../protocol/types.ts';
