@@ -11,6 +11,7 @@ import {
   balanceOf,
   bid,
   cancel,
+  contract,
   createTestGenesis,
   createTestMarket,
   createTestState,
@@ -41,7 +42,8 @@ const plans = fc.uniqueArray(
     sequence: fc.nat({ max: 1 }),
     sells: fc.boolean(),
     energyWh: fc.integer({ min: 1, max: 3000 }),
-    limit: fc.integer({ min: -20_000, max: 250_000 }),
+    // Often tied, because ties are where the order of arrival could matter.
+    limit: fc.oneof(fc.integer({ min: -20_000, max: 250_000 }), fc.constant(110_000)),
     cancelled: fc.boolean(),
   }),
   { maxLength: 30, selector: ({ step, account, sequence }) => `${step}/${account}/${sequence}` },
@@ -68,6 +70,13 @@ const scenario = fc.record({
   referencePrice: fc.constantFrom(0, 1),
 });
 type Scenario = typeof scenario extends fc.Arbitrary<infer S> ? S : never;
+
+const ruleSets = fc.record({
+  version: fc.constantFrom(5, 6, 7),
+  clearingRule: fc.nat({ max: 3 }),
+  hasContracts: fc.boolean(),
+});
+const FIRST_RULES = { version: 5, clearingRule: 0, hasContracts: false };
 
 interface Submission {
   body: TransactionBody;
@@ -111,16 +120,29 @@ function submissions(market: TestMarket, given: Scenario): { first: Submission[]
 }
 
 /** Runs a scenario with one block every 3 s; `pick` selects the block within each transaction's window. */
-function run(given: Scenario, pick: (count: number) => number) {
+function run(given: Scenario, pick: (count: number) => number, rules = FIRST_RULES) {
   const { zones, grantNanoEur, bonusBps, referencePrice } = given;
-  const params = { referencePrice };
-  const genesis = createTestGenesis({ members: MEMBERS, miners: 1, zones, grantNanoEur, params });
+  const { version, clearingRule, hasContracts } = rules;
+  const params = { referencePrice, clearingRule };
+  const genesis = createTestGenesis({
+    version,
+    members: MEMBERS + (hasContracts ? 2 : 0),
+    miners: 1,
+    zones,
+    grantNanoEur,
+    params,
+  });
   const market = createTestMarket(genesis, createTestState(genesis, { bonusBps, p2pSteps: 4 }));
   const blocks: { clockMs: number; bodies: TransactionBody[] }[] = [];
   for (let clockMs = market.startMs(0) - 24_000; clockMs <= market.startMs(STEPS + 2); clockMs += 3000) {
     blocks.push({ clockMs, bodies: [] });
   }
   const { first, later } = submissions(market, given);
+  // Between two further members, who place no orders.
+  for (let step = 0; hasContracts && step < STEPS; step++) {
+    const body = contract({ step, seller: MEMBERS, buyer: MEMBERS + 1, energyWh: 500, price: 100_000 });
+    first.push({ body, fromMs: market.startMs(step) - 24_000, untilMs: market.startMs(step) });
+  }
   for (const { body, fromMs, untilMs } of [...first, ...later]) {
     const open = blocks.filter(({ clockMs }) => clockMs >= fromMs && clockMs < untilMs);
     open[pick(open.length)]!.bodies.push(body);
@@ -184,22 +206,27 @@ describe('a market of several steps', () => {
 
   it('reaches the same state, whichever blocks of their windows include the transactions', () => {
     fc.assert(
-      fc.property(scenario, fc.infiniteStream(fc.nat({ max: 1_000_000 })), (given, stream) => {
-        const early = run(given, () => 0);
-        const mixed = run(given, (count) => stream.next().value % count);
-        const decided = ({ all }: typeof early) => {
-          const trades = all
-            .flatMap((receipts) => receipts.trades)
-            .map(({ marketTimeMs: _, ...trade }) => trade);
-          const clearings = all.flatMap((receipts) => receipts.clearings);
-          return { trades, clearings, settlements: all.flatMap((receipts) => receipts.settlements) };
-        };
-        expect(decided(mixed)).toEqual(decided(early));
-        for (const account of [0, 1, 2, 3, 4, ...SYSTEM]) {
-          expect(balanceOf(mixed.market.state(), account)).toBe(balanceOf(early.market.state(), account));
-        }
-        expect(rootOf(mixed.market, given)).toBe(rootOf(early.market, given));
-      }),
+      fc.property(
+        scenario,
+        ruleSets,
+        fc.infiniteStream(fc.nat({ max: 1_000_000 })),
+        (given, rules, stream) => {
+          const early = run(given, () => 0, rules);
+          const mixed = run(given, (count) => stream.next().value % count, rules);
+          const decided = ({ all }: typeof early) => {
+            const trades = all
+              .flatMap((receipts) => receipts.trades)
+              .map(({ marketTimeMs: _, ...trade }) => trade);
+            const clearings = all.flatMap((receipts) => receipts.clearings);
+            return { trades, clearings, settlements: all.flatMap((receipts) => receipts.settlements) };
+          };
+          expect(decided(mixed)).toEqual(decided(early));
+          for (const account of [0, 1, 2, 3, 4, ...SYSTEM]) {
+            expect(balanceOf(mixed.market.state(), account)).toBe(balanceOf(early.market.state(), account));
+          }
+          expect(rootOf(mixed.market, given)).toBe(rootOf(early.market, given));
+        },
+      ),
       { numRuns: 40 },
     );
   });

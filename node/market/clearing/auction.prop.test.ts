@@ -134,6 +134,27 @@ describe.each(Object.entries(RULES))('%s', (name, rule) => {
   });
 });
 
+it.each(['pairwise-midpoint', 'trade-reduction'] as const)(
+  '%s: ranks move at most 1 Wh unless limits tie',
+  (name) => {
+    fc.assert(
+      fc.property(markets(16), (market) => {
+        // The limits differ by more than any fees.
+        const rows = market.rows.map((row, i) => ({
+          ...row,
+          limitMicroEurPerKwh: 10 * (16 * row.limitMicroEurPerKwh + i),
+        }));
+        const relabelled = rows.map((row) => ({ ...row, rank: rows.length - 1 - row.rank }));
+        const filled = (book: Market['rows']) => run(AUCTION_RULES[name], { ...market, rows: book }).filledWh;
+        const before = filled(rows);
+        for (const [i, wh] of filled(relabelled).entries())
+          expect(Math.abs(wh - before[i]!)).toBeLessThanOrEqual(1);
+      }),
+      { numRuns: 300 },
+    );
+  },
+);
+
 describe.each(['kda', 'mid-market-rate'] as const)('%s after relabelling', (name) => {
   it("changes no order's fill by more than 1 Wh, within a zone, across zones or in total", () => {
     // Few distinct energies, and limits on either side of the price plus its leg: remainders are often tied.
