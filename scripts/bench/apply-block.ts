@@ -4,7 +4,7 @@ import { createGenesisState, genesisRoot } from '../../node/consensus/genesis.ts
 import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { createBody, transactionId } from '../../node/protocol/codec.ts';
 import { transactionMessage } from '../../node/protocol/signing.ts';
-import { type Transaction, Transactions } from '../../node/protocol/types.ts';
+import { PROTOCOL_VERSION, type Transaction, Transactions } from '../../node/protocol/types.ts';
 import { createSimCommunity } from '../../node/simulation/engine/community.ts';
 import { assert } from '../../node/util/errors.ts';
 import { type Benchmark, collectGarbage, cpuTimeMs, median, round } from './interface.ts';
@@ -14,7 +14,13 @@ const TRANSACTIONS = 500;
 const ROUNDS = 31;
 
 function prepare() {
-  const community = createSimCommunity({ seed: 1n, members: ACCOUNTS, miners: 10, signerFromSeed });
+  const community = createSimCommunity({
+    version: PROTOCOL_VERSION,
+    seed: 1n,
+    members: ACCOUNTS,
+    miners: 10,
+    signerFromSeed,
+  });
   const { genesis } = community.document;
   const { name, verifier } = loadVerifier();
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier };

@@ -5,7 +5,7 @@ import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { loadBatchHasher } from '../../node/miner/native-hash.ts';
 import { createSearcher } from '../../node/miner/search.ts';
 import { genesisToJson } from '../../node/protocol/genesis-file.ts';
-import { HeaderBody } from '../../node/protocol/types.ts';
+import { HeaderBody, PROTOCOL_VERSION } from '../../node/protocol/types.ts';
 import { createSimCommunity, type SimCommunity } from '../../node/simulation/engine/community.ts';
 import { memoisedVerifier } from '../../node/simulation/engine/keys.ts';
 import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
@@ -33,7 +33,13 @@ export interface LongChain {
 export async function longChain(dir: string, blocks: number): Promise<LongChain> {
   const folder = join(dir, `chain-${blocks}`);
   const found = { genesis: join(folder, 'genesis.json'), store: join(folder, 'chain') };
-  const community = createSimCommunity({ seed: 7n, members: MINERS, miners: MINERS, signerFromSeed });
+  const community = createSimCommunity({
+    version: PROTOCOL_VERSION,
+    seed: 7n,
+    members: MINERS,
+    miners: MINERS,
+    signerFromSeed,
+  });
   // A chain cached for another protocol version has a different genesis block and cannot be reused.
   const genesis = genesisToJson(community.document);
   if (existsSync(folder) && readFileSync(found.genesis, 'utf8') === genesis) return found;

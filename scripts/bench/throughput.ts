@@ -11,7 +11,7 @@ import { signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { openSteps } from '../../node/market/windows.ts';
 import { createBody, encode } from '../../node/protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
-import { type Genesis, MAX_TRANSACTIONS, Transaction } from '../../node/protocol/types.ts';
+import { type Genesis, MAX_TRANSACTIONS, PROTOCOL_VERSION, Transaction } from '../../node/protocol/types.ts';
 import type { RpcClient } from '../../node/rpc/client.ts';
 import { clientOf } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
@@ -45,6 +45,7 @@ function createCommunity(): Community {
     return signer;
   };
   const { document, members } = createSimCommunity({
+    version: PROTOCOL_VERSION,
     seed: 9n,
     members: MEMBERS,
     miners: PROCESSES,
