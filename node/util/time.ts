@@ -26,7 +26,6 @@ export function spanText(ms: number): string {
 
 /** The month `count` months after `month`, both as `YYYY-MM`. */
 export function addMonths(month: string, count: number): string {
-  return new Date(Date.UTC(Number(month.slice(0, 4)), Number(month.slice(5)) - 1 + count))
-    .toISOString()
-    .slice(0, 7);
+  const index = 12 * Number(month.slice(0, 4)) + Number(month.slice(5)) - 1 + count;
+  return `${Math.floor(index / 12)}-${String((index % 12) + 1).padStart(2, '0')}`;
 }
