@@ -4,13 +4,13 @@ import type { StepOutcome } from '../accounting/step-outcome.ts';
 import { readHomes } from '../community/home-flows.ts';
 import { sum } from '../market/sharing/keys.ts';
 import { calendarMs, stepsPerDay } from '../market/windows.ts';
-import { accountName } from '../protocol/accounts.ts';
+import { accountName, FUND } from '../protocol/accounts.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../services/chain/index/terms.ts';
 import { genesisOf } from '../services/node-access.ts';
 import { findBlocks, firstHeightOfStep } from './history/branch.ts';
 import { ofMember, outcomesIn } from './history/outcomes.ts';
-import { combine, outcomeOf } from './history/sums.ts';
+import { combine, outcomeOf, type Sums } from './history/sums.ts';
 import { viewOf } from './history/view.ts';
 import { accountOf, type Queries } from './queries.ts';
 
@@ -28,6 +28,13 @@ function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: ReturnType<t
     pvWh: sum(homes.map((home) => home.pvWh)),
     batteryWh: sum(homes.map((home) => -home.chargedWh)),
   };
+}
+
+function largestLossNanoEur({ members }: Sums, member: number | null): bigint {
+  const losses = (member === null ? Object.values(members) : [members[member]]).map(
+    (own) => -(own?.savingNanoEur ?? 0n),
+  );
+  return losses.reduce((largest, loss) => (loss > largest ? loss : largest), 0n);
 }
 
 /** The outcome covers the stored steps. Throws PROSUMER_NOT_FOUND. */
@@ -61,5 +68,13 @@ export async function getOverview(
       ...(settled ? energyOf(settled, homeOf) : UNKNOWN),
     };
   });
-  return { outcome: outcomeOf(sums, member), day, asOf: view.asOf };
+  const outcome = outcomeOf(sums, member);
+  const fund = view.state.systemBalance(FUND);
+  return {
+    outcome,
+    largestLossNanoEur: outcome.savingNanoEur === null ? null : String(largestLossNanoEur(sums, member)),
+    fundNanoEur: String(fund.creditNanoEur - fund.debitNanoEur),
+    day,
+    asOf: view.asOf,
+  };
 }

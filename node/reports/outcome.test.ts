@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { kpisOf } from '../analytics/kpi/kpi-table.ts';
 import { communityStep } from '../analytics/kpi/testing/steps.ts';
-import { outcomeOf, outcomeSentences, postponedCharging } from './outcome.ts';
+import { flatTariff } from '../market/sharing/testing/community.ts';
+import { memberEnds, outcomeOf, outcomeSentences, postponedCharging, withUnusedEnergy } from './outcome.ts';
 
 it('states a loss, its baseline and where the money went', () => {
   const members = [
@@ -43,4 +44,31 @@ it('discloses charging that was moved beyond the last step', () => {
 
 it('has no outcome without a settled step', () => {
   expect(outcomeOf(kpisOf([]))).toBeNull();
+});
+
+it('tells a loss that a fuller battery makes up for from one that remains', () => {
+  const step = communityStep([0, 1].map((member) => ({ member, costNanoEur: 100_000_000n })));
+  const outcome = withUnusedEnergy(outcomeOf(kpisOf([step], { storedWh: 900, standAloneStoredWh: 0 })), [
+    { savingNanoEur: '-100000000', storedDifferenceNanoEur: '150000000' },
+    { savingNanoEur: '-100000000', storedDifferenceNanoEur: '30000000' },
+  ]);
+  expect(outcomeSentences(outcome).slice(1, 3)).toEqual([
+    'Worse off than stand-alone: 2 of 2 members (largest loss 0.1000 EUR).',
+    'Counting the energy left in batteries at the mean pool price, members lost 0.0200 EUR; worse off: 1 of 2 members (largest loss 0.0700 EUR).',
+  ]);
+});
+
+it('values the final battery charge and what a car charged ahead at the mean pool price', () => {
+  const settled = (step, buyMicroEurPerKwh, loadWh, storedWh) => ({
+    step,
+    prices: { buyMicroEurPerKwh, sellMicroEurPerKwh: 100_000 },
+    trades: [],
+    lines: [{ member: 0, importWh: 0, exportWh: 0, boughtWh: 0, soldWh: 0 }],
+    flows: [{ loadWh, storedWh, standAlone: { netWh: 0, uncontrolledWh: 0, loadWh: 500, storedWh: 200 } }],
+  });
+  const steps = [settled(0, 200_000, 2500, 5000), settled(1, 400_000, 500, 1200)];
+  // 2 kWh in the car and 1 kWh in the battery, at the mean of 0.15 and 0.25.
+  expect(memberEnds({ policy: { tariff: flatTariff() } }, steps)).toEqual([
+    { savingNanoEur: '0', storedDifferenceNanoEur: '600000000' },
+  ]);
 });

@@ -1,8 +1,13 @@
 /** The headline of every run: savings, members who are worse off, and shared energy. */
 
+import { memberBills } from '../analytics/kpi/bills.ts';
 import type { KpiTable } from '../analytics/kpi/kpi-table.ts';
-import type { SettledStep } from '../analytics/kpi/settled-step.ts';
+import { communityStepOf, type SettledStep } from '../analytics/kpi/settled-step.ts';
+import { sum } from '../market/sharing/keys.ts';
+import { poolPrices } from '../market/sharing/terms.ts';
 import { DEFAULT_LOCALE, type Locale } from '../protocol/locale.ts';
+import type { Genesis } from '../protocol/types.ts';
+import { valueNanoEur } from '../protocol/units.ts';
 import { kwhText, moneyText } from './format.ts';
 
 /** Money is decimal nanoEUR. */
@@ -27,7 +32,15 @@ export interface Outcome {
   storedDifferenceWh: number;
   /** Only where a run can end in the middle of a car's stay; see `postponedCharging`. */
   postponedWh?: { community: number; standAlone: number };
+  /** The same figures with the energy left in devices counted; see `withUnusedEnergy`. */
+  withUnusedEnergy?: { savingsNanoEur: string; membersWorseOff: number; leastSavingNanoEur: string };
   locale: Locale;
+}
+
+/** A member's saving, and the value of the energy that its devices end with beyond stand-alone. */
+interface MemberEnd {
+  readonly savingNanoEur: string;
+  readonly storedDifferenceNanoEur: string;
 }
 
 /** Null if nothing was settled. */
@@ -49,6 +62,39 @@ export function outcomeOf(kpis: KpiTable, locale = DEFAULT_LOCALE): Outcome | nu
     storedDifferenceWh: isSimulated ? Number(kpis.storedWh) - Number(kpis.standAloneStoredWh) : 0,
     locale,
   };
+}
+
+/** Energy left in a device is paid for but not yet used, which distorts the savings of a short run either way. */
+export function withUnusedEnergy(outcome: Outcome | null, members: readonly MemberEnd[]): Outcome | null {
+  if (outcome?.basis !== 'own-home') return outcome;
+  const values = members.map((member) => BigInt(member.storedDifferenceNanoEur));
+  if (values.every((value) => value === 0n)) return outcome;
+  const savings = members.map((member, i) => BigInt(member.savingNanoEur) + values[i]!);
+  return {
+    ...outcome,
+    withUnusedEnergy: {
+      savingsNanoEur: String(values.reduce((sum, value) => sum + value, BigInt(outcome.savingsNanoEur))),
+      membersWorseOff: savings.filter((saving) => saving < 0n).length,
+      leastSavingNanoEur: String(savings.reduce((least, saving) => (saving < least ? saving : least))),
+    },
+  };
+}
+
+/** For a run that can end in the middle of a car's stay: batteries, cars and water heaters, at the mean pool price. */
+export function memberEnds({ policy }: Genesis, steps: readonly SettledStep[]): MemberEnd[] {
+  const poolSum = sum(steps.map(({ prices }) => poolPrices(policy.tariff, prices).poolMicroEurPerKwh));
+  return memberBills(steps.map(communityStepOf)).map(({ member, savingsNanoEur }) => {
+    const homes = steps.flatMap(({ flows }) => flows[member] ?? []);
+    const chargedAheadWh = sum(
+      homes.map(({ loadWh, standAlone }) => loadWh - (standAlone?.loadWh ?? loadWh)),
+    );
+    const { storedWh = 0, standAlone } = homes.at(-1) ?? {};
+    const unusedWh = chargedAheadWh + storedWh - (standAlone?.storedWh ?? storedWh);
+    return {
+      savingNanoEur: String(savingsNanoEur),
+      storedDifferenceNanoEur: String(valueNanoEur(unusedWh, Math.round(poolSum / steps.length))),
+    };
+  });
 }
 
 /** Charging that planners deferred beyond the last step, so that it is never billed. */
@@ -79,16 +125,27 @@ const isNegative = (nanoEur: string): boolean => nanoEur.startsWith('-');
 
 export function outcomeSentences(outcome: Outcome | null): string[] {
   if (outcome === null) return ['No settled step is available.'];
-  const { savingsNanoEur: savings, leastSavingNanoEur: least, fundChangeNanoEur: fund } = outcome;
+  const { savingsNanoEur: savings, fundChangeNanoEur: fund, withUnusedEnergy: counted } = outcome;
   const amount = (nanoEur: string): string =>
     `${moneyText(nanoEur.replace('-', ''))} ${outcome.locale.currency}`;
   const bill = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
+  const saved = (nanoEur: string): string => `${isNegative(nanoEur) ? 'lost' : 'saved'} ${amount(nanoEur)}`;
+  const worseOff = ({
+    membersWorseOff,
+    leastSavingNanoEur: least,
+  }: Pick<Outcome, 'membersWorseOff' | 'leastSavingNanoEur'>): string =>
+    `${membersWorseOff} of ${outcome.members} members (${isNegative(least) ? 'largest loss' : 'smallest saving'} ${amount(least)})`;
   const stored = outcome.storedDifferenceWh;
   const { incentiveNanoEur: incentive = '0', ownDevicesGainNanoEur: own } = outcome;
   const received = incentive === '0' ? '' : ` and received an incentive of ${amount(incentive)}`;
   const sentences = [
-    `Members ${isNegative(savings) ? 'lost' : 'saved'} ${amount(savings)}: they ${bill(outcome.costNanoEur)}${received}, and stand-alone would have ${bill(outcome.standAloneCostNanoEur)}.`,
-    `Worse off than stand-alone: ${outcome.membersWorseOff} of ${outcome.members} members (${isNegative(least) ? 'largest loss' : 'smallest saving'} ${amount(least)}).`,
+    `Members ${saved(savings)}: they ${bill(outcome.costNanoEur)}${received}, and stand-alone would have ${bill(outcome.standAloneCostNanoEur)}.`,
+    `Worse off than stand-alone: ${worseOff(outcome)}.`,
+    ...(counted
+      ? [
+          `Counting the energy left in ${outcome.postponedWh ? 'batteries, cars and water heaters' : 'batteries'} at the mean pool price, members ${saved(counted.savingsNanoEur)}; worse off: ${worseOff(counted)}.`,
+        ]
+      : []),
     `Shared energy: ${kwhText(outcome.sharedWh)} kWh, as metered.`,
     basisSentence(outcome),
   ];
@@ -102,7 +159,7 @@ export function outcomeSentences(outcome: Outcome | null): string[] {
   else if (amount(fund) !== amount('0')) sentences.push(`Not counted: the fund gained ${amount(fund)}.`);
   if (stored !== 0) {
     sentences.push(
-      `Not counted: batteries end with ${kwhText(Math.abs(stored))} kWh ${stored < 0 ? 'less' : 'more'} than stand-alone.`,
+      `${counted ? 'In total,' : 'Not counted:'} batteries end with ${kwhText(Math.abs(stored))} kWh ${stored < 0 ? 'less' : 'more'} than stand-alone.`,
     );
   }
   const { community = 0, standAlone = 0 } = outcome.postponedWh ?? {};

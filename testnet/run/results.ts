@@ -30,7 +30,7 @@ import {
   summaryLines,
 } from '../../node/reports/chain/summary.ts';
 import type { Check, Verdict } from '../../node/reports/chain/verdict.ts';
-import { outcomeOf, postponedCharging } from '../../node/reports/outcome.ts';
+import { memberEnds, outcomeOf, postponedCharging, withUnusedEnergy } from '../../node/reports/outcome.ts';
 import { paymentsOfSteps, regulatorReportOf } from '../../node/reports/regulator.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
@@ -213,7 +213,10 @@ async function findingsOf(
   const kpis = runKpis(data, { genesis, flowsOf, references });
   const settled = pricedSteps(data, { genesis, flowsOf });
   const payments = paymentsOfSteps(settled);
-  const outcome = outcomeOf(kpis.kpis, localeOf(genesis.policy));
+  const outcome = withUnusedEnergy(
+    outcomeOf(kpis.kpis, localeOf(genesis.policy)),
+    memberEnds(genesis, settled),
+  );
   const effect = (await measureEffect?.(testnet.manifest, steps)) ?? null;
   return {
     customPolicy,

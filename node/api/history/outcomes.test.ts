@@ -177,6 +177,18 @@ it('bills each step of an upgraded chain under its own version', async () => {
   expect(await upTo(3)).toMatchObject({ savingNanoEur: ct(40), membersWorseOff: 0 });
 });
 
+it('gives the largest loss and the balance of the fund with the overview', async () => {
+  // The buyer pays 35 ct for a kWh that costs 30 stand-alone.
+  const { call } = plannedChain([{ flowsWh, bodies: [sale(0, 350_000)] }], { grantNanoEur: EUR });
+  expect(await call('community_getOverview')).toMatchObject({
+    largestLossNanoEur: ct(5),
+    fundNanoEur: ct(100),
+  });
+  expect(await call('community_getOverview', { member: 'p-0000' })).toMatchObject({
+    largestLossNanoEur: '0',
+  });
+});
+
 it('splits a day into shared and grid energy, and leaves unknown values empty', async () => {
   const { call } = plannedChain([{ flowsWh: [-4000, 1000, 500] }]);
   const { day, outcome } = await call('community_getOverview');

@@ -1,4 +1,5 @@
 /** Headline figures of the Live and Member pages: saving, shared energy, members worse off, and the day's energy. */
+import type { Result } from '../../rpc/schema/methods.ts';
 import type { Outcome } from '../../rpc/schema/outcome.ts';
 import { DayChart } from '../charts/day-chart.tsx';
 import { count, energy, money } from '../format.ts';
@@ -18,7 +19,7 @@ const costText = (nanoEur: string): string =>
 
 export function OutcomeFigures(subject: Subject) {
   const overview = useOverview(subject);
-  const community = useOverview({}).data?.outcome;
+  const community = useOverview({}).data;
   return (
     <Await query={overview}>
       {({ outcome, asOf }) =>
@@ -29,22 +30,36 @@ export function OutcomeFigures(subject: Subject) {
             <Figures source={asOf}>
               <Saving outcome={outcome} />
               <Figure label={text.shared} value={energy(outcome.sharedWh)} hint={text.sharedHint} />
-              {community !== undefined && community.membersWorseOff !== null && (
-                <Figure
-                  label={text.worseOff}
-                  value={text.of(count(community.membersWorseOff), count(community.members))}
-                  hint={text.worseOffHint}
-                  bad={community.membersWorseOff > 0}
-                />
-              )}
+              {community && <WorseOff {...community} />}
             </Figures>
             <p className="quiet below">
               {text.basis} {outcome.estimatedReadings > 0 && text.estimated(count(outcome.estimatedReadings))}
             </p>
+            {community?.outcome.membersWorseOff ? (
+              <p className="quiet below">{text.lossCauses(money(community.fundNanoEur))}</p>
+            ) : null}
           </>
         )
       }
     </Await>
+  );
+}
+
+/** Smaller losses are shown, but not as an alarm: an invoice rounds them to zero. */
+const HALF_CENT_NANO_EUR = 5_000_000;
+
+function WorseOff({
+  outcome: { membersWorseOff, members },
+  largestLossNanoEur,
+}: Result<'community_getOverview'>) {
+  if (membersWorseOff === null || largestLossNanoEur === null) return null;
+  return (
+    <Figure
+      label={text.worseOff}
+      value={text.of(count(membersWorseOff), count(members))}
+      hint={membersWorseOff === 0 ? text.worseOffHint : text.largestLoss(money(largestLossNanoEur))}
+      bad={Number(largestLossNanoEur) >= HALF_CENT_NANO_EUR}
+    />
   );
 }
 
@@ -57,7 +72,7 @@ function Saving({ outcome: { savingNanoEur, standAloneNanoEur, costNanoEur } }: 
       label={text.saving}
       value={money(savingNanoEur)}
       hint={text.savingHint(costText(costNanoEur), costText(standAloneNanoEur))}
-      bad={savingNanoEur.startsWith('-')}
+      bad={-Number(savingNanoEur) >= HALF_CENT_NANO_EUR}
     />
   );
 }

@@ -26,6 +26,7 @@ export function SavingCard({ voice, month }: { voice: HomeLocale; month: HomeMon
         {words.period(voice.instant(month.fromMs), voice.instant(month.untilMs))} {words[saving.basis]}{' '}
         {saving.basis === 'provisional' && month.hasEstimates && words.estimates}
       </p>
+      {saving.basis === 'provisional' && cents < 0 && <p className="note">{words.lossCauses}</p>}
     </Card>
   );
 }

@@ -47,6 +47,8 @@ export const DE: Words = {
   provisional:
     'Noch nicht endgültig. Verglichen wird, was durch Ihren Zähler floss, mit denselben Mengen zum Standardtarif. Beiträge und vereinbarte Preise auf Ihrer Rechnung können das ändern.',
   final: 'Endgültig, laut Monatsabrechnung.',
+  lossCauses:
+    'Über wenige Tage kann das vorkommen: Umlagen fallen vor Prämien und Erstattungen an, und im Voraus vereinbarter Strom kann von Ihren Zählerwerten abweichen.',
   estimates: 'Einige Zählerwerte fehlten und sind geschätzt.',
   'settled-elsewhere': 'Dieser Monat ist abgerechnet. Die endgültige Ersparnis steht auf Ihrer Rechnung.',
   'no-readings':

@@ -43,6 +43,8 @@ export const EN = {
   provisional:
     'Not final yet. It compares what went through your meter with the same amounts at the standard tariff. Fees and agreed prices on your invoice can change it.',
   final: "Final, from the month's settlement.",
+  lossCauses:
+    'Over a few days this can happen: levies are charged before rewards and refunds arrive, and electricity agreed ahead may not match what your meter shows.',
   estimates: 'Some meter readings were missing and are estimated.',
   'settled-elsewhere': 'This month has been settled. Your invoice shows the final saving.',
   'no-readings':

@@ -42,6 +42,8 @@ export const IT: Words = {
   provisional:
     'Non ancora definitivo. Confronta ciò che è passato dal contatore con le stesse quantità alla tariffa standard. Quote e prezzi concordati in fattura possono cambiarlo.',
   final: 'Definitivo, secondo il conguaglio del mese.',
+  lossCauses:
+    'Su pochi giorni può succedere: i contributi sono addebitati prima di premi e rimborsi, e l’energia concordata in anticipo può differire da quella misurata dal contatore.',
   estimates: 'Alcune letture del contatore mancavano e sono stimate.',
   'settled-elsewhere': 'Questo mese è stato conguagliato. Il risparmio definitivo è in fattura.',
   'no-readings':

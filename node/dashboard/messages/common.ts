@@ -100,6 +100,9 @@ export const outcome = {
   sharedHint: 'exported and used by members within the same step',
   worseOff: 'Members worse off',
   worseOffHint: 'than stand-alone, in the whole community',
+  largestLoss: (amount: string) => `than stand-alone, in the whole community; largest loss ${amount}`,
+  lossCauses: (fund: string) =>
+    `Levies and penalties count at once, while the rewards and refunds that they pay for come later; the fund now holds ${fund}. A member also loses on energy that it traded ahead and then did not use or deliver.`,
   of: (part: string, whole: string) => `${part} of ${whole}`,
   basis: "Totals of all settled steps. Stand-alone means the same metered flows at the aggregator's prices.",
   estimated: (readings: string) =>

@@ -88,7 +88,8 @@ function savingsFigure(data: FigureData): Figure[] {
   if (savings.length === 0) return [];
   const x = { name: 'member', categories: savings.map(({ id }) => id) };
   const chart = categoryChart('bar', x, currencyOf(data), { saving: savings.map(({ eur }) => eur) });
-  const caption = 'Stand-alone cost minus actual cost. Members below zero are worse off.';
+  const caption =
+    'Stand-alone cost minus actual cost. Members below zero paid more in this run; energy left in batteries is not counted.';
   return [figure('00-savings', 'Saving per member', caption, chart)];
 }
 

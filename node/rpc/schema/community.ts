@@ -63,6 +63,10 @@ export const communityMethods = {
     result: () =>
       z.strictObject({
         outcome: outcome(),
+        largestLossNanoEur: nanoEur()
+          .nullable()
+          .describe('of the members in `outcome`; 0 if none is worse off, null if the saving is unknown'),
+        fundNanoEur: nanoEur().describe("the fund's balance: grants, levies and penalties not yet paid out"),
         day: z
           .array(dayStep())
           .describe('24 hours up to the latest settled step; on a new chain, its first 24 hours'),
@@ -72,6 +76,8 @@ export const communityMethods = {
       params: { member: 'p-0003' },
       result: {
         outcome: SAMPLE_OUTCOME,
+        largestLossNanoEur: '0',
+        fundNanoEur: '0',
         day: [
           {
             step: 3,

@@ -22,7 +22,7 @@ import { askReferences } from '../../reports/chain/kpis-queries.ts';
 import type { FlowsOf } from '../../reports/chain/steps.ts';
 import { type Summary, summarise } from '../../reports/chain/summary.ts';
 import type { Check } from '../../reports/chain/verdict.ts';
-import { outcomeOf } from '../../reports/outcome.ts';
+import { outcomeOf, withUnusedEnergy } from '../../reports/outcome.ts';
 import { policyWarnings } from '../../reports/policy.ts';
 import { paymentsOfSteps, regulatorReportOf } from '../../reports/regulator.ts';
 import type { FileStrategy } from '../../services/member/strategy-file.ts';
@@ -241,12 +241,13 @@ export async function simulateCommunity(
   const measured = runKpis(data, { ...homes, references });
   const payments = paymentsOfSteps(pricedSteps(data, homes));
   const effect = await effectOf(document.genesis, { ...given, steps }, signal);
+  const savings = await savingsOf(preset.name, data, homes, { ...given, steps });
   const summary: SimulationSummary = {
     ...summarise({
       customPolicy,
       regulator: regulatorReportOf({ ...homes, customPolicy, payments, effect }),
       kpis: measured.kpis,
-      outcome: outcomeOf(measured.kpis, localeOf(preset.policy)),
+      outcome: withUnusedEnergy(outcomeOf(measured.kpis, localeOf(preset.policy)), savings.members),
       preset: preset.name,
       seed: given.seed,
       steps,
@@ -256,7 +257,7 @@ export async function simulateCommunity(
       blocksStale: miners.stale,
     }),
     ...(given.prices && { priceSource: given.prices.source }),
-    savings: await savingsOf(preset.name, data, homes, { ...given, steps }),
+    savings,
     simulation: {
       durationMs: run.simulation.nowMs(),
       traceHash: run.simulation.traceHash(),

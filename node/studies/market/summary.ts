@@ -17,7 +17,7 @@ import { homeBatteries } from '../../analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { stepsPerDay } from '../../market/windows.ts';
 import { localeOf } from '../../protocol/locale.ts';
-import { type Outcome, outcomeOf } from '../../reports/outcome.ts';
+import { type Outcome, outcomeOf, withUnusedEnergy } from '../../reports/outcome.ts';
 import { type PolicyReport, policyWarnings } from '../../reports/policy.ts';
 import { type RegulatorReport, regulatorReportOf } from '../../reports/regulator.ts';
 import { effectOfStudy } from '../objectives/effect.ts';
@@ -174,7 +174,7 @@ export async function summariseStudy(
   savings.warnings.push(...policyWarnings(customPolicy));
   const summary: MarketOnlySummary = {
     kind: 'market-only',
-    outcome: outcomeOf(kpis, localeOf(genesis.policy)),
+    outcome: withUnusedEnergy(outcomeOf(kpis, localeOf(genesis.policy)), savings.members),
     regulator: regulatorReportOf({ ...measured, genesis, customPolicy }),
     preset: preset.name,
     seed,

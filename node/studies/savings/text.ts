@@ -4,7 +4,7 @@ import { csvText } from '../../files/csv-output.ts';
 import { eurText } from '../../reports/chain/csv.ts';
 import { kwhText } from '../../reports/format.ts';
 import { tableLines } from '../../reports/terminal/table.ts';
-import type { SavingsReport, SavingsRow } from './types.ts';
+import type { MemberSavings, SavingsReport, SavingsRow } from './types.ts';
 
 const money = (nanoEur: string): string => (Number(nanoEur) / 1e9).toFixed(2).replace('-0.00', '0.00');
 const isCent = (nanoEur: string | undefined): boolean => money(nanoEur ?? '0') !== '0.00';
@@ -40,21 +40,33 @@ export function savingsTable({ members, total, currency }: SavingsReport): Table
   };
 }
 
-/** The largest losses first. */
+/** The largest losses first; those that the energy left in a battery makes up for are named apart. */
 function loserSentences({ members, currency }: SavingsReport, most: number): string[] {
   const losers = members
     .filter(({ savingNanoEur }) => savingNanoEur.startsWith('-'))
-    .sort((a, b) => Number(a.savingNanoEur) - Number(b.savingNanoEur))
-    .map(({ name, savingNanoEur, storedDifferenceWh }) => {
-      const loss = isCent(savingNanoEur) ? money(savingNanoEur.slice(1)) : 'under 0.01';
-      const stored =
-        storedDifferenceWh >= 50
-          ? `, but ${kwhText(storedDifferenceWh, { decimals: 1 })} kWh more in its battery`
-          : '';
-      return `${name} (${loss} ${currency}${stored})`;
-    });
-  const more = losers.length > most ? `, and ${losers.length - most} more in savings.csv` : '';
-  return losers.length === 0 ? [] : [`Would lose by joining: ${losers.slice(0, most).join(', ')}${more}.`];
+    .sort((a, b) => Number(a.savingNanoEur) - Number(b.savingNanoEur));
+  const amount = (nanoEur: string) => `${isCent(nanoEur) ? money(nanoEur) : 'under 0.01'} ${currency}`;
+  const describe = ({ name, savingNanoEur, storedDifferenceWh, storedDifferenceNanoEur }: MemberSavings) => {
+    const stored =
+      storedDifferenceWh >= 50
+        ? `, but ${kwhText(storedDifferenceWh, { decimals: 1 })} kWh more in its battery, worth ${amount(storedDifferenceNanoEur)}`
+        : '';
+    return `${name} (${amount(savingNanoEur.slice(1))}${stored})`;
+  };
+  const sentence = (lead: string, named: readonly MemberSavings[]): string[] => {
+    const more = named.length > most ? `, and ${named.length - most} more in savings.csv` : '';
+    return named.length === 0 ? [] : [`${lead}: ${named.slice(0, most).map(describe).join(', ')}${more}.`];
+  };
+  // Results of earlier releases have no stored difference.
+  const remains = (row: SavingsRow) =>
+    Number(row.savingNanoEur) + Number(row.storedDifferenceNanoEur ?? 0) < 0;
+  return [
+    ...sentence('Would lose by joining', losers.filter(remains)),
+    ...sentence(
+      'Show a loss only because their batteries end fuller',
+      losers.filter((row) => !remains(row)),
+    ),
+  ];
 }
 
 function flexibilitySentences(report: SavingsReport): string[] {
@@ -150,6 +162,7 @@ const SAVINGS_COLUMNS = [
   'own_devices_gain',
   'stored_difference_kwh',
   'curtailed_kwh',
+  'stored_difference_value',
 ];
 
 /** Contents by file name. */
@@ -167,6 +180,7 @@ export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport)
     ...[row.uncontrolledCostNanoEur, row.ownDevicesGainNanoEur].map((amount) => eurText(BigInt(amount))),
     kwhText(row.storedDifferenceWh),
     kwhText(row.curtailedWh),
+    eurText(BigInt(row.storedDifferenceNanoEur)),
   ]);
   const shared = sharedEnergy.flatMap(({ month, byHourWh }) =>
     byHourWh.map((wh, hour) => [month, hour, kwhText(wh)]),
