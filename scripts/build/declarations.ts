@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isolatedDeclarationSync } from 'rolldown/experimental';
 import { rpcDeclarations } from './rpc-declarations.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -18,11 +19,8 @@ const IMPORT = /(^(?:import|export) .*from |^import |\bimport\()['"]([^'"]+)['"]
 
 const declarationOf = (source: string) => source.replace(/\.ts$/, '.d.ts');
 
-/**
- * Returns the compiler's diagnostics. It skips the modules that export SSZ types, which have no declaration form; that
- * is an error only if the public types reach one of them.
- */
-function emit(outDir: string): string {
+/** The compiler emits every module that `source` imports as well: for the whole library, that takes 40 CPU seconds. */
+function inferDeclaration(source: string, outDir: string): string {
   const config = join(outDir, 'tsconfig.json');
   const compilerOptions = {
     noEmit: false,
@@ -36,23 +34,30 @@ function emit(outDir: string): string {
   const project = {
     extends: join(ROOT, 'tsconfig.json'),
     compilerOptions,
-    files: [join(ROOT, ENTRY)],
+    files: [join(ROOT, source)],
     include: [],
   };
   writeFileSync(config, JSON.stringify(project));
-  const argv = [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', config];
+  const argv = [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', config, '--singleThreaded'];
   const { error, stdout, stderr } = spawnSync(process.execPath, argv, { encoding: 'utf8' });
   if (error !== undefined) throw error;
-  return stdout + stderr;
+  const file = join(outDir, declarationOf(source));
+  if (!existsSync(file)) throw new Error(`tsc wrote no declaration for ${source}:\n${stdout}${stderr}`);
+  return readFileSync(file, 'utf8');
 }
 
-/** Copies the declarations that the entry point reaches. */
-function copyReachable(emitted: string, diagnostics: string): void {
+/** Only a module with an unannotated export needs the compiler. */
+function declare(source: string, scratch: string): string {
+  if (source === RPC_TYPES) return rpcDeclarations();
+  const { code, errors } = isolatedDeclarationSync(source, readFileSync(join(ROOT, source), 'utf8'));
+  return errors.length === 0 ? code : inferDeclaration(source, scratch);
+}
+
+/** Writes the declarations that the entry point reaches. */
+function writeReachable(scratch: string): void {
   const sources = new Set([ENTRY]);
   for (const source of sources) {
-    const file = join(emitted, declarationOf(source));
-    if (!existsSync(file)) throw new Error(`tsc wrote no declaration for ${source}:\n${diagnostics}`);
-    const text = source === RPC_TYPES ? rpcDeclarations() : readFileSync(file, 'utf8');
+    const text = declare(source, scratch);
     const rewritten = text.replaceAll(IMPORT, (_, head: string, specifier: string) => {
       if (!specifier.startsWith('.')) {
         throw new Error(
@@ -68,11 +73,10 @@ function copyReachable(emitted: string, diagnostics: string): void {
   }
 }
 
-const emitted = mkdtempSync(join(tmpdir(), 'wattmesh-declarations-'));
+const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-declarations-'));
 try {
-  const diagnostics = emit(emitted);
   rmSync(OUT, { recursive: true, force: true });
-  copyReachable(emitted, diagnostics);
+  writeReachable(scratch);
 } finally {
-  rmSync(emitted, { recursive: true, force: true });
+  rmSync(scratch, { recursive: true, force: true });
 }

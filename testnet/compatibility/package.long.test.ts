@@ -53,7 +53,7 @@ function compile(files: Record<string, string>, options: object): Promise<string
     join(project, 'tsconfig.json'),
     JSON.stringify({ compilerOptions, files: Object.keys(files) }),
   );
-  return node([join(ROOT, 'node_modules/typescript/bin/tsc')]);
+  return node([join(ROOT, 'node_modules/typescript/bin/tsc'), '--singleThreaded']);
 }
 
 const shipped = (path: string) => readFileSync(join(installed, path), 'utf8');
