@@ -1,5 +1,6 @@
-import { hasher as defaultHasher, type Hasher, setHasher } from '@chainsafe/persistent-merkle-tree';
+import { type Hasher, hasher as installed, setHasher } from '@chainsafe/persistent-merkle-tree';
 import { hasher as asSha256 } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
+import { hasher as noble } from '@chainsafe/persistent-merkle-tree/hasher/noble';
 import { afterAll, describe, expect, it } from 'vitest';
 import { toHex } from '../util/bytes.ts';
 import { createBody } from './codec.ts';
@@ -51,11 +52,11 @@ function roots(): Record<string, string> {
 }
 
 describe('hashers', () => {
-  const original: Hasher = defaultHasher;
+  const original: Hasher = installed;
   afterAll(() => setHasher(original));
 
   it('all give the same roots', async () => {
-    setHasher(original);
+    setHasher(noble);
     const expected = roots();
     expect(expected.again).toBe(expected.forked);
     expect(new Set(Object.values(expected)).size).toBe(5);
@@ -63,7 +64,7 @@ describe('hashers', () => {
     const native = await import('@chainsafe/persistent-merkle-tree/hasher/hashtree').catch(() => null);
     if (native !== null) others.push(native.hasher);
     for (const other of others) {
-      expect(other.name).not.toBe(original.name);
+      expect(other.name).not.toBe(noble.name);
       setHasher(other);
       expect(roots()).toEqual(expected);
     }

@@ -10,6 +10,8 @@ import { clientOf } from '../../node/rpc/client-pool.ts';
 
 const fromRoot = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const COMMAND = fromRoot('scripts/wattmesh.mjs');
+/** The same command after `build()`, without comparing every source file with the build at each call. */
+export const BUILT_COMMAND = fromRoot('dist/cli.mjs');
 
 export interface Exit {
   code: number | null;
@@ -105,8 +107,9 @@ export async function until(what: string, holds: () => Promise<boolean> | boolea
 
 /** Runs the `wattmesh` command and collects its output. */
 export async function wattmesh(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
+  await build();
   try {
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, [COMMAND, ...argv], {
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, [BUILT_COMMAND, ...argv], {
       env: { ...process.env, NO_COLOR: '1' },
       maxBuffer: 64 * 1024 * 1024,
     });
@@ -128,7 +131,10 @@ export function launchWattmesh(...argv: string[]): { child: ChildProcess; exit: 
   return { child, exit: new Promise((resolve) => child.on('close', resolve)) };
 }
 
-/** Builds the bundles that daemons are started from, when a source is newer. */
+let building: Promise<unknown> | undefined;
+
+/** Builds the bundles if a source has changed; checks once per process. */
 export async function build(): Promise<void> {
-  await promisify(execFile)(process.execPath, [fromRoot('scripts/build.mjs')]);
+  building ??= promisify(execFile)(process.execPath, [fromRoot('scripts/build.mjs')]);
+  await building;
 }

@@ -9,6 +9,7 @@ interface ChainSource {
 const MAX_BLOCKS = 60;
 /** Also the shortest wait: blocks can come in a burst, while market steps follow the wall clock. */
 const STALL_MS = 120_000;
+const PAUSE_MS = { least: 100, most: 2000 };
 
 /** Waits until the condition holds. Fails after 60 blocks of `node` and two minutes, or two minutes without a block. */
 export async function untilChain(
@@ -20,7 +21,11 @@ export async function untilChain(
   const startMs = nowMs();
   const { height: first } = await node.call('chain_getInfo');
   let tip = { height: first, seenMs: startMs };
-  while (!(await holds())) {
+  for (;;) {
+    const checkedMs = performance.now();
+    if (await holds()) return;
+    // A condition that starts a command would otherwise keep a whole core busy.
+    const pauseMs = Math.min(Math.max(2 * (performance.now() - checkedMs), PAUSE_MS.least), PAUSE_MS.most);
     const { height } = await node.call('chain_getInfo');
     if (height > tip.height) tip = { height, seenMs: nowMs() };
     if (nowMs() - tip.seenMs > STALL_MS) {
@@ -29,6 +34,6 @@ export async function untilChain(
     if (height - first >= MAX_BLOCKS && nowMs() - startMs > STALL_MS) {
       throw new Error(`never: ${what}, in ${height - first} blocks`);
     }
-    await delay(100);
+    await delay(pauseMs);
   }
 }

@@ -13,7 +13,7 @@ import { buildFounding } from '../../../node/services/setup/founding/build.ts';
 import { createFounders } from '../../../node/services/setup/founding/testing/founders.ts';
 import { freePort } from '../../../node/util/testing/port.ts';
 import { pathWithWattmesh } from '../../operations/testing/guide-shell.ts';
-import { until, wattmesh } from '../../testing/daemon.ts';
+import { build, until, wattmesh } from '../../testing/daemon.ts';
 
 const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const has = (program: string) => spawnSync(program, ['version']).status === 0;
@@ -29,6 +29,7 @@ it.runIf(has('docker-compose'))('Compose passes known settings and does not publ
 it.runIf(has('helm'))(
   "the chart's command waits for the genesis, then mines alone with encrypted keys",
   async () => {
+    await build();
     const dir = mkdtempSync(join(tmpdir(), 'wattmesh-member-'));
     const [home, password] = [join(dir, 'home0'), join(dir, 'password')];
     const founders = await createFounders(dir, await freePort());

@@ -4,9 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-
-const CLI = fileURLToPath(new URL('../../../scripts/wattmesh.mjs', import.meta.url));
+import { BUILT_COMMAND } from '../../testing/daemon.ts';
 
 function sectionsOf(markdown: string): { title: string; script: string }[] {
   return markdown.split(/^## /m).flatMap((section) => {
@@ -15,11 +13,11 @@ function sectionsOf(markdown: string): { title: string; script: string }[] {
   });
 }
 
-/** Installs this checkout's `wattmesh` under `dir`, and returns a PATH that has it. */
+/** Installs this checkout's built `wattmesh` under `dir`, and returns a PATH that has it. */
 export function pathWithWattmesh(dir: string): string {
   const bin = join(dir, 'bin');
   mkdirSync(bin);
-  writeFileSync(join(bin, 'wattmesh'), `#!/bin/sh\nexec "${process.execPath}" "${CLI}" "$@"\n`, {
+  writeFileSync(join(bin, 'wattmesh'), `#!/bin/sh\nexec "${process.execPath}" "${BUILT_COMMAND}" "$@"\n`, {
     mode: 0o755,
   });
   return `${bin}${delimiter}${process.env.PATH}`;
