@@ -68,6 +68,7 @@ const REAL_TIME = [
   'node/storage/level-process.test.ts',
   'scripts/fuzz/runner.test.ts',
 ];
+const UPGRADE = ['testnet/compatibility/upgrade.long.test.ts'];
 /** These and the upgrade test sign with the release fixtures' keys, which only one process on a machine may hold. */
 const COMPATIBILITY = ['testnet/compatibility/*.e2e.test.ts', 'testnet/compatibility/package.long.test.ts'];
 
@@ -86,11 +87,15 @@ const OPERATIONS = ['testnet/operations/*.long.test.ts'];
 /** Half an hour of fault injection, for `npm run test:chaos`. */
 const CHAOS = ['**/*.chaos.test.ts'];
 
-/** Files that start first, in this order: the longest process tests, and the testnets. */
+/** Files that start first, in this order: the longest slow suites and process tests, and the testnets. */
 const ORDER = [
-  ...['upgrade', 'members-only', 'join', 'warnings', 'negotiation', 'lessons', 'repair'].map(
+  '/reference/model.test.ts',
+  '/swarm/swarm.test.ts',
+  ...['repair', 'join', 'members-only', 'warnings', 'negotiation', 'lessons'].map(
     (name) => `/${name}.long.test.ts`,
   ),
+  '/mistakes.e2e.test.ts',
+  '/simulate.e2e.test.ts',
   '/policy.e2e.test.ts',
   '/sealed.e2e.test.ts',
   ...SHARED,
@@ -109,6 +114,20 @@ class InOrder extends BaseSequencer {
 /** These timeouts only end a test that hangs. */
 const PATIENT = { testTimeout: 600_000, hookTimeout: 600_000 };
 
+/**
+ * Files share their modules, because loading them anew took a fifth of the time. The V8 flags save CPU time in garbage
+ * collection and optimisation.
+ */
+const SHARED_MODULES = {
+  isolate: false,
+  execArgv: [
+    '--min-semi-space-size=32',
+    '--max-semi-space-size=64',
+    '--no-parallel-scavenge',
+    '--max-inlined-bytecode-size-cumulative=100',
+  ],
+};
+
 /** Projects of different groups never run at the same time. */
 const serial = (groupOrder: number) => ({ ...PATIENT, maxWorkers: 1, sequence: { groupOrder } });
 
@@ -117,22 +136,29 @@ const PROJECTS = [
     name: 'unit',
     include: ['node/**/*.test.ts', 'testnet/**/*.test.ts', 'scripts/**/*.test.ts'],
     exclude: [configDefaults.exclude, APART, SLOW, SLOW_APART, REAL_TIME, PROCESSES, CHAOS].flat(),
-    // Reloading the modules for each file would take a fifth of the run time.
-    isolate: false,
+    ...SHARED_MODULES,
   },
   { name: 'unit-apart', include: APART, sequence: { groupOrder: 1 } },
-  { name: 'slow', include: SLOW, exclude: SLOW_APART, isolate: false, ...PATIENT },
+  { name: 'slow', include: SLOW, exclude: SLOW_APART, ...SHARED_MODULES, ...PATIENT },
   { name: 'slow-apart', include: SLOW_APART, ...PATIENT },
   {
     name: 'processes',
     include: PROCESSES,
-    exclude: [configDefaults.exclude, COMPATIBILITY, SHARED, OWN_TESTNET, MAIN_JOB, OPERATIONS].flat(),
+    exclude: [
+      configDefaults.exclude,
+      UPGRADE,
+      COMPATIBILITY,
+      SHARED,
+      OWN_TESTNET,
+      MAIN_JOB,
+      OPERATIONS,
+    ].flat(),
     ...PATIENT,
     // They mostly wait for market steps.
-    maxWorkers: 5,
+    maxWorkers: 4,
     sequence: { groupOrder: 2 },
   },
-  { name: 'real-time', include: REAL_TIME, ...PATIENT, maxWorkers: 5, sequence: { groupOrder: 2 } },
+  { name: 'real-time', include: REAL_TIME, ...PATIENT, maxWorkers: 4, sequence: { groupOrder: 2 } },
   { name: 'compatibility', include: COMPATIBILITY, ...serial(3) },
   {
     name: 'testnets',
@@ -142,6 +168,7 @@ const PROJECTS = [
   },
   { name: 'main', include: MAIN_JOB, ...serial(5) },
   { name: 'operations', include: OPERATIONS, ...serial(6) },
+  { name: 'upgrade', include: UPGRADE, ...serial(7) },
   { name: 'chaos', include: CHAOS },
 ];
 
