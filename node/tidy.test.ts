@@ -55,7 +55,7 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/launcher': 'community config feeds files market p2p reports rpc services testnet/setup',
   'testnet/checks': 'community config market reports rpc testnet/launcher',
   'testnet/run':
-    'analytics community files market reports rpc studies testnet/checks testnet/launcher testnet/setup',
+    'analytics community files reports rpc studies testnet/checks testnet/launcher testnet/setup',
   'testnet/byzantine': 'consensus crypto market p2p rpc',
   'testnet/chaos':
     'community config files p2p reports rpc services testnet/byzantine testnet/checks testnet/launcher testnet/setup',

@@ -250,6 +250,8 @@ async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise
     ...(kpis && { 'kpis.csv': kpisCsv(kpis) }),
   };
   for (const line of summaryLines(summary)) output.line(line);
+  if (summary.blocksStale > 0)
+    output.line('  stale blocks include those of the start, when all miners begin at the lowest difficulty');
   if (data.complete) output.line(readingsLine(buildGenesis(testnet.manifest), data));
   for (const line of usageLines(summary.usage)) output.line(line);
   output.line('Checks');
