@@ -45,13 +45,14 @@ function loserSentences({ members, currency }: SavingsReport, most: number): str
   const losers = members
     .filter(({ savingNanoEur }) => savingNanoEur.startsWith('-'))
     .sort((a, b) => Number(a.savingNanoEur) - Number(b.savingNanoEur));
-  const amount = (nanoEur: string) => `${isCent(nanoEur) ? money(nanoEur) : 'under 0.01'} ${currency}`;
+  const amount = (nanoEur: string) =>
+    `${isCent(nanoEur) ? money(nanoEur.replace('-', '')) : 'under 0.01'} ${currency}`;
   const describe = ({ name, savingNanoEur, storedDifferenceWh, storedDifferenceNanoEur }: MemberSavings) => {
     const stored =
-      storedDifferenceWh >= 50
-        ? `, but ${kwhText(storedDifferenceWh, { decimals: 1 })} kWh more in its battery, worth ${amount(storedDifferenceNanoEur)}`
+      Math.abs(storedDifferenceWh) >= 50
+        ? `, ${storedDifferenceWh > 0 === savingNanoEur.startsWith('-') ? 'but' : 'and'} ${kwhText(Math.abs(storedDifferenceWh), { decimals: 1 })} kWh ${storedDifferenceWh > 0 ? 'more' : 'less'} in its battery, worth ${amount(storedDifferenceNanoEur)}`
         : '';
-    return `${name} (${amount(savingNanoEur.slice(1))}${stored})`;
+    return `${name} (${amount(savingNanoEur)}${stored})`;
   };
   const sentence = (lead: string, named: readonly MemberSavings[]): string[] => {
     const more = named.length > most ? `, and ${named.length - most} more in savings.csv` : '';
@@ -65,6 +66,10 @@ function loserSentences({ members, currency }: SavingsReport, most: number): str
     ...sentence(
       'Show a loss only because their batteries end fuller',
       losers.filter((row) => !remains(row)),
+    ),
+    ...sentence(
+      'Avoid a loss only because their batteries end emptier',
+      members.filter((row) => remains(row) && !losers.includes(row)),
     ),
   ];
 }
