@@ -56,4 +56,4 @@ export interface LiveNode {
   onTip: (notice: Extract<Notice, { type: 'tip' }>) => void;
 }
 
-export const wallMs = ({ clock }: LiveNode): number => Date.now() + clock.skewMs;
+export const wallMs = ({ clock }: Pick<LiveNode, 'clock'>): number => Date.now() + clock.skewMs;

@@ -151,7 +151,8 @@ async function assemble(assembly: Assembly): Promise<string> {
       core: chain.core,
       network: () => network,
       submit: (transaction) => runtime.submit(transaction),
-      nowMs: () => wallMs(node),
+      // Also called during a restart's assembly, before `node` exists.
+      nowMs: () => wallMs(clocks),
       log,
       metering,
       observations: await openFeeds(assembly, chain),
