@@ -41,12 +41,17 @@ const plans = fc.uniqueArray(
     account: member,
     sequence: fc.nat({ max: 1 }),
     sells: fc.boolean(),
-    energyWh: fc.integer({ min: 1, max: 3000 }),
-    // Often tied, because ties are where the order of arrival could matter.
+    // Tied limits and equal energies leave single Wh to ration, where the order of arrival could matter.
+    energyWh: fc.oneof(fc.integer({ min: 1, max: 3000 }), fc.constant(701)),
     limit: fc.oneof(fc.integer({ min: -20_000, max: 250_000 }), fc.constant(110_000)),
-    cancelled: fc.boolean(),
+    cancelled: fc.constantFrom(false, false, false, true),
   }),
-  { maxLength: 30, selector: ({ step, account, sequence }) => `${step}/${account}/${sequence}` },
+  {
+    // Without `size`, fast-check draws at most 10 orders for all steps, and hardly any book trades.
+    size: 'max',
+    maxLength: 30,
+    selector: ({ step, account, sequence }) => `${step}/${account}/${sequence}`,
+  },
 );
 /** Per step and member: Wh imported and exported since the last step, or no reading. */
 const meters = fc.array(
@@ -169,6 +174,10 @@ function rootOf(market: TestMarket, { referencePrice }: Scenario): string {
   return toHex(State.hashTreeRoot({ ...value, prediction }));
 }
 
+/** A book with a single fill has no tie to break. */
+const hasSeveralFills = ({ trades }: Receipts) =>
+  trades.filter(({ kind }) => TRADE_KINDS[kind] === 'AUCTION').length > 1;
+
 describe('a market of several steps', () => {
   it('conserves Wh and nanoEUR exactly: every balance follows from the receipts, every Wh has a trade', () => {
     fc.assert(
@@ -205,6 +214,7 @@ describe('a market of several steps', () => {
   });
 
   it('reaches the same state, whichever blocks of their windows include the transactions', () => {
+    let contestedRuns = 0;
     fc.assert(
       fc.property(
         scenario,
@@ -220,6 +230,7 @@ describe('a market of several steps', () => {
             const clearings = all.flatMap((receipts) => receipts.clearings);
             return { trades, clearings, settlements: all.flatMap((receipts) => receipts.settlements) };
           };
+          if (early.all.some(hasSeveralFills)) contestedRuns++;
           expect(decided(mixed)).toEqual(decided(early));
           for (const account of [0, 1, 2, 3, 4, ...SYSTEM]) {
             expect(balanceOf(mixed.market.state(), account)).toBe(balanceOf(early.market.state(), account));
@@ -229,6 +240,7 @@ describe('a market of several steps', () => {
       ),
       { numRuns: 40 },
     );
+    expect(contestedRuns).toBeGreaterThanOrEqual(5);
   });
 
   it('keeps every trade within its price limits and ordered energy', () => {
