@@ -62,8 +62,7 @@ it('mines only after the genesis time, once a late node and late meters are read
   const { dir, manifest } = opened.testnet;
   const connectedMs = Math.floor(statSync(join(dir, 'meters', 'connected')).mtimeMs);
   const readyMs = Math.max(...timesOf('n12', 'up'), connectedMs, manifest.timeMs);
-  const miningMs = [...timesOf('n01', 'mining'), ...timesOf('n02', 'mining')];
-  expect(miningMs).toHaveLength(2);
+  const miningMs = ['n01', 'n02', 'n10'].map((name) => timesOf(name, 'mining')[0]!);
   expect(Math.min(...miningMs)).toBeGreaterThanOrEqual(readyMs);
 });
 
@@ -86,7 +85,7 @@ it('starts again on a later genesis when the first step would have too little ti
     expect(genesis.timeMs).toBe(manifest.timeMs);
   }
   expect(existsSync(leftover)).toBe(false);
-  expect(timesOf('n01', 'mining')).toHaveLength(1);
+  expect(timesOf('n10', 'mining')).toHaveLength(1);
   expect(timesOf('n01', 'mining')[0]! - manifest.timeMs).toBeLessThan(24_000);
 });
 

@@ -20,6 +20,7 @@ import { type StartedNode, type StartOptions, startNodes, waitForPeers } from '.
 import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { stopProcesses } from './processes.ts';
 import { runningNodes, type Testnet } from './state.ts';
+import { startMining } from './warm-up.ts';
 
 /** CPU time to start a process, and each node in it, with a margin: a repeated start costs more than a short wait. */
 const PROCESS_START_MS = 1800;
@@ -72,7 +73,7 @@ async function connectAll(testnet: Testnet, ports: PortRange, options: StartOpti
   return started;
 }
 
-/** Starts all miners together, at the genesis time or, if that has passed, now. */
+/** Starts the miners at the genesis time or, if that has passed, now. */
 async function releaseMiners(
   { dir, manifest }: Testnet,
   started: readonly StartedNode[],
@@ -83,10 +84,11 @@ async function releaseMiners(
   onNote?.(`Nodes and meters are connected: mining starts ${when}`);
   while (Date.now() < manifest.timeMs) await delay(manifest.timeMs - Date.now(), undefined, { signal });
   const miners = started.filter(({ node }) => node.roles.includes('miner'));
-  await Promise.all(
+  await startMining(
     miners.map(({ node, running }) =>
-      callOf({ url: running.url, token: readToken(nodeFolder(dir, node.name)) })('mining_start', {}),
+      callOf({ url: running.url, token: readToken(nodeFolder(dir, node.name)) }),
     ),
+    { turnMs: buildGenesis(manifest).params.spacingMs / 2, signal },
   );
 }
 

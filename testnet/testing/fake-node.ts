@@ -26,7 +26,7 @@ const answers = {
   node_info: { name: config.name, peerId: 'peer-' + config.name, roles: ['miner'] },
   mining_start: { enabled: true },
   net_peers: [{}, {}, {}],
-  chain_getInfo: { height: 2, hash: 'ab', finalHeight: 1, step: -1, phase: 'waiting', reorgs: 0, finality: { reached: true }, marketClockMs: 0 },
+  chain_getInfo: { height: 9, hash: 'ab', finalHeight: 1, step: -1, phase: 'waiting', reorgs: 0, finality: { reached: true }, marketClockMs: 0 },
   mining_getInfo: { enabled: true, hashesPerSecond: 1000, blocksMined: 1, blocksStale: 0 },
 };
 const answer = (call) => ({ jsonrpc: '2.0', id: call.id, result: answers[call.method] ?? null });
