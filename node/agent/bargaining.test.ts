@@ -112,7 +112,7 @@ describe('a contract', () => {
     hear(seller, (intent as { intent: Intent }).intent);
     const proposal = untilSent(seller)!;
     expect(proposal).toMatchObject({ to: 2, message: { type: 'propose', energyWh: 400 } });
-    expect(seller.remainingWh(STEP)).toBe(1000);
+    expect([seller.remainingWh(STEP), seller.hasOpenOffer(STEP)]).toEqual([1000, true]);
 
     const nowMs = START_MS + 2000;
     const [answer] = buyer.step(
@@ -139,6 +139,7 @@ describe('a contract', () => {
       [buyer, 0],
     ] as const) {
       expect([party.contractedWh(STEP), party.remainingWh(STEP)]).toEqual([400, left]);
+      expect(party.hasOpenOffer(STEP)).toBe(false);
       tip(party, nowMs, { included: [terms] });
       expect(reasons(party, 'included')).toEqual(['on the chain']);
       tip(party, nowMs, { excluded: [terms] });

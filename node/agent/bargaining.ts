@@ -65,6 +65,8 @@ export interface Bargaining {
   /** Mandate energy not covered by a signed contract. */
   remainingWh(step: number): number | null;
   contractedWh(step: number): number;
+  /** Whether an offer awaits its response, which it does for `ANSWER_MS` at most. */
+  hasOpenOffer(step: number): boolean;
   hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;
   nextTickMs(): number | null;
   decisions(): readonly NegotiationDecision[];
@@ -141,6 +143,10 @@ export function createBargaining(options: BargainingOptions): Bargaining {
         .get(step)
         ?.negotiator.contracts()
         .reduce((sum, { terms }) => sum + terms.energyWh, 0) ?? 0,
+    hasOpenOffer(step) {
+      const negotiator = negotiators.get(step)?.negotiator;
+      return negotiator !== undefined && negotiator.freeWh() < negotiator.remainingWh();
+    },
     hasRoomFor(step, what) {
       const open = negotiators.get(step);
       return open === undefined

@@ -8,7 +8,7 @@ import { ASK, BID } from '../market/clearing/interface.ts';
 import { openSteps, sendWindow } from '../market/windows.ts';
 import { createBody } from '../protocol/codec.ts';
 import type { Rng } from '../util/rng.ts';
-import { type BargainingOptions, createBargaining, type Mandate } from './bargaining.ts';
+import { type BargainingOptions, createBargaining, type Mandate, TICK_MS } from './bargaining.ts';
 import { type CommunityForecast, createCommunityForecast } from './community-forecast.ts';
 import { createHomeForecast } from './home-forecast.ts';
 import type {
@@ -178,6 +178,11 @@ function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
   for (const { decision, orderAtMs } of prosumer.open.values()) {
     if (nowMs < orderAtMs) continue;
     const { step } = decision;
+    // A partner that has just accepted leaves this energy out of its own order.
+    if (prosumer.bargaining?.hasOpenOffer(step)) {
+      prosumer.open.set(step, { decision, orderAtMs: nowMs + TICK_MS });
+      continue;
+    }
     prosumer.open.delete(step);
     const energyWh = prosumer.bargaining?.remainingWh(step) ?? decision.energyWh;
     decision.contractedWh = decision.energyWh - energyWh;

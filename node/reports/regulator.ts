@@ -77,8 +77,8 @@ function energyChange(beforeWh: number, afterWh: number): string {
 function effectSentences({ withoutPolicy: before, withPolicy: after }: PolicyEffect, currency: string) {
   const cost = `${amountText(before.costNanoEur)} to ${amountText(after.costNanoEur)} ${currency}`;
   return [
-    `Effect: shared energy from ${energyChange(before.sharedWh, after.sharedWh)}, grid import from ${energyChange(before.gridImportWh, after.gridImportWh)}, community cost from ${cost}.`,
-    'The effect compares two market-only studies of the same homes and seed, without and with the policy. Cost is net of the energy left in batteries.',
+    `Estimated effect: shared energy from ${energyChange(before.sharedWh, after.sharedWh)}, grid import from ${energyChange(before.gridImportWh, after.gridImportWh)}, community cost from ${cost}.`,
+    "The estimate compares two market-only studies of the same homes and seed, without and with the policy. Their totals can differ from this run's; their cost is net of the energy left in batteries.",
   ];
 }
 

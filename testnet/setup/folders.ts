@@ -102,9 +102,10 @@ export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
 
 const modelPath = (dir: string, { name }: ManifestNode) => join(nodeFolder(dir, name), HOME_MODEL_FILE);
 
-/** The scheme follows from the plan, and folders of earlier releases lack it. */
+/** Ignores the fields that follow from the others, which folders of earlier releases lack. */
 function isSameModel(path: string, model: object | undefined): boolean {
-  const textOf = (value: object | undefined) => JSON.stringify({ ...value, scheme: undefined });
+  const textOf = (value: object | undefined) =>
+    JSON.stringify({ ...value, scheme: undefined, hasNoLoad: undefined });
   return textOf(JSON.parse(readFileSync(path, 'utf8'))) === textOf(model);
 }
 

@@ -308,8 +308,8 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
     decide(session, { kind: 'reject', account: from, ...offerFacts(offer), reason: why });
     if (session.budget.hasRoom(1)) reject(session, from, message, reason);
   };
-  // The order for the remainder, placed at the end, includes the energy of offers that were still open.
-  if (session.nowMs >= options.endMs) return decline('late', 'the negotiation is over');
+  // The order for the remainder waits for open offers only, so it includes the energy of a lapsed one.
+  if (!wasOpen && session.nowMs >= options.endMs) return decline('late', 'the negotiation is over');
   if (session.height >= offer.expiryHeight) return decline('late', 'expires before the next block');
   if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy is already committed');
   commitments.sign(terms);

@@ -188,16 +188,15 @@ describe('a failing dialogue', () => {
     expect(sentOf(effects)[0]!.message).toMatchObject({ type: 'reject', reason: 'filled' });
   });
 
-  it('countersigns after any number of blocks, but not once the negotiation is over', () => {
-    const at = (nowMs: number) => {
+  it('countersigns after any number of blocks; once the negotiation is over, only an offer that is still open', () => {
+    const at = (nowMs: number, phase: 'open' | 'lapsed') => {
       const { driver, proposal } = proposing();
       driver.height = 1_000;
-      driver.tick(1);
+      driver.tick(phase === 'open' ? 1 : 1_000);
       driver.nowMs = nowMs;
       return submittedOf(driver.receive(acceptOf(proposal))).length;
     };
-    expect(at(9_999)).toBe(1);
-    expect(at(10_000)).toBe(0);
+    expect([at(9_999, 'lapsed'), at(10_000, 'lapsed'), at(10_000, 'open')]).toEqual([1, 0, 1]);
   });
 
   it('keeps the expiry height of a proposal in its counter-offer, and countersigns only below it', () => {

@@ -232,6 +232,20 @@ function predictionLines({ priceMaeMicroEurPerKwh: error }: Summary, currency: s
   ];
 }
 
+/** Explains why the tiers between members do not add up to the shared energy. */
+function sharedLines({ priceByStep }: Summary): string[] {
+  const excessWh = priceByStep.reduce(
+    (sum, step) => sum + step.tradedBetweenMembersWh + step.nettedWh - step.sharedWh,
+    0,
+  );
+  if (excessWh === 0) return [];
+  const term =
+    excessWh > 0
+      ? `- ${kwhText(excessWh)} kWh that the meters did not confirm`
+      : `+ ${kwhText(-excessWh)} kWh billed through the grid`;
+  return [`  Shared energy = contracts + local market + netted ${term}`];
+}
+
 /** The summary as human-readable lines. */
 export function summaryLines(summary: Summary): string[] {
   const { currency } = summary.outcome?.locale ?? DEFAULT_LOCALE;
@@ -254,6 +268,7 @@ export function summaryLines(summary: Summary): string[] {
     ...tiers.slice(0, 2),
     netted,
     ...tiers.slice(2),
+    ...sharedLines(summary),
     'Price per step',
     ...stepLines(summary.priceByStep, currency),
     `Blocks: ${summary.blocks}${spacing}; stale rate ${(100 * summary.staleRate).toFixed(1)} % (${summary.blocksStale} of ${summary.blocksMined} mined)`,
