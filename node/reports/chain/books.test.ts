@@ -280,6 +280,11 @@ describe('the summary', () => {
     const data = { ...DATA, clearings, trades: [trade({ kind: 'P2P' })] };
     const text = summaryLines(summarise({ ...given, data, verdict, blocksMined: 9 })).join('\n');
     expect(text).toMatch(/ 0 +0\.1150 +0\.1200 +1\.500 /);
+    expect(text).not.toContain('Shared energy =');
+    const oversold = { ...data, clearings: clearings.map((clearing) => ({ ...clearing, tradedWh: 1900 })) };
+    expect(summaryLines(summarise({ ...given, data: oversold, verdict }))).toContain(
+      '  Shared energy = contracts + local market + netted - 0.400 kWh that the meters did not confirm',
+    );
     expect(text).toContain('9 mined = 3 final + 1 stale + 5 not yet final');
   });
 

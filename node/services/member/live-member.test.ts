@@ -40,6 +40,8 @@ const configOf = (household: object | null, member: number | null = OWN) =>
   });
 
 interface Live {
+  /** Requests get no response, instead of failing. */
+  isSilent?: boolean;
   member: LiveMember;
   victim: ReturnType<typeof createVictim>;
   published: { topic: string; intent: Intent }[];
@@ -80,6 +82,7 @@ function live(household: object | null = { seed: '1' }, sealed?: SealedOrders): 
     ) {
       expect(protocol).toBe(NEGOTIATION.name);
       world.requests.push({ peerId, addresses, bytes });
+      if (world.isSilent) await new Promise(() => {});
       throw new Error('nobody there');
     },
   } as unknown as Network;
@@ -167,6 +170,18 @@ describe('a member in the daemon', () => {
     expect(decode(SignedFrame, world.requests[0]!.bytes)!.body).toMatchObject({ from: OWN, to: OTHER });
     const lapsed = world.member.services.agent!.negotiations().filter(({ kind }) => kind === 'lapsed');
     expect(lapsed).toMatchObject([{ account: OTHER, reason: 'the connection failed' }]);
+    expect(world.submitted.map(({ body }) => kindOf(body))).toEqual(['order']);
+  });
+
+  it('orders only when its last offer has been answered or has lapsed', async () => {
+    const world = await decided(live());
+    world.isSilent = true;
+    const { side, expiryMs } = world.published[0]!.intent;
+    await vi.advanceTimersByTimeAsync(expiryMs - 1000 - Date.now());
+    hear(world, intentFrom(OTHER, 1 - side));
+    await vi.advanceTimersByTimeAsync(1300);
+    expect([world.requests.length, world.submitted.length]).toEqual([1, 0]);
+    await vi.advanceTimersByTimeAsync(2000);
     expect(world.submitted.map(({ body }) => kindOf(body))).toEqual(['order']);
   });
 
