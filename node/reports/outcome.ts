@@ -2,7 +2,7 @@
 
 import { memberBills } from '../analytics/kpi/bills.ts';
 import type { KpiTable } from '../analytics/kpi/kpi-table.ts';
-import { communityStepOf, type SettledStep } from '../analytics/kpi/settled-step.ts';
+import { communityStepOf, policyOfStep, type SettledStep } from '../analytics/kpi/settled-step.ts';
 import { sum } from '../market/sharing/keys.ts';
 import { poolPrices } from '../market/sharing/terms.ts';
 import { DEFAULT_LOCALE, type Locale } from '../protocol/locale.ts';
@@ -81,8 +81,10 @@ export function withUnusedEnergy(outcome: Outcome | null, members: readonly Memb
 }
 
 /** For a run that can end in the middle of a car's stay: batteries, cars and water heaters, at the mean pool price. */
-export function memberEnds({ policy }: Genesis, steps: readonly SettledStep[]): MemberEnd[] {
-  const poolSum = sum(steps.map(({ prices }) => poolPrices(policy.tariff, prices).poolMicroEurPerKwh));
+export function memberEnds(genesis: Genesis, steps: readonly SettledStep[]): MemberEnd[] {
+  const poolSum = sum(
+    steps.map((step) => poolPrices(policyOfStep(genesis, step).tariff, step.prices).poolMicroEurPerKwh),
+  );
   return memberBills(steps.map(communityStepOf)).map(({ member, savingsNanoEur }) => {
     const homes = steps.flatMap(({ flows }) => flows[member] ?? []);
     const chargedAheadWh = sum(

@@ -9,18 +9,24 @@ import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
 import type { KpiReferences } from './kpi-table.ts';
 import { policyTotal } from './policy.ts';
-import { breakEvenPrices, isBetweenMembers, isContract, type SettledStep } from './settled-step.ts';
+import {
+  breakEvenPrices,
+  isBetweenMembers,
+  isContract,
+  policyOfStep,
+  type SettledStep,
+} from './settled-step.ts';
 
-function zoneFees({ policy, members }: Genesis, { clearing }: SettledStep): number[] {
-  const zones = members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
-  return Array.from(legFees(policy, zones, clearing.wholesaleMicroEurPerKwh));
+function zoneFees(genesis: Genesis, settled: SettledStep): number[] {
+  const zones = genesis.members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
+  return Array.from(legFees(policyOfStep(genesis, settled), zones, settled.clearing.wholesaleMicroEurPerKwh));
 }
 
 /** The exactly metered net loads of a step at its break-even prices. Netting, where it exists, has no zone fees. */
 export function netLoadsOf(genesis: Genesis, settled: SettledStep): BaselineStep {
   const { lines } = settled;
   const tradesOf = indexTrades(settled.trades);
-  const prices = breakEvenPrices(genesis, settled.prices);
+  const prices = breakEvenPrices(genesis, settled);
   const fees = zoneFees(genesis, settled);
   return {
     members: lines.map((line) => ({

@@ -107,7 +107,7 @@ export function schemeOfRun(
   const { yardstick, priceForecasts = [] } = given;
   const communitySteps = steps.map(communityStepOf);
   const quality = emptyTradeQuality();
-  for (const { trades, prices } of steps) addTradeQuality(quality, trades, breakEvenPrices(genesis, prices));
+  for (const step of steps) addTradeQuality(quality, step.trades, breakEvenPrices(genesis, step));
   const withPolicyNanoEur = -communityCostNanoEur(communitySteps);
   const kpis = kpisOf(communitySteps, {
     ...referencesOf(genesis, steps),

@@ -18,7 +18,7 @@ import {
   type Trade,
 } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
-import type { Genesis } from '../../protocol/types.ts';
+import type { Genesis, Policy } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import type { HouseholdFlows } from '../baselines/to-community-step.ts';
 import type { CommunityStep, MemberStep, OffChain } from './community-step.ts';
@@ -31,6 +31,8 @@ export interface SettledStep {
   readonly clearing: Pick<ClearingReceipt, 'wholesaleMicroEurPerKwh'>;
   /** The aggregator's prices, before penalties. */
   readonly prices: AggregatorPrices;
+  /** The policy that the step cleared under, if a decree has replaced that of the genesis. */
+  readonly policy?: Policy | undefined;
   readonly orders: readonly Pick<OrderEntry, 'account' | 'side' | 'energyWh'>[];
   /** Trades of all kinds, ordered by sequence number. */
   readonly trades: readonly Trade[];
@@ -124,9 +126,14 @@ export function billedPrices(lines: readonly SettlementLine[]): AggregatorPrices
   );
 }
 
+export function policyOfStep(genesis: Genesis, settled: Pick<SettledStep, 'policy'>): Policy {
+  return settled.policy ?? genesis.policy;
+}
+
 /** The range in which a local price beats the aggregator: buyers pay the charges on shared energy on top. */
-export function breakEvenPrices({ policy }: Genesis, prices: AggregatorPrices): AggregatorPrices {
-  const { chargesMicroEurPerKwh } = poolPrices(policy.tariff, prices);
+export function breakEvenPrices(genesis: Genesis, settled: SettledStep): AggregatorPrices {
+  const { prices } = settled;
+  const { chargesMicroEurPerKwh } = poolPrices(policyOfStep(genesis, settled).tariff, prices);
   return { ...prices, buyMicroEurPerKwh: prices.buyMicroEurPerKwh - chargesMicroEurPerKwh };
 }
 

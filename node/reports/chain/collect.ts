@@ -3,6 +3,7 @@
 import type { PolicyAmounts } from '../../accounting/member-step.ts';
 import { addPolicyAmount } from '../../analytics/kpi/policy.ts';
 import { hasHousehold } from '../../protocol/households.ts';
+import { Policy } from '../../protocol/types.ts';
 import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
 import { mapPool } from '../../rpc/concurrency.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
@@ -33,6 +34,11 @@ export interface BlockSeen {
   leadingZeros: number;
 }
 
+interface ScheduledPolicy {
+  fromStep: number;
+  policy: Policy;
+}
+
 export interface ChainData {
   /** The node that the data was read from. */
   url: string;
@@ -47,6 +53,8 @@ export interface ChainData {
   emptyRanges: Receipts['emptyRanges'];
   /** Postings that are not part of a settlement row, in the order of booking. */
   postings?: { member: string; bookedStep: number; amountNanoEur: string }[];
+  /** Policies that replaced that of the genesis, in the order they took effect; absent for a part of a chain. */
+  policies?: ScheduledPolicy[];
   prosumers: Prosumer[];
   /** The node returned the receipts of every block. */
   complete: boolean;
@@ -84,6 +92,23 @@ function assignPostings(blocks: readonly Block[], settlements: readonly Settleme
       addPolicyAmount(row, BigInt(posting.amountNanoEur));
       return [];
     });
+}
+
+/** The policies that took effect; `blocks` start at height 1. Of several for one step, the last decreed applies. */
+function enactedPolicies(blocks: readonly Block[]): ScheduledPolicy[] {
+  const decreed = new Map<number, Policy>();
+  const enacted: ScheduledPolicy[] = [];
+  for (const { transactions, receipts } of blocks) {
+    for (const transaction of transactions) {
+      if (typeof transaction === 'string' || transaction.kind !== 'policy') continue;
+      const { fromStep, policy } = transaction.payload;
+      decreed.set(Number(fromStep), Policy.fromJson(policy));
+    }
+    for (const { kind, fromStep } of receipts?.actions ?? []) {
+      if (kind === 'policy-in-force') enacted.push({ fromStep, policy: decreed.get(fromStep)! });
+    }
+  }
+  return enacted;
 }
 
 /** All members, page by page. */
@@ -191,7 +216,8 @@ export async function collectFrom(
   range: { height: number; steps: number },
 ): Promise<ChainData> {
   const blocks = await readBlocks(source.call, 1, range.height);
-  return filterSteps(withBlocks(await startData(source), blocks), (step) => step < range.steps);
+  const data = { ...withBlocks(await startData(source), blocks), policies: enactedPolicies(blocks) };
+  return filterSteps(data, (step) => step < range.steps);
 }
 
 export interface NodeAddress {

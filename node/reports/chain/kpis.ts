@@ -41,7 +41,7 @@ const BEHIND_THE_METER = [
   'withoutBatteryCostNanoEur',
 ] as const satisfies readonly (keyof KpiTable)[];
 
-/** The settled steps of a chain, under the policy of its genesis. */
+/** The settled steps of a chain whose clearing and prices are known. */
 export function pricedSteps(
   data: ChainData,
   { genesis, flowsOf }: { genesis: Genesis; flowsOf: FlowsOf },
@@ -59,7 +59,7 @@ export function runKpis(
   const { genesis, flowsOf, references } = given;
   const steps = pricedSteps(data, given);
   const quality = emptyTradeQuality();
-  for (const { trades, prices } of steps) addTradeQuality(quality, trades, breakEvenPrices(genesis, prices));
+  for (const step of steps) addTradeQuality(quality, step.trades, breakEvenPrices(genesis, step));
   const kpis = kpisOf(steps.map(communityStepOf), {
     ...referencesOf(genesis, steps),
     ...references,

@@ -6,12 +6,13 @@ import { billedPrices, type HomeStep, type SettledStep } from '../../analytics/k
 import type { StandAloneFlow } from '../../analytics/kpi/stand-alone.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import { type AggregatorPrices, stepPrices } from '../../market/tariff.ts';
+import { readingWindow, stepAt } from '../../market/windows.ts';
 import { accountFromName } from '../../protocol/accounts.ts';
 import { METERINGS, TRADE_KINDS, type Trade } from '../../protocol/receipts.ts';
 import type { OrderEntry } from '../../protocol/state.ts';
-import type { Genesis } from '../../protocol/types.ts';
+import type { Genesis, Policy } from '../../protocol/types.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import type { ChainData, Settlement, TradeReceipt } from './collect.ts';
+import type { ChainData, Clearing, Settlement, TradeReceipt } from './collect.ts';
 
 /** Behind-the-meter energies of one step. */
 export interface HouseFlows {
@@ -99,7 +100,17 @@ function homesOf(rows: readonly Settlement[], flowsOf: FlowsOf): HomeStep[] {
   return homes;
 }
 
-/** Ascending by step. Version 5 steps are priced under the policy of the genesis. */
+function decreedPolicy({ policies }: ChainData, step: number): Policy | undefined {
+  return policies?.findLast(({ fromStep }) => fromStep <= step)?.policy;
+}
+
+/** Version 5 lines record no prices. They are settled under the policy of the latest step cleared by then. */
+function version5Prices(data: ChainData, genesis: Genesis, clearing: Clearing): AggregatorPrices {
+  const latest = stepAt(genesis, readingWindow(genesis, clearing.step).untilMs - 1);
+  return stepPrices(genesis, decreedPolicy(data, latest) ?? genesis.policy, clearing);
+}
+
+/** Ascending by step. */
 export function chainSteps(data: ChainData, flowsOf: FlowsOf, genesis?: Genesis): ChainStep[] {
   const trades = groupByStep(data.trades);
   const orders = groupByStep(data.orders);
@@ -110,7 +121,8 @@ export function chainSteps(data: ChainData, flowsOf: FlowsOf, genesis?: Genesis)
     return {
       step,
       clearing,
-      prices: billedPrices(lines) ?? (genesis && clearing && stepPrices(genesis, genesis.policy, clearing)),
+      policy: decreedPolicy(data, step),
+      prices: billedPrices(lines) ?? (genesis && clearing && version5Prices(data, genesis, clearing)),
       orders: (orders.get(step) ?? []).map((order) => ({
         ...order,
         account: accountFromName(order.account)!,

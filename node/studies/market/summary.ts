@@ -135,7 +135,7 @@ async function measureStudy(
         totals.add(step);
         addPayments(payments, settled);
         tally?.add(settled, step);
-        addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled.prices));
+        addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled));
         references.add(settled);
         savings.add(settled, step);
         files?.add(settled, step);

@@ -5,7 +5,7 @@ import { createHomeForecast } from '../../agent/home-forecast.ts';
 import type { MarketView } from '../../agent/interface.ts';
 import { createOutlook } from '../../agent/outlook.ts';
 import { PRICING } from '../../agent/pricing.ts';
-import type { SettledStep } from '../../analytics/kpi/settled-step.ts';
+import { policyOfStep, type SettledStep } from '../../analytics/kpi/settled-step.ts';
 import { homeBatteries, type StandAloneFlow } from '../../analytics/kpi/stand-alone.ts';
 import type { CommunityPlan } from '../../community/file/plan.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
@@ -42,7 +42,12 @@ export const modelsOf = ({ genesis, nodes }: Pick<FinishedRun, 'genesis' | 'node
   genesis.members.map((_, member) => nodes.find(({ config }) => config.member === member)?.model ?? {});
 
 /** The market view of a stand-alone home planning a step: that step's price, and the last temperature. */
-function viewBefore(genesis: Genesis, step: number, clearings: ReadonlyMap<number, Clearing>): MarketView {
+function viewBefore(
+  genesis: Genesis,
+  settled: SettledStep,
+  clearings: ReadonlyMap<number, Clearing>,
+): MarketView {
+  const { step } = settled;
   const planned = clearings.get(step)!;
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = clearings.get(step - 1) ?? planned;
   return {
@@ -51,7 +56,7 @@ function viewBefore(genesis: Genesis, step: number, clearings: ReadonlyMap<numbe
     wholesaleMicroEurPerKwh,
     temperatureCentiC,
     references: new Map([[step, planned.wholesaleMicroEurPerKwh]]),
-    policy: genesis.policy,
+    policy: policyOfStep(genesis, settled),
     isNetted: () => true,
     bonusBps: BPS_ONE,
     penaltyBps: BPS_ONE,
@@ -60,8 +65,9 @@ function viewBefore(genesis: Genesis, step: number, clearings: ReadonlyMap<numbe
 }
 
 /** The households' agents, configured as on their nodes, by member. */
-function createHomes(run: FinishedRun) {
+function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
   const { genesis, nodes } = run;
+  const policies = [...new Set(steps.map((settled) => policyOfStep(genesis, settled)))];
   const outlook = createOutlook({ genesis, usual: PRIORS });
   const community = createCommunityForecast({ genesis, outlook, homes: () => [] });
   const batteries = homeBatteries(genesis, undefined, modelsOf(run));
@@ -86,7 +92,10 @@ function createHomes(run: FinishedRun) {
       rng: createRng(0n),
     });
     const isPassive = battery.capacityWh === 0 && !equipment.flexible?.length;
-    const alone = createStandAloneHome(equipment, needsPlanner(equipment, model) ? planner() : null);
+    const plans = policies.some((policy) =>
+      needsPlanner({ ...equipment, genesis: { ...genesis, policy } }, model),
+    );
+    const alone = createStandAloneHome(equipment, plans ? planner() : null);
     return [[account, { ...alone, isPassive }] as const];
   });
   return { outlook, community, homes: new Map(homes) };
@@ -103,11 +112,11 @@ function replayAlone(
   const isKnown = ({ step, lines, flows }: SettledStep, i: number) =>
     step === i && lines.every(({ member }) => flows[member] !== undefined || isMinerOnly(member));
   if (steps.length === 0 || !steps.every(isKnown)) return null;
-  const { outlook, community, homes } = createHomes(run);
+  const { outlook, community, homes } = createHomes(run, steps);
   const clearings = new Map(data.clearings.map((clearing) => [clearing.step, clearing]));
   const decide = (step: number): void => {
     if (step >= steps.length) return;
-    const view = viewBefore(run.genesis, step, clearings);
+    const view = viewBefore(run.genesis, steps[step]!, clearings);
     outlook.observe(view);
     community.observe([]);
     for (const home of homes.values()) home.decide(step, view);

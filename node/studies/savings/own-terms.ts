@@ -4,7 +4,7 @@
  */
 import { netCostNanoEur } from '../../accounting/member-step.ts';
 import type { OffChain } from '../../analytics/kpi/community-step.ts';
-import type { SettledStep } from '../../analytics/kpi/settled-step.ts';
+import { policyOfStep, type SettledStep } from '../../analytics/kpi/settled-step.ts';
 import type { LoadedCommunity } from '../../community/file/plan.ts';
 import { supplierOf } from '../../community/file/suppliers.ts';
 import { poolPrices } from '../../market/sharing/terms.ts';
@@ -50,7 +50,7 @@ export function createOwnTerms(
   });
   return (settled) => {
     const { step, lines, flows, clearing } = settled;
-    const chain = poolPrices(genesis.policy.tariff, settled.prices);
+    const chain = poolPrices(policyOfStep(genesis, settled).tariff, settled.prices);
     const season = poolPrices(
       community.tariffAt(step),
       community.pricesAt(step, clearing.wholesaleMicroEurPerKwh),
