@@ -4,13 +4,8 @@ import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { accountName, isSystemAccount, SYSTEM_ACCOUNT_BASE } from '../protocol/accounts.ts';
 import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import { encode } from '../protocol/codec.ts';
-import {
-  type BranchProof,
-  type ProofSubject,
-  proveReceipt,
-  proveState,
-  proveTransaction,
-} from '../protocol/proof.ts';
+import { type BranchProof, proveReceipt, proveState, proveTransaction } from '../protocol/proof.ts';
+import type { ProofSubject } from '../protocol/proof-subjects.ts';
 import { RegulatorAction, SettlementLine, Trade } from '../protocol/receipts.ts';
 import { Account, Balance } from '../protocol/state.ts';
 import { Policy, Transaction } from '../protocol/types.ts';

@@ -1,8 +1,8 @@
 /** The certificate file of a step's auction: the certificate and the proofs that it is verified against. */
 import { checkStepCertificate, type StepCertificate, type StepEvidence } from '../market/certified-step.ts';
 import { accountFromName } from '../protocol/accounts.ts';
-import type { ProofSubject } from '../protocol/proof.ts';
 import type { ProofRules, ProvenFact, ProvenFile } from '../protocol/proof-check.ts';
+import type { ProofSubject } from '../protocol/proof-subjects.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { invalidProof, requireProof } from './verify.ts';

@@ -8,7 +8,6 @@ import { FUND, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { encode, transactionId } from './codec.ts';
 import {
   type BranchProof,
-  type ProofSubject,
   placeAt,
   proveMiner,
   proveReceipt,
@@ -17,6 +16,7 @@ import {
 } from './proof.ts';
 import { checkProofText, type ProofRules, type ProvenFile, proofBytes } from './proof-check.ts';
 import { PROOF_CHECKS, type ProofFailure, type ProofFile, proofFileToText } from './proof-file.ts';
+import type { ProofSubject } from './proof-subjects.ts';
 import { RegulatorAction, SettlementLine, Trade } from './receipts.ts';
 import { Account, Balance } from './state.ts';
 import { Miner, Policy, SignedHeader, Transaction } from './types.ts';

@@ -3,7 +3,7 @@ import { concatBytes, equalBytes, toHex } from '../util/bytes.ts';
 import { accountName, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { blockId, decode } from './codec.ts';
 import { signalOf } from './miner-signal.ts';
-import { minerGindex, type ProofSubject, placeAt, verifyBranch } from './proof.ts';
+import { minerGindex, placeAt, verifyBranch } from './proof.ts';
 import {
   type FinalityProof,
   failure,
@@ -13,6 +13,7 @@ import {
   proofFileFromText,
   proofFileToText,
 } from './proof-file.ts';
+import type { ProofSubject } from './proof-subjects.ts';
 import {
   ClearingReceipt,
   Prediction,

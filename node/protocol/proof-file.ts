@@ -3,7 +3,7 @@
  * Merkle branch per proven value. The text is canonical, so any changed byte is detected.
  */
 import { concatBytes, fromHex, toHex } from '../util/bytes.ts';
-import { PROOF_SUBJECTS, type ProofSubject } from './proof.ts';
+import { PROOF_SUBJECTS, type ProofSubject } from './proof-subjects.ts';
 
 export const PROOF_FORMAT = 'wattmesh-proof/1';
 

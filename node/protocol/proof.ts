@@ -1,6 +1,7 @@
 /** Merkle proofs from a block's contents, receipts or state to the block hash; a signed header alone verifies them. */
 import { concatGindices, digest64, type Node, Tree } from '@chainsafe/persistent-merkle-tree';
 import { equalBytes } from '../util/bytes.ts';
+import { PROOF_SUBJECTS, type ProofSubject } from './proof-subjects.ts';
 import { Receipts, type Receipts as ReceiptsValue } from './receipts.ts';
 import { State, SYSTEM_ACCOUNT_COUNT } from './state.ts';
 import {
@@ -17,29 +18,6 @@ import {
   type Transaction,
   Transactions,
 } from './types.ts';
-
-/**
- * Provable subjects. Trades (one or all of a block), clearings, settlement lines, actions, predictions, their inputs
- * and transactions belong to one block permanently. Balances (member or system), the policy in force, the member list,
- * a step book and the market scalars are proven only as of the state after that block.
- */
-export const PROOF_SUBJECTS = [
-  'trade',
-  'transaction',
-  'settlement',
-  'action',
-  'prediction',
-  'prediction-inputs',
-  'balance',
-  'system-balance',
-  'policy',
-  'trades',
-  'clearing',
-  'members',
-  'step-book',
-  'market',
-] as const;
-export type ProofSubject = (typeof PROOF_SUBJECTS)[number];
 
 /** Subjects under `receiptsRoot`. */
 export type ReceiptSubject =

@@ -29,7 +29,7 @@ import {
   summarise,
   summaryLines,
 } from '../../node/reports/chain/summary.ts';
-import type { Check, Verdict } from '../../node/reports/chain/verdict.ts';
+import { type Check, settlementCheck, type Verdict } from '../../node/reports/chain/verdict.ts';
 import { memberEnds, outcomeOf, postponedCharging, withUnusedEnergy } from '../../node/reports/outcome.ts';
 import { paymentsOfSteps, regulatorReportOf } from '../../node/reports/regulator.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
@@ -49,15 +49,6 @@ import type { Watch } from './watch.ts';
 
 /** A node that replays its chain under another policy executes it twice. */
 const REPLAY_LIMIT_MS = 600_000;
-
-/** The steps of the range that no final block has closed. */
-function unsettledSteps(data: ChainData, steps: number): number[] {
-  const closed = new Set(data.settlements.map((line) => line.step));
-  for (const { firstStep, endStep } of data.emptyRanges) {
-    for (let step = firstStep; step < endStep; step++) closed.add(step);
-  }
-  return Array.from({ length: steps }, (_, step) => step).filter((step) => !closed.has(step));
-}
 
 /** Declared hash powers and block counters, as reported by the miners. */
 async function askMiners(watch: Watch): Promise<{ powers: MinerPower[]; mined: number; stale: number }> {
@@ -129,21 +120,7 @@ export async function judge(watch: Watch, finished: Check): Promise<Summary> {
   output.line('Verifying the chain on every node ...');
   const verdict = await verifyTestnet(watch.addresses, watch.startOptions.signal);
   const data = await collect(watch, verdict);
-  const open = unsettledSteps(data ?? NO_DATA, steps);
-  const checks: Check[] = [
-    finished,
-    ...verdict.checks,
-    {
-      name: 'the final blocks settle every step',
-      ok: data !== null && open.length === 0,
-      detail:
-        data === null
-          ? 'no node returned its full chain'
-          : open.length === 0
-            ? `${steps} steps`
-            : `unsettled: ${open.join(' ')}`,
-    },
-  ];
+  const checks: Check[] = [finished, ...verdict.checks, settlementCheck(data ?? NO_DATA, steps)];
   if (testnet.manifest.nodes.some(({ roles }) => roles.includes('network-operator')))
     checks.push(feederCheck(data ?? NO_DATA, testnet.manifest));
   const homes = readHomes(testnet.dir);

@@ -1,5 +1,7 @@
 /** Results of the checks that end a testnet or simulation run. */
 
+import type { ChainData } from './collect.ts';
+
 export interface NodeVerdict {
   name: string;
   peerId: string | null;
@@ -29,4 +31,17 @@ export interface Check {
 export interface Verdict {
   nodes: NodeVerdict[];
   checks: Check[];
+}
+
+/** Checks that final blocks have settled every step of the range, or closed it as an outage. */
+export function settlementCheck(data: ChainData, steps: number): Check {
+  const name = 'the final blocks settle every step';
+  if (!data.complete) return { name, ok: false, detail: 'no node returned its full chain' };
+  const settled = new Set(data.settlements.map((line) => line.step));
+  const isEmpty = (step: number) =>
+    data.emptyRanges.some((range) => step >= range.firstStep && step < range.endStep);
+  const all = Array.from({ length: steps }, (_, step) => step);
+  const open = all.filter((step) => !settled.has(step) && !isEmpty(step));
+  const detail = open.length === 0 ? `${steps} steps` : `unsettled: ${open.join(' ')}`;
+  return { name, ok: open.length === 0, detail };
 }

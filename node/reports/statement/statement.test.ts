@@ -7,11 +7,9 @@ import { factText, provenLines } from '../../cli/commands/proof/verify.ts';
 import { genesisRootFrom, readText, writeText } from '../../cli/document-files.ts';
 import { requireProof } from '../../proofs/verify.ts';
 import { genesisToJson } from '../../protocol/genesis-file.ts';
-import { PROOF_SUBJECTS } from '../../protocol/proof.ts';
 import { proofTextOf } from '../../rpc/proof-text.ts';
 import type { ParamsInput } from '../../rpc/schema/methods.ts';
 import { findMethod } from '../../rpc/schema/methods.ts';
-import { PROOF_SUBJECTS as SCHEMA_SUBJECTS } from '../../rpc/schema/proof.ts';
 import { toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { statementHtml } from './html.ts';
@@ -112,7 +110,6 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const line = await prove({ settlement: { step: 2, member: '4' } });
       expect(line.facts[0]).toMatchObject({ subject: 'settlement', value: { step: 2, member: 4 } });
       expect(provenLines(line, 'EUR').join('\n')).toContain('settlement of step 2: p-0004');
-      expect([...SCHEMA_SUBJECTS]).toEqual([...PROOF_SUBJECTS]);
     });
 
     it('include the chain up to a tip when headers are requested', async () => {

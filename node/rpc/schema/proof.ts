@@ -2,27 +2,11 @@
 
 import * as z from 'zod';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
+import { PROOF_SUBJECTS } from '../../protocol/proof-subjects.ts';
 import { accountParam, asOf, hash, hashParam, hexBytes, uint, uint32 } from './common.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_HEADER, SAMPLE_ID, SAMPLE_PARENT } from './samples.ts';
 import { header } from './shared.ts';
 
-/** Proof subjects, in the protocol's order. */
-export const PROOF_SUBJECTS = [
-  'trade',
-  'transaction',
-  'settlement',
-  'action',
-  'prediction',
-  'prediction-inputs',
-  'balance',
-  'system-balance',
-  'policy',
-  'trades',
-  'clearing',
-  'members',
-  'step-book',
-  'market',
-] as const;
 /** Headers that a proof may carry besides its own. */
 const MAX_PROOF_HEADERS = 500;
 

@@ -2,7 +2,6 @@
 
 import { expectedMs } from '../../community/configured.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
-import type { ChainData } from '../../reports/chain/collect.ts';
 import type { Check, NodeVerdict } from '../../reports/chain/verdict.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import { WattmeshError } from '../../util/errors.ts';
@@ -123,17 +122,6 @@ export function checksOf(run: HouseholdRun, verdicts: readonly NodeVerdict[]): C
     { name: 'same state root', ok: isAgreed(verdicts, 'stateRoot'), detail: `${stateRoot}` },
     { name: 'no node bans another', ok: bans.length === 0, detail: `${bans.length} bans` },
   ];
-}
-
-/** Checks that final blocks have closed every step of the range. */
-export function settlementCheck(data: ChainData, steps: number): Check {
-  const settled = new Set(data.settlements.map((line) => line.step));
-  const isEmpty = (step: number) =>
-    data.emptyRanges.some((range) => step >= range.firstStep && step < range.endStep);
-  const all = Array.from({ length: steps }, (_, step) => step);
-  const open = all.filter((step) => !settled.has(step) && !isEmpty(step));
-  const detail = open.length === 0 ? `${steps} steps` : `unsettled: ${open.join(' ')}`;
-  return { name: 'the final blocks settle every step', ok: data.complete && open.length === 0, detail };
 }
 
 /** Throws CHECK_FAILED. */

@@ -21,7 +21,7 @@ import { auditProofs } from '../../reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../reports/chain/kpis-queries.ts';
 import type { FlowsOf } from '../../reports/chain/steps.ts';
 import { type Summary, summarise } from '../../reports/chain/summary.ts';
-import type { Check } from '../../reports/chain/verdict.ts';
+import { type Check, settlementCheck } from '../../reports/chain/verdict.ts';
 import { outcomeOf, withUnusedEnergy } from '../../reports/outcome.ts';
 import { policyWarnings } from '../../reports/policy.ts';
 import { paymentsOfSteps, regulatorReportOf } from '../../reports/regulator.ts';
@@ -36,7 +36,7 @@ import { modelsOf, withBaseline } from '../savings/chain-baseline.ts';
 import { createSavingsReporter } from '../savings/reporter.ts';
 import { savingsFiles } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
-import { checksOf, type RunLimits, settlementCheck, verdictsOf } from './checks.ts';
+import { checksOf, type RunLimits, verdictsOf } from './checks.ts';
 import { runRegulated } from './regulated-run.ts';
 import { type Community, communityOf } from './simulated-community.ts';
 

@@ -3,12 +3,12 @@ import { proofRoot } from '../../../node/cli/commands/proof/verify.ts';
 import { emptyReceipts } from '../../../node/market/context.ts';
 import {
   type BranchProof,
-  type ProofSubject,
   proveTrade,
   proveTransaction,
   subjectAt,
   verifyBranch,
 } from '../../../node/protocol/proof.ts';
+import type { ProofSubject } from '../../../node/protocol/proof-subjects.ts';
 import {
   bigintFromBytes,
   bytesFromBigint,
