@@ -1,6 +1,6 @@
 /** Converts transactions to their RPC form, and finds them on the chain. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { senderNameOf } from '../market/speaker.ts';
+import { senderNameOf } from '../market/sender-name.ts';
 import { encode, kindOf, transactionId } from '../protocol/codec.ts';
 import { Transaction, type Transaction as TransactionValue } from '../protocol/types.ts';
 import { jsonOf } from '../rpc/codec.ts';

@@ -1,5 +1,5 @@
 /** Handlers of `tx_*`. */
-import { senderNameOf } from '../market/speaker.ts';
+import { senderNameOf } from '../market/sender-name.ts';
 import { accountFromName, accountName } from '../protocol/accounts.ts';
 import { decode, transactionId } from '../protocol/codec.ts';
 import { Transaction } from '../protocol/types.ts';

@@ -6,11 +6,11 @@ import type { BlockAnnouncement } from '../protocol/announcement.ts';
 import type { Transaction } from '../protocol/types.ts';
 import type { DeepForks } from './deep-fork/downloads.ts';
 import type { Effect, Now, PersistBatch } from './events.ts';
-import { createReorgedTransactions } from './left-chain.ts';
 import type { CoreLimits } from './limits.ts';
 import type { Admission, Mempool } from './mempool.ts';
 import type { Omissions } from './omissions.ts';
 import { type Persister, persist } from './persist.ts';
+import { createReorgedTransactions } from './reorged-transactions.ts';
 import type { Transfer } from './snapshot-transfer.ts';
 import type { Sync } from './sync.ts';
 

@@ -27,10 +27,10 @@ import {
   penalise,
 } from './machine.ts';
 import { createMempool, type Mempool } from './mempool.ts';
+import type { MinerKeys } from './miner-identity.ts';
 import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mining.ts';
 import { type AuthorOmissions, createOmissions } from './omissions.ts';
 import { createProducer, type Signed } from './producer.ts';
-import type { MinerKeys } from './seat.ts';
 import { answerRequest } from './server.ts';
 import { nextPart, onSnapshotAnswer } from './snapshot-sync.ts';
 import { createTransfer } from './snapshot-transfer.ts';

@@ -16,7 +16,12 @@ import { equalBytes, toHex } from '../util/bytes.ts';
 import { PRUNE_SCAN_INTERVAL } from './block-tree.ts';
 import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from './limits.ts';
-import { type MinerIdentity, type MinerKeys, minerIdentityAfter, minerIdentityAmong } from './seat.ts';
+import {
+  type MinerIdentity,
+  type MinerKeys,
+  minerIdentityAfter,
+  minerIdentityAmong,
+} from './miner-identity.ts';
 
 /** A template with this many transactions is rebuilt half as often as an empty one, because building takes longer. */
 const REBUILD_TRANSACTIONS = 128;

@@ -59,7 +59,7 @@ export const MAX_INPUT_MS = 1000;
 export class InvariantViolation extends Error {
   constructor(message: string) {
     super(message);
-    this.name = 'BrokenPromise';
+    this.name = 'InvariantViolation';
   }
 }
 

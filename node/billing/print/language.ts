@@ -1,6 +1,6 @@
 /** The words of invoices in a member's language. */
 import type { Language } from '../../community/file/billing-schema.ts';
-import { createTranslator, type Translator } from '../../reports/speaker.ts';
+import { createTranslator, type Translator } from '../../reports/translator.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { DE } from './words-de.ts';
 import { EN, type Words } from './words-en.ts';

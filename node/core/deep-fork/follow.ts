@@ -19,7 +19,6 @@ import { ifReadable } from '../header-archive.ts';
 import { emit, type Machine } from '../machine.ts';
 import { persist } from '../persist.ts';
 import { SNAPSHOT_INTERVAL } from '../snapshots.ts';
-import type { Outcome, Source, Task } from './downloads.ts';
 import {
   type CompetingBranch,
   compare,
@@ -27,7 +26,8 @@ import {
   isCurrent,
   mayWin,
   ownJustified,
-} from './rival.ts';
+} from './competing-branch.ts';
+import type { Outcome, Source, Task } from './downloads.ts';
 import { type Branch, requestFromPeer, requestStatus, search, walk } from './search.ts';
 import { type Executed, switchBranch } from './switch.ts';
 

@@ -8,8 +8,15 @@ import { equalBytes } from '../../util/bytes.ts';
 import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
 import { ownStatus } from '../sync-messages.ts';
+import {
+  type CompetingBranch,
+  compare,
+  competingBranchFrom,
+  extend,
+  isCurrent,
+  mayWin,
+} from './competing-branch.ts';
 import type { Source, Task } from './downloads.ts';
-import { type CompetingBranch, compare, competingBranchFrom, extend, isCurrent, mayWin } from './rival.ts';
 
 /** A download takes hundreds of requests, and must survive a lossy link. */
 const ATTEMPTS = 6;

@@ -6,7 +6,7 @@ import type { AbandonedBranch, Now } from '../events.ts';
 import type { Machine } from '../machine.ts';
 import type { Mempool } from '../mempool.ts';
 import { witnessRecord } from '../persist.ts';
-import { ownJustified } from './rival.ts';
+import { ownJustified } from './competing-branch.ts';
 
 /** A block and the state after it. */
 export interface Executed {

@@ -1,6 +1,6 @@
 /** Building blocks of the page's cards. */
 import type { ReactNode } from 'react';
-import type { HomeLocale } from './voice.ts';
+import type { HomeLocale } from './locale.ts';
 
 export function Card({ title, children }: { title: string; children: ReactNode }) {
   return (

@@ -2,7 +2,7 @@
 import type { HomeDocument, HomeEnergy, HomeMonth, HomePrice } from '../../rpc/home/document.ts';
 import { bestHours, type Hours } from './best-hours.ts';
 import { Card, Row } from './card.tsx';
-import type { HomeLocale } from './voice.ts';
+import type { HomeLocale } from './locale.ts';
 
 const QUARTERS_PER_LABEL = 24;
 

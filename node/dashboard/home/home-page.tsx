@@ -4,9 +4,9 @@ import type { HomeDocument } from '../../rpc/home/document.ts';
 import { Card } from './card.tsx';
 import { post, useHome } from './client.ts';
 import { EnergyCard, HoursCard } from './energy-cards.tsx';
+import { type HomeLocale, homeLocaleOf, LANGUAGES, type Language, languageOf } from './locale.ts';
 import { LoginForm } from './login-form.tsx';
 import { InvoicesCard, OweCard, SavingCard } from './money-cards.tsx';
-import { type HomeLocale, homeLocaleOf, LANGUAGES, type Language, languageOf } from './voice.ts';
 
 const LANGUAGE_KEY = 'wattmesh-language';
 

@@ -1,7 +1,7 @@
 /** The saving, the amount owed and the invoices. */
 import type { HomeAccount, HomeMonth } from '../../rpc/home/document.ts';
 import { Card, MoneyRow } from './card.tsx';
-import type { HomeLocale } from './voice.ts';
+import type { HomeLocale } from './locale.ts';
 
 export function SavingCard({ voice, month }: { voice: HomeLocale; month: HomeMonth }) {
   const { words } = voice;

@@ -9,8 +9,8 @@ import { BlockFacts, FollowAnswer, FollowRequest } from '../../protocol/follow-w
 import type { Store } from '../../storage/interface.ts';
 import { receiptsKey } from '../../storage/layout.ts';
 import { type BlockRef, putHeader } from '../chain/archive/records.ts';
-import type { PeerRequest } from '../chain/ask-peers.ts';
 import { indexEntries } from '../chain/index/block-index.ts';
+import type { PeerRequest } from '../chain/peer-requests.ts';
 
 /** False unless the peer's answer is proven by the stored header. */
 export async function refetchFacts(

@@ -22,12 +22,12 @@ import { fromHex, toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { claimedWork } from '../../admission/roster.ts';
 import { verifyHeaders } from '../../light/verify.ts';
-import type { PeerRequest } from '../ask-peers.ts';
 import { proveAuthors } from '../author-proofs.ts';
 import { checkpointOf } from '../checkpoint/bundle.ts';
 import { joinFromCheckpoint } from '../checkpoint/join.ts';
 import { proveFinality } from '../finality-proofs.ts';
 import { TERMS } from '../index/terms.ts';
+import type { PeerRequest } from '../peer-requests.ts';
 import type { Damage } from '../stored-records.ts';
 import {
   inTurn,

@@ -8,7 +8,7 @@ import { HeadersAnswer, HeadersRequest, MAX_HEADERS } from '../../../protocol/wi
 import type { Store, StoreOp } from '../../../storage/interface.ts';
 import { headerKey } from '../../../storage/layout.ts';
 import { toHex } from '../../../util/bytes.ts';
-import type { PeerRequest } from '../ask-peers.ts';
+import type { PeerRequest } from '../peer-requests.ts';
 import type { Damage } from '../stored-records.ts';
 import { type Archive, isUnavailable } from './archive.ts';
 import { deriveSegments } from './derive.ts';

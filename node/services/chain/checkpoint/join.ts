@@ -20,8 +20,8 @@ import { concatBytes, equalBytes } from '../../../util/bytes.ts';
 import { Archive } from '../archive/archive.ts';
 import { Height, putExtent, putHeader, putSegment, roundDown, SEGMENT_LENGTH } from '../archive/records.ts';
 import { HEADER_WINDOW } from '../archive/window.ts';
-import type { PeerRequest } from '../ask-peers.ts';
 import { createChainStore } from '../chain-store.ts';
+import type { PeerRequest } from '../peer-requests.ts';
 import { Bundle, checkpointText } from './bundle.ts';
 
 interface Joiner {

@@ -8,7 +8,7 @@ import { decodeCommit, encodeCommit } from '../../../storage/commit.ts';
 import type { Store } from '../../../storage/interface.ts';
 import { snapshotKey, tipKey } from '../../../storage/layout.ts';
 import { createMemoryStore } from '../../../storage/testing/memory-store.ts';
-import type { PeerRequest } from '../ask-peers.ts';
+import type { PeerRequest } from '../peer-requests.ts';
 import { inTurn, makeLongChain, openFull, openLight, serving, syncTo } from '../testing/long-chain.ts';
 import { readAbandoned } from './records.ts';
 

@@ -10,7 +10,7 @@ import {
   writeFileAtomic,
 } from '../../../files/atomic-write.ts';
 import { type CsvCell, csvText } from '../../../files/csv-output.ts';
-import { senderNameOf } from '../../../market/speaker.ts';
+import { senderNameOf } from '../../../market/sender-name.ts';
 import { type Violation, violation } from '../../../market/violation.ts';
 import { calendarMs } from '../../../market/windows.ts';
 import { accountName, NETWORK_OPERATOR } from '../../../protocol/accounts.ts';

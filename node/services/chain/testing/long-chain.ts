@@ -18,9 +18,9 @@ import { BlocksAnswer, type Protocol } from '../../../protocol/wire.ts';
 import type { Store } from '../../../storage/interface.ts';
 import { createLightServer } from '../../light/light-server.ts';
 import { readLightChain } from '../../light/open-light-chain.ts';
-import type { PeerRequest } from '../ask-peers.ts';
 import { createCheckpointServer } from '../checkpoint/bundle.ts';
 import { type OpenChain, type ReadOptions, readChain } from '../open-chain.ts';
+import type { PeerRequest } from '../peer-requests.ts';
 import { stateAfter } from '../rebuild-state.ts';
 
 export type Opened = Omit<OpenChain, 'document'>;

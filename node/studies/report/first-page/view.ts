@@ -1,6 +1,6 @@
 /** The content of the page for neighbours as plain text in one language. */
 import type { Language } from '../../../community/file/billing-schema.ts';
-import { createTranslator } from '../../../reports/speaker.ts';
+import { createTranslator } from '../../../reports/translator.ts';
 import type {
   Equipment,
   FirstPage,
