@@ -1,5 +1,4 @@
 /** Closing a month of 200 members at 15-minute steps, PDFs included, compared with parsing its input files. */
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,12 +6,11 @@ import { ProfileReader } from '../../node/meter-exports/reader.ts';
 import { assert } from '../../node/util/errors.ts';
 import { QUARTER_MS } from '../../node/util/time.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
+import { usageOf } from './usage.ts';
 
 const MEMBERS = 200;
 const STEPS = 31 * 96;
 const TIME_ZONE = 'Europe/Vienna';
-const PRINT_USAGE =
-  "data:text/javascript,process.on('exit',()=>console.log(JSON.stringify(process.resourceUsage())))";
 
 /** Every fourth member also exports energy. */
 function download(member: number): string {
@@ -75,13 +73,9 @@ export function benchBilling(wattmesh: string): Benchmark[] {
       '--readings',
       downloads,
     ];
-    const output = execFileSync(process.execPath, ['--import', PRINT_USAGE, wattmesh, ...close], {
-      encoding: 'utf8',
-    });
+    const { seconds, peakMb } = usageOf(wattmesh, close);
     const pdfs = readdirSync(join(dir, 'billing/2025-05')).filter((name) => name.endsWith('.pdf'));
     assert(pdfs.length === MEMBERS, 'every member must get a PDF');
-    const usage = JSON.parse(output.trimEnd().split('\n').at(-1)!) as NodeJS.ResourceUsage;
-    const [seconds, peakMb] = [(usage.userCPUTime + usage.systemCPUTime) / 1e6, (usage.maxRSS * 1024) / 1e6];
     return [
       {
         name: 'billing-close',

@@ -16,7 +16,6 @@ import { benchMetering } from './metering.ts';
 import { benchDemo, benchProcessStart } from './process.ts';
 import { benchSavings } from './savings.ts';
 import { benchSimulation } from './simulation.ts';
-import { benchStudyMemory } from './study-memory.ts';
 import { benchThroughput } from './throughput.ts';
 import { benchYear } from './year.ts';
 
@@ -65,8 +64,7 @@ export async function main(options: {
   if (wanted('apply-block-known', 'apply-block-unknown')) report(...benchApplyBlock());
   report(...(await benchMetering(options.gateway, wanted)));
   report(...(await benchCatchUp(options, wanted)));
-  if (wanted('market-year')) report(benchYear(options.wattmesh));
-  if (wanted('study-memory')) report(benchStudyMemory(options.wattmesh));
+  if (wanted('market-year', 'study-memory')) report(...benchYear(options.wattmesh));
   if (wanted('billing-close', 'billing-memory')) report(...benchBilling(options.wattmesh));
   if (wanted('process-start')) report(await benchProcessStart(options.wattmesh, options.node));
   if (wanted('process-rss', 'demo-cpu')) report(...(await benchDemo(options.wattmesh)));

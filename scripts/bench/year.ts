@@ -1,10 +1,10 @@
-/** Times one year of a 100-member market, with a CPU speed baseline taken around the run. */
-import { execFileSync } from 'node:child_process';
+/** CPU time and peak memory of one year of a 100-member market. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
+import { usageOf } from './usage.ts';
 
 const STEPS = 8760;
 const CHECKS = 20_000;
@@ -21,25 +21,35 @@ function millionChecks(): number {
   return ((cpuTimeMs() - fromMs) * 1000) / CHECKS;
 }
 
-export function benchYear(wattmesh: string): Benchmark {
+function study(wattmesh: string, steps: number): { seconds: number; peakMb: number } {
   const out = mkdtempSync(join(tmpdir(), 'wattmesh-bench-year-'));
   try {
-    const before = millionChecks();
-    const fromMs = performance.now();
-    execFileSync(process.execPath, [wattmesh, ...RUN, '--steps', String(STEPS), '--out', out], {
-      stdio: 'ignore',
-    });
-    const value = (performance.now() - fromMs) / 1000;
-    // The machine may be shared, so average its speed before and after the run.
-    const yardstick = (before + millionChecks()) / 2;
-    return {
-      name: 'market-year',
-      value: round(value),
-      unit: `s for ${STEPS} steps of 100 members, without networking or proof of work`,
-      yardstick: { name: 'a million signatures checked on one core', value: round(yardstick), unit: 's' },
-      ratio: round(value / yardstick),
-    };
+    return usageOf(wattmesh, [...RUN, '--steps', String(steps), '--out', out]);
   } finally {
     rmSync(out, { recursive: true, force: true });
   }
+}
+
+export function benchYear(wattmesh: string): Benchmark[] {
+  const tenth = study(wattmesh, STEPS / 10);
+  const before = millionChecks();
+  const { seconds, peakMb } = study(wattmesh, STEPS);
+  // The machine may be shared, so average its speed before and after the run.
+  const checks = (before + millionChecks()) / 2;
+  return [
+    {
+      name: 'market-year',
+      value: round(seconds),
+      unit: `CPU s for ${STEPS} steps of 100 members, without networking or proof of work`,
+      yardstick: { name: 'a million signatures checked on one core', value: round(checks), unit: 'CPU s' },
+      ratio: round(seconds / checks),
+    },
+    {
+      name: 'study-memory',
+      value: round(peakMb),
+      unit: 'MB peak RSS of that year',
+      yardstick: { name: `${STEPS / 10} steps`, value: round(tenth.peakMb), unit: 'MB' },
+      ratio: round(peakMb / tenth.peakMb),
+    },
+  ];
 }
