@@ -66,15 +66,15 @@ describe('the data sent to a light node', () => {
   });
 
   it.each([
-    [11, 3790],
-    [30, 5766],
-    [60, 8886],
-    [110, 14_086],
+    [11, 3963],
+    [30, 5939],
+    [60, 9059],
+    [110, 14_259],
   ])(
-    'of %s members, all of them changed, is proven by %s bytes, and by 2646 when none has',
+    'of %s members, all of them changed, is proven by %s bytes, and by 2819 when none has',
     (members, bytes) => {
       const light = { nodesPerProcess: 20, prosumers: members - 10 };
-      const given = { preset: 'turin-100', protocol: 5, seed: '42', timeMs: 1e12, portBase: 1, light };
+      const given = { preset: 'turin-100', protocol: 7, seed: '42', timeMs: 1e12, portBase: 1, light };
       const genesis = buildGenesis(createManifest(given));
       const state = createGenesisState(genesis);
       const known = { members: genesis.members, root: State.fields.members.hashTreeRoot(genesis.members) };
@@ -82,11 +82,11 @@ describe('the data sent to a light node', () => {
         exportStateParts(state.tree(), SCOPE, { block: new Uint8Array(32), membersRoot });
       expect(encode(StateFacts, tell(new Uint8Array(32)))).toHaveLength(bytes);
       const short = tell(known.root);
-      expect(encode(StateFacts, short)).toHaveLength(2646);
+      expect(encode(StateFacts, short)).toHaveLength(2819);
       const stateRoot = state.root();
-      expect(readState(short, SCOPE, { version: 5, stateRoot, members: known })?.members).toBe(known);
+      expect(readState(short, SCOPE, { version: 7, stateRoot, members: known })?.members).toBe(known);
       expect(
-        readState(short, { ...SCOPE, account: 4 }, { version: 5, stateRoot, members: known }),
+        readState(short, { ...SCOPE, account: 4 }, { version: 7, stateRoot, members: known }),
       ).toBeNull();
     },
   );

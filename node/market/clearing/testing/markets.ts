@@ -31,7 +31,7 @@ export const markets = (maxRows: number): fc.Arbitrary<Market> =>
             energyWh: fc.integer({ min: 0, max: 9 }),
             limitMicroEurPerKwh: fc.integer({ min: -5, max: 6 }),
           }),
-          { maxLength: maxRows },
+          { maxLength: maxRows, size: 'max' },
         )
         .map((rows) => rows.map((row, rank) => ({ ...row, rank }))),
     }),
