@@ -95,7 +95,11 @@ function drawFounded(seed: bigint, { protocol = '7', nodes = FOUNDERS, ...option
       remedy: 'use another --protocol or another pace',
     });
   }
-  return VARIANTS[protocol](withOutages(drawVersion5(seed, { ...options, nodes })));
+  const outages = withOutages(drawVersion5(seed, { ...options, nodes }));
+  const plan = VARIANTS[protocol](outages);
+  // The end of any cut heals all links, so the cuts around an upgrade would end an outage early.
+  const isKept = (fault: Fault) => fault.kind !== 'cut' || outages.faults.includes(fault);
+  return { ...plan, faults: plan.faults.filter(isKept) };
 }
 
 function drawVersion5(seed: bigint, options: DrawOptions): Plan {

@@ -65,6 +65,8 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
   const checkedBlocks = new Map<string, CheckedBlock>();
   /** The same entries, for blocks without a checked child. */
   const tips = new Map<string, CheckedBlock>();
+  /** Of every block, as a node that returns from a long outage follows and extends blocks that are no longer kept. */
+  const links = new Map<string, Link>();
   let count = 0;
 
   const genesis = ({ document }: World, idHex: string): CheckedBlock => ({
@@ -92,9 +94,9 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
   return {
     coverage,
     blocks: () => count,
-    standing: (idHex) => checkedBlocks.get(idHex)?.link.standing ?? null,
+    standing: (idHex) => links.get(idHex)?.standing ?? null,
     justified(idHex) {
-      const link = checkedBlocks.get(idHex)?.link;
+      const link = links.get(idHex);
       if (link === undefined) return null;
       let at = link;
       while (at.height > link.standing.justified) at = at.parent!;
@@ -107,12 +109,18 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
       if (!checkedBlocks.has(parent!.idHex) && parent!.height === 0)
         checkedBlocks.set(parent!.idHex, genesis(machine.world, parent!.idHex));
       const before = checkedBlocks.get(parent!.idHex) ?? tips.get(parent!.idHex);
-      if (before === undefined) return;
+      if (before === undefined) {
+        const link = links.get(parent!.idHex);
+        if (link !== undefined && !links.has(node.idHex))
+          links.set(node.idHex, linkOf(machine, { ...connected, before: { link }, coverage }, report));
+        return;
+      }
       count++;
       const given = { ...connected, before, coverage };
       if (upgrade !== null) checkActivation(machine, given, upgrade, report);
       const next = checkBlock(machine, given, report);
       checkedBlocks.set(node.idHex, next);
+      links.set(node.idHex, next.link);
       tips.set(node.idHex, next).delete(parent!.idHex);
       if (checkedBlocks.size > KEPT) checkedBlocks.delete(checkedBlocks.keys().next().value!);
     },
@@ -159,7 +167,7 @@ function checkBilling(
 /** Tracks the miner set from transactions and state, whereas the node tracks it from headers. */
 function linkOf(
   machine: Machine,
-  { before, node, block, execution, coverage }: BlockToCheck,
+  { before, node, block, execution, coverage }: Omit<BlockToCheck, 'before'> & { before: { link: Link } },
   report: Checkers['report'],
 ): Link {
   const { height, author, conflicts } = node.signed.header.body;
