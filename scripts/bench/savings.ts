@@ -4,10 +4,12 @@ import { createGenesisState } from '../../node/consensus/genesis.ts';
 import { installHasher } from '../../node/crypto/hasher.ts';
 import { ASK, BID } from '../../node/market/clearing/interface.ts';
 import { sharingCostNanoEur, tradeCostNanoEur } from '../../node/market/sharing/savings.ts';
-import { readingWindow, stepsPerDay } from '../../node/market/windows.ts';
+import { stepsPerDay } from '../../node/market/windows.ts';
 import { collectFrom } from '../../node/reports/chain/collect.ts';
 import { pricedSteps } from '../../node/reports/chain/kpis.ts';
+import { createObjectiveRegulator } from '../../node/services/policy/objective-regulator.ts';
 import { createHouseholdRun } from '../../node/simulation/engine/household-run.ts';
+import { runRegulated } from '../../node/studies/community/regulated-run.ts';
 import { floorHashesPerSecond, homesOf } from '../../node/studies/community/run.ts';
 import { communityOf } from '../../node/studies/community/simulated-community.ts';
 import { genesisUnder, knowledgeOf, pricingOf, studyCommunity } from '../../node/studies/market/community.ts';
@@ -19,7 +21,7 @@ import { createTally, sumBy, type Tally } from './savings-tally.ts';
 
 const DAYS = 30;
 
-/** The community, network and seeds of `simulate run`. */
+/** The community, network, regulator and seeds of `simulate run`. */
 async function fullDay(name: string, seed: string): Promise<Tally> {
   const community = communityOf(name, seed);
   const { preset, document, nodes } = community;
@@ -32,11 +34,11 @@ async function fullDay(name: string, seed: string): Promise<Tally> {
     hashesPerSecond,
   });
   const steps = stepsPerDay(genesis);
-  const core = () => run.simulation.machines[0]!.core!;
-  do await run.simulation.run(genesis.params.spacingMs);
-  while (core().clockMs() < readingWindow(genesis, steps + 1).untilMs);
+  const { result } = await runRegulated(run, community, { steps, signal: new AbortController().signal });
+  assert(result.ok, `${name}, seed ${seed}: ${result.detail}`);
+  const height = run.simulation.machines[0]!.core!.chain.tip().height;
   const { name: url, call } = run.nodes[0]!;
-  const data = await collectFrom({ url, call }, { height: core().chain.tip().height, steps });
+  const data = await collectFrom({ url, call }, { height, steps });
   const settled = pricedSteps(data, homesOf(run, community, data, {}));
   assert(settled.length === steps, `${name}, seed ${seed}: only ${settled.length} steps were settled`);
   const tally = createTally(genesis.members.length);
@@ -55,6 +57,7 @@ async function marketDays(preset: string, seed: string, days: number): Promise<T
     ...knowledge,
     genesis,
     pricing: pricingOf(community, null),
+    regulator: createObjectiveRegulator(genesis),
     replay: false,
     onStep: tally.add,
   });
