@@ -113,6 +113,8 @@ class InOrder extends BaseSequencer {
 
 /** These timeouts only end a test that hangs. */
 const PATIENT = { testTimeout: 600_000, hookTimeout: 600_000 };
+/** Beside a testnet, a low-priority test may get a twentieth of a core. */
+const LOW_PRIORITY = { testTimeout: 2_400_000, hookTimeout: 2_400_000 };
 
 /**
  * Files share their modules, because loading them anew took a fifth of the time. The V8 flags save CPU time in garbage
@@ -139,8 +141,8 @@ const PROJECTS = [
     ...SHARED_MODULES,
   },
   { name: 'unit-apart', include: APART, sequence: { groupOrder: 1 } },
-  { name: 'slow', include: SLOW, exclude: SLOW_APART, ...SHARED_MODULES, ...PATIENT },
-  { name: 'slow-apart', include: SLOW_APART, ...PATIENT },
+  { name: 'slow', include: SLOW, exclude: SLOW_APART, ...SHARED_MODULES, ...LOW_PRIORITY },
+  { name: 'slow-apart', include: SLOW_APART, ...LOW_PRIORITY },
   {
     name: 'processes',
     include: PROCESSES,
