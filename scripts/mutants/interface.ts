@@ -7,7 +7,7 @@ export type MutantClass = 'consensus' | 'market' | 'storage' | 'sync';
 export interface Mutant {
   readonly name: string;
   readonly class: MutantClass;
-  /** Protocol of the chains it is tested on; default '5'. */
+  /** Kind of plan it is tested on; default '5', which runs no rule of a later version. */
   readonly protocol?: Protocol;
   /** Path from the root of the project. */
   readonly file: string;

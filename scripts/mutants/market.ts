@@ -195,6 +195,7 @@ const PREDICTION: readonly Entry[] = [
   },
   {
     name: 'prediction-counts-options',
+    protocol: '7',
     file: 'node/market/prediction/book.ts',
     find: 'Math.floor(optionalWh / OPTION_DIVISOR)',
     replace: 'optionalWh',
@@ -202,6 +203,7 @@ const PREDICTION: readonly Entry[] = [
   },
   {
     name: 'prediction-learns-without-purchases',
+    protocol: '7',
     file: 'node/market/prediction/predict.ts',
     find: 'askedMicroEurPerKwh > 0 && !isStandIn',
     replace: 'askedMicroEurPerKwh > 0',
@@ -209,6 +211,7 @@ const PREDICTION: readonly Entry[] = [
   },
   {
     name: 'prediction-sun-at-greenwich',
+    protocol: '7',
     file: 'node/market/prediction/homes.ts',
     find: '- HALF_TURN + longitude',
     replace: '- HALF_TURN',
@@ -216,6 +219,7 @@ const PREDICTION: readonly Entry[] = [
   },
   {
     name: 'trial-auction-at-another-price',
+    protocol: '7',
     file: 'node/market/step-auction.ts',
     find: 'last.given.wholesaleMicroEurPerKwh === wholesaleMicroEurPerKwh &&',
     replace: '',
