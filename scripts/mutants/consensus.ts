@@ -107,7 +107,7 @@ const CHOICE: readonly Entry[] = [
     file: 'node/core/block-tree.ts',
     find: 'const kept = lastKeptHeight(tree, Math.max(oldest, Math.min(final.height, tipHeight - RECENT_STATES)));',
     replace: 'const kept = lastKeptHeight(tree, tipHeight - 4);',
-    why: 'a deep reorganisation finds no state to begin at',
+    why: 'a reorganisation of a few blocks needs a download and a restart',
   },
   {
     name: 'any-body-accepted',

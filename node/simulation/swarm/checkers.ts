@@ -30,6 +30,8 @@ interface Watch {
   readonly finalOf: Map<number, HeaderNode>;
   /** Height that each node considered final, whether persisted or not. */
   readonly heldFinal: Map<number, number>;
+  /** Height from which each node must be able to reorganise in memory; it only rises between restarts. */
+  readonly forkFloors: Map<number, number>;
   /** Own blocks of honest miners by author and parent. */
   readonly signed: Map<string, string>;
   /** Each node's last acknowledged commit, and the work of its branch; null if the branch was already pruned. */
@@ -58,6 +60,7 @@ export function createCheckers(
     finals: new Map(),
     finalOf: new Map(),
     heldFinal: new Map(),
+    forkFloors: new Map(),
     signed: new Map(),
     synced: new Map(),
     publishedMs: new Map(),
@@ -98,6 +101,7 @@ export function createCheckers(
         checkStanding(watch, machine, ledger);
         checkFinal(watch, machine);
         checkTip(watch, machine, notice);
+        checkReorgDepth(watch, machine);
       },
       onPersisted(machine, batch) {
         const work = machine.core!.chain.node(toHex(batch.commit.tipId))?.work ?? null;
@@ -115,6 +119,7 @@ export function createCheckers(
       },
       onBoot(machine, loaded) {
         watch.sequences.set(machine.index, loaded.sequence);
+        watch.forkFloors.set(machine.index, machine.core!.chain.lowestFork());
         if (machine.core!.chain.archivedHeight() > 0) ledger.coverage['restarts-from-archive']++;
         checkDurable(watch, machine, loaded);
         checkRestartGuarantees(watch, machine, ledger);
@@ -207,6 +212,25 @@ function checkTip(watch: Watch, machine: Machine, notice: Extract<Notice, { type
   if (holdsHigher) return;
   const detail = `left work ${left.work} for ${tip.work}, justified up to ${before}`;
   watch.report('fork-choice', machine, detail);
+}
+
+/**
+ * Pruning keeps what a reorganisation in memory needs, down to the final block or the depth limit. Liveness does not
+ * show a breach, because the node then follows the branch as a deep fork.
+ */
+function checkReorgDepth(watch: Watch, machine: Machine): void {
+  const { chain } = machine.core!;
+  const { reorgDepth } = { ...DEFAULT_LIMITS, ...machine.world.limits };
+  const floor = Math.max(
+    watch.forkFloors.get(machine.index) ?? 0,
+    chain.final().height,
+    chain.tip().height - reorgDepth,
+    chain.archivedHeight(),
+  );
+  watch.forkFloors.set(machine.index, floor);
+  if (chain.lowestFork() > floor) {
+    watch.report('reorg-depth', machine, `can reorganise from ${chain.lowestFork()}, must from ${floor}`);
+  }
 }
 
 /** A miner's block is on disk before it is published, and is its author's only block on that parent. */
