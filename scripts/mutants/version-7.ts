@@ -60,6 +60,7 @@ const ENTRIES: readonly Omit<Mutant, 'class'>[] = [
   },
   {
     name: 'system-totals-never-offset',
+    protocol: 'large-postings',
     file: 'node/market/ledger.ts',
     find: 'if (rulesOfState(state).offsetsSystemTotals) ',
     replace: 'if (false) ',

@@ -1,8 +1,9 @@
 /** Market rules of a simulated community, drawn from its seed. */
+import { currencyScale } from '../../protocol/currency-scale.ts';
 import { findPreset } from '../../protocol/presets/presets.ts';
 import type { Params, Policy } from '../../protocol/types.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
-import { withRandomLocalTerms, withRandomPricing, withSwingingPrices } from './local-terms.ts';
+import { LARGEST_SCALE, withRandomLocalTerms, withRandomPricing, withSwingingPrices } from './local-terms.ts';
 import { withRandomSharing } from './sharing-terms.ts';
 
 /** Market settings derived from a community's seed. */
@@ -29,10 +30,13 @@ export interface RulesOptions {
   upgrades?: boolean;
   /** From this step on, the regulator schedules version 7. */
   scheduleAtStep?: number | null;
+  /** Version 7 only: the currency is small, and the regulator books the largest amounts that it allows. */
+  largePostings?: boolean;
 }
 
 /** Version 6 draws from its own random stream, so version 5 communities keep their traces. */
-export function rulesOf({ seed, members, params, version = 5, upgrades }: RulesOptions): Rules {
+export function rulesOf(options: RulesOptions): Rules {
+  const { seed, members, params, version = 5, upgrades, largePostings = false } = options;
   if (params === undefined) return PLAIN;
   const rules = drawRules(seed, params);
   if (version === 5 && !upgrades) return rules;
@@ -45,16 +49,19 @@ export function rulesOf({ seed, members, params, version = 5, upgrades }: RulesO
     const local = withRandomLocalTerms(localRng, shared, PRESET.params.calendarStartMs);
     return version === 7 ? withRandomPricing(localRng, withSwingingPrices(localRng, local)) : local;
   };
+  const stepNominalMs = PRESET.params.stepNominalMs * [1, 6, 12][rng.below(3)]!;
+  let terms = version === 5 ? policy : withTerms();
+  while (largePostings && version === 7 && currencyScale(terms.tariff) < LARGEST_SCALE) terms = withTerms();
   return {
     ...rules,
     // Low tiers, short days and a short true-up period let a brief run reach penalties, refunds and long outages.
     params: {
       ...rules.params,
-      stepNominalMs: PRESET.params.stepNominalMs * [1, 6, 12][rng.below(3)]!,
+      stepNominalMs,
       trueUpMs: 2 * (params.stepMs ?? PRESET.params.stepMs),
     },
-    policy: version === 5 ? policy : withTerms(),
-    isRegulated: rules.isRegulated || rng.below(2) === 0,
+    policy: terms,
+    isRegulated: largePostings || rules.isRegulated || rng.below(2) === 0,
     outageOneIn: 12 * members,
   };
 }

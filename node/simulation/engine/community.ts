@@ -81,7 +81,7 @@ export function createSimCommunity(
   const agents = members.map((_, i) => createSimMember(i, { rng: rngOf(`member ${i}`), root }));
   const decreeRng = rngOf('version 7');
   const offices = createOffices({ genesis, seed, hasFeeder: rules.hasFeeder });
-  const membership = createMembershipTraffic(rngOf('membership'), { regulator, members }, sign);
+  const membership = createMembershipTraffic(rngOf('membership'), { regulator, members }, sign, given);
   const newcomers = Array.from({ length: rules.isRegulated ? NEWCOMERS : 0 }, (_, i) => {
     const pair = pairOf(given.members + i);
     return { ...pair, agent: createNewcomer(household(pair, i), { rng: rngOf(`newcomer ${i}`), root }) };

@@ -31,11 +31,14 @@ export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number):
   return { ...policy, tariff: { ...policy.tariff, bands, local } };
 }
 
+/** Units per EUR of the smallest currency that is drawn. */
+export const LARGEST_SCALE = 400;
+
 /** Adds the pricing terms of version 7 to most tariffs that have local terms. The index includes the exchange rate. */
 export function withRandomPricing(rng: Rng, policy: Policy): Policy {
   const { local } = policy.tariff;
   if (local === undefined || rng.below(12) === 0) return policy;
-  const currencyScale = [1, 1, 25, 400][rng.below(4)]!;
+  const currencyScale = [1, 1, 25, LARGEST_SCALE][rng.below(4)]!;
   const priced = {
     ...local,
     buyIndexBps: local.buyIndexBps * currencyScale,

@@ -3,9 +3,11 @@ import type { Core } from '../../core/node.ts';
 import { openSteps } from '../../market/windows.ts';
 import { AGGREGATOR, FUND } from '../../protocol/accounts.ts';
 import { createBody, kindOf } from '../../protocol/codec.ts';
+import { currencyScale } from '../../protocol/currency-scale.ts';
 import { isDecree } from '../../protocol/kinds.ts';
-import { type Amendment, NEVER, type Posting } from '../../protocol/membership.ts';
+import { type Amendment, NEVER, POSTING_KINDS, type Posting } from '../../protocol/membership.ts';
 import type { Signer } from '../../protocol/signing.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
 import type { Transaction, TransactionBody } from '../../protocol/types.ts';
 import { rulesOfState } from '../../protocol/versions.ts';
 import type { Rng } from '../../util/rng.ts';
@@ -95,11 +97,33 @@ export function randomMembershipBody(rng: Rng, view: MembershipView, isShortRun 
   }
 }
 
+/** A member's totals are never offset and must fit 64 bits, so large postings end at a quarter of that. */
+const MAX_MEMBER_TOTAL_NANO_EUR = 2n ** 62n;
+
+/** A payment and a payout of the largest amount: totals grow, balances stay. Null if the member drawn has had enough. */
+function largePostingsBody(rng: Rng, state: StateStore, view: MembershipView): TransactionBody | null {
+  const account = rng.below(view.members.length);
+  if (state.account(account).creditNanoEur >= MAX_MEMBER_TOTAL_NANO_EUR) return null;
+  const entries = (['payment', 'payout'] as const).map((kind) => ({
+    kind: POSTING_KINDS.indexOf(kind),
+    account,
+    amountNanoEur: 10n ** 15n * BigInt(currencyScale(state.policy().tariff)),
+    reference: BigInt(1 + rng.below(2 ** 30)),
+    fromStep: 0,
+    untilStep: 0,
+    importWh: 0,
+    exportWh: 0,
+  }));
+  const slot = { step: view.step, account: 0, sequence: view.adminSequence };
+  return createBody({ kind: 'post', ...slot, payload: { entries } });
+}
+
 /** Membership traffic for a simulated network, whose members keep their meter keys. */
 export function createMembershipTraffic(
   rng: Rng,
   keys: { regulator: Signer; members: readonly { account: Signer }[] },
   sign: (body: TransactionBody, signer: Signer) => Transaction,
+  { largePostings = false }: { largePostings?: boolean },
 ) {
   return (core: Core): Transaction[] => {
     const { state } = core.chain.execution(core.chain.tip());
@@ -107,7 +131,8 @@ export function createMembershipTraffic(
     const step = openSteps(core.chain.rules.genesis, core.clockMs()).first;
     const members = keys.members.map(() => ({ meterKey: new Uint8Array(32) }));
     const view = { ...state.market(), step, members, registrations: state.registrations() };
-    const body = { ...randomMembershipBody(rng, view), step };
+    const large = largePostings && rng.below(2) === 0 ? largePostingsBody(rng, state, view) : null;
+    const body = large ?? { ...randomMembershipBody(rng, view), step };
     const signer = isDecree(kindOf(body)) ? keys.regulator : keys.members[body.account]?.account;
     return signer === undefined ? [] : [sign(body, signer)];
   };

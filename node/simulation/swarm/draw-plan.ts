@@ -67,6 +67,7 @@ const VARIANTS = {
   upgrade: withUpgrade,
   '6-to-7': (plan) => withScheduledUpgrade({ ...plan, protocol: 6 }),
   '5-to-7': (plan) => withScheduledUpgrade(withUpgrade(plan)),
+  'large-postings': (plan) => ({ ...plan, protocol: 7, largePostings: true }),
 } satisfies Record<string, (plan: Plan) => Plan>;
 export type Protocol = keyof typeof VARIANTS | 'miner-changes';
 

@@ -97,6 +97,8 @@ export const Plan = z.strictObject({
   /** From this step on, the regulator schedules version 7. */
   scheduleAtStep: z.int().min(0).nullable().default(null),
   minerChanges: MinerChanges.nullable().default(null),
+  /** On a version 7 genesis: a small currency, and postings so large that the system accounts' totals are offset. */
+  largePostings: z.boolean().optional(),
   /** Seeds the draws made during the run: delays, block times and members' demand. */
   seed: z.string().regex(/^\d{1,20}$/),
   spacingMs: z.int().min(1000).max(30_000),

@@ -102,6 +102,7 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
     version: plan.protocol,
     upgrades: plan.upgrade !== null,
     scheduleAtStep: plan.scheduleAtStep,
+    largePostings: plan.largePostings ?? false,
     signerFromSeed: plan.realKeys ? signerFromSeed : simulatedSigner,
   });
   if (plan.realKeys) sodium ??= loadVerifier().verifier;
