@@ -114,7 +114,7 @@ function archive(folder: string, testnetDir: string, checkout: string): Uint8Arr
     if (!isKept(name) || !statSync(join(folder, name)).isFile()) continue;
     const stored = readFileSync(join(folder, name));
     const content = name.endsWith('.json')
-      ? Buffer.from(stored.toString().replaceAll(testnetDir, 'net'))
+      ? Buffer.from(stored.toString().replaceAll(testnetDir, 'net').replaceAll(`${folder}/`, ''))
       : stored;
     for (const path of [folder, testnetDir, checkout])
       ok(!content.includes(path), `${name} contains ${path}`);
