@@ -47,6 +47,8 @@ export interface VersionRules {
   readonly sparesBreaches: boolean;
   /** A system account's credit and debit are offset against each other before they can reach their limits. */
   readonly offsetsSystemTotals: boolean;
+  /** A batch of postings is refused if it could bring either side's totals near their limits. */
+  readonly boundsPostedTotals: boolean;
 }
 
 const VERSION_5: VersionRules = {
@@ -68,6 +70,7 @@ const VERSION_5: VersionRules = {
   predictsFromMarket: false,
   sparesBreaches: false,
   offsetsSystemTotals: false,
+  boundsPostedTotals: false,
 };
 
 const VERSION_6: VersionRules = {
@@ -89,6 +92,7 @@ const VERSION_6: VersionRules = {
   predictsFromMarket: false,
   sparesBreaches: false,
   offsetsSystemTotals: false,
+  boundsPostedTotals: false,
 };
 
 const VERSION_7: VersionRules = {
@@ -101,6 +105,7 @@ const VERSION_7: VersionRules = {
   predictsFromMarket: true,
   sparesBreaches: true,
   offsetsSystemTotals: true,
+  boundsPostedTotals: true,
 };
 
 const VERSIONS: Readonly<Record<number, VersionRules>> = { 5: VERSION_5, 6: VERSION_6, 7: VERSION_7 };

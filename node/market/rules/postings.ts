@@ -10,6 +10,7 @@ import {
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { currencyScale } from '../../protocol/currency-scale.ts';
 import { MAX_REFERENCES, POSTING_KINDS, type Posting } from '../../protocol/membership.ts';
+import { rulesOfState } from '../../protocol/versions.ts';
 import { addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
 import { MAX_POLICY_NANO_EUR, POSTING_FLOWS } from '../postings.ts';
@@ -21,6 +22,8 @@ import type { Rule } from './shared.ts';
 const MAX_POSTING_NANO_EUR = 10n ** 15n;
 /** Keeps the 64-bit credit and debit totals far from overflow. */
 const MAX_TURNOVER_NANO_EUR = 2n ** 62n;
+/** Postings leave half of the 64-bit range to the market. */
+const MAX_POSTED_TURNOVER_NANO_EUR = 2n ** 63n;
 /** Leaves room for the actions of the block's other transactions. */
 const MAX_ACTIONS_WITH_POSTINGS = 4096;
 
@@ -65,6 +68,20 @@ function checkPosting(context: BlockContext, posting: Posting): Violation | null
     : null;
 }
 
+/** Returns a check that also sums the amounts it has seen, whatever their accounts. */
+function createTurnoverCheck({ state, ledger }: BlockContext): (posting: Posting) => Violation | null {
+  if (!rulesOfState(state).boundsPostedTotals) return () => null;
+  let batchNanoEur = 0n;
+  return (posting) => {
+    batchNanoEur += posting.amountNanoEur;
+    const full = [posting.account, flowOf(posting).counterparty].find(
+      (side) => ledger.turnoverNanoEur(side) + batchNanoEur > MAX_POSTED_TURNOVER_NANO_EUR,
+    );
+    if (full === undefined) return null;
+    return violation('POSTING_RANGE', `the batch would exceed the turnover limit of ${accountName(full)}`);
+  };
+}
+
 /** Returns a check that also remembers the entries it has seen. */
 function createDuplicateCheck({ state }: BlockContext): (posting: Posting) => Violation | null {
   const { references, policyNextStep } = state.postings();
@@ -95,9 +112,10 @@ export const postRule: Rule = decreeRule({
     if (context.receipts.actions.length + entries.length > MAX_ACTIONS_WITH_POSTINGS) {
       return violation('ADMIN_FULL', 'the block has no room for these postings');
     }
+    const checkTurnover = createTurnoverCheck(context);
     const checkDuplicate = createDuplicateCheck(context);
     for (const [index, posting] of entries.entries()) {
-      const refused = checkPosting(context, posting) ?? checkDuplicate(posting);
+      const refused = checkPosting(context, posting) ?? checkTurnover(posting) ?? checkDuplicate(posting);
       if (refused === null) continue;
       return violation(
         refused.code,

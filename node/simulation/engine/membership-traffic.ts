@@ -97,13 +97,9 @@ export function randomMembershipBody(rng: Rng, view: MembershipView, isShortRun 
   }
 }
 
-/** A member's totals are never offset and must fit 64 bits, so large postings end at a quarter of that. */
-const MAX_MEMBER_TOTAL_NANO_EUR = 2n ** 62n;
-
-/** A payment and a payout of the largest amount: totals grow, balances stay. Null if the member drawn has had enough. */
-function largePostingsBody(rng: Rng, state: StateStore, view: MembershipView): TransactionBody | null {
+/** A payment and a payout of the largest amount: totals grow, balances stay. */
+function largePostingsBody(rng: Rng, state: StateStore, view: MembershipView): TransactionBody {
   const account = rng.below(view.members.length);
-  if (state.account(account).creditNanoEur >= MAX_MEMBER_TOTAL_NANO_EUR) return null;
   const entries = (['payment', 'payout'] as const).map((kind) => ({
     kind: POSTING_KINDS.indexOf(kind),
     account,

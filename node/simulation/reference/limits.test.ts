@@ -53,14 +53,23 @@ function extremeGenesis(price: number, connectionW = 41_666_666): Genesis {
 /** Runs node and reference side by side from a state that is not the genesis's. */
 function createPair(
   genesis: Genesis,
-  start: { substitutedWh?: number; usageWh?: number; adminSequence?: number; systemTotal?: bigint },
+  start: {
+    substitutedWh?: number;
+    usageWh?: number;
+    adminSequence?: number;
+    systemTotal?: bigint;
+    memberTotal?: bigint;
+  },
 ) {
-  const { substitutedWh = 0, usageWh = 0, adminSequence = 0, systemTotal = 0n } = start;
+  const { substitutedWh = 0, usageWh = 0, adminSequence = 0, systemTotal = 0n, memberTotal = 0n } = start;
+  const totals = { creditNanoEur: memberTotal, debitNanoEur: memberTotal };
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: testVerifier };
   const usage = Array.from({ length: 96 * genesis.members.length }, () => usageWh);
   let node = createTestState(genesis, { substitutedWh });
   for (const [slot, wh] of usage.entries()) node.setUsageWh(slot, wh);
   node.setMarket({ adminSequence });
+  for (const member of genesis.members.keys())
+    node.setAccount(member, { ...node.account(member), ...totals });
   const first = referenceGenesis(genesis);
   const systemBalances = first.systemBalances.map(({ creditNanoEur, debitNanoEur }) => ({
     creditNanoEur: creditNanoEur + systemTotal,
@@ -71,7 +80,11 @@ function createPair(
     ...first,
     systemBalances,
     adminSequence,
-    accounts: first.accounts.map((account) => ({ ...account, substitutedWh: BigInt(substitutedWh) })),
+    accounts: first.accounts.map((account) => ({
+      ...account,
+      ...totals,
+      substitutedWh: BigInt(substitutedWh),
+    })),
     usageWh: usage.map(BigInt),
   };
   return {
@@ -333,4 +346,21 @@ it.each([
   const pair = createPair(genesis, { systemTotal });
   pair.block(genesis.timeMs);
   expect(pair.treasury()).toEqual({ creditNanoEur: left, debitNanoEur: left + 5n });
+});
+
+it.each([
+  [7, 6n, [null, []]],
+  [7, 7n, ['POSTING_RANGE', ['POSTING_RANGE']]],
+  [6, 7n, [null, []]],
+])('version %i: a member 10 below a turnover of 2^63 pays 4 and %s', (version, second, refusal) => {
+  const genesis = { ...createTestGenesis({ members: 2 }), version };
+  const pair = createPair(genesis, { memberTotal: 2n ** 62n - 5n });
+  const payment = { kind: 0, account: 1, fromStep: 0, untilStep: 0, importWh: 0, exportWh: 0 };
+  const entries = [4n, second].map((amountNanoEur) => ({
+    ...payment,
+    amountNanoEur,
+    reference: amountNanoEur,
+  }));
+  const body = createBody({ kind: 'post', step: 0, account: 0, sequence: 0, payload: { entries } });
+  expect(pair.refusal(genesis.timeMs, body)).toEqual(refusal);
 });

@@ -6,7 +6,7 @@ import { TransactionBody } from '../../protocol/types.ts';
 import { scaleOf } from './local-terms.ts';
 import { balanceNanoEur, pay, purseOf } from './money.ts';
 import { least } from './numbers.ts';
-import { type Progress, type ReferenceState, withAction, withExtension } from './state.ts';
+import { type Progress, type ReferenceState, versionOfState, withAction, withExtension } from './state.ts';
 import type { Check } from './timing.ts';
 
 const DEPOSIT = 2;
@@ -27,14 +27,18 @@ function entryChecks(state: ReferenceState, entry: Posting, earlier: readonly Po
   const accounts = [...state.members.keys(), ...(kind < DEPOSIT ? [AGGREGATOR, NETWORK_OPERATOR] : [])];
   const most = BigInt(scaleOf(state.policy.tariff)) * 10n ** (byPolicy ? 10n : 15n);
   const other = purseOf(state, OTHER_SIDE[kind]!);
+  const batch = earlier.reduce((sum, one) => sum + one.amountNanoEur, amountNanoEur);
+  const isAllowed = kind === DEPOSIT ? account === FUND : accounts.includes(account);
+  const sides = isAllowed && versionOfState(state) >= 7 ? [other, purseOf(state, account)] : [];
   const isRepeated = byPolicy
     ? fromStep < policyNextStep || earlier.some((one) => one.kind === kind && one.account === account)
     : references.includes(reference) || earlier.some((one) => one.reference === reference);
   return [
-    ['TX_UNKNOWN_ACCOUNT', kind === DEPOSIT ? account !== FUND : !accounts.includes(account)],
+    ['TX_UNKNOWN_ACCOUNT', !isAllowed],
     ['POSTING_RANGE', amountNanoEur < 1n || amountNanoEur > most],
     ['POSTING_RANGE', byPolicy ? reference > 0n : reference === 0n],
     ['POSTING_RANGE', other.creditNanoEur + other.debitNanoEur > 2n ** 62n],
+    ['POSTING_RANGE', sides.some((side) => side.creditNanoEur + side.debitNanoEur + batch > 2n ** 63n)],
     ['POSTING_PERIOD', fromStep > untilStep || untilStep > state.nextToSettle],
     ['POSTING_PERIOD', kind > DEPOSIT && fromStep === untilStep],
     ['POSTING_DUPLICATE', isRepeated],

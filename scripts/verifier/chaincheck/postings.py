@@ -6,9 +6,10 @@ from .decrees import start_decree
 from .errors import require
 from .ledger import Ledger, Run
 from .local_terms import scale_of
-from .schema import AGGREGATOR, FUND, OPERATOR, TREASURY, TransactionBody
+from .schema import AGGREGATOR, FUND, INCENTIVE_VERSION, OPERATOR, TREASURY, TransactionBody
 from .schema_receipts import PostingReceipt
 from .schema_state import MAX_REFERENCES
+from .versions import state_version
 
 PAYMENT, PAYOUT, DEPOSIT, CREDIT, DEBIT, REWARD, PENALTY = range(7)
 COUNTERPARTS = (TREASURY, TREASURY, TREASURY, AGGREGATOR, AGGREGATOR, FUND, FUND)
@@ -31,6 +32,10 @@ def check_entry(ledger: Ledger, entry: Value, earlier: tuple[Value, ...]) -> Non
     require(0 < entry.amountNanoEur <= most, "POSTING_RANGE", "amount")
     require((entry.reference == 0) == is_policy, "POSTING_RANGE", "reference")
     require(other.creditNanoEur + other.debitNanoEur <= 2**62, "POSTING_RANGE", "turnover of the other side")
+    if state_version(ledger.extension) >= INCENTIVE_VERSION:
+        batch = entry.amountNanoEur + sum(e.amountNanoEur for e in earlier)
+        for side in (other, ledger.of(account)):
+            require(side.creditNanoEur + side.debitNanoEur + batch <= 2**63, "POSTING_RANGE", "turnover with the batch")
     is_settled = entry.fromStep + (kind >= CREDIT) <= entry.untilStep <= ledger.market.nextToSettle
     require(is_settled, "POSTING_PERIOD", f"steps {entry.fromStep} to {entry.untilStep}")
     if is_policy:

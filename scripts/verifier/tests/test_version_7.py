@@ -5,7 +5,8 @@ from chaincheck.errors import Broken
 from chaincheck.genesis import check_genesis, genesis_block
 from chaincheck.incentives import apply_announce
 from chaincheck.ledger import Ledger, Run
-from chaincheck.schema import KINDS, AnnouncedStep, Genesis, Header, TransactionBody
+from chaincheck.postings import check_entry
+from chaincheck.schema import KINDS, AnnouncedStep, Genesis, Header, Posting, TransactionBody
 from chaincheck.schema_receipts import Receipts, SettledIncentives
 from chaincheck.schema_state import Balance, StateExtension
 
@@ -45,6 +46,14 @@ class Rules(unittest.TestCase):
         ledger.systemBalances[1] = kept = Balance(creditNanoEur=2**61, debitNanoEur=2**60 - 1)
         ledger.offset_system_totals()
         self.assertEqual(ledger.systemBalances[:2], [Balance(creditNanoEur=5), kept])
+
+    def test_postings_keep_a_members_totals_in_range(self) -> None:
+        ledger = Ledger(GENESIS)
+        ledger.accounts[0] = ledger.accounts[0].replace(creditNanoEur=2**62, debitNanoEur=2**62 - 10)
+        earlier = (Posting(amountNanoEur=4, reference=1),)
+        check_entry(ledger, Posting(amountNanoEur=6, reference=2), earlier)
+        with self.assertRaisesRegex(Broken, "POSTING_RANGE"):
+            check_entry(ledger, Posting(amountNanoEur=7, reference=2), earlier)
 
     def test_announcements_out_of_range(self) -> None:
         def announce(*steps: int, levy: int = 400_000_000) -> None:
