@@ -97,6 +97,15 @@ function cutTables(page: Page): Promise<string[]> {
     );
 }
 
+/** Hashes in tables that take more than one line. */
+function wrappedHashes(page: Page): Promise<string[]> {
+  return page
+    .locator('main td code')
+    .evaluateAll((found) =>
+      found.filter((code) => code.getClientRects().length > 1).map((code) => code.textContent),
+    );
+}
+
 /** Heights missing from the block strip, between its lowest and highest block. */
 async function missingInStrip(page: Page): Promise<number[]> {
   const heights = (await page.locator('.strip-block:not(.orphaned)').allTextContents()).map(Number);
@@ -250,6 +259,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
       for (const what of SHOWS[name]) await page.locator(what).first().waitFor({ state: 'attached' });
       expect(await seriousFindings(page)).toEqual([]);
       expect(await cutTables(page)).toEqual([]);
+      expect(await wrappedHashes(page)).toEqual([]);
       await screenshot(page, name);
       await page.emulateMedia({ colorScheme: 'dark' });
       await page.setViewportSize(PHONE);

@@ -14,13 +14,15 @@ export function SavingCard({ voice, month }: { voice: HomeLocale; month: HomeMon
       </Card>
     );
   }
-  const [cents, aloneCents] = [voice.cents(saving.savingNanoEur), voice.cents(saving.standAloneNanoEur)];
+  const cents = voice.cents(saving.savingNanoEur);
+  // The hypothetical cost absorbs the rounding, so that the actual one equals the amount owed.
+  const costCents = voice.cents(String(BigInt(saving.standAloneNanoEur) - BigInt(saving.savingNanoEur)));
   return (
     <Card title={cents < 0 ? words.lost(name) : words.saved(name)}>
       <p className={cents < 0 ? 'headline' : 'headline good'}>{voice.money(cents)}</p>
       <dl>
-        <MoneyRow voice={voice} labels={words.alone} cents={aloneCents} />
-        <MoneyRow voice={voice} labels={words.together} cents={aloneCents - cents} />
+        <MoneyRow voice={voice} labels={words.alone} cents={costCents + cents} />
+        <MoneyRow voice={voice} labels={words.together} cents={costCents} />
       </dl>
       <p className="note">
         {words.period(voice.instant(month.fromMs), voice.instant(month.untilMs))} {words[saving.basis]}{' '}
