@@ -23,7 +23,7 @@ const NEXT: Readonly<Record<string, string>> = {
   POSTING_DUPLICATE:
     'nothing was booked; remove the repeated entry, or give a different payment its own reference',
   POSTING_PERIOD: 'name steps that are settled',
-  POSTING_RANGE: 'nothing was booked; correct the entry',
+  POSTING_RANGE: 'nothing was booked; correct the entry, or remove it if an account is at its turnover limit',
   SUSPEND_LONG: 'specify an earlier step: wattmesh regulator policy shows the next one',
   SANCTION_EVIDENCE: 'cite a transaction or block as evidence: --evidence HASH',
   INCENTIVE_STEP: 'list the steps that can be announced: wattmesh regulator incentives',

@@ -11,5 +11,8 @@ export const MEMBERSHIP_ERRORS = {
   METER_RECORD: ['rejected', 'The opening or closing registers cannot be recorded.'],
   POSTING_DUPLICATE: ['adminRejected', 'The reference or period is already booked; nothing was changed.'],
   POSTING_PERIOD: ['adminRejected', 'The period of a posting is empty or not settled yet.'],
-  POSTING_RANGE: ['adminRejected', 'The kind, amount or reference of a posting is invalid.'],
+  POSTING_RANGE: [
+    'adminRejected',
+    'The kind, amount or reference of a posting is invalid, or an account is at its turnover limit.',
+  ],
 } as const satisfies ErrorTable;
