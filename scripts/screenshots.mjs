@@ -18,6 +18,8 @@ import { ensureBuilt, ROOT } from './build.mjs';
 const BROWSERS = [process.env.WATTMESH_BROWSER, '/usr/bin/chromium', '/usr/bin/chromium-browser'];
 const LIMIT_MS = 600_000;
 const WINDOW = { width: 1280, height: 860 };
+/** The top of the Live page, for the README. */
+const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 965 };
 
 const { values } = readArguments(import.meta.url, {
   options: {
@@ -80,6 +82,7 @@ async function takePictures(url, executablePath) {
       await page.locator('main table, main svg').first().waitFor();
       await page.getByText('Loading …').first().waitFor({ state: 'detached' });
       await takePicture(page, join(values.out, `${name}.png`));
+      if (name === 'live') await page.screenshot({ path: join(values.out, 'overview.png'), clip: OVERVIEW });
       process.stdout.write(`${name}\n`);
     }
   } finally {
