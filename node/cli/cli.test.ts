@@ -14,13 +14,12 @@ import { main } from './main.ts';
 
 let home: string;
 const servers: Server[] = [];
-const environment = { ...process.env };
 
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'wattmesh-cli-'));
-  process.env.XDG_STATE_HOME = join(home, 'state');
-  process.env.XDG_DATA_HOME = join(home, 'data');
-  delete process.env.WATTMESH_RPC;
+  vi.stubEnv('XDG_STATE_HOME', join(home, 'state'));
+  vi.stubEnv('XDG_DATA_HOME', join(home, 'data'));
+  vi.stubEnv('WATTMESH_RPC', undefined);
 });
 
 afterEach(() => {
@@ -28,7 +27,7 @@ afterEach(() => {
     server.close();
     server.closeAllConnections();
   }
-  process.env = { ...environment };
+  vi.unstubAllEnvs();
   process.exitCode = undefined;
   vi.restoreAllMocks();
   rmSync(home, { recursive: true, force: true });
@@ -220,7 +219,7 @@ describe('the command line', () => {
     expect(seen[0]!.params).toEqual({ id: '00ff', n: 3, big: '12345678901234567890', deep: { a: [1] } });
     await run('rpc', 'chain_getBlock', '[3]', '--rpc', url);
     expect(seen[1]!.params).toEqual([3]);
-    process.env.WATTMESH_RPC = url;
+    vi.stubEnv('WATTMESH_RPC', url);
     expect(await run('rpc', 'rpc_methods')).toMatchObject({ code: 0 });
   });
 
