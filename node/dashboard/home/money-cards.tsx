@@ -15,7 +15,7 @@ export function SavingCard({ voice, month }: { voice: HomeLocale; month: HomeMon
     );
   }
   const cents = voice.cents(saving.savingNanoEur);
-  // The hypothetical cost absorbs the rounding, so that the actual one equals the amount owed.
+  // The hypothetical cost absorbs the rounding, so that the actual one is rounded like the amount owed.
   const costCents = voice.cents(String(BigInt(saving.standAloneNanoEur) - BigInt(saving.savingNanoEur)));
   return (
     <Card title={cents < 0 ? words.lost(name) : words.saved(name)}>

@@ -61,7 +61,7 @@ export const DE: Words = {
   running: { cost: 'Bisherige Kosten, abzüglich Zahlungen', income: 'Bisheriges Guthaben' },
   paymentsLag: 'Eine Zahlung erscheint hier vielleicht erst mit der nächsten Rechnung.',
   runningNote:
-    'Der laufende Betrag ist keine Rechnung. Er umfasst Ihren gesamten Strom, auch den, den ein eigener Lieferant abrechnet. Zahlen Sie nur, was auf Ihrer Rechnung steht.',
+    'Der laufende Betrag ist keine Rechnung. Er umfasst Ihren gesamten Strom, auch den, den ein eigener Lieferant abrechnet. Anders als die Ersparnis enthält er auch die letzten Stunden und im Voraus gekauften oder verkauften Strom. Zahlen Sie nur, was auf Ihrer Rechnung steht.',
 
   energy: (month) => `Mein Strom im ${month}`,
   sun: 'Von meiner Solaranlage',

@@ -57,7 +57,7 @@ export const EN = {
   running: { cost: 'Cost so far, less payments', income: 'In your favour so far' },
   paymentsLag: 'A payment may show here only with your next invoice.',
   runningNote:
-    'The running amount is not a bill. It covers all your electricity, also any that your own supplier bills. Pay only what your invoice asks for.',
+    'The running amount is not a bill. It covers all your electricity, also any that your own supplier bills. Unlike the saving, it also includes the latest hours and electricity bought or sold ahead. Pay only what your invoice asks for.',
 
   energy: (month: string) => `My electricity in ${month}`,
   sun: 'From my solar panels',

@@ -56,7 +56,7 @@ export const IT: Words = {
   running: { cost: 'Costo finora, meno i pagamenti', income: 'A suo credito finora' },
   paymentsLag: 'Un pagamento potrebbe comparire qui solo con la prossima fattura.',
   runningNote:
-    'L’importo in corso non è una fattura. Comprende tutta la sua energia, anche quella fatturata da un suo fornitore. Paghi solo quanto indicato in fattura.',
+    'L’importo in corso non è una fattura. Comprende tutta la sua energia, anche quella fatturata da un suo fornitore. A differenza del risparmio, include anche le ultime ore e l’energia comprata o venduta in anticipo. Paghi solo quanto indicato in fattura.',
 
   energy: (month) => `La mia energia di ${month}`,
   sun: 'Dai miei pannelli solari',
