@@ -9,6 +9,7 @@ import { readRunningFile } from '../../node/config/running-file.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import type { Joined } from '../../node/services/setup/join.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
@@ -33,6 +34,11 @@ let address: string;
 beforeAll(async () => {
   await build();
   expect(await wattmesh('init', '--data-dir', COMMUNITY, '--p2p-host', '0.0.0.0')).toMatchObject({ code: 0 });
+  // A random founder's surplus could cover the new home by netting, which is not a trade.
+  editGenesis(COMMUNITY, (genesis) => ({
+    ...withWideWindows(genesis),
+    members: genesis.members.map((founder) => ({ ...founder, pvWp: 0, batteryWh: 0 })),
+  }));
   community = await startDaemon(COMMUNITY);
   address = readRunningFile(COMMUNITY)!.p2p.find((text) => text.startsWith(`/ip4/${HOST}/`))!;
 }, LIMIT_MS);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { initNode } from '../../node/services/setup/init.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
@@ -16,6 +17,7 @@ beforeAll(async () => {
   await build();
   // This seed's home has no battery, which could keep the bill empty for hours on a sunny day.
   await initNode({ preset: 'demo', seed: 3, dataDir, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
+  editGenesis(dataDir, withWideWindows);
   node = await startDaemon(dataDir);
 }, LIMIT_MS);
 afterAll(async () => {

@@ -12,6 +12,7 @@ import type { Genesis } from '../../node/protocol/types.ts';
 import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { withWideWindows } from '../testing/edit-genesis.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const FOUNDERS = {
@@ -29,7 +30,7 @@ const nodes: Record<string, Daemon> = {};
 
 function found(): void {
   const manifest = createManifest({ preset: 'demo', seed: '25', timeMs: Date.now() + 3000, portBase: 1 });
-  const demo = buildGenesis(manifest);
+  const demo = withWideWindows(buildGenesis(manifest));
   // Not the neighbourhood that a node without a household follows by default.
   const home = { neighbourhood: 2, batteryWh: 0, residents: 4, areaM2: 150 };
   const morning = { calendarStartMs: Date.parse('2025-08-15T08:00:00Z'), stepNominalMs: 900_000 };

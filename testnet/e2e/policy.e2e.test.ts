@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
 import { ask } from '../testing/testnet.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
@@ -18,6 +19,7 @@ let home: Daemon;
 beforeAll(async () => {
   await build();
   expect(await wattmesh('init', '--data-dir', COMMUNITY)).toMatchObject({ code: 0 });
+  editGenesis(COMMUNITY, withWideWindows);
   community = await startDaemon(COMMUNITY);
   await ask('init', '--data-dir', HOME, '--join', community.address, '--dev');
   home = await startDaemon(HOME);

@@ -4,11 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dataFolder } from '../../node/config/data-folder.ts';
-import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
 import { initNode } from '../../node/services/setup/init.ts';
-import { genesisFileText } from '../../node/services/setup/node-folder.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { editGenesis } from '../testing/edit-genesis.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 300_000;
@@ -21,17 +20,13 @@ let node: Daemon;
 /** The demo's rules with sealed orders and 40 s to commit. All orders are manual. */
 async function prepare(): Promise<void> {
   await initNode({ preset: 'demo', dataDir: DATA, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
-  const { genesis } = genesisFromJson(readFileSync(folder.genesis, 'utf8'));
   const windows = { stepMs: 20_000, orderWindowMs: 60_000, revealWindowMs: 20_000, readingWindowMs: 20_000 };
-  const params = {
-    ...genesis.params,
-    ...windows,
-    firstStepDelayMs: 60_000,
-    sealedOrders: true,
-    depositNanoEur: 1_000_000n,
-  };
-  const sealed = { ...genesis, timeMs: Date.now(), params };
-  writeFileSync(folder.genesis, genesisFileText(sealed, { development: true }));
+  const sealed = { ...windows, firstStepDelayMs: 60_000, sealedOrders: true, depositNanoEur: 1_000_000n };
+  editGenesis(DATA, (genesis) => ({
+    ...genesis,
+    timeMs: Date.now(),
+    params: { ...genesis.params, ...sealed },
+  }));
   const config = JSON.parse(readFileSync(folder.config, 'utf8'));
   writeFileSync(folder.config, JSON.stringify({ ...config, household: null }));
 }

@@ -1,0 +1,26 @@
+/** For tests only: changes the genesis of a development node before its first start. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dataFolder } from '../../node/config/data-folder.ts';
+import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
+import type { Genesis } from '../../node/protocol/types.ts';
+import { genesisFileText } from '../../node/services/setup/node-folder.ts';
+
+export function editGenesis(dataDir: string, edit: (genesis: Genesis) => Genesis): void {
+  const path = dataFolder(dataDir).genesis;
+  const { genesis } = genesisFromJson(readFileSync(path, 'utf8'));
+  writeFileSync(path, genesisFileText(edit(genesis), { development: true }));
+}
+
+/**
+ * For a test that needs one particular order or reading in a block. Block times are exponential: the demo's 12 s window
+ * has no block once in 400 times (e^-6), and a window of 24 s once in 160,000.
+ */
+export function withWideWindows(genesis: Genesis): Genesis {
+  const { params } = genesis;
+  const windows = {
+    firstStepDelayMs: params.firstStepDelayMs + params.stepMs,
+    orderWindowMs: params.orderWindowMs + params.stepMs,
+    readingWindowMs: params.readingWindowMs + params.stepMs,
+  };
+  return { ...genesis, params: { ...params, ...windows } };
+}
