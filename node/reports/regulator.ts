@@ -8,7 +8,7 @@ import {
 import type { SettledStep } from '../analytics/kpi/settled-step.ts';
 import { OBJECTIVES } from '../market/regulator.ts';
 import { localeOf } from '../protocol/locale.ts';
-import type { Genesis } from '../protocol/types.ts';
+import type { Genesis, Policy } from '../protocol/types.ts';
 import { kwhText } from './format.ts';
 import type { PolicyReport } from './policy.ts';
 
@@ -19,7 +19,7 @@ export interface PolicyEffect {
 }
 
 export interface RegulatorReport {
-  /** The name of the objective, or of the policy file. */
+  /** The name of the objective or of the policy file, followed by any changes of the objective. */
   policy: string;
   currency: string;
   /** Decimal nanoEUR. */
@@ -34,15 +34,36 @@ export function paymentsOfSteps(steps: readonly Pick<SettledStep, 'lines' | 'tra
   return payments;
 }
 
+export interface ObjectiveChange {
+  fromStep: number;
+  objective: number;
+}
+
+/** The changes of objective below `steps`. `policies` are in the order in which they took effect. */
+export function objectiveChanges(
+  genesis: Pick<Genesis, 'policy'>,
+  policies: readonly { fromStep: number; policy: Policy }[],
+  steps: number,
+): ObjectiveChange[] {
+  return policies
+    .map(({ fromStep, policy }) => ({ fromStep, objective: policy.objective }))
+    .filter(({ fromStep, objective }, i, all) => {
+      return fromStep < steps && objective !== (all[i - 1] ?? genesis.policy).objective;
+    });
+}
+
 export function regulatorReportOf(run: {
   genesis: Genesis;
   customPolicy: PolicyReport | undefined;
+  changes?: readonly ObjectiveChange[];
   payments: RegulatorPayments;
   effect: PolicyEffect | null;
 }): RegulatorReport {
-  const { genesis, customPolicy, payments, effect } = run;
+  const { genesis, customPolicy, changes = [], payments, effect } = run;
+  const first = customPolicy?.name ?? OBJECTIVES[genesis.policy.objective]!;
+  const later = changes.map(({ fromStep, objective }) => `${OBJECTIVES[objective]} from step ${fromStep}`);
   return {
-    policy: customPolicy?.name ?? OBJECTIVES[genesis.policy.objective]!,
+    policy: [first, ...later].join(', then '),
     currency: localeOf(genesis.policy).currency,
     payments: {
       leviesNanoEur: String(payments.leviesNanoEur),
