@@ -205,8 +205,7 @@ function savingsHtml(savings: SavingsReport | undefined): string {
 ${paragraphs(savingsSentences(savings))}
 ${energyHtml(savings)}
 ${sharedEnergyFigures(savings).map(figureHtml).join('\n')}
-${warnings}
-<h2>Market</h2>`;
+${warnings}`;
 }
 
 function regulatorHtml(input: ReportInput): string {
@@ -230,6 +229,7 @@ export function reportPage(input: ReportInput, viewer: string, language?: Langua
   const appendixHtml = `<section class="outcome">${paragraphs(headline(input))}</section>
 ${regulatorHtml(input)}
 ${savingsHtml(savings)}
+${isComparison ? '' : '<h2>Market</h2>'}
 ${paragraphs(sentences)}
 ${compared.map(figureHtml).join('\n')}
 <h2>${isComparison ? `Sample run: ${escapeText(figures.title)}` : 'Figures'}</h2>
