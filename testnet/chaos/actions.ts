@@ -1,14 +1,13 @@
 /** Applies scenario faults to real processes and counts them. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { killNode, startDownNode } from '../launcher/control.ts';
+import { adminCall, killNode, startDownNode } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { stopProcesses } from '../launcher/processes.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { STOP_GRACE_MS } from '../launcher/up.ts';
 import { corruptFiles, moveDatabaseAway } from './corrupt.ts';
 import {
-  adminCall,
   healLinks,
   imposeFaults,
   partition,

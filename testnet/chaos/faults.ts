@@ -4,13 +4,12 @@ import * as z from 'zod';
 import { nodeFolder } from '../../node/community/folder.ts';
 import { keySeedsOf } from '../../node/community/genesis.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
-import { readRunningFile, readToken } from '../../node/config/running-file.ts';
+import { readRunningFile } from '../../node/config/running-file.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
 import type { LinkRule } from '../../node/p2p/link-rules.ts';
-import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { notRunning, requireNode, sharersOf } from '../launcher/control.ts';
+import { adminCall, notRunning, requireNode, sharersOf } from '../launcher/control.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
 import { type ProcessRecord, signalProcess } from '../launcher/processes.ts';
 import {
@@ -20,8 +19,6 @@ import {
   runningNodes,
   type Testnet,
 } from '../launcher/state.ts';
-
-const ANSWER_LIMIT_MS = 10_000;
 
 const Rule = z.object({
   name: z.string(),
@@ -53,14 +50,6 @@ function writeFaults(dir: string, faults: Faults): void {
   const isEmpty = Object.keys(faults.links).length === 0 && Object.keys(faults.skewsMs).length === 0;
   if (isEmpty) rmSync(faultsPath(dir), { force: true });
   else writeFileAtomic(faultsPath(dir), `${JSON.stringify(faults, null, 2)}\n`);
-}
-
-/** An RPC caller with the node's own token. Throws NODE_NOT_RUNNING. */
-export function adminCall(testnet: Testnet, name: string): RpcCall {
-  const root = nodeFolder(testnet.dir, name);
-  const running = readRunningFile(root);
-  if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunning(name);
-  return callOf({ url: running.url, token: readToken(root), timeoutMs: ANSWER_LIMIT_MS });
 }
 
 /** Sends a running node its active faults. */

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { METERS, nodeFolder, processFolder } from '../../node/community/folder.ts';
 import { type ManifestNode, portsOf } from '../../node/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/config/running-file.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
+import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
@@ -61,6 +61,14 @@ export function sharersOf({ dir, manifest }: Testnet, name: string): string[] {
   const running = runningNodes(dir, manifest);
   const pid = running.get(name)?.pid;
   return [...running].flatMap(([other, record]) => (other !== name && record.pid === pid ? [other] : []));
+}
+
+/** An RPC caller with the node's own token. Throws NODE_NOT_RUNNING. */
+export function adminCall(testnet: Testnet, name: string): RpcCall {
+  const root = nodeFolder(testnet.dir, name);
+  const running = readRunningFile(root);
+  if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunning(name);
+  return callOf({ url: running.url, token: readToken(root) });
 }
 
 /** Shuts down a node that shares its process; the other nodes keep running. */

@@ -28,10 +28,11 @@ import {
   type SummaryInput,
   summarise,
   summaryLines,
+  type Usage,
 } from '../../node/reports/chain/summary.ts';
 import { type Check, settlementCheck, type Verdict } from '../../node/reports/chain/verdict.ts';
 import { memberEnds, outcomeOf, postponedCharging, withUnusedEnergy } from '../../node/reports/outcome.ts';
-import { paymentsOfSteps, regulatorReportOf } from '../../node/reports/regulator.ts';
+import { objectiveChanges, paymentsOfSteps, regulatorReportOf } from '../../node/reports/regulator.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
 import { withBaseline } from '../../node/studies/savings/chain-baseline.ts';
@@ -42,7 +43,7 @@ import { readingsLine } from '../checks/readings.ts';
 import { staleCheck } from '../checks/stale.ts';
 import { verifyTestnet } from '../checks/verify.ts';
 import { nodeCall } from '../launcher/observe.ts';
-import { usageLines, usageSince } from '../launcher/usage.ts';
+import { usageLines } from '../launcher/usage.ts';
 import { configOf } from '../setup/folders.ts';
 import { readPolicyReport } from './policy.ts';
 import type { Watch } from './watch.ts';
@@ -113,10 +114,8 @@ async function withoutBlock(watch: Watch, expired: readonly Expired[]): Promise<
   return expired.filter((_, i) => !held[i]);
 }
 
-export async function judge(watch: Watch, finished: Check): Promise<Summary> {
+export async function judge(watch: Watch, finished: Check, usage: Usage | null): Promise<Summary> {
   const { testnet, preset, steps, output } = watch;
-  // Measure before verification, which is not part of normal operation.
-  const usage = await usageSince(watch.counters, testnet, watch.addresses);
   output.line('Verifying the chain on every node ...');
   const verdict = await verifyTestnet(watch.addresses, watch.startOptions.signal);
   const data = await collect(watch, verdict);
@@ -194,13 +193,15 @@ async function findingsOf(
     outcomeOf(kpis.kpis, localeOf(genesis.policy)),
     memberEnds(genesis, settled),
   );
-  const effect = (await measureEffect?.(testnet.manifest, steps)) ?? null;
+  const changes = objectiveChanges(genesis, data.policies ?? [], steps);
+  // The estimate studies the genesis objective, which says little about a run that changed it.
+  const effect = changes.length > 0 ? null : ((await measureEffect?.(testnet.manifest, steps)) ?? null);
   return {
     customPolicy,
     kpis,
     // A testnet's agents do not know when it ends.
     outcome: outcome && { ...outcome, postponedWh: postponedCharging(settled) },
-    regulator: regulatorReportOf({ genesis, customPolicy, payments, effect }),
+    regulator: regulatorReportOf({ genesis, customPolicy, changes, payments, effect }),
   };
 }
 

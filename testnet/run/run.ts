@@ -7,8 +7,9 @@ import { type DownResult, stopTestnet } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { bringUp, dashboardLine, openTestnet, STOP_GRACE_MS, type UpOptions } from '../launcher/up.ts';
-import { readCounters } from '../launcher/usage.ts';
+import { readCounters, usageSince } from '../launcher/usage.ts';
 import { judge } from './results.ts';
+import { stopMining } from './stop-mining.ts';
 import { present, type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
 
 export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect'> {
@@ -69,10 +70,13 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     }));
     const counters = await readCounters(testnet, addresses);
     const { measureEffect } = options;
-    const watch: Watch = { testnet, addresses, preset, steps, startOptions, output, counters, measureEffect };
+    const watch: Watch = { testnet, addresses, preset, steps, startOptions, output, measureEffect };
     const finished = await watchUntilFinal(watch);
     output.frameEnd();
-    const summary = await judge(watch, finished);
+    // Measure before verification, which is not part of normal operation.
+    const usage = await usageSince(counters, testnet, addresses);
+    if (!options.keep) for (const line of await stopMining(present(testnet))) output.line(line);
+    const summary = await judge(watch, finished, usage);
     keep = options.keep;
     return { summary, dir: testnet.dir };
   } finally {

@@ -11,7 +11,6 @@ import { type StartOptions, startNode } from '../launcher/launcher.ts';
 import { startMeters } from '../launcher/meters.ts';
 import { observe, settledHeight, type TestnetView } from '../launcher/observe.ts';
 import { runningNodes, type Testnet, takeStartRequest } from '../launcher/state.ts';
-import type { Counters } from '../launcher/usage.ts';
 import { durationText, type ViewFrame } from '../launcher/view.ts';
 import { isPolicyComplete } from './policy.ts';
 
@@ -39,8 +38,6 @@ export interface Watch {
   steps: number;
   startOptions: StartOptions;
   output: RunOutput;
-  /** Resource counters sampled when all nodes became ready. */
-  counters: Counters | null;
   /** Studies the testnet's homes with and without its policy; gives null if that is not possible. */
   measureEffect?: ((manifest: Manifest, steps: number) => Promise<PolicyEffect | null>) | undefined;
 }
