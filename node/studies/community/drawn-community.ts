@@ -3,7 +3,7 @@
 import { presetOf } from '../../community/configured.ts';
 import type { LoadedCommunity } from '../../community/file/plan.ts';
 import { buildGenesis } from '../../community/genesis.ts';
-import { createManifest, type Manifest } from '../../community/manifest.ts';
+import { createManifest, type LightOptions, type Manifest } from '../../community/manifest.ts';
 import type { PolicyChoice } from '../../community/policy-choice.ts';
 import type { PriceReplay } from '../../community/prices.ts';
 import { requireGenesis } from '../../consensus/genesis.ts';
@@ -20,25 +20,34 @@ export interface CommunityOptions extends PolicyChoice {
   /** Must cover every step. Default: synthetic prices. */
   readonly prices?: PriceReplay | null | undefined;
   readonly community?: LoadedCommunity | null | undefined;
+  /** Draws the homes of a testnet with light nodes, whose miners are additional members. */
+  readonly light?: LightOptions | null | undefined;
   /** Leaves out miner-only members, for runs without consensus. */
   readonly householdsOnly?: boolean;
 }
 
 /**
- * All nodes are full nodes, and the genesis is dated to the preset's calendar so that output is reproducible. `config`
- * is the text of a configuration file. Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
+ * The genesis is dated to the preset's calendar so that output is reproducible. `config` is the text of a configuration
+ * file. Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
 export function drawCommunity(
   presetName: string,
   seed: string,
   config: string | null,
-  { protocol, prices: replay, community: loaded, householdsOnly, objective }: CommunityOptions = {},
+  {
+    protocol,
+    prices: replay,
+    community: loaded,
+    householdsOnly,
+    objective,
+    light = null,
+  }: CommunityOptions = {},
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const prices = replay?.source ?? null;
   const community = loaded?.plan;
   const preset = presetOf({ preset: presetName, config, protocol, prices, community, objective });
   const timeMs = preset.params.calendarStartMs;
-  const drawn = { preset: presetName, protocol, config, seed, timeMs, portBase: NO_PORTS, light: null };
+  const drawn = { preset: presetName, protocol, config, seed, timeMs, portBase: NO_PORTS, light };
   const manifest = createManifest({ ...drawn, prices, community, objective });
   const genesis = buildGenesis(manifest);
   requireGenesis(genesis, { development: false });

@@ -64,14 +64,21 @@ export interface StudyChoice extends CommunityOptions {
  * Throws PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID.
  */
 export function studyCommunity(
-  { preset: name, config, seed, steps, prices, protocol, objective, community = null }: StudyChoice,
+  { preset: name, config, seed, steps, prices, protocol, objective, light, community = null }: StudyChoice,
   draw: (options: ExogenousOptions) => ExogenousSeries = drawExogenousSeries,
 ): StudiedCommunity {
   const {
     preset,
     manifest,
     genesis: drawn,
-  } = drawCommunity(name, seed, config, { protocol, objective, prices, community, householdsOnly: true });
+  } = drawCommunity(name, seed, config, {
+    protocol,
+    objective,
+    prices,
+    community,
+    light,
+    householdsOnly: true,
+  });
   const models = homeModels(manifest, community);
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
