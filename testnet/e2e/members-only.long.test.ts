@@ -148,7 +148,11 @@ test('a full and a light node catch up through a member that joined while they w
   await Promise.all(['light', 'absent'].map((name) => start(name, ...onlyJoiner)));
   for (const name of ['light', 'absent']) {
     await until(`${name} caught up`, async () => (await heightOf(name)) > height);
-    await until(`${name} knows the joiner`, () => logOf(name).includes('reconnecting as a member'));
+    // Only members exchange gossip. Either side may be the one that closes the first connection.
+    await until(`${name} knows the joiner`, async () => {
+      const peers = await nodes[name]!.call('net_peers');
+      return peers.some(({ peerId, meshTopics }) => peerId === nodes.joiner!.peerId && meshTopics.length > 0);
+    });
   }
 });
 
