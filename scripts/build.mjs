@@ -153,6 +153,7 @@ const cachedOptions = {
   define: { 'import.meta.url': 'wattmeshBundleUrl', 'process.env.NODE_ENV': '"production"' },
   // `toAscii` shifts the source map for the rest of a line.
   lineLimit: 500,
+  alias: { 'string-width': './node/cli/help-width.ts' },
   supported: { 'dynamic-import': false },
   plugins: [
     {

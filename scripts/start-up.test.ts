@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { build as bundle } from 'esbuild';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { build } from '../testnet/testing/daemon.ts';
 
@@ -26,4 +27,19 @@ beforeAll(build);
 it('loads less than 50 kB for --version, unlike for --help', () => {
   expect(countLoadedBytes('--version')).toBeLessThan(50_000);
   expect(countLoadedBytes('--help')).toBeGreaterThan(500_000);
+});
+
+it('finds the node for a query without the schemas of manifests, settings and blocks', async () => {
+  const { metafile } = await bundle({
+    entryPoints: [fileURLToPath(new URL('../node/cli/target.ts', import.meta.url))],
+    bundle: true,
+    format: 'esm',
+    packages: 'external',
+    metafile: true,
+    write: false,
+  });
+  const loaded = Object.keys(metafile.inputs);
+
+  expect(loaded).toContain('node/rpc/client.ts');
+  expect(loaded.filter((path) => /\/(manifest|node-config|protocol\/types)\.ts$/.test(path))).toEqual([]);
 });

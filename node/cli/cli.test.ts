@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
-import { rememberTestnet } from '../../testnet/launcher/state.ts';
+import { rememberTestnet } from '../../testnet/launcher/locate.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../config/node-config.ts';
 import { checkGenesis } from '../consensus/genesis.ts';

@@ -1,5 +1,7 @@
 /** Finds the node that a command targets. */
 import { resolve } from 'node:path';
+import * as z from 'zod';
+import { locateTestnet, requireNode } from '../../testnet/launcher/locate.ts';
 import { nodeFolder } from '../community/folder.ts';
 import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
 import { readRunningFile, readToken } from '../config/running-file.ts';
@@ -23,8 +25,8 @@ export interface Target extends Candidate {
 
 const PROBE_MS = 2000;
 
-/** On demand: a manifest's schema takes longer to load than a query takes to run. */
-const loadTestnets = () => import('../../testnet/launcher/state.ts');
+/** All that is needed of a manifest. Its whole schema takes longer to load than a query takes to run. */
+const NodeNames = z.object({ nodes: z.array(z.object({ name: z.string() })) });
 
 function noNode(message: string, remedy: string): WattmeshError {
   return new WattmeshError({ code: 'NODE_NONE', message, remedy });
@@ -46,8 +48,8 @@ function inFolder(dataDir: string): Candidate {
 }
 
 /** The testnet's nodes that have recorded an RPC URL, in manifest order. */
-async function inTestnet(dir: string | undefined): Promise<Candidate[]> {
-  const testnet = (await loadTestnets()).findTestnet(dir);
+function inTestnet(dir: string | undefined): Candidate[] {
+  const testnet = locateTestnet(NodeNames, dir);
   return testnet.manifest.nodes.flatMap(({ name }) => {
     const dataDir = nodeFolder(testnet.dir, name);
     const running = readRunningFile(dataDir);
@@ -68,16 +70,17 @@ function checkedUrl(text: string): string {
 }
 
 /** Resolves a node given by URL to its data folder, if known, so that its token can be used. */
-async function byUrl(text: string, options: NodeOptions): Promise<Candidate> {
+function byUrl(text: string, options: NodeOptions): Candidate {
   const url = checkedUrl(text);
   if (options['data-dir'] !== undefined) return { url, dataDir: resolve(options['data-dir']) };
-  const known = await safely(inTestnet(options.dir));
+  const known = inOptionalTestnet(options.dir);
   return known.find((candidate) => candidate.url === url) ?? { url, dataDir: null };
 }
 
-async function safely(found: Promise<Candidate[]>): Promise<Candidate[]> {
+/** Empty if there is no usable testnet. */
+function inOptionalTestnet(dir: string | undefined): Candidate[] {
   try {
-    return await found;
+    return inTestnet(dir);
   } catch (error) {
     if (error instanceof WattmeshError) return [];
     throw error;
@@ -101,16 +104,13 @@ async function choose(options: NodeOptions): Promise<Candidate> {
   if (rpc !== undefined && rpc !== '') return byUrl(rpc, options);
   if (options['data-dir'] !== undefined) return inFolder(resolve(options['data-dir']));
   if (options.node !== undefined) {
-    const { requireNode } = await import('../../testnet/launcher/control.ts');
-    const testnet = (await loadTestnets()).findTestnet(options.dir);
+    const testnet = locateTestnet(NodeNames, options.dir);
     return inFolder(nodeFolder(testnet.dir, requireNode(testnet, options.node).name));
   }
   const inDefault = readRunningFile(defaultDataDir());
   const own = inDefault === null ? [] : [{ url: inDefault.url, dataDir: defaultDataDir() }];
   const candidates =
-    options.dir === undefined
-      ? [...(await safely(inTestnet(undefined))), ...own]
-      : await inTestnet(options.dir);
+    options.dir === undefined ? [...inOptionalTestnet(undefined), ...own] : inTestnet(options.dir);
   const found = await firstThatAnswers(candidates);
   if (found !== null) return found;
   throw noNode(

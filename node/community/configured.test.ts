@@ -8,7 +8,8 @@ import { PRESETS } from '../protocol/presets/presets.ts';
 import { centralEuropeanTime } from '../util/calendar.ts';
 import { CONFIGURED_PRESET, configWarnings, presetOf, readConfig, requirePreset } from './configured.ts';
 import { buildGenesis } from './genesis.ts';
-import { createManifest, parseManifest } from './manifest.ts';
+import { createManifest } from './manifest.ts';
+import { parseManifest } from './manifest-file.ts';
 
 const OTHER = `{
   "hours": 30,              // beyond midnight

@@ -1,8 +1,8 @@
-/** Paths and manifest of a testnet folder. */
+/** Paths of a testnet folder. Callers pass the manifest's schema, since the whole one is slow to load. */
 import { join } from 'node:path';
-import { writeFileAtomic } from '../files/atomic-write.ts';
+import type { ZodType } from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
-import { type Manifest, parseManifest } from './manifest.ts';
+import { WattmeshError } from '../util/errors.ts';
 
 export function manifestPath(dir: string): string {
   return join(dir, 'manifest.json');
@@ -13,8 +13,23 @@ export function nodeFolder(dir: string, name: string): string {
   return join(dir, 'nodes', name);
 }
 
+/** Throws MANIFEST_DAMAGED. */
+export function parseManifestAs<T>(schema: ZodType<T>, text: string, path: string): T {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch (cause) {
+    throw new WattmeshError({
+      code: 'MANIFEST_DAMAGED',
+      message: `invalid testnet manifest ${path}`,
+      remedy: 'remove the folder, or choose another one with --dir',
+      details: { path },
+      cause,
+    });
+  }
+}
+
 /** Reads the manifest of the testnet in `dir`; null if there is none. Throws MANIFEST_DAMAGED. */
-export function readManifest(dir: string): Manifest | null {
+export function readManifestAs<T>(schema: ZodType<T>, dir: string): T | null {
   const path = manifestPath(dir);
   let text: string;
   try {
@@ -24,13 +39,7 @@ export function readManifest(dir: string): Manifest | null {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw cause;
   }
-  return parseManifest(text, path);
-}
-
-/** Atomically replaces the manifest of the testnet in `dir`. */
-export function writeManifest(dir: string, manifest: Manifest): void {
-  const path = manifestPath(dir);
-  writeFileAtomic(path, `${JSON.stringify(manifest, null, 2)}\n`);
+  return parseManifestAs(schema, text, path);
 }
 
 /** Name of the simulated meters' process, used in place of a node name. */

@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { accountFromName } from '../protocol/accounts.ts';
 import { batteryOf } from './file/member-model.ts';
-import { METERS, nodeFolder, processFolder, readManifest } from './folder.ts';
+import { METERS, nodeFolder, processFolder } from './folder.ts';
 import { startsWarm } from './home-models.ts';
+import { readManifest } from './manifest-file.ts';
 import { HOME_MODEL_FILE, readHomeModel } from './model-file.ts';
 
 const wh = z.int().min(0);

@@ -13,10 +13,11 @@ import { fromHex, toHex } from '../util/bytes.ts';
 import { SECRET_MODE } from '../util/testing/platform.ts';
 import { drawHashPowers } from './community.ts';
 import { requirePreset } from './configured.ts';
-import { nodeFolder, readManifest } from './folder.ts';
+import { nodeFolder } from './folder.ts';
 import { buildGenesis } from './genesis.ts';
 import { publicKeyOf } from './keys.ts';
-import { createManifest, lightOf, type ManifestNode, parseManifest, processesOf } from './manifest.ts';
+import { createManifest, lightOf, type ManifestNode, processesOf } from './manifest.ts';
+import { parseManifest, readManifest } from './manifest-file.ts';
 
 const OPTIONS = { preset: 'demo', seed: '42', timeMs: 1_760_000_000_000, portBase: 20_000 };
 

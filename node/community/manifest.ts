@@ -6,7 +6,6 @@ import { ROLES } from '../config/node-config.ts';
 import { hasHousehold } from '../protocol/households.ts';
 import type { Preset } from '../protocol/presets/interface.ts';
 import { BASE_VERSION } from '../protocol/versions.ts';
-import { WattmeshError } from '../util/errors.ts';
 import { drawHashPowers, drawHomes, Home } from './community.ts';
 import { presetOf } from './configured.ts';
 import { CommunityPlan } from './file/plan.ts';
@@ -207,19 +206,4 @@ export function createManifest(options: ManifestOptions): Manifest {
     nodesPerProcess: light?.nodesPerProcess ?? 1,
     nodes,
   };
-}
-
-/** Reads a stored manifest; throws MANIFEST_DAMAGED. */
-export function parseManifest(text: string, path: string): Manifest {
-  try {
-    return Manifest.parse(JSON.parse(text));
-  } catch (cause) {
-    throw new WattmeshError({
-      code: 'MANIFEST_DAMAGED',
-      message: `invalid testnet manifest ${path}`,
-      remedy: 'remove the folder, or choose another one with --dir',
-      details: { path },
-      cause,
-    });
-  }
 }

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { flexiblePowerW, leastHeaterW } from '../household/devices.ts';
 import { neededW } from './community.ts';
-import { createManifest, type ManifestOptions, parseManifest } from './manifest.ts';
+import { createManifest, type ManifestOptions } from './manifest.ts';
+import { parseManifest } from './manifest-file.ts';
 
 const manifestOf = (options: Partial<ManifestOptions>) =>
   createManifest({ preset: 'demo', seed: '1', timeMs: 0, portBase: 1, ...options });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { createParser } from '../../node/cli/parser.ts';
-import { readManifest } from '../../node/community/folder.ts';
+import { readManifest } from '../../node/community/manifest-file.ts';
 import { createMetrics, METRICS, type MetricValues } from '../../node/metrics/registry.ts';
 import { IS_WINDOWS } from '../../node/util/testing/platform.ts';
 import { readYaml } from '../../testnet/deploy/compose/testing/yaml.ts';

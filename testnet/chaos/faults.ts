@@ -9,7 +9,8 @@ import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
 import type { LinkRule } from '../../node/p2p/link-rules.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
-import { adminCall, notRunning, requireNode, sharersOf } from '../launcher/control.ts';
+import { adminCall, notRunning, sharersOf } from '../launcher/control.ts';
+import { requireNode } from '../launcher/locate.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
 import { type ProcessRecord, signalProcess } from '../launcher/processes.ts';
 import {

@@ -1,8 +1,9 @@
 /** Starts and stops single nodes, and stops a testnet. */
+
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { METERS, nodeFolder, processFolder } from '../../node/community/folder.ts';
-import { type ManifestNode, portsOf } from '../../node/community/manifest.ts';
+import { portsOf } from '../../node/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/config/running-file.ts';
 import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
@@ -10,6 +11,7 @@ import { WattmeshError } from '../../node/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
 import { type StartOptions, startNode } from './launcher.ts';
 import { stopLegacyNodes } from './legacy-stop.ts';
+import { requireNode } from './locate.ts';
 import { runningMeters, startMeters } from './meters.ts';
 import {
   isRunning,
@@ -34,19 +36,6 @@ import { stopNodes } from './stop-nodes.ts';
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
 const END_LIMIT_MS = 15_000;
-
-/** Finds a node by name. Throws NODE_UNKNOWN, listing the valid names. */
-export function requireNode({ manifest }: Testnet, name: string): ManifestNode {
-  const node = manifest.nodes.find((candidate) => candidate.name === name);
-  if (node !== undefined) return node;
-  const names = manifest.nodes.map((candidate) => candidate.name);
-  throw new WattmeshError({
-    code: 'NODE_UNKNOWN',
-    message: `unknown testnet node "${name}"`,
-    remedy: `choose one of: ${names.join(', ')}`,
-    details: { node: name, nodes: names },
-  });
-}
 
 export function notRunning(name: string): WattmeshError {
   return new WattmeshError({

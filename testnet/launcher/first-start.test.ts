@@ -2,8 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { nodeFolder, readManifest } from '../../node/community/folder.ts';
+import { nodeFolder } from '../../node/community/folder.ts';
 import { createManifest } from '../../node/community/manifest.ts';
+import { readManifest } from '../../node/community/manifest-file.ts';
 import { readGenesis } from '../../node/services/chain/open-chain.ts';
 import { writeDataFolders } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';

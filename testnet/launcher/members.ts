@@ -1,8 +1,9 @@
 /** Nodes that join a testnet after its genesis, and nodes that leave it. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
-import { nodeFolder, readManifest, writeManifest } from '../../node/community/folder.ts';
+import { nodeFolder } from '../../node/community/folder.ts';
 import type { Manifest, ManifestNode } from '../../node/community/manifest.ts';
+import { readManifest, writeManifest } from '../../node/community/manifest-file.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
 import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
@@ -10,7 +11,7 @@ import { toHex } from '../../node/util/bytes.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { seedAddresses } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
-import { requireNode } from './control.ts';
+import { requireNode } from './locate.ts';
 import { runningNodes, type Testnet } from './state.ts';
 import { stopNodes } from './stop-nodes.ts';
 

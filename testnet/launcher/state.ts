@@ -1,12 +1,11 @@
-/** Stored state of a testnet's processes, and the pointer to the testnet started last. */
+/** Stored state of a testnet's processes. */
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import * as z from 'zod';
-import { processFolder, readManifest } from '../../node/community/folder.ts';
-import type { Manifest } from '../../node/community/manifest.ts';
+import { processFolder } from '../../node/community/folder.ts';
+import { Manifest } from '../../node/community/manifest.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { locateTestnet } from './locate.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
 
 const Process = z.object({ pid: z.int().min(1), birth: z.string() });
@@ -80,57 +79,15 @@ export function livingSupervisor(dir: string): ProcessRecord | null {
   return supervisor !== null && isRunning(supervisor) ? supervisor : null;
 }
 
-/** The directory for state kept between commands (XDG base directories). */
-export function stateHome(env: NodeJS.ProcessEnv = process.env): string {
-  const home = env.XDG_STATE_HOME;
-  const base = home !== undefined && isAbsolute(home) ? home : join(homedir(), '.local', 'state');
-  return join(base, 'wattmesh');
-}
-
-const pointerPath = (env?: NodeJS.ProcessEnv): string => join(stateHome(env), 'current-testnet');
-
-/** Makes `dir` the default testnet of commands without `--dir`. */
-export function rememberTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
-  const path = pointerPath(env);
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileAtomic(path, `${dir}\n`);
-}
-
-export function currentTestnet(env?: NodeJS.ProcessEnv): string | null {
-  try {
-    const dir = readFileSync(pointerPath(env), 'utf8').trim();
-    return dir === '' ? null : dir;
-  } catch {
-    return null;
-  }
-}
-
 /** A testnet that exists: its folder and its manifest. */
 export interface Testnet {
   dir: string;
   manifest: Manifest;
 }
 
-/** The testnet in `dir`, or the one started last; throws TESTNET_NONE, TESTNET_MISSING, MANIFEST_DAMAGED. */
+/** Locates a testnet, and reads its whole manifest. */
 export function findTestnet(dir: string | undefined): Testnet {
-  const chosen = dir === undefined ? currentTestnet() : resolve(dir);
-  if (chosen === null) {
-    throw new WattmeshError({
-      code: 'TESTNET_NONE',
-      message: 'no testnet has been started yet',
-      remedy: 'start one: wattmesh testnet up',
-    });
-  }
-  const manifest = readManifest(chosen);
-  if (manifest === null) {
-    throw new WattmeshError({
-      code: 'TESTNET_MISSING',
-      message: `no testnet found in ${chosen}`,
-      remedy: 'start one: wattmesh testnet up, or specify its directory with --dir',
-      details: { dir: chosen },
-    });
-  }
-  return { dir: chosen, manifest };
+  return locateTestnet(Manifest, dir);
 }
 
 /** The path of a start request for the supervisor. */

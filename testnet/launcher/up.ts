@@ -5,8 +5,9 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { impliedPreset, presetOf, requirePreset } from '../../node/community/configured.ts';
 import type { LoadedCommunity } from '../../node/community/file/plan.ts';
-import { nodeFolder, readManifest } from '../../node/community/folder.ts';
+import { nodeFolder } from '../../node/community/folder.ts';
 import { createManifest, lightOf, type Manifest, portsOf } from '../../node/community/manifest.ts';
+import { readManifest } from '../../node/community/manifest-file.ts';
 import { type PolicyChoice, requirePolicySupport } from '../../node/community/policy-choice.ts';
 import { loadRunPrices } from '../../node/community/prices.ts';
 import { chooseStart, type RunStart } from '../../node/community/run-start.ts';
@@ -17,17 +18,11 @@ import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
 import { backdate, scheduled, startFirstTime } from './first-start.ts';
 import { type StartedNode, type StartOptions, startNodes, waitUntilReady } from './launcher.ts';
+import { rememberTestnet, stateHome } from './locate.ts';
 import { runningMeters, startMeters } from './meters.ts';
 import { withOwnMeters } from './own-meters.ts';
 import { ownRecord, stopProcesses } from './processes.ts';
-import {
-  livingSupervisor,
-  rememberTestnet,
-  runningNodes,
-  stateHome,
-  type Testnet,
-  writeState,
-} from './state.ts';
+import { livingSupervisor, runningNodes, type Testnet, writeState } from './state.ts';
 
 /** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;

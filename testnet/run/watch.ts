@@ -1,8 +1,9 @@
 /** Follows a running testnet until its last step is final. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { expectedMs } from '../../node/community/configured.ts';
-import { METERS, readManifest } from '../../node/community/folder.ts';
+import { METERS } from '../../node/community/folder.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
+import { readManifest } from '../../node/community/manifest-file.ts';
 import type { Preset } from '../../node/protocol/presets/interface.ts';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Check } from '../../node/reports/chain/verdict.ts';

@@ -3,9 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { nodeFolder, readManifest } from '../../node/community/folder.ts';
+import { nodeFolder } from '../../node/community/folder.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
 import { createManifest } from '../../node/community/manifest.ts';
+import { readManifest } from '../../node/community/manifest-file.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { parseAddress } from '../../node/p2p/addresses.ts';

@@ -3,15 +3,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { presetOf } from '../../node/community/configured.ts';
-import { manifestPath, nodeFolder, writeManifest } from '../../node/community/folder.ts';
+import { manifestPath, nodeFolder } from '../../node/community/folder.ts';
 import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/community/genesis.ts';
 import { nodeModel } from '../../node/community/home-models.ts';
-import {
-  createManifest,
-  type Manifest,
-  type ManifestNode,
-  parseManifest,
-} from '../../node/community/manifest.ts';
+import { createManifest, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
+import { parseManifest, writeManifest } from '../../node/community/manifest-file.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/community/model-file.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';

@@ -1,6 +1,7 @@
 /** The homes of nodes: each meter with the broker of its own node, its key, and the calendar of the chain. */
 
-import { nodeFolder, readManifest } from '../../community/folder.ts';
+import { nodeFolder } from '../../community/folder.ts';
+import { readManifest } from '../../community/manifest-file.ts';
 import { readOwnHome } from '../../community/own-home.ts';
 import { dataFolder } from '../../config/data-folder.ts';
 import { readJsonFile } from '../../config/json-file.ts';

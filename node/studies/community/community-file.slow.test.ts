@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { loadCommunity } from '../../community/file/load.ts';
 import { meterCsv, writeCommunity } from '../../community/file/testing/files.ts';
 import { buildGenesis } from '../../community/genesis.ts';
-import { parseManifest } from '../../community/manifest.ts';
+import { parseManifest } from '../../community/manifest-file.ts';
 import { Genesis } from '../../protocol/types.ts';
 import { pastOf } from '../../services/member/household-history.ts';
 import { drawCommunity } from './drawn-community.ts';

@@ -1,6 +1,7 @@
 /** `wattmesh completion`: a script for bash or zsh that completes commands, options, and the nodes of the testnet. */
 import type { Argv } from 'yargs';
-import { currentTestnet, findTestnet } from '../../../../testnet/launcher/state.ts';
+import { currentTestnet } from '../../../../testnet/launcher/locate.ts';
+import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 
 /** Words that are followed by a testnet node name. */

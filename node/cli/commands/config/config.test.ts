@@ -2,9 +2,9 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { rememberTestnet } from '../../../../testnet/launcher/state.ts';
-import { writeManifest } from '../../../community/folder.ts';
+import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { createManifest } from '../../../community/manifest.ts';
+import { writeManifest } from '../../../community/manifest-file.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { initNode } from '../../../services/setup/init.ts';
 import { main } from '../../main.ts';

@@ -1,7 +1,7 @@
 /** Finds the data folder of a stopped node, for lessons that copy it. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { requireNode } from '../../../../testnet/launcher/control.ts';
+import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { nodeFolder } from '../../../community/folder.ts';
 import { dataFolder } from '../../../config/data-folder.ts';

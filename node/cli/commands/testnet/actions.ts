@@ -2,12 +2,13 @@
 
 import { resolve } from 'node:path';
 import { imposeFaults, readFaults } from '../../../../testnet/chaos/faults.ts';
-import { killNode, requireNode, startDownNode, stopTestnet } from '../../../../testnet/launcher/control.ts';
+import { killNode, startDownNode, stopTestnet } from '../../../../testnet/launcher/control.ts';
 import type { StartOptions } from '../../../../testnet/launcher/launcher.ts';
+import { currentTestnet, requireNode } from '../../../../testnet/launcher/locate.ts';
 import { formatLogLine, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
 import { readLogs } from '../../../../testnet/launcher/logs.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
-import { currentTestnet, findTestnet } from '../../../../testnet/launcher/state.ts';
+import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import { statusLines, testnetStatus } from '../../../../testnet/launcher/status.ts';
 import {
   bringUp,

@@ -14,7 +14,8 @@ import {
 import { reportLines } from '../../../../testnet/chaos/report.ts';
 import { runChaos } from '../../../../testnet/chaos/run.ts';
 import { requireScenario } from '../../../../testnet/chaos/scenarios/scenarios.ts';
-import { requireNode, startDownNode } from '../../../../testnet/launcher/control.ts';
+import { startDownNode } from '../../../../testnet/launcher/control.ts';
+import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { stopNodes } from '../../../../testnet/launcher/stop-nodes.ts';

@@ -1,0 +1,71 @@
+/** Finds a testnet, by default the one started last, and its nodes. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import type { ZodType } from 'zod';
+import { readManifestAs } from '../../node/community/folder.ts';
+import { writeFileAtomic } from '../../node/files/atomic-write.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+
+/** The directory for state kept between commands (XDG base directories). */
+export function stateHome(env: NodeJS.ProcessEnv = process.env): string {
+  const home = env.XDG_STATE_HOME;
+  const base = home !== undefined && isAbsolute(home) ? home : join(homedir(), '.local', 'state');
+  return join(base, 'wattmesh');
+}
+
+const pointerPath = (env?: NodeJS.ProcessEnv): string => join(stateHome(env), 'current-testnet');
+
+/** Makes `dir` the default testnet of commands without `--dir`. */
+export function rememberTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
+  const path = pointerPath(env);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileAtomic(path, `${dir}\n`);
+}
+
+export function currentTestnet(env?: NodeJS.ProcessEnv): string | null {
+  try {
+    const dir = readFileSync(pointerPath(env), 'utf8').trim();
+    return dir === '' ? null : dir;
+  } catch {
+    return null;
+  }
+}
+
+/** The testnet in `dir`, or the one started last; throws TESTNET_NONE, TESTNET_MISSING, MANIFEST_DAMAGED. */
+export function locateTestnet<T>(schema: ZodType<T>, dir: string | undefined): { dir: string; manifest: T } {
+  const chosen = dir === undefined ? currentTestnet() : resolve(dir);
+  if (chosen === null) {
+    throw new WattmeshError({
+      code: 'TESTNET_NONE',
+      message: 'no testnet has been started yet',
+      remedy: 'start one: wattmesh testnet up',
+    });
+  }
+  const manifest = readManifestAs(schema, chosen);
+  if (manifest === null) {
+    throw new WattmeshError({
+      code: 'TESTNET_MISSING',
+      message: `no testnet found in ${chosen}`,
+      remedy: 'start one: wattmesh testnet up, or specify its directory with --dir',
+      details: { dir: chosen },
+    });
+  }
+  return { dir: chosen, manifest };
+}
+
+/** Finds a node by name. Throws NODE_UNKNOWN, listing the valid names. */
+export function requireNode<Node extends { name: string }>(
+  { manifest }: { manifest: { nodes: readonly Node[] } },
+  name: string,
+): Node {
+  const node = manifest.nodes.find((candidate) => candidate.name === name);
+  if (node !== undefined) return node;
+  const names = manifest.nodes.map((candidate) => candidate.name);
+  throw new WattmeshError({
+    code: 'NODE_UNKNOWN',
+    message: `unknown testnet node "${name}"`,
+    remedy: `choose one of: ${names.join(', ')}`,
+    details: { node: name, nodes: names },
+  });
+}
