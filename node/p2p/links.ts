@@ -19,6 +19,7 @@ const GOSSIP_WITHIN_MS = 20_000;
 const SETTLED_AFTER_MS = 10_000;
 /** A new connection costs as much as many idle minutes, so a temporary link stays for a while after its last request. */
 const TEMPORARY_IDLE_MS = 300_000;
+const CIRCUIT_PROTOCOLS = '/libp2p/circuit/relay/';
 const MAX_AGENT_CHARS = 64;
 
 interface Link {
@@ -151,14 +152,19 @@ function createLink(nowMs: number): Link {
   };
 }
 
-/** Closes the temporary links beyond the peer target that carry neither requests nor a gossip mesh. */
+function carriesCircuit({ streams }: Connection): boolean {
+  return streams.some(({ protocol }) => protocol?.startsWith(CIRCUIT_PROTOCOLS));
+}
+
+/** Closes the temporary links beyond the peer target that carry no requests, gossip mesh or relayed connection. */
 function closeIdleLinks({ settings, node }: LinkParts, links: Map<string, Link>, cut: Links['cut']): void {
   const idleBeforeMs = settings.now() - TEMPORARY_IDLE_MS;
   let surplus = links.size - settings.targetPeers;
 
-  for (const [peerId, { isTemporary, requestedAtMs }] of links) {
+  for (const [peerId, { isTemporary, requestedAtMs, connections }] of links) {
     if (surplus <= 0 || !isTemporary || requestedAtMs > idleBeforeMs) continue;
     if ([...node.services.gossip.mesh.values()].some((peers) => peers.has(peerId))) continue;
+    if (connections.some(carriesCircuit)) continue;
 
     cut(peerId, 'no longer needed');
     surplus--;

@@ -8,6 +8,7 @@ afterEach(() => cluster.stopAll());
 
 /** Far above the library's default of 128 KiB per circuit. */
 const ANSWER_BYTES = 1_000_000;
+const PROTOCOLS = [{ name: 'echo', maxRequestBytes: 10, maxResponseBytes: ANSWER_BYTES }];
 const ROSTER: Record<string, KeyStatus> = { relay: 'current', a: 'current', b: 'current' };
 const relayOptions = (roster = ROSTER) => ({
   servesRelay: true,
@@ -20,7 +21,7 @@ async function startHome(name: string, relays: TestNode[]): Promise<TestNode> {
     usesRelays: true,
     seeds: relays.map((relay) => relay.address()),
     membership: testMembership(name, ROSTER),
-    protocols: [{ name: 'echo', maxRequestBytes: 10, maxResponseBytes: ANSWER_BYTES }],
+    protocols: PROTOCOLS,
     onRequest: async () => bytesOf(name, ANSWER_BYTES),
   });
   await until('reserved', () => home.network.addresses().length >= relays.length);
@@ -75,4 +76,30 @@ test('a relay serves more homes than the default 15 reservations and 12 mesh pee
   await homes[0]!.network.publish('tx', bytesOf('order'));
   await until('gossip', () => homes.slice(1).every(({ received }) => received.includes('order')));
   expect(await answerBytes(homes[0]!, homes[16]!)).toBe(ANSWER_BYTES);
+});
+
+test('an idle link that was dialled for a request stays open while it carries a circuit', async () => {
+  let aheadMs = 0;
+  const passive = {
+    protocols: PROTOCOLS,
+    topics: [],
+    targetPeers: 1,
+    exploreMs: 1e9,
+    membership: testMembership('a', ROSTER),
+  };
+  const [seed, partner] = [await cluster.node(passive), await cluster.node(passive)];
+  const relay = await cluster.node({ ...passive, ...relayOptions() });
+  const b = await startHome('b', [relay]);
+  const now = () => Date.now() + aheadMs;
+  const a = await cluster.node({ ...passive, listen: null, usesRelays: true, seeds: [seed.address()], now });
+  await until('linked', () => a.ups.length === 1);
+  for (const peer of [relay, partner]) await answerBytes(a, peer, [peer.address()]);
+
+  aheadMs = 200_000;
+  await answerBytes(a, b);
+  aheadMs = 301_000;
+  await until('the unused link is closed', () => a.downs.length > 0);
+
+  expect(await answerBytes(a, b, [])).toBe(ANSWER_BYTES);
+  expect(a.downs).toEqual([partner.network.peerId]);
 });
