@@ -149,7 +149,7 @@ export function explainEffect(source: EffectSource): string[] {
 
   if (policy === 'maximise-p2p' && (isSmall(effect) || contradiction !== null)) {
     sentences.push(
-      'maximise-p2p keeps levies low so that nobody loses; for a larger effect: --policy maximise-renewables',
+      'maximise-p2p keeps levies low to limit losses; for a larger effect: --policy maximise-renewables',
     );
   }
   return sentences;
