@@ -146,7 +146,7 @@ function chaosCommand(y: Argv): Argv {
           type: 'string',
           default: '42',
           coerce: checkSeed,
-          describe: 'Random seed for fault targets and timing',
+          describe: 'Random seed for fault targets and order, not timing',
         })
         .option('minutes', {
           type: 'number',
