@@ -63,6 +63,36 @@ describe('meters', () => {
     expect(err).toContain('NODE_UNREACHABLE');
   });
 
+  it.each([
+    ['main', { metering: { meters: [{ id: 'main' }] } }, /^$/],
+    ['reader', { metering: {} }, /^$/],
+    ['p-0003', { member: 3, metering: {} }, /^$/],
+    ['mian', { metering: { meters: [{ id: 'main' }] } }, /"mian" is not configured.*"main"/],
+    ['p-0004', { member: 3, metering: {} }, /"p-0004" is not configured.*"p-0003"/],
+    ['p-0003', { metering: {} }, /only if .* admitted as p-0003/],
+    ['main', { metering: null }, /runs no built-in broker/],
+    ['reader', { metering: { broker: 'mqtt://127.0.0.1' } }, /runs no built-in broker/],
+    ['main', { metering: 1 }, /cannot check/],
+  ])('says whether %s can log in with %j', async (user, config, note) => {
+    const keys = { peer: 'aa'.repeat(32), account: null, meter: null, oracle: null, regulator: null };
+    writeFileSync(join(home, 'keys.json'), JSON.stringify(keys), { mode: 0o600 });
+    const base = {
+      name: 'home',
+      roles: [],
+      member: null,
+      p2p: { port: 0 },
+      rpc: { port: 0 },
+      mining: {},
+      feeds: { seed: '1' },
+      log: {},
+    };
+    writeFileSync(join(home, 'node.json'), JSON.stringify({ ...base, ...config }));
+    await main(['meters', 'password', user, '--data-dir', home]);
+    expect(out).toMatch(/^[0-9a-f]{64}\n$/);
+    expect(err).toMatch(note);
+    expect(process.exitCode ?? 0).toBe(0);
+  });
+
   it("prints the password derived from a node's keys", async () => {
     const keys = {
       peer: 'aa'.repeat(32),

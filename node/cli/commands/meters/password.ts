@@ -1,12 +1,35 @@
 /** Derives a meter's password from a node's keys. */
 
+import { readNodeConfig } from '../../../config/layers.ts';
 import { brokerPassword, READER } from '../../../metering/mqtt/credentials.ts';
 import { METER_ID } from '../../../metering/mqtt/reading.ts';
-import { meteringSecret } from '../../../services/metering/metering.ts';
+import { meteringSecret, meterSources } from '../../../services/metering/metering.ts';
+import { listOf } from '../../../tables/table.ts';
+import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
+import { printNote } from '../../output.ts';
 import { openKeys } from '../key/actions.ts';
 
-/** 64 hex digits. Throws USAGE and the errors of `openKeys`. */
+/** Why the settings at `path` may not let the user log in; null if they do. */
+function loginProblem(user: string, path: string): string | null {
+  try {
+    const { config } = readNodeConfig({ path, env: process.env, settings: [] });
+    const { metering } = config;
+    if (metering?.broker !== 'embedded')
+      return `this node runs no built-in broker, so the password has no use; see metering in ${path}`;
+
+    const ids = meterSources(config, metering, null).map(({ meterId }) => meterId);
+    if (user === READER || ids.includes(user)) return null;
+    if (config.member === null && metering.meters.length === 0 && /^p-\d{4,5}$/.test(user))
+      return `the password works only if this node's member is admitted as ${user}; its meter is "${ids[0]}"`;
+    return `meter "${user}" is not configured and cannot log in; use ${listOf(ids)}, or add it to metering.meters in ${path} and restart the node`;
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    return `cannot check whether "${user}" is configured: ${error.message}`;
+  }
+}
+
+/** 64 hex digits. Notes on stderr if the user cannot log in. Throws USAGE and the errors of `openKeys`. */
 export async function meterPassword(
   user: string,
   place: { dataDir: string | undefined; passwordFile: string | undefined },
@@ -17,6 +40,8 @@ export async function meterPassword(
       'use letters, digits, dashes and underscores, such as p-0003',
     );
   }
-  const { keys } = await openKeys(place);
+  const { keys, folder } = await openKeys(place);
+  const problem = loginProblem(user, folder.config);
+  if (problem !== null) printNote(`note: ${problem}`);
   return brokerPassword(meteringSecret(keys), user);
 }
