@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { monthOf } from '../tables/calendar-names.ts';
-import { wordsOf } from '../tables/table.ts';
+import { listOf, wordsOf } from '../tables/table.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
@@ -297,6 +297,15 @@ export function findFolderMeters(
   const names = namesOf(groups);
   const meters = groups.map((group, i): FoundMeter => {
     const { id, isStated, layout, file, isAlone } = group[0]!;
+    if (
+      isStated &&
+      isAlone &&
+      !/\d/.test(id) &&
+      group.some((other) => fileKeyOf(other.file) !== fileKeyOf(file))
+    )
+      notices.add(
+        `${listOf(group.map((part) => part.file))} are read as one meter, because each calls it "${id}"; if they are several, replace that text with each meter's number`,
+      );
     const flows = flowsOf(group, reader, options, notices);
     return {
       name: names[i]!,

@@ -30,7 +30,7 @@ export interface UsualZone {
 }
 
 export interface QualityRule {
-  /** Uses values marked as L3 or invalid and joins successive meter ids, as did the calculation that closed earlier months. */
+  /** Uses values marked as L3 or invalid and finds meter ids as did the calculation that closed earlier months. */
   readonly keepsUnreliable?: boolean | undefined;
 }
 

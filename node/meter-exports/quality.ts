@@ -18,6 +18,9 @@ const STATUS_HEADING = /stat(?:us|ut|o\b)|estado|qualit|k[vw]alit|calidad|laatu|
 
 export const namesStatus = (heading: string): boolean => STATUS_HEADING.test(wordsOf(heading));
 
+export const isKnownStatus = (text: string): boolean =>
+  [ESTIMATED, UNUSABLE, NO_READING, MEASURED].some((pattern) => pattern.test(wordsOf(text)));
+
 /** Of the `texts`, the columns that may give the status of one of the `values`. */
 export function findStatusColumns(
   column: number,

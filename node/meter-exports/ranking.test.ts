@@ -185,6 +185,7 @@ describe('meters whose times never overlap', () => {
     ['Anlage', '40012345', '40012399'],
     ['Ref', '1712345678901', '1712345678902'],
     ['metering point', '1001', '1002'],
+    ['metering point', 'A', 'B'],
   ])('are told apart under "%s"', (heading, first, second) => {
     expect(read(halves(heading, first, second)).meters).toMatchObject([
       { id: first, importWh: 1005 },
@@ -197,9 +198,27 @@ describe('meters whose times never overlap', () => {
     ['Objekt', '1001', '1002', true],
     ['serial', 'X1001', 'X1002', false],
     ['Kz', 'NT', 'HT', false],
+    ['Kz', 'A', 'B', true],
+    ['Kz', '1', '2', true],
+    ['Kz', 'EG', 'Loft', true],
+    ['Kz', 'A', 'E', false],
+    ['Kz', '0', '1', false],
+    ['Kz', 'N', 'Y', false],
+    ['Kz', 'CET', 'CEST', false],
+    ['Status', 'A', 'B', false],
+    ['Week', '1', '2', false],
   ])('stay together under "%s" as %s and %s', (heading, first, second, hasNotice) => {
     const { meters, notices } = read(halves(heading, first, second));
     expect(meters).toMatchObject([{ importWh: 2412 }]);
+    expect(notices.includes('read as one meter')).toBe(hasNotice);
+  });
+
+  it.each([
+    ['Name', 'Miller', true],
+    ['POD', 'IT1', false],
+  ])('stay together beside the constant %s %s', (heading, id, hasNotice) => {
+    const { meters, notices } = read(halves(`${heading},Kz`, `${id},X1001`, `${id},X1002`));
+    expect(meters).toMatchObject([{ id, importWh: 2412 }]);
     expect(notices.includes('read as one meter')).toBe(hasNotice);
   });
 
@@ -207,5 +226,20 @@ describe('meters whose times never overlap', () => {
     const reader = new ProfileReader({ timeZone: 'Europe/Rome', keepsUnreliable: true });
     const { meters } = reader.meters({ file: fileWith(halves('Kz', 'X1001', 'X1002')) });
     expect(summarizeMeters(meters).meters).toHaveLength(1);
+  });
+});
+
+describe('a word for the quantity', () => {
+  it.each([
+    ['in a column', loads('t,Wh,Name', 'Vorschub'), ''],
+    ['in a heading', loads('t,Vorschub Wh'), ''],
+    ['beside a meter number', loads('t,Wh,Name,Ref', 'Verbrauch', A), A],
+  ])('is no meter id %s', (_, text, id) => {
+    expect(read(text)).toMatchObject({ ...LOAD_ONLY, meters: [{ id }] });
+  });
+
+  it('remains the id for a month that an earlier release closed', () => {
+    const reader = new ProfileReader({ timeZone: 'Europe/Rome', keepsUnreliable: true });
+    expect(reader.meters({ file: fileWith(loads('t,Wh,Name', 'Vorschub')) }).meters[0].id).toBe('Vorschub');
   });
 });

@@ -4,7 +4,7 @@ import { isMissing, isNumeric } from '../tables/numbers.ts';
 import { type Row, textAt, tooLarge, wordsOf } from '../tables/table.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { findStatusColumns, namesStatus } from './quality.ts';
-import { findKeyColumns, holdsIds, sampleOf } from './row-keys.ts';
+import { constantWord, findKeyColumns, holdsIds, sampleOf } from './row-keys.ts';
 import { findSuccessiveIds } from './successive-ids.ts';
 import { areUnits, namesUnit } from './units.ts';
 
@@ -32,6 +32,9 @@ const MAX_GROUPS = 5000;
 const unitColumnOf = (column: number, units: readonly number[]): number =>
   units.find((unit) => unit > column) ?? units.at(-1) ?? -1;
 
+const holdsValues = (sample: readonly string[]) =>
+  sample.some(isNumeric) && !sample.some((text) => /^(?:true|false)$/i.test(text));
+
 /** Whether a column only restates the registers or labels, as a register's own number does. */
 function describesSeries({ rows }: Table, column: number, keys: readonly number[]): boolean {
   const texts = new Map<string, string>();
@@ -42,17 +45,15 @@ function describesSeries({ rows }: Table, column: number, keys: readonly number[
 }
 
 /** The groups in order of appearance, the columns that hold values, and what the other columns are. */
-export function groupRows(table: Table, times: readonly number[], joinsSuccessiveIds = false) {
+export function groupRows(table: Table, times: readonly number[], keepsEarlierIds = false) {
   const others = [...table.names.keys()].filter((column) => !times.includes(column));
-  const holdsValues = (sample: readonly string[]) =>
-    sample.some(isNumeric) && !sample.some((text) => /^(?:true|false)$/i.test(text));
   const numbers = others.filter((column) => holdsValues(sampleOf(table, column)) && !holdsIds(table, column));
   const texts = others.filter((column) => !numbers.includes(column) && sampleOf(table, column).length > 0);
   const holdsUnits = (column: number) =>
     !namesStatus(table.names[column]!) &&
     areUnits(valuesOf(table, column).filter((text) => !isMissing(text)));
   const units = texts.filter((column) => namesUnit(table.names[column]!) || holdsUnits(column));
-  const keys = findKeyColumns(table, { times, texts, numbers, units });
+  const keys = findKeyColumns(table, { times, texts, numbers, units }, keepsEarlierIds);
 
   const listUnexplained = () =>
     [...texts, ...(numbers.length > 1 ? numbers : [])].filter(
@@ -60,9 +61,9 @@ export function groupRows(table: Table, times: readonly number[], joinsSuccessiv
         ![...Object.values(keys), ...units].includes(column) &&
         !describesSeries(table, column, [keys.register, keys.label]),
     );
-  const successive =
-    keys.meter < 0 && !joinsSuccessiveIds ? findSuccessiveIds(table, listUnexplained()) : undefined;
-  keys.meter = successive?.column ?? keys.meter;
+  const isOpen = !keepsEarlierIds && (keys.meter < 0 || constantWord(table, keys.meter) !== '');
+  const successive = findSuccessiveIds(table, isOpen ? listUnexplained() : [], keys.meter < 0);
+  if (keys.meter < 0) keys.meter = successive.column;
 
   const groups = new Map<string, Omit<RowGroup, 'context'>>();
   let meter = '';
@@ -107,7 +108,7 @@ export function groupRows(table: Table, times: readonly number[], joinsSuccessiv
         statusColumns: findStatusColumns(index, values, remarks),
       }),
     ),
-    notices: successive?.notices ?? [],
+    notices: successive.notices,
     ignored: others
       .filter((column) => !values.includes(column) && table.names[column] !== '')
       .map((column) => ({ name: table.names[column]!, reason: purposeOf(column) })),

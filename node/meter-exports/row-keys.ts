@@ -5,7 +5,7 @@ import { type Row, textAt, wordsOf } from '../tables/table.ts';
 import { parseTimeCell } from '../tables/timestamps.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
-import { findMeterNumber, namesGas, roleNamedIn } from './headings.ts';
+import { findMeterNumber, namesGas, namesOnlyQuantity, roleNamedIn } from './headings.ts';
 import { namesStatus } from './quality.ts';
 import { unitNamedIn } from './units.ts';
 
@@ -42,6 +42,14 @@ export function holdsIds(table: Table, column: number): boolean {
     texts.every((text) => text.length > 12) ||
     (!isEnergy && table.rows.length > 2 && valuesOf(table, column).length === 1)
   );
+}
+
+/** The column's only text, if that has no digit; otherwise ''. */
+export function constantWord(table: Table, column: number): string {
+  const [word = ''] = sampleOf(table, column);
+  return !/\d/.test(word) && valuesOf(table, column).every((text) => text === word || isMissing(text))
+    ? word
+    : '';
 }
 
 const namesDirection = (text: string): boolean => !['unnamed', 'other'].includes(roleNamedIn(text));
@@ -88,7 +96,7 @@ function createKeyTest(
 }
 
 /** Each is -1 if the table has no such column. */
-export function findKeyColumns(table: Table, kinds: ColumnKinds) {
+export function findKeyColumns(table: Table, kinds: ColumnKinds, keepsEarlierIds: boolean) {
   const { rows, names } = table;
   const { times, texts, numbers, units } = kinds;
   const distinct = createCounter(rows);
@@ -116,10 +124,11 @@ export function findKeyColumns(table: Table, kinds: ColumnKinds) {
     /^id$/i.test(names[column]!) &&
     distinct([table.dateColumn]) > 1 &&
     distinct([column, table.dateColumn]) === distinct([column]);
+  const isCaption = (column: number) => !keepsEarlierIds && namesOnlyQuantity(constantWord(table, column));
   // A numeric column named "house" or "meter" may hold values instead.
   const identifies = (column: number) =>
     texts.includes(column)
-      ? repeats(column) && !isRecordId(column)
+      ? repeats(column) && !isRecordId(column) && !isCaption(column)
       : separates(column, keys) || (distinct([column]) === 1 && /^\d+$/.test(textAt(rows[0]!, column)));
   const holdsNumber = (column: number) =>
     sampleOf(table, column).some((text) => findMeterNumber(text) === text);

@@ -116,6 +116,28 @@ describe('wattmesh community init', () => {
     ]);
   });
 
+  it.each([
+    ['Vorschub', 2, false],
+    ['Main', 1, true],
+    ['X1001', 1, false],
+  ])('turns two files with the constant name %s into %i members', (name, count, hasNotice) => {
+    const files = {
+      'flat.csv': day(15, `${name},1`, 'Name,Import kWh'),
+      'roof.csv': day(15, `${name},2`, 'Name,Export kWh'),
+    };
+    expect(init(files)).toHaveLength(count);
+    const { notices } = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]);
+    expect(notices.join().includes('"flat.csv", "roof.csv" are read as one meter')).toBe(hasNotice);
+  });
+
+  it('shows that meters may be merged, however many other notices there are', () => {
+    const err = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const skipped = Object.fromEntries(Array.from({ length: 21 }, (_, i) => [`${i}.pdf`, '']));
+    const rows = Array.from({ length: 24 }, (_, hour) => (hour < 10 ? '1,A' : '1,B'));
+    init({ ...skipped, 'mill.csv': table('time,kWh,Kz', rows) }, { json: false });
+    expect(err.mock.calls.join()).toContain('"A", "B" under "Kz" are read as one meter');
+  });
+
   it('keeps similar names apart if the readings differ or cover the same days', () => {
     const files = {
       'export.csv': day(15, 1),

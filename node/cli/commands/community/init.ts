@@ -99,6 +99,8 @@ function printNotices(readNotices: readonly string[], planNotices: readonly stri
   const own = readNotices.filter(
     (notice) => !/^left out: |: not used: |" is read as (?:import|export): /.test(notice),
   );
+  const isMerge = (notice: string) => Number(notice.includes(' are read as one meter'));
+  own.sort((a, b) => isMerge(b) - isMerge(a));
   const more = own.length - MAX_NOTICES_SHOWN;
   const shown = [
     ...own.slice(0, MAX_NOTICES_SHOWN),
