@@ -2,8 +2,9 @@
 import type { Invoice } from '../invoices/invoice.ts';
 import type { Payment } from '../invoices/totals.ts';
 import { daysBetween } from '../period.ts';
+import { sumCents } from './account.ts';
 import { accountIn, isFromChain, type Ledger } from './ledger.ts';
-import { BY_HAND_DAYS } from './records.ts';
+import { type Booking, BY_HAND_DAYS } from './records.ts';
 
 /** Pairs a chain's new payments one to one with equal ones in the books. One that the chain has reversed is no repeat. */
 export function findChainRepeats(
@@ -24,5 +25,38 @@ export function findChainRepeats(
     if (index < 0 || added.some(({ cents }) => cents === -payment.cents)) return [];
 
     return { ...payment, twinDate: unpaired.splice(index, 1)[0]!.date };
+  });
+}
+
+const isOnlyOnChain = ({ source, entry }: Booking): boolean => source === 'chain' && entry === null;
+
+/**
+ * Pairs that both count on an invoice but may be the same money: too much was paid, or consecutive payments were
+ * recorded in different places and are equal or leave a balance. The ledger must include the invoice.
+ */
+export function findPossibleRepeats(ledger: Ledger, invoice: Invoice): { chain: Booking; books: Booking }[] {
+  const { payments } = accountIn(ledger, invoice.account);
+  const onChain = payments.filter(isOnlyOnChain);
+  const isReversed = ({ cents }: Booking) =>
+    Math.sign(sumCents(onChain.filter((other) => Math.abs(other.cents) === Math.abs(cents)))) !==
+    Math.sign(cents);
+  const undecided = payments.filter((payment) =>
+    isOnlyOnChain(payment) ? !isReversed(payment) : !isFromChain(ledger.entries.get(payment.entry ?? '')),
+  );
+  const openCents = invoice.dueCents - invoice.totalCents;
+
+  return undecided.flatMap((payment, i) => {
+    if (!invoice.payments.some(({ id }) => id === payment.id)) return [];
+
+    const sign = Math.sign(payment.cents);
+    const earlier = undecided.slice(0, i).filter(({ cents }) => Math.sign(cents) === sign);
+    const others = (sign * openCents < 0 ? earlier : earlier.slice(-1)).filter(
+      (other) => isOnlyOnChain(other) !== isOnlyOnChain(payment),
+    );
+    const gap = ({ cents }: Booking) => Math.abs(cents - payment.cents);
+    const twin = others.sort((a, b) => gap(b) - gap(a)).at(-1);
+    if (twin === undefined || (openCents === 0 && gap(twin) > 0)) return [];
+
+    return isOnlyOnChain(payment) ? { chain: payment, books: twin } : { chain: twin, books: payment };
   });
 }

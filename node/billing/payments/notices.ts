@@ -7,6 +7,7 @@ import type { Issue } from '../invoices/invoice.ts';
 import type { Books } from '../invoices/journal.ts';
 import { addDays } from '../period.ts';
 import { balanceCents, orderState, sumCents, unconfirmedOrders, uncoveredCents } from './account.ts';
+import { findPossibleRepeats } from './chain-repeats.ts';
 import type { Draft } from './draft.ts';
 import { accountIn, buildLedger, type Ledger } from './ledger.ts';
 import { listOpenItems } from './open-items.ts';
@@ -55,6 +56,18 @@ const chainRepeatWarnings = ({ invoices }: Issue): string[] =>
     ),
   );
 
+const possibleRepeatWarnings = (ledger: Ledger, { invoices }: Issue): string[] =>
+  invoices.flatMap((invoice) =>
+    findPossibleRepeats(ledger, invoice).map(({ chain, books }) => {
+      const { account, member, number } = invoice;
+      const reversal = `--kind ${chain.cents > 0 ? 'payout' : 'payment'} --member ${member} --amount ${centsText(Math.abs(chain.cents))} --reference TEXT`;
+      const order = ledger.orders.has(number)
+        ? `. After a close, also stop the order at your bank and run "billing pay --community FILE --not-executed ${number}"`
+        : '';
+      return `${centsText(chain.cents)} of "${account}" is on the chain (${chain.date}) and ${centsText(books.cents)} is in the books (${books.date}); both count. If they are one payment, the amount due on ${number} is wrong: reverse the chain's with "billing pay ${reversal}", without --community${order}`;
+    }),
+  );
+
 /** Names the orders that a draft makes too large or cancels while the bank can still be stopped. */
 export function outdatedOrderWarnings({ books, ledger, today }: Draft): string[] {
   const before = buildLedger(books);
@@ -85,6 +98,7 @@ export function moneyWarnings(
   const warnings = [
     ...overpaymentWarnings(ledger, issue),
     ...chainRepeatWarnings(issue),
+    ...possibleRepeatWarnings(ledger, issue),
     ...lateNoticeWarnings(issue, billing, issue.issueDate),
   ];
 

@@ -203,6 +203,40 @@ describe('a payment on a chain', () => {
     expect((await issue('2026-12', { Flat: [payment, reversal] })).invoices[1].dueCents).toBe(3100);
   });
 
+  it.each([
+    ['Flat', 2950, '2027-01-04', '--kind payout --member p-0001 --amount 29.50'],
+    ['Flat', 3000, '2027-02-07', '--kind payout --member p-0001 --amount 30.00'],
+    ['Roof', -8350, '2027-01-04', '--kind payment --member p-0000 --amount 83.50'],
+  ])('may repeat one of %s with %i cents on %s, until it is reversed', async (name, cents, date, remedy) => {
+    const { issue } = await startLane('paid');
+    setDay('2027-02-08');
+    const repeat = { ...payment, cents, date };
+    const { notices } = await issue('2026-12', { [name]: [repeat] });
+    expect(notices.join()).toMatch(new RegExp(`2026-12-21.*both count.*${remedy}.*--not-executed`));
+
+    const next = await issue('2027-01', { [name]: [repeat, { id: 'chain/b/2', date, cents: -cents }] });
+    expect(next.notices.join()).not.toContain('both count');
+    expect(next.invoices.find(({ account }) => account === name).dueCents).toBe(USUAL[name] * 100 + cents);
+  });
+
+  it('may be repeated by a later booking of a member in arrears, which is said once', async () => {
+    const { pay, issue } = await startLane('paid');
+    await issue('2026-12', { Loft: [{ ...payment, cents: 500 }] });
+    await pay('--member Loft --amount 4.90 --reference cash');
+    setDay('2027-02-08');
+    expect((await issue('2027-01')).notices.join()).toMatch(/5\.00 of "Loft".*4\.90.*both count/);
+    expect((await issue('2027-01')).notices.join()).not.toContain('both count');
+  });
+
+  it("counts without a warning if it pays the next month's invoice", async () => {
+    const { issue } = await startLane('paid');
+    await issue('2026-12');
+    setDay('2027-02-08');
+    const next = await issue('2027-01', { Flat: [{ ...payment, date: '2027-01-22', cents: 3100 }] });
+    expect(next.invoices[1].dueCents).toBe(3100);
+    expect(next.notices.join()).not.toContain('both count');
+  });
+
   it('is named beside a later bank entry without a payer', async () => {
     const { pay, issue } = await startLane('paid');
     await issue('2026-12', { Loft: [{ ...payment, cents: 1500 }] });
