@@ -8,6 +8,7 @@ interface Layout {
   readonly name: string;
   /** By column. Other headings than those of `FITS` stand for any text. */
   readonly headings: readonly string[];
+  readonly warning?: string;
 }
 
 export const isDate = (text: string): boolean => parseTimeCell(text)?.start.date !== undefined;
@@ -84,6 +85,18 @@ function findCurrencies(rows: readonly Row[], columns: readonly string[][]): num
   );
 }
 
+/** A column of dates, some perhaps empty, that gives another day than column `date`; otherwise -1. */
+function findOtherDates(rows: readonly Row[], date: number, headings: readonly string[]): number {
+  const dayAt = (row: Row, column: number) => JSON.stringify(parseTimeCell(textAt(row, column))?.start.date);
+  return headings.findIndex((_, column) => {
+    const filled = rows.filter((row) => textAt(row, column) !== '');
+    return (
+      filled.every((row) => isDate(textAt(row, column)) && !isNumeric(textAt(row, column))) &&
+      filled.some((row) => dayAt(row, column) !== dayAt(row, date))
+    );
+  });
+}
+
 function inferLayout(rows: readonly Row[]): Layout | null {
   const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
   if (width > MAX_COLUMNS) return null;
@@ -96,10 +109,15 @@ function inferLayout(rows: readonly Row[]): Layout | null {
 
   const currency = findCurrencies(rows, columns);
   const names = { [date]: 'date', [amount]: 'amount', [currency]: 'currency' };
-  return {
-    name: `date in column ${date + 1}, amount in column ${amount + 1}`,
-    headings: columns.map((_, column) => names[column] ?? 'text'),
-  };
+  const headings = columns.map((_, column) => names[column] ?? 'text');
+  const other = findOtherDates(rows, date, headings);
+  if (other >= 0)
+    throw new TableError(
+      0,
+      `columns ${date + 1} and ${other + 1} hold different dates, and no header says which is the booking day`,
+      `add a first row with the headings ${headings.join(', ')}, moving "date" above the booking day, or download CAMT.053`,
+    );
+  return { name: `date in column ${date + 1}, amount in column ${amount + 1}`, headings };
 }
 
 /** A known bank's layout, or one that the values prove. Null if neither fits every row. Throws TableError. */
@@ -110,5 +128,9 @@ export function recogniseLayout(rows: readonly Row[]): Layout | null {
   const known = LAYOUTS.find(({ headings }) =>
     dated.every((row) => headings.every((heading, column) => FITS[heading]?.(textAt(row, column)) ?? true)),
   );
-  return known ?? inferLayout(rows);
+  if (known === undefined) return inferLayout(rows);
+
+  const date = known.headings.indexOf('datum');
+  const warning = `the table has no header and is read as one of ${known.name}, with the booking day in column ${date + 1}. If your bank has it elsewhere, the days are wrong: check the assignments, and give statements that are not booked yet a header with "date" and "amount"`;
+  return findOtherDates(dated, date, known.headings) < 0 ? known : { ...known, warning };
 }

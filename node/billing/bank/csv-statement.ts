@@ -21,6 +21,7 @@ const ACCOUNT_LABEL = /^(?:iban|(?:giro)?konto(?:nummer)?|account(?: number)?|co
 
 interface Table {
   readonly layout: string;
+  readonly warning?: string | undefined;
   readonly header: Row;
   readonly columns: Columns;
   readonly above: readonly Row[];
@@ -43,8 +44,9 @@ function findTable({ rows }: Grid): Table {
       'no row names a date and an amount column, and the values do not show which they are',
       'write the headings "date" and "amount" (or "credit" and "debit") above those columns, or download CAMT.053',
     );
-  const header = { line: 0, cells: layout.headings };
-  return { layout: layout.name, header, columns: findColumns(header), above: [], below: rows };
+  const { name, headings, warning } = layout;
+  const header = { line: 0, cells: headings };
+  return { layout: name, warning, header, columns: findColumns(header), above: [], below: rows };
 }
 
 /** An unquoted separator shifts the cells after it. Only Livebank's last column runs on by design. */
@@ -169,7 +171,7 @@ function findParts({ below, columns }: Table): Map<Row, Row[]> {
 /** `usualCurrency` applies to rows that name none. Throws TableError. */
 export function parseCsvStatement(grid: Grid, usualCurrency: string, dateOrder?: DateOrder): BankStatement {
   const table = findTable(grid);
-  const { layout, header, columns, below } = table;
+  const { layout, warning, header, columns, below } = table;
   checkWidths(table, grid);
 
   const booked = below.filter(({ cells }) => !cells.some((cell) => NOT_BOOKED.test(String(cell))));
@@ -209,5 +211,6 @@ export function parseCsvStatement(grid: Grid, usualCurrency: string, dateOrder?:
     if (parts.length > 0 && parts.reduce((sum, { cents }) => sum + cents, 0) === entry.cents) return parts;
     return { ...entry, ...readReturn(row, columns, entry, unit) };
   });
-  return { layout, accounts: findOwnAccounts(table), transactions, pending: below.length - booked.length };
+  const pending = below.length - booked.length;
+  return { layout, accounts: findOwnAccounts(table), transactions, pending, ...(warning && { warning }) };
 }

@@ -138,6 +138,21 @@ describe('layouts', () => {
     expect(transactions.map(({ currency }) => currency)).toEqual(currencies);
   });
 
+  it.each(['2027-03-04', ''])('asks which date is the booking day, the last being "%s"', (last) => {
+    const rows = ['2027-02-26,2027-03-02,Loft,12.50,CHF', `2027-03-04,${last},Barn,-1.00,CHF`];
+    expect(() => csv(...rows)).toThrow('columns 1 and 2 hold different dates');
+    expect(csv('text,date,text,amount,currency', ...rows).transactions[0]!.date).toBe('2027-03-02');
+  });
+
+  it('reads several date columns without a header if their days agree', () => {
+    expect(amounts(csv('2027-03-02,2027-03-02 09:10,Loft,-12.50'))).toEqual([-1250]);
+  });
+
+  it("says which date it takes from a known bank's columns if they differ", () => {
+    expect(csv('26.02.2027;Loft;02.03.2027;12,50;EUR').warning).toMatch(/Raiffeisen Austria.*column 1/);
+    expect(csv('02.03.2027;Loft;02.03.2027;12,50;EUR').warning).toBeUndefined();
+  });
+
   it('splits a collective entry into the rows below it if they add up', () => {
     const read = (total: string) =>
       csv(

@@ -29,4 +29,6 @@ export interface BankStatement {
   readonly transactions: readonly BankTransaction[];
   /** Entries that the bank has not booked yet. */
   readonly pending: number;
+  /** What the reader had to assume. */
+  readonly warning?: string;
 }

@@ -206,6 +206,7 @@ function listEntry(item: NewEntry, doubt: Doubt): void {
 /** Returns the statement's entries. Throws BILLING_FILE for a statement of another account. */
 export function bookStatement(draft: Draft, read: BankStatement, path: string): EntryState[] {
   checkAccount(draft, read, path);
+  if (read.warning) draft.warnings.push(read.warning);
   if (read.pending > 0)
     draft.warnings.push(
       `${read.pending} transaction(s) that the bank has not booked yet are left for a later statement`,
