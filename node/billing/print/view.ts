@@ -75,10 +75,13 @@ function lineRow({ issue, invoice, speaker }: Context, line: InvoiceLine): Table
 }
 
 function rowsOf(context: Context): TableRow[] {
-  const { invoice, speaker } = context;
+  const { issue, invoice, speaker } = context;
   const { say, cents } = speaker;
   const lines = [...invoice.lines, ...invoice.deductions];
   const [net, vat] = [sumOf(lines, (line) => line.netCents), sumOf(lines, (line) => line.vatCents)];
+  // The VAT of two sellers has no sum; the note below the table states each one's.
+  const sellers = new Set(lines.filter(({ vatCents }) => vatCents !== 0).map(isSaleLine));
+  const sums = issue.separatesVat && sellers.size > 1 ? ['', '', ''] : [cents(net), '', cents(vat)];
   const amountRow = (text: string, amount: number): TableRow => ({
     cells: [text, '', '', '', '', '', cents(amount)],
   });
@@ -96,7 +99,7 @@ function rowsOf(context: Context): TableRow[] {
   const hasHistory = carried.length > 0 || invoice.previousCents !== 0;
   return [
     ...lines.map((line) => lineRow(context, line)),
-    { cells: [say('total'), '', '', cents(net), '', cents(vat), cents(invoice.totalCents)], isBold: true },
+    { cells: [say('total'), '', '', ...sums, cents(invoice.totalCents)], isBold: true },
     ...(hasHistory
       ? [
           amountRow(say('previous'), invoice.previousCents),

@@ -299,6 +299,8 @@ describe('an EDA report', () => {
       /Self-billing.*Our sale to you, 20 % VAT on 14.40 EUR: 2.88.*Your sale to us, 20 % VAT on 48.00 EUR: 9.60/,
     );
     expect(page('2026-06/2027-00002')).not.toContain('elf-billing');
+    expect(page('2026-06/2027-00001')).toMatch(/Total of this document\s+-40.32/);
+    expect(page('2026-06/2027-00002')).toMatch(/Total of this document\s+28.80\s+5.76\s+34.56/);
     expect(err).toMatch(/issuer\.vatId.*"Hall roof" without a VAT number.*lack the address/s);
     expect(err).not.toContain('the key gives');
 
@@ -330,6 +332,7 @@ describe('an EDA report', () => {
       err: expect.stringContaining('--recalculate'),
     });
     expect(page('2026-06/2026-00001')).toMatch(/Credit note.*20 % VAT on -25.60 EUR/);
+    expect(page('2026-06/2026-00001')).toMatch(/Total of this document\s+-25.60\s+-5.12/);
     expect(totals(await close('2026-06', '--revise', '--recalculate', '--estimate', 'similar-days'))).toEqual(
       { 'Hall roof': -9.6, 'Flat A': 11.52 },
     );
