@@ -20,7 +20,8 @@ import { clearingOf } from './clearing.ts';
 import type { History } from './history.ts';
 import { invoiceData } from './invoice-data.ts';
 import { settleFromRecords } from './invoice-month.ts';
-import type { SettledMonth } from './settle-month.ts';
+import { NO_FILES } from './official-steps.ts';
+import { postingsOf, type SettledMonth, settleMonth, toRecord } from './settle-month.ts';
 import { hasBooked, type MonthSettlement, type SettleOptions } from './settlement.ts';
 
 export const isCorrection = ({ kind }: Posting): boolean => kind.startsWith('correction');
@@ -121,6 +122,19 @@ const outdatedProposal = (): WattmeshError =>
     message: `the transaction follows calculation ${FIRST_BASIS.calculation} of an earlier release, and this node calculation ${LATEST_CALCULATION}`,
     remedy:
       'nothing was signed; the other regulator must upgrade wattmesh and run "billing reconcile --book --recalculate". If the month was closed before the upgrade, copy its folder in billing/final from that regulator instead',
+  });
+
+/** For the proposer, because a release that knows only calculation 1 cannot say why its postings differ. */
+export const upgradeWarnings = (months: readonly Pick<MonthSettlement, 'settled'>[]): string[] =>
+  months.flatMap(({ settled }) => {
+    const { month, basis } = settled;
+    if (basis.calculation === FIRST_BASIS.calculation) return [];
+
+    // A record without references counts as booked, so it supplies the official data.
+    const first = settleMonth(month, NO_FILES, [{ ...toRecord(settled), references: [] }], FIRST_BASIS);
+    if (JSON.stringify(postingsOf(first)) === JSON.stringify(postingsOf(settled))) return [];
+
+    return `${month.period.month} follows calculation ${basis.calculation}; earlier releases compute another result and refuse to sign. A co-signer whose "billing reconcile" names no calculation must upgrade wattmesh first`;
   });
 
 /** This node's settlement, and why it is not the proposed one, if so. */

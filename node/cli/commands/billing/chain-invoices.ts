@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { MAX_POSTINGS_AT_ONCE } from '../../../accounting/corrections.ts';
 import { keepRecord, requireNoPendingPostings } from '../../../billing/final/booking.ts';
 import type { ChainSource } from '../../../billing/final/chain-month.ts';
+import { isCorrection, upgradeWarnings } from '../../../billing/final/cosign.ts';
 import {
   type InvoiceMonth,
   readInvoiceMonth,
@@ -19,6 +20,7 @@ import type { NodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import type { Target } from '../../target.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';
+import { printWarnings } from './books.ts';
 import { closeInvoices, type InvoiceOptions, type MonthReader, previewInvoices } from './invoices.ts';
 import { openChain } from './open-chain.ts';
 import { writeChecks } from './reconcile.ts';
@@ -58,6 +60,7 @@ async function clearLedger(
   { client }: ChainSource,
   books: Books,
   month: string,
+  read: readonly InvoiceMonth[],
 ): Promise<void> {
   const { entries, openMonth } = await readLedgerPostings(client, books, month);
   if (openMonth !== undefined)
@@ -77,6 +80,7 @@ async function clearLedger(
       return printNote(`Submitted the clearing of ${month} to the ledger: transaction ${decree.id}`);
     const path = join(books.dir, `${month}-clearing.tx`);
     writeText(path, `${decree.transaction}\n`);
+    if (entries.some(isCorrection)) printWarnings(upgradeWarnings(read));
     printNote(`To clear ${month} from the ledger, send ${path} to the next regulator, who signs with:`);
     printNote(`wattmesh billing cosign FILE --community ${args.community}`);
   } catch (error) {
@@ -108,6 +112,6 @@ export async function closeOnChain(args: ChainOptions & { month: string }): Prom
     printNote(
       `The members' files for "billing verify" are in ${writeChecks(ownBillingDir(node) ?? recordsDir, settled, [...latestInvoices(books, args.month).values()])}`,
     );
-  await clearLedger(args, openChain(node), books, args.month);
+  await clearLedger(args, openChain(node), books, args.month, read);
   warnOfStaleBackup(node.dataDir, [books.dir, args.register]);
 }

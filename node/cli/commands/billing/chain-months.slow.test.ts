@@ -65,6 +65,22 @@ it('opens a month with the final fund, and deducts settled energy from its late 
   expect(await close('2028-01')).toBe(24.8);
 });
 
+it('tells the proposer when a co-signer of calculation 1 would refuse', async () => {
+  const file = writeNovemberFile(dir);
+  expect((await propose(...file)).err).not.toContain('upgrade');
+  await succeed(1, 'cosign', at('next.tx'), ...file);
+
+  const warning = /2027-12 follows calculation 2.*must upgrade/;
+  expect((await propose('--month=2027-12', '--json')).err).toMatch(warning);
+  await succeed(1, 'cosign', at('next.tx'), '--month=2027-12');
+
+  // A fee needs a clearing.
+  const path = at('home0/community.json');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('"model"', '"feePerMonth":1,"model"'));
+  expect((await succeed(0, 'close', '--month=2027-11', '--estimate=chain')).err).not.toContain('upgrade');
+  expect((await succeed(0, 'close', '--month=2027-12', '--estimate=chain')).err).toMatch(warning);
+});
+
 it('corrects both months when official data arrive after the late reading was billed', async () => {
   // Three estimates of 1 kWh are refunded in December, which has 0.40 of the grant left.
   expect([await close('2027-11'), await close('2027-12')]).toEqual([0.7, 25.8]);

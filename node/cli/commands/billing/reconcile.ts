@@ -10,6 +10,7 @@ import {
   unknownBookingText,
   writeCheckFiles,
 } from '../../../billing/final/booking.ts';
+import { upgradeWarnings } from '../../../billing/final/cosign.ts';
 import { finalFolder } from '../../../billing/final/records.ts';
 import { listMemberRows, type MemberRow, monthRow, noticesOf } from '../../../billing/final/report.ts';
 import { bookedRecord, type SettledMonth } from '../../../billing/final/settle-month.ts';
@@ -142,7 +143,10 @@ export async function runReconcile(args: Options): Promise<void> {
   if (!args.json) lines.forEach(printLine);
   const cosign = (file: string): string =>
     `wattmesh billing cosign ${file} EXPORTS..., with the same options and release`;
-  await propose({ ...args, cosign }, { kind: 'post', entries: entries.slice(0, MAX_POSTINGS_AT_ONCE) });
+  await propose(
+    { ...args, cosign, cosignWarnings: () => upgradeWarnings(settlement.months) },
+    { kind: 'post', entries: entries.slice(0, MAX_POSTINGS_AT_ONCE) },
+  );
   if (entries.length > MAX_POSTINGS_AT_ONCE)
     printNote(
       `warning: ${entries.length - MAX_POSTINGS_AT_ONCE} corrections remain; repeat the command once these are booked`,

@@ -9,7 +9,7 @@ import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import { moneyOption } from '../../quantity-options.ts';
 
 type Proposal = ParamsInput<'regulator_propose'>['action'];
@@ -35,6 +35,8 @@ type DecreeOptions = NodeOptions & {
   after?: string | undefined;
   /** The next signer's command, if not `regulator cosign`. */
   cosign?: (transaction: string) => string;
+  /** Called only if more signatures are needed. */
+  cosignWarnings?: () => string[];
 };
 
 /** The options of every command that calls `propose`. */
@@ -54,12 +56,16 @@ function missingText({ missing, step, expiresAtMs }: Decree): string {
   return `needs ${missing} more signature(s) before step ${step} begins${time}`;
 }
 
-export async function printDecree({ json, out, cosign }: DecreeOptions, decree: Decree): Promise<void> {
+export async function printDecree(
+  { json, out, cosign, cosignWarnings }: DecreeOptions,
+  decree: Decree,
+): Promise<void> {
   if (decree.status === 'pending') {
     const next = [`transaction ${decree.id}`, 'Check the result: wattmesh regulator actions'];
     return printResult(json, decree, () => [...decreeLines(decree, 'submitted'), ...next]);
   }
   if (out !== undefined) (await import('../../document-files.ts')).writeText(out, `${decree.transaction}\n`);
+  for (const warning of cosignWarnings?.() ?? []) printNote(`warning: ${warning}`);
   const given = out === undefined ? decree.transaction : 'FILE';
   printResult(json, decree, () => [
     ...decreeLines(decree, missingText(decree)),
