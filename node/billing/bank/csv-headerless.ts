@@ -1,7 +1,7 @@
 /** Names the columns of a bank's table that has no header, from its values. */
 import { isNumeric } from '../../tables/numbers.ts';
 import { type Row, TableError, textAt } from '../../tables/table.ts';
-import { parseTimeCell } from '../../tables/timestamps.ts';
+import { DATE_ORDERS, parseTimeCell } from '../../tables/timestamps.ts';
 import { isCurrency } from './csv-headings.ts';
 
 interface Layout {
@@ -87,12 +87,14 @@ function findCurrencies(rows: readonly Row[], columns: readonly string[][]): num
 
 /** A column of dates, some perhaps empty, that gives another day than column `date`; otherwise -1. */
 function findOtherDates(rows: readonly Row[], date: number, headings: readonly string[]): number {
-  const dayAt = (row: Row, column: number) => JSON.stringify(parseTimeCell(textAt(row, column))?.start.date);
+  const dayAt = (row: Row, column: number) => parseTimeCell(textAt(row, column))?.start.date;
   return headings.findIndex((_, column) => {
     const filled = rows.filter((row) => textAt(row, column) !== '');
     return (
       filled.every((row) => isDate(textAt(row, column)) && !isNumeric(textAt(row, column))) &&
-      filled.some((row) => dayAt(row, column) !== dayAt(row, date))
+      DATE_ORDERS.every((order) =>
+        filled.some((row) => dayAt(row, column)?.[order] !== dayAt(row, date)?.[order]),
+      )
     );
   });
 }
@@ -115,7 +117,7 @@ function inferLayout(rows: readonly Row[]): Layout | null {
     throw new TableError(
       0,
       `columns ${date + 1} and ${other + 1} hold different dates, and no header says which is the booking day`,
-      `add a first row with the headings ${headings.join(', ')}, moving "date" above the booking day, or download CAMT.053`,
+      `add a first row with one heading per column (${headings.join(', ')}), moving "date" above the booking day, or download CAMT.053`,
     );
   return { name: `date in column ${date + 1}, amount in column ${amount + 1}`, headings };
 }

@@ -146,6 +146,7 @@ describe('layouts', () => {
 
   it('reads several date columns without a header if their days agree', () => {
     expect(amounts(csv('2027-03-02,2027-03-02 09:10,Loft,-12.50'))).toEqual([-1250]);
+    expect(amounts(csv('22.03.2027,2027-03-22 09:10,Loft,-12.50'))).toEqual([-1250]);
   });
 
   it("says which date it takes from a known bank's columns if they differ", () => {
