@@ -2,7 +2,6 @@
 import type { Invoice } from '../invoices/invoice.ts';
 import type { Payment } from '../invoices/totals.ts';
 import { daysBetween } from '../period.ts';
-import { sumCents } from './account.ts';
 import { accountIn, isFromChain, type Ledger } from './ledger.ts';
 import { type Booking, BY_HAND_DAYS } from './records.ts';
 
@@ -36,13 +35,14 @@ const isOnlyOnChain = ({ source, entry }: Booking): boolean => source === 'chain
  */
 export function findPossibleRepeats(ledger: Ledger, invoice: Invoice): { chain: Booking; books: Booking }[] {
   const { payments } = accountIn(ledger, invoice.account);
-  const onChain = payments.filter(isOnlyOnChain);
-  const isReversed = ({ cents }: Booking) =>
-    Math.sign(sumCents(onChain.filter((other) => Math.abs(other.cents) === Math.abs(cents)))) !==
-    Math.sign(cents);
-  const undecided = payments.filter((payment) =>
-    isOnlyOnChain(payment) ? !isReversed(payment) : !isFromChain(ledger.entries.get(payment.entry ?? '')),
-  );
+  const undecided: Booking[] = [];
+  for (const payment of payments) {
+    const reversed = undecided.findLastIndex(
+      (other) => isOnlyOnChain(other) && other.cents === -payment.cents,
+    );
+    if (isOnlyOnChain(payment) && reversed >= 0) undecided.splice(reversed, 1);
+    else if (!isFromChain(ledger.entries.get(payment.entry ?? ''))) undecided.push(payment);
+  }
   const openCents = invoice.dueCents - invoice.totalCents;
 
   return undecided.flatMap((payment, i) => {

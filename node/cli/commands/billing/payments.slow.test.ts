@@ -219,6 +219,19 @@ describe('a payment on a chain', () => {
     expect(next.invoices.find(({ account }) => account === name).dueCents).toBe(USUAL[name] * 100 + cents);
   });
 
+  it('is not named after its reversal, though an earlier one has the same amount', async () => {
+    const { pay, issue } = await startLane('paid');
+    const first = { ...payment, cents: 1500 };
+    await issue('2026-12', { Loft: [first] });
+    setDay('2027-02-08');
+    await pay('--member Loft --amount 15 --reference cash');
+
+    const repeat = { ...first, id: 'chain/b/2', date: '2027-02-07' };
+    const reversal = { ...repeat, id: 'chain/c/3', cents: -1500 };
+    const { notices } = await issue('2027-01', { Loft: [first, repeat, reversal] });
+    expect(notices.join()).not.toContain('on the chain (2027-02-07)');
+  });
+
   it('may be repeated by a later booking of a member in arrears, which is said once', async () => {
     const { pay, issue } = await startLane('paid');
     await issue('2026-12', { Loft: [{ ...payment, cents: 500 }] });
