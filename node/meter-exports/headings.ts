@@ -77,7 +77,6 @@ const QUANTITY = anyOf(
 );
 const FILLER = anyOf(
   'values?|\\w*werte?|valeur|valore?|volume|amount|\\w*menge|electricity|meter|mean|average|sum|summe|gesamt|netz|ins|vom',
-  '\\w*vorschub|lastgang',
 );
 /** A part of a site's consumption, which is not the site's if the file has that too. */
 const SUBFLOW = anyOf('dire[ck]t\\w*|rest\\w*verbrauch|heat ?pump|warmepumpe|wall ?box|ev|boiler|heizstab');
@@ -187,7 +186,9 @@ export function meterNamedIn(heading: string): string {
 
 /** Such as `Energy` or `Vorschub`, which any meter's file may say. `PV` can be one meter's name. */
 export const namesOnlyQuantity = (text: string): boolean =>
-  text.length > 2 && meterNamedIn(text) === '' && ['unnamed', 'consumption'].includes(roleNamedIn(text));
+  text.length > 2 &&
+  meterNamedIn(text.replace(/\p{L}*vorschub|lastgang/giu, '')) === '' &&
+  ['unnamed', 'consumption'].includes(roleNamedIn(text));
 
 /** The international number of a metering point. */
 export const GSRN = /^\d{18}$/;

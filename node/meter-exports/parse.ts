@@ -32,6 +32,8 @@ export interface UsualZone {
 export interface QualityRule {
   /** Uses values marked as L3 or invalid and finds meter ids as did the calculation that closed earlier months. */
   readonly keepsUnreliable?: boolean | undefined;
+  /** Ids in use, which count even if they only name the quantity. */
+  readonly knownIds?: readonly string[] | undefined;
 }
 
 interface Content {
@@ -120,7 +122,7 @@ function readColumns(
 
 function readContent(
   path: string,
-  { sheet, timeFormat, keepsUnreliable }: ParseOptions & QualityRule,
+  { sheet, timeFormat, keepsUnreliable, knownIds }: ParseOptions & QualityRule,
 ): Content {
   const data = readDataFile(path, {
     sheet,
@@ -143,7 +145,7 @@ function readContent(
   );
   const table = findTable(grid);
   const times = timeColumnsOf(table);
-  const rows = groupRows(table, times.all, keepsUnreliable);
+  const rows = groupRows(table, times.all, keepsUnreliable, knownIds);
   return { path, table, layout, units, times, rows, notices: new Set(rows.notices) };
 }
 

@@ -232,10 +232,23 @@ describe('meters whose times never overlap', () => {
 describe('a word for the quantity', () => {
   it.each([
     ['in a column', loads('t,Wh,Name', 'Vorschub'), ''],
-    ['in a heading', loads('t,Vorschub Wh'), ''],
     ['beside a meter number', loads('t,Wh,Name,Ref', 'Verbrauch', A), A],
   ])('is no meter id %s', (_, text, id) => {
     expect(read(text)).toMatchObject({ ...LOAD_ONLY, meters: [{ id }] });
+  });
+
+  it.each([
+    ['Vorschub', loads('t,Wh,Name', 'Vorschub')],
+    ['Lastgang', loads('t,Lastgang Bezug Wh,Shop Bezug Wh', 7)],
+  ])('can be chosen as the meter %s', (meter, text) => {
+    expect(read(text, { meter })).toMatchObject(LOAD_ONLY);
+  });
+
+  it('names its column in a heading, without being a stated id', () => {
+    const text = loads('t,Vorschub Wh');
+    const { meters } = new ProfileReader({ timeZone: 'Europe/Rome' }).meters({ file: fileWith(text) });
+    expect(meters).toMatchObject([{ id: 'Vorschub', isStated: false }]);
+    expect(read(text)).toMatchObject(LOAD_ONLY);
   });
 
   it('remains the id for a month that an earlier release closed', () => {

@@ -11,6 +11,7 @@ import { columnUses } from './column-uses.ts';
 import { convert } from './convert.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
 import type { Role } from './headings.ts';
+import { namesOnlyQuantity } from './headings.ts';
 import { findChannel, findMeters } from './meters.ts';
 import { parseProfile, type QualityRule, type UsualZone } from './parse.ts';
 import {
@@ -250,7 +251,7 @@ export class ProfileReader {
   }
 
   #open(source: ProfileSource): Omit<Part, 'columns'>[] {
-    const { folder = '.', timeZone: usualZone, choices = [], keepsUnreliable } = this.#options;
+    const { folder = '.', timeZone: usualZone, choices = [], keepsUnreliable, knownIds = [] } = this.#options;
     const paths = [source.file].flat().map((name) => (isAbsolute(name) ? name : join(folder, name)));
     const options = paths.map((path) => optionsFor(path, source, choices));
     const files = paths.map((path, i) =>
@@ -263,10 +264,15 @@ export class ProfileReader {
             'timeZone',
           );
         }
-        const { stamp, timeZone, timeFormat, dateOrder, decimalMark, sheet } = options[i]!;
+        const { stamp, timeZone, timeFormat, dateOrder, decimalMark, sheet, meter = '' } = options[i]!;
+        const chosen = [meter].filter(namesOnlyQuantity);
         const parsing = { stamp, timeZone, timeFormat, dateOrder, decimalMark, sheet };
-        return getOrInsert(this.#files, JSON.stringify([path, parsing]), () =>
-          parseProfile(path, { ...parsing, keepsUnreliable }, this.#options),
+        return getOrInsert(this.#files, JSON.stringify([path, parsing, chosen]), () =>
+          parseProfile(
+            path,
+            { ...parsing, keepsUnreliable, knownIds: [...knownIds, ...chosen] },
+            this.#options,
+          ),
         );
       }),
     );

@@ -3,6 +3,7 @@ import { type Table, valuesOf } from '../tables/layout.ts';
 import { isMissing, isNumeric } from '../tables/numbers.ts';
 import { type Row, textAt, tooLarge, wordsOf } from '../tables/table.ts';
 import { getOrInsert } from '../util/maps.ts';
+import { namesOnlyQuantity } from './headings.ts';
 import { findStatusColumns, namesStatus } from './quality.ts';
 import { constantWord, findKeyColumns, holdsIds, sampleOf } from './row-keys.ts';
 import { findSuccessiveIds } from './successive-ids.ts';
@@ -45,7 +46,12 @@ function describesSeries({ rows }: Table, column: number, keys: readonly number[
 }
 
 /** The groups in order of appearance, the columns that hold values, and what the other columns are. */
-export function groupRows(table: Table, times: readonly number[], keepsEarlierIds = false) {
+export function groupRows(
+  table: Table,
+  times: readonly number[],
+  keepsEarlierIds = false,
+  knownIds: readonly string[] = [],
+) {
   const others = [...table.names.keys()].filter((column) => !times.includes(column));
   const numbers = others.filter((column) => holdsValues(sampleOf(table, column)) && !holdsIds(table, column));
   const texts = others.filter((column) => !numbers.includes(column) && sampleOf(table, column).length > 0);
@@ -53,7 +59,9 @@ export function groupRows(table: Table, times: readonly number[], keepsEarlierId
     !namesStatus(table.names[column]!) &&
     areUnits(valuesOf(table, column).filter((text) => !isMissing(text)));
   const units = texts.filter((column) => namesUnit(table.names[column]!) || holdsUnits(column));
-  const keys = findKeyColumns(table, { times, texts, numbers, units }, keepsEarlierIds);
+  const isCaption = (word: string) =>
+    !keepsEarlierIds && namesOnlyQuantity(word) && !knownIds.map(wordsOf).includes(wordsOf(word));
+  const keys = findKeyColumns(table, { times, texts, numbers, units }, isCaption);
 
   const listUnexplained = () =>
     [...texts, ...(numbers.length > 1 ? numbers : [])].filter(

@@ -5,7 +5,7 @@ import { type Row, textAt, wordsOf } from '../tables/table.ts';
 import { parseTimeCell } from '../tables/timestamps.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { HOUR_MS } from '../util/time.ts';
-import { findMeterNumber, namesGas, namesOnlyQuantity, roleNamedIn } from './headings.ts';
+import { findMeterNumber, namesGas, roleNamedIn } from './headings.ts';
 import { namesStatus } from './quality.ts';
 import { unitNamedIn } from './units.ts';
 
@@ -96,7 +96,7 @@ function createKeyTest(
 }
 
 /** Each is -1 if the table has no such column. */
-export function findKeyColumns(table: Table, kinds: ColumnKinds, keepsEarlierIds: boolean) {
+export function findKeyColumns(table: Table, kinds: ColumnKinds, isCaption: (word: string) => boolean) {
   const { rows, names } = table;
   const { times, texts, numbers, units } = kinds;
   const distinct = createCounter(rows);
@@ -124,11 +124,10 @@ export function findKeyColumns(table: Table, kinds: ColumnKinds, keepsEarlierIds
     /^id$/i.test(names[column]!) &&
     distinct([table.dateColumn]) > 1 &&
     distinct([column, table.dateColumn]) === distinct([column]);
-  const isCaption = (column: number) => !keepsEarlierIds && namesOnlyQuantity(constantWord(table, column));
   // A numeric column named "house" or "meter" may hold values instead.
   const identifies = (column: number) =>
     texts.includes(column)
-      ? repeats(column) && !isRecordId(column) && !isCaption(column)
+      ? repeats(column) && !isRecordId(column) && !isCaption(constantWord(table, column))
       : separates(column, keys) || (distinct([column]) === 1 && /^\d+$/.test(textAt(rows[0]!, column)));
   const holdsNumber = (column: number) =>
     sampleOf(table, column).some((text) => findMeterNumber(text) === text);

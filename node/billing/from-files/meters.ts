@@ -37,6 +37,11 @@ const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
   span,
 });
 
+const readRules = (calculation: Calculation, billed: readonly MonthMember[]) => ({
+  ...calculation,
+  knownIds: billed.flatMap(({ kept, entry }) => kept?.meters ?? entry.meter ?? []),
+});
+
 /** Studies add synthetic loads, roofs and batteries to the data. None of these may reach an invoice. */
 function checkMeasured(source: CommunitySource, index: number, flows: readonly Flow[]): void {
   const { load, pv, battery } = source.file.members[index]!;
@@ -100,7 +105,8 @@ export function namedFlows(
   const members = source.file.members.map((member) =>
     billed.some(({ entry }) => entry === member) ? member : { name: member.name },
   );
-  const measurements = readMeasurements({ ...source, file: { ...source.file, members } }, warn, calculation);
+  const rules = readRules(calculation, billed);
+  const measurements = readMeasurements({ ...source, file: { ...source.file, members } }, warn, rules);
 
   const byMember = billed.map((member) => {
     const { index, entry, span, kept, meters } = member;
@@ -170,7 +176,7 @@ export function folderFlows(
   calculation: Calculation,
   warn: Warn,
 ): MemberFlows {
-  const reader = readerOf(source, folder, calculation);
+  const reader = readerOf(source, folder, readRules(calculation, billed));
   const { meters: inFolder, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true });
   for (const notice of notices) if (!leftOut.some(({ message }) => notice.includes(message))) warn(notice);
 

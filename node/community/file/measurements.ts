@@ -37,16 +37,17 @@ export function readAt<T>(source: CommunitySource, keyPath: readonly PropertyKey
   }
 }
 
-type ReadRules = { readonly keepsUnreliable?: boolean };
+type ReadRules = { readonly keepsUnreliable?: boolean; readonly knownIds?: readonly string[] };
 
 /** A reader with the community's time zone and saved choices, for files in `folder`. */
 export function readerOf(
   { file }: CommunitySource,
   folder: string,
-  { keepsUnreliable }: ReadRules = {},
+  { keepsUnreliable, knownIds }: ReadRules = {},
 ): ProfileReader {
   return new ProfileReader({
     keepsUnreliable,
+    knownIds,
     timeZone: file.timeZone,
     isCommunityZone: true,
     choices: file.fileChoices,
@@ -63,7 +64,7 @@ export function readerOf(
 export function createMeasurementReader(
   { file: community, path }: CommunitySource,
   assumesStart: boolean,
-  { keepsUnreliable }: ReadRules = {},
+  { keepsUnreliable, knownIds }: ReadRules = {},
 ) {
   const { timeZone, fileChoices: choices } = community;
   const reader = new ProfileReader({
@@ -72,6 +73,7 @@ export function createMeasurementReader(
     choices,
     assumesStart,
     keepsUnreliable,
+    knownIds,
     folder: dirname(path),
   });
   const readings = new Map<string, ReturnType<ProfileReader['series']>>();

@@ -290,6 +290,18 @@ describe("Italy's incentive", () => {
   });
 });
 
+it('bills the downloads of a member whose meter is a word for the quantity', async () => {
+  const { close, download, edit } = hourlyLane(member(1, { meter: 'Vorschub' }));
+  download('flat', () => 'Vorschub,1.5', 'Name,import_kwh');
+  download('panels', () => 'Vorschub,0.5', 'Name,export_kwh');
+  for (const [name, kwh] of Object.entries({ shop: 2, loft: 0.5 }))
+    download(name, () => `Energy,${kwh}`, 'Name,import_kwh');
+  expect(totals(await close('2026-11'))).toEqual({ Roof: -84, Flat: 30, Shop: 60, Loft: 15 });
+
+  edit(member(1, { meter: 'X1001' }));
+  expect(totals(await close('2026-11', '--revise'))).toEqual({});
+});
+
 describe('an EDA report', () => {
   it("sums the VAT of a member's purchase and sale separately", async () => {
     const { close, page, edit } = edaLane();

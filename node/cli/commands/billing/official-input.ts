@@ -68,6 +68,7 @@ async function readMeters(
     isCommunityZone: true,
     choices: file?.fileChoices ?? [],
     optionName: profileFlag,
+    knownIds: [...register.values()].flatMap(({ meters }) => meters),
   });
   const read = reader.meters({ file: args.files, timeZone: args.timeZone, ...profileReadOptions(args) });
 
