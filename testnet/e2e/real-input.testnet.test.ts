@@ -71,19 +71,32 @@ it('bills the energy of a used meter at the hourly means of a price file', async
     isDone = true;
     await replay.finally(() => device.endAsync());
   });
-  for (const hour of USED_WH.keys()) {
-    await untilChain({ call }, `step ${first + hour} is final`, async () => {
-      const { readings } = await call('prosumer_getStatement', { id: MEMBER, fromStep: first + hour });
-      return readings[0]?.final === true;
-    });
+
+  // Settlement follows the wall clock. Finality takes a random number of blocks from there, so it has its own wait.
+  const last = first + USED_WH.length - 1;
+  const fetchReading = async (fromStep: number) =>
+    (await call('prosumer_getStatement', { id: MEMBER, fromStep })).readings[0];
+  for (let step = first; step <= last; step++) {
+    await untilChain(
+      { call },
+      `step ${step} is settled`,
+      async () => (await fetchReading(step)) !== undefined,
+    );
   }
+  await untilChain({ call }, `step ${last} is final`, async () => (await fetchReading(last))?.final === true);
 
   const command = ['prosumer', 'statement', '--dir', dir, '--member'];
   const statement = await ask<Result<'prosumer_getStatement'>>(...command, MEMBER);
   expect(statement).toMatchObject({ simulated: false, residualNanoEur: '0' });
   const billed = statement.readings.filter(({ importWh, exportWh }) => importWh + exportWh > 0);
   expect(billed).toMatchObject(
-    USED_WH.map((importWh, hour) => ({ step: first + hour, importWh, exportWh: 0, substituted: false })),
+    USED_WH.map((importWh, hour) => ({
+      step: first + hour,
+      importWh,
+      exportWh: 0,
+      substituted: false,
+      final: true,
+    })),
   );
   for (const { step, importWh, outcome, sharing } of billed) {
     const lines = statement.lines.filter((line) => line.step === step);

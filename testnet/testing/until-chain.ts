@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 interface ChainSource {
-  call(method: 'chain_getInfo'): Promise<{ height: number }>;
+  call(method: 'chain_getInfo'): Promise<{ height: number; finalHeight: number }>;
 }
 
 /** Two minutes of the demo preset. */
@@ -26,13 +26,15 @@ export async function untilChain(
     if (await holds()) return;
     // A condition that starts a command would otherwise keep a whole core busy.
     const pauseMs = Math.min(Math.max(2 * (performance.now() - checkedMs), PAUSE_MS.least), PAUSE_MS.most);
-    const { height } = await node.call('chain_getInfo');
+    const { height, finalHeight } = await node.call('chain_getInfo');
     if (height > tip.height) tip = { height, seenMs: nowMs() };
     if (nowMs() - tip.seenMs > STALL_MS) {
       throw new Error(`never: ${what}; the chain stalled at block ${height}`);
     }
     if (height - first >= MAX_BLOCKS && nowMs() - startMs > STALL_MS) {
-      throw new Error(`never: ${what}, in ${height - first} blocks`);
+      throw new Error(
+        `never: ${what}, in ${height - first} blocks; height ${height}, final height ${finalHeight}`,
+      );
     }
     await delay(pauseMs);
   }
