@@ -107,6 +107,14 @@ describe('the live view', () => {
     expect(lines.join()).not.toMatch(/price|auction/);
   });
 
+  it.each([
+    [[122_100, 122_300], 'auction at 0.122 EUR/kWh'],
+    [[123_100, 122_300], 'auction at 0.122-0.123 EUR/kWh'],
+  ])('prints the prices %j as "%s"', (microEurPerKwh, text) => {
+    const community = { ...FRAME.view.community, prices: { step: 3, microEurPerKwh } };
+    expect(plainLine({ ...FRAME, view: { ...FRAME.view, community } })).toContain(text);
+  });
+
   it('keeps the progress within its bar', () => {
     expect(progressBar(-1, 0)).toContain(`[${'-'.repeat(32)}]`);
     expect(progressBar(2, 0)).toContain(`[${'#'.repeat(32)}]   100 %`.replace('   ', ' '));

@@ -51,11 +51,9 @@ function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): str
 function pricesText(community: CommunityView): string {
   if (community.prices === null) return '';
   const prices = community.prices.microEurPerKwh;
-  const [low, high] = [Math.min(...prices), Math.max(...prices)];
-  const range =
-    low === high
-      ? priceText(low, { decimals: 3 })
-      : `${priceText(low, { decimals: 3 })}-${priceText(high, { decimals: 3 })}`;
+  const low = priceText(Math.min(...prices), { decimals: 3 });
+  const high = priceText(Math.max(...prices), { decimals: 3 });
+  const range = low === high ? low : `${low}-${high}`;
   return `auction at ${range} ${currencyOf(community)}/kWh`;
 }
 
