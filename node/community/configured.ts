@@ -16,6 +16,7 @@ import { basePresetOf, type CommunityPlan, plannedPreset } from './file/plan.ts'
 import { isInFittedClimate } from './fitted-climate.ts';
 import { fittedParams } from './params.ts';
 import { objectiveOf } from './policy-choice.ts';
+import type { Quotas } from './size.ts';
 
 /** The default base preset for a configuration file. */
 export const CONFIGURED_PRESET = 'polito-2025';
@@ -149,8 +150,14 @@ export function presetOf(given: {
   objective?: string | undefined;
   /** Local hour of step 0; overrides that of the preset or configuration. */
   startHour?: number | undefined;
+  /** Those of a manifest with more members than the preset holds. */
+  quotas?: Quotas | undefined;
 }): Preset {
-  const { preset, config, protocol, community, objective } = given;
+  const { preset, config, protocol, community, objective, quotas } = given;
+  if (quotas !== undefined) {
+    const base = presetOf({ ...given, quotas: undefined });
+    return { ...base, params: { ...base.params, ...quotas } };
+  }
   if (objective !== undefined) {
     const base = presetOf({ ...given, objective: undefined });
     return { ...base, policy: { ...base.policy, objective: objectiveOf(objective) } };

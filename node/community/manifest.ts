@@ -14,6 +14,7 @@ import { chooseProtection, type PolicyChoice } from './policy-choice.ts';
 import { equipHomes, hasDevices } from './preset-devices.ts';
 import { LAST_HOUR, MAX_WARM_UP_DAYS, type RunStart } from './run-start.ts';
 import { drawSeedLoad } from './seed-load.ts';
+import { fitQuotas, Quotas } from './size.ts';
 
 const port = z.int().min(1).max(65_535);
 const count = z.int().min(0);
@@ -63,6 +64,8 @@ export const Manifest = z.strictObject({
   /** See `RunStart`. The warm-up's result is in each node's home model. */
   warmUpDays: count.max(MAX_WARM_UP_DAYS).optional(),
   startHour: count.max(LAST_HOUR).optional(),
+  /** Absent: the members fit the preset's quotas. */
+  quotas: Quotas.optional(),
   /** Determines keys, homes, weather and hash powers. */
   seed: z.string().regex(/^\d{1,19}$/),
   /** Genesis time, UTC ms. */
@@ -99,6 +102,8 @@ export interface ManifestOptions extends PolicyChoice, RunStart {
    * the preset's setting.
    */
   light?: LightOptions | null;
+  /** Number of members where all are full nodes. Default: the preset's. */
+  members?: number | undefined;
   /** Keeps our own load model, for a configuration that only sets the community's size. */
   keepsLoadModel?: boolean | undefined;
 }
@@ -170,7 +175,7 @@ function addHomeModels(
 
 /**
  * Plans a testnet deterministically. The first nodes mine, the last full node is the regulator, and the one before it
- * reads the feeder's meter. Throws the codes of `presetOf`.
+ * reads the feeder's meter. Throws GENESIS_SIZE and the codes of `presetOf`.
  */
 export function createManifest(options: ManifestOptions): Manifest {
   const config = options.config ?? null;
@@ -178,10 +183,12 @@ export function createManifest(options: ManifestOptions): Manifest {
   const { community } = preset;
   const { light = lightOf({ preset, config }) } = options;
   const seed = BigInt(options.seed);
-  const prosumers = light?.prosumers ?? community.prosumers;
+  const prosumers = light?.prosumers ?? options.members ?? community.prosumers;
+  const size = prosumers + (light ? community.miners : 0);
+  const quotas = options.community ? undefined : fitQuotas(preset.params, size);
   const drawn = options.community
     ? withMinerOnly(options.community.homes, community.miners)
-    : drawHomes({ ...community, prosumers: prosumers + (light ? community.miners : 0) }, seed);
+    : drawHomes({ ...community, prosumers: size }, seed);
   const members = addHomeModels(drawn, preset, options);
   const protectMembers = chooseProtection(options);
   const powers = drawHashPowers(community.miners, seed);
@@ -222,6 +229,7 @@ export function createManifest(options: ManifestOptions): Manifest {
     ...(protectMembers !== undefined && { protectMembers }),
     ...(options.warmUpDays ? { warmUpDays: options.warmUpDays } : {}),
     ...(options.startHour !== undefined && { startHour: options.startHour }),
+    ...(quotas && { quotas }),
     seed: options.seed,
     timeMs: options.timeMs,
     prices: options.prices ?? null,
