@@ -34,7 +34,7 @@ describe('the size of a testnet', () => {
     const genesis = buildGenesis(stored);
 
     expect(stored.quotas).toMatchObject(quotas);
-    expect(genesis.params).toMatchObject(quotas);
+    expect(genesis.params).toMatchObject({ ...quotas, maxBlockTransactions: 2048 });
     expect(checkGenesis(genesis, { development: false })).toBeNull();
   });
 
