@@ -23,6 +23,8 @@ export interface CommunityOptions extends PolicyChoice, RunStart {
   readonly community?: LoadedCommunity | null | undefined;
   /** Draws the homes of a testnet with light nodes, whose miners are additional members. */
   readonly light?: LightOptions | null | undefined;
+  /** Number of members, miners included, where all are full nodes. Default: the preset's. */
+  readonly members?: number | undefined;
   /** Leaves out miner-only members, for runs without consensus. */
   readonly householdsOnly?: boolean;
   /** See `ManifestOptions`. */
@@ -44,6 +46,7 @@ export function drawCommunity(
     householdsOnly,
     objective,
     light = null,
+    members: size,
     startHour,
     protectMembers,
     keepsLoadModel,
@@ -51,18 +54,19 @@ export function drawCommunity(
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const prices = replay?.source ?? null;
   const community = loaded?.plan;
-  const preset = presetOf({ preset: presetName, config, protocol, prices, community, objective, startHour });
-  const timeMs = preset.params.calendarStartMs;
-  const drawn = { preset: presetName, protocol, config, seed, timeMs, portBase: NO_PORTS, light };
+  const terms = { preset: presetName, config, protocol, prices, community, objective, startHour };
+  const timeMs = presetOf(terms).params.calendarStartMs;
   const manifest = createManifest({
-    ...drawn,
-    prices,
-    community,
-    objective,
-    startHour,
+    ...terms,
+    seed,
+    timeMs,
+    portBase: NO_PORTS,
+    light,
+    members: size,
     protectMembers,
     keepsLoadModel,
   });
+  const preset = presetOf({ ...terms, quotas: manifest.quotas });
   const genesis = buildGenesis(manifest);
   requireGenesis(genesis, { development: false });
   if (!householdsOnly) return { preset, manifest, genesis };

@@ -11,11 +11,12 @@ import { START_OPTIONS, VERBOSE_OPTION } from '../../start-options.ts';
 import { compareCommand } from './compare.ts';
 import { manipulationCommand } from './manipulation.ts';
 import { objectivesCommand } from './objectives.ts';
+import { PROSUMERS_OPTION } from './prosumers-option.ts';
 import { PROTOCOL_OPTION } from './protocol-option.ts';
 import { replayCommand, swarmCommand } from './swarm.ts';
 
 const RUN_GROUPS = {
-  Community: ['preset', 'config', 'community', 'variant', 'seed', ...Object.keys(START_OPTIONS)],
+  Community: ['preset', 'config', 'community', 'prosumers', 'variant', 'seed', ...Object.keys(START_OPTIONS)],
   'Rules and strategies': [
     'policy',
     'protect-members',
@@ -85,6 +86,7 @@ function runCommand(y: Argv): Argv {
             describe: 'Community preset (default: turin-100; with --config polito-2025)',
           })
           .option('community', COMMUNITY_OPTION)
+          .option('prosumers', PROSUMERS_OPTION)
           .option('variant', {
             type: 'string',
             requiresArg: true,

@@ -28,6 +28,7 @@ export interface CompareArguments extends RunStart {
   preset: string | undefined;
   config: string | undefined;
   community?: string | undefined;
+  prosumers?: number | undefined;
   rules: readonly string[];
   policies: readonly string[];
   rule: string | undefined;

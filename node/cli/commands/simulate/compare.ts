@@ -6,6 +6,7 @@ import { withDetailGroups } from '../../option-groups.ts';
 import { checkSeed } from '../../options.ts';
 import { PROTECT_MEMBERS_OPTION } from '../../policy-option.ts';
 import { START_OPTIONS } from '../../start-options.ts';
+import { PROSUMERS_OPTION } from './prosumers-option.ts';
 import { PROTOCOL_OPTION } from './protocol-option.ts';
 
 /** Splits a comma-separated list. */
@@ -17,7 +18,7 @@ function listOf(text: string): string[] {
 }
 
 const GROUPS = {
-  Community: ['preset', 'config', 'community', ...Object.keys(START_OPTIONS)],
+  Community: ['preset', 'config', 'community', 'prosumers', ...Object.keys(START_OPTIONS)],
   "Members' behaviour": ['forecast', 'pricing', 'sizing', 'battery'],
 };
 
@@ -29,6 +30,7 @@ export function compareCommand(y: Argv): Argv {
       withDetailGroups(options, GROUPS)
         .option('preset', { type: 'string', describe: 'Community preset (default: turin-100)' })
         .option('community', COMMUNITY_OPTION)
+        .option('prosumers', PROSUMERS_OPTION)
         .option('protocol', PROTOCOL_OPTION)
         .options(START_OPTIONS)
         .option('protect-members', PROTECT_MEMBERS_OPTION)

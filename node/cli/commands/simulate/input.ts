@@ -6,7 +6,10 @@ import { type PolicyChoice, requirePolicySupport } from '../../../community/poli
 import type { PriceReplay } from '../../../community/prices.ts';
 import { cutRunPricesNotice, loadRunPrices } from '../../../community/prices.ts';
 import { chooseStart, darknessWarnings, type RunStart } from '../../../community/run-start.ts';
+import { describeQuotas, fitQuotas } from '../../../community/size.ts';
 import { REFERENCE_PRICES } from '../../../market/observations.ts';
+import type { Preset } from '../../../protocol/presets/interface.ts';
+import { usageError } from '../../../util/usage-error.ts';
 import { loadCommunityOption } from '../../community-option.ts';
 import { checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';
@@ -24,6 +27,8 @@ export interface SimulateArguments extends PriceReadArguments, RunStart {
   community?: string | undefined;
   /** Name of a variant in it. */
   variant?: string | undefined;
+  /** Number of members, miners included. */
+  prosumers?: number | undefined;
   protocol?: number | undefined;
   /** A built-in name or a path; `policies` is that of `simulate compare`. */
   policy?: string | undefined;
@@ -49,9 +54,25 @@ interface SimulateInput extends PolicyChoice, RunStart {
   config: string | null;
   community: LoadedCommunity | null;
   prices: PriceReplay | null;
+  /** Undefined: as many as the preset or file has. */
+  members: number | undefined;
 }
 
-/** Prints the community's warnings. Throws USAGE, PRESET_UNKNOWN, CONFIG_*, PROFILE_*, WEATHER_*, PRICE_*. */
+/** Prints the quotas if they shrink. Throws USAGE, GENESIS_SIZE. */
+function checkMembers(members: number | undefined, { community, params }: Preset): number | undefined {
+  if (members === undefined) return undefined;
+
+  if (!Number.isInteger(members) || members < community.miners) {
+    throw usageError(
+      `invalid --prosumers ${members}`,
+      `use an integer of at least ${community.miners}: the number includes the miners`,
+    );
+  }
+  for (const line of describeQuotas(fitQuotas(params, members))) printNote(line);
+  return members;
+}
+
+/** Prints the community's warnings. Throws USAGE, GENESIS_SIZE, PRESET_UNKNOWN, CONFIG_*, PROFILE_*, WEATHER_*, PRICE_*. */
 export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): Promise<SimulateInput> {
   checkSteps(args.steps);
   const config = readConfig(args.config);
@@ -60,6 +81,7 @@ export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): 
   const preset = args.preset ?? impliedPreset(config, community?.plan) ?? DEFAULT_PRESET;
   const start = chooseStart(args, { preset, config, community });
   const terms = presetOf({ preset, config, protocol: args.protocol, community: community?.plan, ...start });
+  const members = checkMembers(args.prosumers, terms);
   const policy = checkPolicyOption(args.policy);
   for (const choice of [policy, ...(args.policies ?? []).map(checkPolicyOption)])
     requirePolicySupport(choice, terms);
@@ -78,5 +100,6 @@ export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): 
   }
   for (const warning of community ? [] : darknessWarnings(terms, args.steps))
     printNote(`warning: ${warning}`);
-  return { preset, config, community, prices, ...start, ...policy, protectMembers: args.protectMembers };
+  const { protectMembers } = args;
+  return { preset, config, community, prices, members, ...start, ...policy, protectMembers };
 }
