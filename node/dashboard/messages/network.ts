@@ -34,6 +34,7 @@ export const network = {
     chain: 'Chain',
     storage: 'Storage',
     disk: 'Disk',
+    start: 'Start',
     readiness: 'Readiness',
     broker: 'Broker',
     meters: 'Meters',
