@@ -3,17 +3,19 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { impliedPreset, presetOf, requirePreset } from '../../node/community/configured.ts';
-import type { LoadedCommunity } from '../../node/community/file/plan.ts';
+import { requirePreset } from '../../node/community/configured.ts';
 import { nodeFolder } from '../../node/community/folder.ts';
-import { createManifest, lightOf, type Manifest, portsOf } from '../../node/community/manifest.ts';
+import { type Manifest, portsOf } from '../../node/community/manifest.ts';
 import { readManifest } from '../../node/community/manifest-file.ts';
-import { type PolicyChoice, requirePolicySupport } from '../../node/community/policy-choice.ts';
-import { loadRunPrices } from '../../node/community/prices.ts';
-import { chooseStart, type RunStart } from '../../node/community/run-start.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
-import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
+import {
+  describeChanges,
+  listGivenSettings,
+  listSettings,
+  planTestnet,
+  type TestnetDescription,
+} from '../setup/description.ts';
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
 import { backdate, scheduled, startFirstTime } from './first-start.ts';
@@ -27,36 +29,17 @@ import { livingSupervisor, runningNodes, type Testnet, writeState } from './stat
 /** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;
 
-export interface UpOptions extends PolicyChoice, RunStart {
-  /** Default: the existing testnet's preset, or `demo`; `polito-2025` if a configuration is given. */
-  preset: string | undefined;
-  /** Text of a configuration file that overrides the preset; null or omitted: none. */
-  config?: string | null;
-  community?: LoadedCommunity | null;
+export interface UpOptions extends TestnetDescription {
   /** Undefined: a new folder under the state directory. */
   dir: string | undefined;
-  seed: string | undefined;
   portBase: number | undefined;
-  prices: string | undefined;
-  priceOptions?: PriceReadOptions;
-  date: string | undefined;
-  steps: number | undefined;
-  /** Light nodes per process; defaults to the preset's value. */
-  nodesPerProcess?: number | undefined;
-  /** Households on light nodes; undefined: as many as the preset has. */
-  prosumers?: number | undefined;
   /** The user's own devices, `NODE=PAYLOAD[:DEVICE]` each. */
   meters?: readonly string[] | undefined;
   /** The highest rate of a paced clock; absent: the testnet keeps real time. */
   speed?: number | undefined;
-  /** Runs a new testnet's warm-up, and returns the members' home models. Without it, batteries start empty. */
-  prepareHomes?: (manifest: Manifest) => Promise<LoadedCommunity['models']>;
   /** Refuse to reuse an existing testnet. */
   fresh: boolean;
 }
-
-const DEFAULT_PRESET = 'demo';
-const DEFAULT_SEED = '42';
 
 function freshDir(preset: string): string {
   const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
@@ -80,38 +63,25 @@ export interface Opened {
   isNew: boolean;
 }
 
+/** Moves the ports of a planned testnet, which begin at 1, to the range from `base`. */
+function movePorts(manifest: Manifest, base: number): Manifest {
+  const nodes = manifest.nodes.map((node) => ({
+    ...node,
+    rpcPort: node.rpcPort + base - 1,
+    p2pPort: node.p2pPort + base - 1,
+    mqttPort: node.mqttPort === null ? null : node.mqttPort + base - 1,
+  }));
+  return { ...manifest, nodes };
+}
+
 async function createTestnet(options: UpOptions): Promise<Opened> {
-  const config = options.config ?? null;
-  const community = options.community?.plan;
-  const name = options.preset ?? impliedPreset(config, community) ?? DEFAULT_PRESET;
-  const { warmUpDays, startHour } = chooseStart(options, { preset: name, config, community });
-  const preset = presetOf({ preset: name, config, community, startHour });
-  requirePolicySupport(options, preset);
-  const prices = (await loadRunPrices(preset, options))?.source ?? null;
-  const dir = resolve(options.dir ?? freshDir(community ? 'community' : name));
+  const planned = await planTestnet(options, { timeMs: Date.now() });
+  const dir = resolve(options.dir ?? freshDir(planned.community ? 'community' : planned.preset));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
-  const light = lightOf({ preset, config }, options);
-  const { prosumers, miners } = preset.community;
-  const total =
-    light === null || community ? Math.max(prosumers, miners) : (light.prosumers ?? prosumers) + miners;
-  const ports = await reservePorts(3 * total, options.portBase);
+
+  const ports = await reservePorts(3 * planned.nodes.length, options.portBase);
   try {
-    const planned = createManifest({
-      preset: name,
-      community,
-      config,
-      objective: options.objective,
-      protectMembers: options.protectMembers,
-      policyFile: options.policyFile && resolve(options.policyFile),
-      warmUpDays: options.prepareHomes && warmUpDays,
-      startHour,
-      seed: options.seed ?? DEFAULT_SEED,
-      timeMs: Date.now(),
-      portBase: ports.base,
-      prices,
-      light,
-    });
-    const metered = withOwnMeters(planned, options.meters ?? []);
+    const metered = withOwnMeters(movePorts(planned, ports.base), options.meters ?? []);
     const warmed = await options.prepareHomes?.(metered);
     const manifest = options.speed === undefined ? scheduled(metered) : backdate(metered, options.steps);
     await writeDataFolders(dir, manifest, options.community, warmed);
@@ -125,18 +95,10 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
 /** Opens the testnet in `dir` and reserves the ports of its stopped nodes. */
 async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions): Promise<Opened> {
   if (options.fresh) throw exists(dir, 'already contains a testnet');
-  if (options.preset !== undefined && options.preset !== manifest.preset) {
-    throw exists(dir, `contains a testnet with preset ${manifest.preset}`);
-  }
-  if (options.config != null && options.config !== manifest.config) {
-    throw exists(dir, 'contains a testnet with a different configuration');
-  }
-  const { warmUpDays = manifest.warmUpDays ?? 0, startHour = manifest.startHour } = options;
-  if (warmUpDays !== (manifest.warmUpDays ?? 0) || startHour !== manifest.startHour) {
-    throw exists(dir, 'contains a testnet that was created with another --warm-up-days or --start-hour');
-  }
-  if (options.protectMembers !== undefined && options.protectMembers !== (manifest.protectMembers ?? true)) {
-    throw exists(dir, 'contains a testnet that was created with another --protect-members');
+
+  const changes = describeChanges(listSettings(manifest), await listGivenSettings(options, manifest));
+  if (changes.length > 0) {
+    throw exists(dir, `contains a testnet that was created with another ${changes.join(', ')}`);
   }
   if (options.community && !holdsCommunity(dir, manifest, options.community)) {
     throw exists(dir, 'contains a testnet of a different community file or different data');

@@ -112,7 +112,7 @@ export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
 const modelPath = (dir: string, { name }: ManifestNode) => join(nodeFolder(dir, name), HOME_MODEL_FILE);
 
 /** Ignores the fields that follow from the others, which folders of earlier releases lack. */
-function isSameModel(path: string, model: object | undefined): boolean {
+export function isSameModel(path: string, model: object | undefined): boolean {
   const textOf = (value: object | undefined) =>
     JSON.stringify({ ...value, scheme: undefined, hasNoLoad: undefined, typical: undefined });
   return textOf(JSON.parse(readFileSync(path, 'utf8'))) === textOf(model);

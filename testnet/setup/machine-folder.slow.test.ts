@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { connectStudy } from '../../node/cli/commands/testnet/description.ts';
 import { nodeFolder } from '../../node/community/folder.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
 import { createManifest } from '../../node/community/manifest.ts';
@@ -14,12 +15,8 @@ import { genesisFileText } from '../../node/services/setup/node-folder.ts';
 import { composeFiles } from '../../scripts/deploy/files.ts';
 import { openTestnet } from '../launcher/up.ts';
 import { writeDataFolders } from './folders.ts';
-import {
-  hostOf,
-  type MachineFolderOptions,
-  writeCommunityFolder,
-  writeMachineFolder,
-} from './machine-folder.ts';
+import { type MachineFolderOptions, writeCommunityFolder, writeMachineFolder } from './machine-folder.ts';
+import { hostOf } from './placement.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -104,7 +101,9 @@ describe('the data folder of a machine', () => {
     expect(readFileSync(dataFolder(join(dir, '0')).genesis, 'utf8')).toBe(
       genesisFileText(genesis, { development: false }),
     );
-    const compose = composeFiles({ preset, seed: '42' }).get('compose.yaml')!;
+    const compose = (await composeFiles(preset === 'demo' ? {} : { preset, 'nodes-per-process': '1' })).get(
+      'compose.yaml',
+    )!;
     const services = [...compose.matchAll(/^ {2}(n\d+):$/gm)].map(([, name]) => name);
     const names = testnet.manifest.nodes.map(({ name }) => name);
     expect(new Set(services)).toEqual(new Set(names));
@@ -181,7 +180,7 @@ describe('the data folder of a machine', () => {
     const options = optionsOf('n02');
     expect((await writeMachineFolder(options)).isNew).toBe(true);
     const { config, keys } = dataFolder(options.dataDir);
-    const edited = readFileSync(config, 'utf8').replace('4001', '4002');
+    const edited = readFileSync(config, 'utf8').replace('"info"', '"debug"');
     writeFileSync(config, edited);
     expect((await writeMachineFolder(options)).isNew).toBe(false);
     expect(readFileSync(config, 'utf8')).toBe(edited);
@@ -193,6 +192,81 @@ describe('the data folder of a machine', () => {
         code: 'DATA_FOLDER_IN_USE',
       });
     }
+  });
+
+  it('takes over a changed placement and keeps the other settings', async () => {
+    const options = optionsOf('n02', { broker: 'mqtt://broker:1883' });
+    await writeMachineFolder(options);
+    const { config } = dataFolder(options.dataDir);
+    writeFileSync(config, readFileSync(config, 'utf8').replace('"info"', '"debug"'));
+
+    const { changed } = await writeMachineFolder({ ...options, broker: null, rpcPort: 9000, p2pPort: 5000 });
+    expect(changed).toEqual(['p2p.port', 'p2p.seeds', 'rpc.port', 'metering.broker']);
+    expect(configAt(options.dataDir)).toMatchObject({
+      p2p: { port: 5000 },
+      rpc: { port: 9000 },
+      metering: null,
+      log: { level: 'debug' },
+    });
+  });
+
+  it.each([
+    [{ seed: '7' }, '--seed (42, not 7)'],
+    [{ prosumers: 5 }, '--prosumers (0, not 5)'],
+    [{ objective: 'none' }, '--policy (unset, not none)'],
+    [{ startHour: 11 }, '--start-hour (unset, not 11)'],
+  ])('refuses %j by name, as a reopened testnet does', async (change, named) => {
+    await writeMachineFolder(optionsOf('n01'));
+    await expect(writeMachineFolder(optionsOf('n01', change))).rejects.toThrow(named);
+
+    const up = {
+      preset: undefined,
+      seed: undefined,
+      dir: join(dir, 'net'),
+      portBase: undefined,
+      fresh: false,
+    };
+    await (await openTestnet(up)).ports.releaseAll();
+    await expect(openTestnet({ ...up, ...change })).rejects.toThrow(named);
+  });
+
+  it('gives the homes that a local testnet has after its warm-up, and packs them into processes', async () => {
+    const description = {
+      preset: 'demo',
+      seed: '7',
+      prosumers: 3,
+      nodesPerProcess: 2,
+      startHour: 11,
+      steps: 2,
+    };
+    const study = () => connectStudy(description, new AbortController().signal);
+    const up = { ...description, ...study(), dir: join(dir, 'net'), portBase: undefined, fresh: true };
+    await (await openTestnet(up)).ports.releaseAll();
+
+    const options = optionsOf('pod', { ...description, ...study(), prosumerHosts: 'homes-{p}' });
+    const { dataDirs } = await writeMachineFolder({ ...options, process: 10 });
+    expect(dataDirs).toEqual([join(dir, 'pod'), join(dir, 'pod-n12')]);
+    expect(configAt(dataDirs[1]!)).toMatchObject({
+      p2p: { port: 4002 },
+      rpc: { port: 8646, allowedHosts: ['n12', 'homes-10'] },
+    });
+
+    const model = (root: string) => JSON.parse(readFileSync(join(root, 'home-model.json'), 'utf8'));
+    expect(model(dataDirs[1]!).start.history).toHaveLength(24);
+    expect(model(dataDirs[1]!)).toEqual(model(nodeFolder(up.dir, 'n12')));
+    await expect(writeMachineFolder({ ...options, process: 10, nodesPerProcess: 3 })).rejects.toThrow(
+      '--nodes-per-process (2, not 3)',
+    );
+  });
+
+  it('keeps a folder of an earlier release, which has no manifest, without a warm-up', async () => {
+    const options = optionsOf('n01');
+    await writeMachineFolder(options);
+    rmSync(join(options.dataDir, 'manifest.json'));
+    await expect(writeMachineFolder({ ...options, seed: '7' })).rejects.toThrow('--seed (chain demo-42)');
+
+    await writeMachineFolder({ ...options, ...connectStudy(options, new AbortController().signal) });
+    expect(readManifest(options.dataDir)).not.toHaveProperty('warmUpDays');
   });
 
   it('looks up nodes by name and position', async () => {

@@ -1,56 +1,209 @@
 /** Data folders for a testnet across machines: each node generates its own, and all derive the same chain. */
-import { existsSync, readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { presetOf } from '../../node/community/configured.ts';
-import { manifestPath, nodeFolder } from '../../node/community/folder.ts';
+import { nodeFolder } from '../../node/community/folder.ts';
 import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/community/genesis.ts';
-import { nodeModel } from '../../node/community/home-models.ts';
-import { createManifest, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
-import { parseManifest, writeManifest } from '../../node/community/manifest-file.ts';
+import { nodeModel, startsWarm } from '../../node/community/home-models.ts';
+import { type Manifest, type ManifestNode, processesOf } from '../../node/community/manifest.ts';
+import { readManifest, writeManifest } from '../../node/community/manifest-file.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/community/model-file.ts';
+import { writeTestnetFile } from '../../node/community/testnet-file.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
+import { readNodeConfig, withSettings } from '../../node/config/layers.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
+import type { Genesis } from '../../node/protocol/types.ts';
 import { genesisVersion } from '../../node/protocol/versions.ts';
-import { genesisFileText, type NodeFiles, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText } from '../../node/services/setup/node-folder.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { usageError } from '../../node/util/usage-error.ts';
-import { configOf, keysOf, seedsOf } from './folders.ts';
+import {
+  choosePreset,
+  describeChanges,
+  listSettings,
+  planTestnet,
+  type TestnetDescription,
+} from './description.ts';
+import { configOf, isSameModel, keysOf } from './folders.ts';
+import { listPlacedSettings, type Placement, type Places, placeNodes, rpcUrlAt } from './placement.ts';
 
-export interface MachineFolderOptions {
-  preset: string;
+export interface MachineFolderOptions extends TestnetDescription, Placement {
   /** Protocol version of the genesis; default: that of an existing folder, else the preset's newest. */
   protocol?: number | undefined;
-  /** Text of a configuration file. */
-  config: string | null;
-  seed: string;
   /** Genesis time, UTC ms: the same on every machine. */
   timeMs: number;
-  /** Name or address of the node's machine: `{name}`, `{nn}`, `{n}` and `{i}` stand for n03, 03, 3 and 2. */
-  hosts: string;
-  p2pPort: number;
-  rpcPort: number;
-  /** Where JSON-RPC listens; beyond loopback it needs `insecureRpc`. */
-  rpcHost: string;
-  insecureRpc: boolean;
-  /** Further names that clients may use. */
-  allowedHosts: readonly string[];
-  /** URL of an MQTT broker that brings the readings; null: the household is simulated in the node. */
-  broker: string | null;
   dataDir: string;
 }
 
-export interface MachineFolder {
+interface Written {
   dataDir: string;
+  chainName: string;
+  /** False: the folder existed already. */
+  isNew: boolean;
+  /** The settings of an existing `node.json` that the options changed. */
+  changed: string[];
+}
+
+export interface MachineFolder extends Written {
   node: string;
   roles: readonly string[];
-  chainName: string;
   peerId: string;
-  /** False: the folder held this node already and was left as it is. */
-  isNew: boolean;
+  /** The folders of all nodes of the process, beginning with `dataDir`. */
+  dataDirs: string[];
+}
+
+interface Plan {
+  manifest: Manifest;
+  places: Places;
+}
+
+interface PlannedFolder {
+  node: ManifestNode;
+  root: string;
+}
+
+const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
+
+function inUse(path: string, problem: string): WattmeshError {
+  return new WattmeshError({
+    code: 'DATA_FOLDER_IN_USE',
+    message: `${path} ${problem}`,
+    remedy:
+      'use the original options; for a new chain, choose an empty directory, or delete the volumes ' +
+      '(docker compose down -v; kubectl delete pvc -l app.kubernetes.io/instance=RELEASE)',
+    details: { path },
+  });
+}
+
+function readStoredGenesis(root: string): Genesis | null {
+  const path = dataFolder(root).genesis;
+  return existsSync(path) ? genesisFromJson(readFileSync(path, 'utf8')).genesis : null;
+}
+
+/** Earlier releases kept no manifest in a node's folder, and had none of the options that are left out here. */
+function planEarlierFolder(
+  { preset, config = null, seed }: TestnetDescription,
+  genesis: Genesis,
+): Promise<Manifest> {
+  return planTestnet({ preset, config, seed }, { timeMs: genesis.timeMs, protocol: genesisVersion(genesis) });
+}
+
+/** Plans the testnet. Throws DATA_FOLDER_IN_USE, naming each option that differs from those of an existing folder. */
+async function planFolders(options: MachineFolderOptions, isProcess = false): Promise<Plan> {
+  const { dataDir, timeMs, config = null, community } = options;
+  const stored = readManifest(dataDir);
+  const genesis = readStoredGenesis(dataDir);
+  const held = stored ?? (genesis && (await planEarlierFolder(options, genesis)));
+
+  // An existing folder keeps what the options leave open, since the defaults differ between releases.
+  const newest = presetOf({ preset: choosePreset(options), config, community: community?.plan }).protocol;
+  const protocol = options.protocol ?? Math.min(newest, held?.protocol ?? newest);
+  const warmUpDays = options.warmUpDays ?? (held ? (held.warmUpDays ?? 0) : undefined);
+  const manifest = await planTestnet({ ...options, warmUpDays }, { timeMs, protocol });
+  const places = placeNodes(manifest, options);
+  if (held === null) return { manifest, places };
+
+  const list = (testnet: Manifest) => ({
+    ...listSettings(testnet),
+    '--genesis-time': new Date(testnet.timeMs).toISOString(),
+    '--protocol': testnet.protocol,
+    // It decides which nodes a process folder holds; other folders follow it.
+    ...(!(isProcess && stored) && { '--nodes-per-process': undefined }),
+  });
+  const changes = describeChanges(list(held), list(manifest));
+  const chainName = genesis && new TextDecoder().decode(genesis.name);
+  if (!stored && chainName !== chainNameOf(manifest)) changes.push(`--preset or --seed (chain ${chainName})`);
+  if (changes.length > 0) throw inUse(dataDir, `was created with another ${changes.join(', ')}`);
+  return { manifest, places };
+}
+
+/** Throws DATA_FOLDER_IN_USE if the folder holds another node, chain or home. */
+function requireSameNode(
+  { community }: MachineFolderOptions,
+  { manifest, genesis, node, root }: PlannedFolder & { manifest: Manifest; genesis: string },
+): void {
+  const folder = dataFolder(root);
+  const differs = (path: string, text: string) => existsSync(path) && readFileSync(path, 'utf8') !== text;
+  if (differs(folder.genesis, genesis)) throw inUse(root, 'contains a different genesis');
+  if (differs(folder.keys, json(keysOf(manifest, node)))) {
+    throw inUse(
+      root,
+      `contains a node other than ${node.name}: --node, --process or --nodes-per-process differs`,
+    );
+  }
+
+  const model = join(root, HOME_MODEL_FILE);
+  if (community && existsSync(model) && !isSameModel(model, nodeModel(node, community))) {
+    throw inUse(root, 'was created with other data for --community');
+  }
+}
+
+/** Writes or updates `node.json`; settings that no option decides are kept. Returns the paths of those that changed. */
+function writeConfig(options: MachineFolderOptions, plan: Plan, { node, root }: PlannedFolder): string[] {
+  const path = dataFolder(root).config;
+  const isNew = !existsSync(path);
+  // No fault injection on machines that others can reach, and there is no testnet folder to show.
+  const before = isNew
+    ? { ...configOf(plan.manifest, node, [], options.community), metering: null, dev: false, lab: null }
+    : readNodeConfig({ path, env: {}, settings: [] }).config;
+
+  const changed: string[] = [];
+  let config: NodeConfig = before;
+  for (const [name, value] of Object.entries(listPlacedSettings(options, { ...plan, node }))) {
+    const next = withSettings(config, [`${name}=${JSON.stringify(value)}`]);
+    if (!isDeepStrictEqual(next, config)) changed.push(name);
+    config = next;
+  }
+
+  // A node's embedded broker was set up by its owner, so the lack of `--broker` does not remove it.
+  const broker = node.mqttPort === null ? null : options.broker;
+  const current = before.metering?.broker ?? null;
+  if (current !== broker && (broker !== null || current !== 'embedded')) {
+    changed.push('metering.broker');
+    config = NodeConfig.parse({ ...config, metering: broker && { ...before.metering, broker } });
+  }
+
+  if (isNew || changed.length > 0) writeFileAtomic(path, json(config));
+  return isNew ? [] : changed;
+}
+
+/** Creates or completes the folders. Nothing is written unless all of them fit the plan. */
+async function writeFolders(
+  options: MachineFolderOptions,
+  plan: Plan,
+  folders: readonly PlannedFolder[],
+): Promise<Written> {
+  const { dataDir, community, metersUrl = null } = options;
+  const { manifest, places } = plan;
+  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
+  for (const folder of folders) requireSameNode(options, { ...folder, manifest, genesis });
+
+  const isNew = !existsSync(dataFolder(folders[0]!.root).genesis);
+  const lacksModel = ({ root }: PlannedFolder) => !existsSync(join(root, HOME_MODEL_FILE));
+  const needsWarmUp = folders.some((folder) => startsWarm(manifest, folder.node) && lacksModel(folder));
+  const warmed = isNew || needsWarmUp ? await options.prepareHomes?.(manifest) : undefined;
+
+  // The manifest comes first: without it, an interrupted folder would pass for one of an earlier release.
+  mkdirSync(dataDir, { recursive: true });
+  writeManifest(dataDir, manifest);
+
+  const urls = manifest.nodes.map(({ name }) => rpcUrlAt(places.get(name)!));
+  const changed = folders.flatMap(({ node, root }) => {
+    const folder = dataFolder(root);
+    mkdirSync(root, { recursive: true });
+    if (!existsSync(folder.genesis)) writeFileAtomic(folder.genesis, genesis);
+    if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, json(keysOf(manifest, node)), { mode: 0o600 });
+    if (lacksModel({ node, root })) {
+      writeHomeModel(root, startsWarm(manifest, node) ? warmed![node.member!] : nodeModel(node, community));
+    }
+    writeTestnetFile(root, node, { manifest, urls, metersUrl });
+    return writeConfig(options, plan, { node, root });
+  });
+  return { dataDir, chainName: chainNameOf(manifest), isNew, changed: [...new Set(changed)] };
 }
 
 /** Finds a node by name or position. Throws NODE_UNKNOWN. */
@@ -64,161 +217,66 @@ function requireNode({ nodes }: Manifest, given: string): ManifestNode {
   });
 }
 
-/** Expands a host name template. Throws USAGE for an invalid host name. */
-export function hostOf(template: string, name: string, index: number): string {
-  const host = template
-    .replaceAll('{name}', name)
-    .replaceAll('{nn}', name.replace(/^n/, ''))
-    .replaceAll('{n}', String(index + 1))
-    .replaceAll('{i}', String(index));
-  if (isIP(host) !== 0 || /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/i.test(host)) return host;
-  throw usageError(
-    `invalid hostname "${host}"`,
-    "use a pattern such as --hosts 'n{nn}' or --hosts 'node-{i}.lan'",
-  );
-}
-
-/** The dial address of a node on another machine. */
-export function dialAddress(host: string, port: number, peerId: string): string {
-  const kind = ['dns4', '', '', '', 'ip4', '', 'ip6'][isIP(host)];
-  return `/${kind}/${host}/tcp/${port}/p2p/${peerId}`;
-}
-
-/** The addresses of the node's seeds, by host name. Other peers are discovered through them. */
-function seedAddresses(manifest: Manifest, self: ManifestNode, options: MachineFolderOptions): string[] {
-  // One host for all names the first node's machine: no other node can listen at that port too.
-  const [first] = manifest.nodes;
-  const seeds = options.hosts.includes('{')
-    ? seedsOf(manifest, self)
-    : [first!].filter(({ name }) => name !== self.name);
-
-  return seeds.map((node) => {
-    const { peerId } = identityFromSeed(keySeedsOf(manifest, node).peer);
-    const host = hostOf(options.hosts, node.name, manifest.nodes.indexOf(node));
-    return dialAddress(host, options.p2pPort, peerId);
-  });
-}
-
-function machineConfig(
-  options: MachineFolderOptions,
-  given: { manifest: Manifest; node: ManifestNode; seeds: readonly string[] },
-): NodeConfig {
-  const { manifest, node, seeds } = given;
-  const plain = configOf(manifest, node, seeds);
-  const host = hostOf(options.hosts, node.name, manifest.nodes.indexOf(node));
-  const names = [node.name, ...(isIP(host) === 0 ? [host.toLowerCase()] : []), ...options.allowedHosts];
-  return NodeConfig.parse({
-    ...plain,
-    p2p: { ...plain.p2p, host: isIP(host) === 6 ? '::' : '0.0.0.0', port: options.p2pPort },
-    rpc: {
-      host: options.rpcHost,
-      port: options.rpcPort,
-      insecureNonLoopback: options.insecureRpc,
-      allowedHosts: [...new Set(names)],
-    },
-    metering: options.broker === null ? null : { broker: options.broker },
-    // No fault injection on machines that others can reach, and there is no testnet folder to show.
-    dev: false,
-    lab: null,
-  });
-}
-
-/** Adds the missing files to a folder of the same node. Throws DATA_FOLDER_IN_USE for another node's folder. */
-function complete(root: string, files: NodeFiles): void {
-  const folder = dataFolder(root);
-  const keys = `${JSON.stringify(files.keys, null, 2)}\n`;
-  const isSame =
-    readFileSync(folder.genesis, 'utf8') === files.genesis &&
-    (!existsSync(folder.keys) || readFileSync(folder.keys, 'utf8') === keys);
-  if (!isSame) {
+/** The nodes of one process. Throws NODE_UNKNOWN, and USAGE if the host pattern puts them on several machines. */
+function requireProcess({ manifest, places }: Plan, index: number): ManifestNode[] {
+  const processes = processesOf(manifest, manifest.nodes);
+  const nodes = processes[index];
+  if (nodes === undefined) {
     throw new WattmeshError({
-      code: 'DATA_FOLDER_IN_USE',
-      message: `${root} contains a different node or genesis`,
-      remedy: 'use the original preset, seed, genesis time and node, or choose an empty directory',
-      details: { path: root },
+      code: 'NODE_UNKNOWN',
+      message: `unknown process ${index}`,
+      remedy: `use an index from 0 to ${processes.length - 1}`,
     });
   }
-  if (!existsSync(folder.config))
-    writeFileAtomic(folder.config, `${JSON.stringify(files.config, null, 2)}\n`);
-  if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, keys, { mode: 0o600 });
-}
 
-/** The genesis version of the node or community that a folder already holds. */
-function storedProtocol(dataDir: string): number | undefined {
-  const { genesis } = dataFolder(dataDir);
-  if (existsSync(genesis)) return genesisVersion(genesisFromJson(readFileSync(genesis, 'utf8')).genesis);
-  const path = manifestPath(dataDir);
-  return existsSync(path) ? parseManifest(readFileSync(path, 'utf8'), path).protocol : undefined;
-}
-
-function manifestOf(options: MachineFolderOptions): Manifest {
-  const { preset, config, seed, timeMs } = options;
-  const newest = presetOf({ preset, config }).protocol;
-  const protocol = options.protocol ?? Math.min(newest, storedProtocol(options.dataDir) ?? newest);
-  return createManifest({ protocol, preset, config, seed, timeMs, portBase: 1 });
-}
-
-/** Throws USAGE for a non-loopback JSON-RPC address without `insecureRpc`. */
-function checkRpc({ rpcHost, insecureRpc }: MachineFolderOptions): void {
-  if (insecureRpc || /^(127\.|localhost$|::1$)/.test(rpcHost)) return;
+  if (new Set(nodes.map(({ name }) => places.get(name)!.rpcPort)).size === nodes.length) return nodes;
   throw usageError(
-    `--rpc-host ${rpcHost} exposes JSON-RPC to other machines`,
-    'add --insecure-rpc if only trusted machines can reach it, or omit --rpc-host',
+    `process ${index} has ${nodes.length} nodes, so its hostname pattern needs {p}`,
+    "use a pattern such as --hosts 'host-{p}', or --nodes-per-process 1",
   );
 }
 
-/** Creates one folder, or completes one that holds the same node; returns whether it is new. */
-function writeOne(
-  options: MachineFolderOptions,
-  given: { manifest: Manifest; node: ManifestNode; genesis: string; root: string },
-): boolean {
-  const { manifest, node, genesis, root } = given;
-  const seeds = seedAddresses(manifest, node, options);
-  const files: NodeFiles = {
-    genesis,
-    config: machineConfig(options, { manifest, node, seeds }),
-    keys: keysOf(manifest, node),
-  };
-  const isNew = !existsSync(dataFolder(root).genesis);
-  if (isNew) writeNodeFolder(root, files);
-  else complete(root, files);
-  if (!existsSync(join(root, HOME_MODEL_FILE))) writeHomeModel(root, nodeModel(node));
-  return isNew;
-}
-
 /**
- * Creates the data folder of one node. Its contents derive from the options and its keys from the seed. Anyone with the
- * seed holds every key, so use this for testing only. A folder that already holds this node is kept. Throws USAGE,
- * NODE_UNKNOWN, DATA_FOLDER_IN_USE and the codes of `presetOf`.
+ * Creates the data folder of one node, or those of one process: its further nodes get `DATADIR-NAME`. Anyone with the
+ * seed holds every key, so use this for testing only. An existing folder takes over a changed placement, and refuses a
+ * changed description. Throws USAGE, NODE_UNKNOWN, DATA_FOLDER_IN_USE and the codes of `planTestnet`.
  */
 export async function writeMachineFolder(
-  options: MachineFolderOptions & { node: string },
+  options: MachineFolderOptions & ({ node: string } | { process: number }),
 ): Promise<MachineFolder> {
-  checkRpc(options);
   const { dataDir } = options;
-  const manifest = manifestOf(options);
-  const node = requireNode(manifest, options.node);
-  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
-  const isNew = writeOne(options, { manifest, node, genesis, root: dataDir });
-  const { peerId } = identityFromSeed(keySeedsOf(manifest, node).peer);
-  return { dataDir, node: node.name, roles: node.roles, chainName: chainNameOf(manifest), peerId, isNew };
+  const plan = await planFolders(options, 'process' in options);
+  const nodes =
+    'process' in options ? requireProcess(plan, options.process) : [requireNode(plan.manifest, options.node)];
+  const folders = nodes.map((node, i) => ({ node, root: i === 0 ? dataDir : `${dataDir}-${node.name}` }));
+
+  const written = await writeFolders(options, plan, folders);
+  const first = nodes[0]!;
+  const { peerId } = identityFromSeed(keySeedsOf(plan.manifest, first).peer);
+  return {
+    ...written,
+    node: first.name,
+    roles: first.roles,
+    peerId,
+    dataDirs: folders.map(({ root }) => root),
+  };
 }
 
 /**
- * Creates the folders of all nodes under one directory, with their manifest, for services that need the nodes' homes,
- * such as simulated meters. Gives the same guarantees as `writeMachineFolder`.
+ * Creates the folders of all nodes under one directory, for services that need the nodes' homes, such as simulated
+ * meters. Gives the same guarantees as `writeMachineFolder`.
  */
 export async function writeCommunityFolder(
   options: MachineFolderOptions,
-): Promise<{ dataDir: string; chainName: string; nodes: number; isNew: boolean }> {
-  checkRpc(options);
-  const { dataDir } = options;
-  const manifest = manifestOf(options);
-  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
-  const isNew = !existsSync(manifestPath(dataDir));
-  for (const node of manifest.nodes) {
-    writeOne(options, { manifest, node, genesis, root: nodeFolder(dataDir, node.name) });
-  }
-  writeManifest(dataDir, manifest);
-  return { dataDir, chainName: chainNameOf(manifest), nodes: manifest.nodes.length, isNew };
+): Promise<Written & { nodes: number; miners: number; processes: number }> {
+  const plan = await planFolders(options);
+  const { nodes } = plan.manifest;
+  const folders = nodes.map((node) => ({ node, root: nodeFolder(options.dataDir, node.name) }));
+
+  return {
+    ...(await writeFolders(options, plan, folders)),
+    nodes: nodes.length,
+    miners: nodes.filter(({ roles }) => roles.includes('miner')).length,
+    processes: processesOf(plan.manifest, nodes).length,
+  };
 }

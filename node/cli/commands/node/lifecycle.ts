@@ -144,7 +144,11 @@ export function startCommand(y: Argv): Argv {
     'Run a node until interrupted',
     (options) =>
       options
-        .option(DATA_DIR, { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option(DATA_DIR, {
+          type: 'string',
+          array: true,
+          describe: `Data directory; several run in one process (default: ${defaultDataDir()})`,
+        })
         .option('strategy', {
           type: 'string',
           describe: 'Custom negotiation strategy file (see docs/guides/strategies.md)',
@@ -178,12 +182,15 @@ export function startCommand(y: Argv): Argv {
         .example('$0 start --strategy ./patient.mjs', 'Use a custom negotiation strategy'),
     async (args) => {
       const script = nodeScriptPath();
-      const dataDir = resolve(args.dataDir ?? defaultDataDir());
+      const [dataDir = resolve(defaultDataDir()), ...others] = (args.dataDir ?? []).map((dir) =>
+        resolve(dir),
+      );
       printNote(
         `node in ${dataDir}; status: wattmesh status --data-dir ${shellWord(dataDir)}; press Ctrl-C to stop`,
       );
       // The daemon is a separate program that parses process.argv as if it had been invoked directly.
       process.argv = [process.execPath, script, 'start', '--data-dir', dataDir];
+      for (const other of others) process.argv.push('--data-dir', other);
       if (args.strategy !== undefined) process.argv.push('--strategy', resolve(args.strategy));
       const settings = [...(args.set ?? [])];
       if (args.keepBlocks !== undefined) settings.push(`chain.keepBlocks=${args.keepBlocks}`);

@@ -10,27 +10,29 @@ import { readLogs } from '../../../../testnet/launcher/logs.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
 import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { statusLines, testnetStatus } from '../../../../testnet/launcher/status.ts';
-import { bringUp, openTestnet, STOP_GRACE_MS, type UpOptions } from '../../../../testnet/launcher/up.ts';
+import {
+  bringUp,
+  chooseFrontNode,
+  openTestnet,
+  STOP_GRACE_MS,
+  type UpOptions,
+} from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
 import { createScreen, createStepLines, renderFrame } from '../../../../testnet/launcher/view.ts';
 import { downLine, runTestnet } from '../../../../testnet/run/run.ts';
 import type { RunOutput } from '../../../../testnet/run/watch.ts';
-import { configWarnings, presetOf, readConfig } from '../../../community/configured.ts';
 import { METERS } from '../../../community/folder.ts';
-import type { Manifest } from '../../../community/manifest.ts';
-import { darknessWarnings, type RunStart } from '../../../community/run-start.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
 import { readFaults } from '../../../services/testnet/faults-file.ts';
-import type { CompanionStudy } from '../../../studies/objectives/companion.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
-import { defaultSteps, loadCommunityOption } from '../../community-option.ts';
+import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { checkCount, checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';
-import { checkPolicyOption, printPolicyWarnings } from '../../policy-actions.ts';
-import { type PriceReadArguments, priceReadOptions } from '../../price-options.ts';
+import { printPolicyWarnings } from '../../policy-actions.ts';
+import { connectStudy, readDescription } from './description.ts';
+import type { DescriptionArguments } from './description-options.ts';
 
 /** About two minutes of wall time. */
 const MAX_DEFAULT_STEPS = 24;
@@ -50,63 +52,16 @@ export function startBase(signal: AbortSignal): Omit<StartOptions, 'bound' | 'on
 }
 
 /** Arguments from which `run` and `up` create a testnet. */
-export interface LaunchArguments extends PriceReadArguments, RunStart {
-  preset: string | undefined;
-  /** Path of a configuration file in the Prosumers project's format. */
-  config: string | undefined;
-  community?: string | undefined;
+export interface LaunchArguments extends DescriptionArguments {
   dir: string | undefined;
-  seed: string | undefined;
   'port-base': number | undefined;
-  'nodes-per-process'?: number | undefined;
-  prosumers?: number | undefined;
-  protectMembers?: boolean | undefined;
-  prices: string | undefined;
-  date: string | undefined;
 }
 
 async function upOptions(
   args: LaunchArguments,
-  more: Pick<UpOptions, 'steps' | 'fresh' | 'meters' | 'speed'>,
+  more: Pick<UpOptions, 'fresh' | 'meters' | 'speed'>,
 ): Promise<UpOptions> {
-  const config = readConfig(args.config);
-  for (const warning of configWarnings(config, args)) printNote(`warning: ${warning}`);
-  const community = await loadCommunityOption(args, 'testnet');
-  return {
-    preset: args.preset,
-    config,
-    community,
-    dir: args.dir,
-    seed: args.seed,
-    portBase: args['port-base'],
-    nodesPerProcess: checkCount(args['nodes-per-process'], '--nodes-per-process'),
-    prosumers: checkCount(args.prosumers, '--prosumers', 0),
-    prices: args.prices,
-    priceOptions: priceReadOptions(args),
-    date: args.date,
-    warmUpDays: args.warmUpDays,
-    startHour: args.startHour,
-    protectMembers: args.protectMembers,
-    ...more,
-  };
-}
-
-/** The launcher's access to one market-only study of its homes, which is loaded on first use. */
-function connectStudy(options: UpOptions, signal: AbortSignal) {
-  let study: CompanionStudy | undefined;
-  const open = async (manifest: Manifest) => {
-    study ??= await (await import('./effect.ts')).studyTestnet(manifest, options, signal);
-    return study;
-  };
-
-  return {
-    async prepareHomes(manifest: Manifest) {
-      const warnings = manifest.community ? [] : darknessWarnings(presetOf(manifest), options.steps);
-      for (const warning of warnings) printNote(`warning: ${warning}`);
-      return manifest.warmUpDays ? (await open(manifest)).models : [];
-    },
-    measureEffect: async (manifest: Manifest) => (await open(manifest)).measureEffect(),
-  };
+  return { ...(await readDescription(args)), dir: args.dir, portBase: args['port-base'], ...more };
 }
 
 /** Startup progress on stderr: updated in place on a terminal, otherwise one line per completed stage. */
@@ -162,24 +117,17 @@ function chooseSpeed({ speed, keep, 'real-time': isRealTime }: ClockArguments): 
 export async function run(
   args: LaunchArguments &
     ClockArguments & {
-      steps: number | undefined;
-      policy?: string | undefined;
       verbose: boolean;
       json: boolean;
     },
 ): Promise<void> {
-  const options = await upOptions(args, {
-    steps: checkSteps(args.steps),
-    speed: chooseSpeed(args),
-    fresh: true,
-  });
+  const options = await upOptions(args, { speed: chooseSpeed(args), fresh: true });
   options.steps ??= defaultSteps(options.community ?? null, MAX_DEFAULT_STEPS);
-  const policy = checkPolicyOption(args.policy);
   const output = { ...runOutput(args.json), isVerbose: args.verbose };
   const { summary, dir } = await withInterrupt((signal) => {
     const study = connectStudy(options, signal);
     const start = startBase(signal);
-    return runTestnet({ ...options, ...policy, keep: args.keep, start, ...study }, output);
+    return runTestnet({ ...options, keep: args.keep, start, ...study }, output);
   });
   if (summary.outcome !== null) {
     const { writeReport } = await import('../report/actions.ts');
@@ -200,7 +148,7 @@ export async function up(
   args: LaunchArguments & { json: boolean; meter?: string[] | undefined },
 ): Promise<void> {
   await withInterrupt(async (signal) => {
-    const options = await upOptions(args, { steps: undefined, fresh: false, meters: args.meter });
+    const options = await upOptions(args, { fresh: false, meters: args.meter });
     const opened = await openTestnet({ ...options, ...connectStudy(options, signal) });
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);
@@ -210,6 +158,10 @@ export async function up(
     if (args.json) return printJson({ nodes });
     for (const line of describeUp(opened.testnet.manifest, nodes, process.stdout.isTTY === true))
       printLine(line);
+    if (options.steps !== undefined) {
+      const report = `testnet report --url ${chooseFrontNode(nodes).rpc} --steps ${options.steps} --out report`;
+      printLine(`The testnet runs until it is stopped. For checks and a report: npx wattmesh ${report}`);
+    }
   });
 }
 

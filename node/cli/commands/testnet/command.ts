@@ -2,60 +2,24 @@
 
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
-import { COMMUNITY_OPTION } from '../../community-option.ts';
-import { withDetailGroups } from '../../option-groups.ts';
-import { checkSeed, withTestnetOptions } from '../../options.ts';
-import { POLICY_OPTION, PROTECT_MEMBERS_OPTION } from '../../policy-option.ts';
-import { withPriceReplayOptions } from '../../price-options.ts';
-import { START_OPTIONS, VERBOSE_OPTION } from '../../start-options.ts';
+import { withTestnetOptions } from '../../options.ts';
+import { VERBOSE_OPTION } from '../../start-options.ts';
 import type { LaunchArguments } from './actions.ts';
+import { withDescriptionOptions } from './description-options.ts';
 import { faultCommands } from './faults.ts';
 import { folderCommand } from './folder.ts';
 
-const LAUNCH_GROUPS = {
-  Community: ['preset', 'config', 'community', 'prosumers', 'seed', ...Object.keys(START_OPTIONS)],
-  Processes: ['port-base', 'nodes-per-process'],
-};
-
 function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
-  const community = withDetailGroups(y, LAUNCH_GROUPS)
-    .option('preset', {
-      type: 'string',
-      describe: 'Community preset (default: demo; with --config polito-2025)',
-    })
-    .option('config', {
-      type: 'string',
-      describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
-    })
-    .option('community', { ...COMMUNITY_OPTION, conflicts: ['config', 'prosumers'] })
-    .options(START_OPTIONS)
-    .option('protect-members', PROTECT_MEMBERS_OPTION)
+  return withDescriptionOptions(y)
     .option('dir', {
       type: 'string',
       describe: 'Testnet directory (default: a new one in the state directory)',
     })
-    .option('seed', {
-      type: 'string',
-      coerce: checkSeed,
-      describe: 'Random seed for keys, homes and weather (default: 42)',
-    })
     .option('port-base', {
       type: 'number',
+      group: 'Processes:',
       describe: 'First port of the range to use (default: a free range)',
-    })
-    .option('nodes-per-process', {
-      type: 'number',
-      describe: 'Run households as light nodes, this many per process (default: from the preset)',
-    })
-    .option('prosumers', {
-      type: 'number',
-      describe: 'Number of light-node households (default: from the preset)',
     });
-  return withPriceReplayOptions(community).option('json', {
-    type: 'boolean',
-    default: false,
-    describe: 'Print JSON',
-  }) as unknown as Argv<T & LaunchArguments & { json: boolean }>;
 }
 
 function runCommand(y: Argv): Argv {
@@ -64,12 +28,6 @@ function runCommand(y: Argv): Argv {
     'Start a testnet, trade, verify every node and shut down',
     (options) =>
       withLaunchOptions(options)
-        .option('steps', {
-          type: 'number',
-          describe:
-            'Number of market steps, excluding any that begin during startup (default: from the preset or config)',
-        })
-        .option('policy', POLICY_OPTION)
         .option('verbose', VERBOSE_OPTION)
         .option('keep', {
           type: 'boolean',

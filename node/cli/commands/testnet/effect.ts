@@ -1,5 +1,5 @@
 /** A testnet's warm-up and the effect of its policy, from market-only studies of its homes. */
-import type { UpOptions } from '../../../../testnet/launcher/up.ts';
+import type { TestnetDescription } from '../../../../testnet/setup/description.ts';
 import { presetOf } from '../../../community/configured.ts';
 import { lightOf, type Manifest } from '../../../community/manifest.ts';
 import { loadRunPrices } from '../../../community/prices.ts';
@@ -8,7 +8,7 @@ import { type CompanionStudy, startCompanionStudy } from '../../../studies/objec
 
 export async function studyTestnet(
   manifest: Manifest,
-  options: UpOptions,
+  options: TestnetDescription,
   signal: AbortSignal,
 ): Promise<CompanionStudy> {
   const { steps, community, config = null } = options;

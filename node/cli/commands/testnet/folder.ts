@@ -3,8 +3,10 @@ import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { shellWord } from '../../../util/shell-word.ts';
 import { usageError } from '../../../util/usage-error.ts';
-import { checkAddress, checkSeed } from '../../options.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { checkAddress, checkCount } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { type DescriptionArguments, withDescriptionOptions } from './description-options.ts';
 
 const P2P_PORT = 4001;
 const RPC_PORT = 8645;
@@ -27,14 +29,14 @@ function checkPort(name: string, port: number): number {
   );
 }
 
-interface FolderArguments {
-  preset: string;
-  config: string | undefined;
-  seed: string;
+interface FolderArguments extends DescriptionArguments {
   genesisTime: string;
   node: string | undefined;
   all: boolean | undefined;
+  process: number | undefined;
   hosts: string;
+  prosumerHosts: string | undefined;
+  metersUrl: string | undefined;
   out: string;
   p2pPort: number;
   rpcPort: number;
@@ -46,76 +48,109 @@ interface FolderArguments {
   json: boolean;
 }
 
-async function folder(args: FolderArguments): Promise<void> {
-  const [{ readConfig }, { writeCommunityFolder, writeMachineFolder }] = await Promise.all([
-    import('../../../community/configured.ts'),
-    import('../../../../testnet/setup/machine-folder.ts'),
-  ]);
-  const { preset, seed, node, hosts, rpcHost, insecureRpc, broker } = args;
+function checkMetersUrl(url: string | undefined): string | undefined {
+  if (url === undefined || /^http:\/\/[^/@\s]+$/.test(url)) return url;
+  throw usageError('invalid --meters-url', 'use http://HOST:PORT, the address of "meters simulate --listen"');
+}
+
+const changeLines = ({ changed }: { changed: readonly string[] }): string[] =>
+  changed.length === 0 ? [] : [`Changed in node.json: ${changed.join(', ')}.`];
+
+async function folder(args: FolderArguments, signal: AbortSignal): Promise<void> {
+  const [{ connectStudy, readDescription }, { writeCommunityFolder, writeMachineFolder }] = await Promise.all(
+    [import('./description.ts'), import('../../../../testnet/setup/machine-folder.ts')],
+  );
+  const { node, hosts, prosumerHosts, rpcHost, insecureRpc, broker, protocol } = args;
   checkAddress(broker ?? '', 'set them in node.json: metering.username, metering.passwordFile');
+  const description = await readDescription(args);
   const options = {
-    preset,
-    seed,
+    ...description,
+    ...connectStudy(description, signal),
     hosts,
+    prosumerHosts,
     rpcHost,
     insecureRpc,
-    protocol: args.protocol,
-    config: readConfig(args.config),
+    protocol,
     timeMs: genesisTimeMs(args.genesisTime),
     p2pPort: checkPort('p2p-port', args.p2pPort),
     rpcPort: checkPort('rpc-port', args.rpcPort),
     allowedHosts: (args.allowedHosts ?? '').split(',').filter((name) => name !== ''),
     broker: broker ?? null,
+    metersUrl: checkMetersUrl(args.metersUrl),
     dataDir: resolve(args.out),
   };
+
   if (args.all === true) {
     const made = await writeCommunityFolder(options);
     printResult(args.json, made, () => [
       `Initialised ${made.nodes} nodes of ${made.chainName} in ${made.dataDir}.`,
+      `They run in ${made.miners} mining and ${made.processes - made.miners} other processes.`,
+      ...changeLines(made),
     ]);
     return;
   }
-  if (node === undefined) {
-    throw usageError('no node specified', 'use --node n03, --node 2, or --all');
-  }
-  const made = await writeMachineFolder({ ...options, node });
+
+  const index = checkCount(args.process, '--process', 0);
+  const selection = index === undefined ? node !== undefined && { node } : { process: index };
+  if (!selection) throw usageError('no node specified', 'use --node n03, --node 2, --process 2, or --all');
+
+  const made = await writeMachineFolder({ ...options, ...selection });
+  const others = made.dataDirs.length > 1 ? `, with ${made.dataDirs.length - 1} more beside it` : '';
   printResult(args.json, made, () => [
-    `${made.node} of ${made.chainName} ${made.isNew ? 'created' : 'already exists'} in ${made.dataDir}.`,
-    `Start it: wattmesh start --data-dir ${shellWord(made.dataDir)}`,
+    `${made.node} of ${made.chainName} ${made.isNew ? 'created' : 'already exists'} in ${made.dataDir}${others}.`,
+    ...changeLines(made),
+    `Start it: wattmesh start --data-dir ${shellWord(made.dataDir)}${others && ` ${shellWord(made.dataDir)}-n*`}`,
   ]);
 }
+
+const HOST_OPTIONS = {
+  hosts: {
+    type: 'string',
+    demandOption: true,
+    describe:
+      "Hostname pattern, such as 'n{nn}'; {name} is n03, {nn} 03, {n} 3, {i} 2, {p} the process index",
+  },
+  'prosumer-hosts': {
+    type: 'string',
+    describe: 'Hostname pattern of the nodes that do not mine (default: --hosts)',
+  },
+  'allowed-hosts': {
+    type: 'string',
+    describe: "Additional JSON-RPC hostnames, comma-separated; {host} is the node's own",
+  },
+  broker: { type: 'string', describe: 'MQTT broker for meter readings (mqtt://HOST:PORT)' },
+  'meters-url': {
+    type: 'string',
+    implies: 'broker',
+    describe: 'Address of "meters simulate --listen" (http://HOST:PORT), for testnet report',
+  },
+} as const;
 
 export function folderCommand(y: Argv): Argv {
   return y.command(
     'folder',
     "Create a node's data directory for a multi-host testnet (keys derive from the seed and are not secret)",
     (options) =>
-      options
-        .option('preset', { type: 'string', default: 'demo', describe: 'Community preset' })
-        .option('config', { type: 'string', describe: 'Prosumers project config file' })
-        .option('seed', {
-          type: 'string',
-          default: '42',
-          coerce: checkSeed,
-          describe: 'Must match on all machines',
-        })
+      withDescriptionOptions(options)
         .option('genesis-time', {
           type: 'string',
           demandOption: true,
-          describe: 'Genesis time (ISO 8601 with time zone); must match on all machines',
+          describe:
+            'Start of the chain (ISO 8601 with time zone), some minutes ahead; the same on all machines',
         })
         .option('node', { type: 'string', describe: 'Node name (n03) or zero-based index (2)' })
+        .option('process', {
+          type: 'number',
+          conflicts: ['node', 'all'],
+          describe: 'Create all nodes of the process with this zero-based index; full nodes come first',
+        })
         .option('all', {
           type: 'boolean',
           // No default: yargs would treat it as a conflicting value.
           conflicts: 'node',
           describe: 'Create all nodes in one directory, for meters simulate --testnet',
         })
-        .option('hosts', {
-          type: 'string',
-          demandOption: true,
-          describe: "Hostname pattern, such as 'n{nn}'; {name} is n03, {nn} 03, {n} 3, {i} 2",
-        })
+        .options(HOST_OPTIONS)
         .option('out', { type: 'string', demandOption: true, describe: 'Data directory to create' })
         .option('p2p-port', {
           type: 'number',
@@ -134,16 +169,11 @@ export function folderCommand(y: Argv): Argv {
           default: false,
           describe: 'Allow a non-loopback --rpc-host (no TLS; reads are unauthenticated)',
         })
-        .option('allowed-hosts', {
-          type: 'string',
-          describe: 'Additional JSON-RPC hostnames, comma-separated',
-        })
-        .option('broker', { type: 'string', describe: 'MQTT broker for meter readings (mqtt://HOST:PORT)' })
         .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
         .example(
           "$0 testnet folder --genesis-time 2026-06-01T10:00:00Z --node n03 --hosts 'n{nn}' --out ./data",
           'Then: wattmesh start --data-dir ./data',
         ),
-    async (args) => folder(args),
+    async (args) => withInterrupt((signal) => folder(args, signal)),
   );
 }

@@ -1,0 +1,56 @@
+/** Reads a testnet's description from the command line; loaded on demand. */
+import type { TestnetDescription } from '../../../../testnet/setup/description.ts';
+import { configWarnings, presetOf, readConfig } from '../../../community/configured.ts';
+import type { Manifest } from '../../../community/manifest.ts';
+import { darknessWarnings } from '../../../community/run-start.ts';
+import { describeQuotas } from '../../../community/size.ts';
+import type { CompanionStudy } from '../../../studies/objectives/companion.ts';
+import { loadCommunityOption } from '../../community-option.ts';
+import { checkCount, checkSteps } from '../../options.ts';
+import { printNote } from '../../output.ts';
+import { checkPolicyOption } from '../../policy-actions.ts';
+import { priceReadOptions } from '../../price-options.ts';
+import type { DescriptionArguments } from './description-options.ts';
+
+/** Loads the files that the options name, and prints their warnings. Throws USAGE and the errors of those files. */
+export async function readDescription(args: DescriptionArguments): Promise<TestnetDescription> {
+  const steps = checkSteps(args.steps);
+  const config = readConfig(args.config);
+  for (const warning of configWarnings(config, args)) printNote(`warning: ${warning}`);
+
+  return {
+    preset: args.preset,
+    config,
+    community: await loadCommunityOption(args, 'testnet'),
+    seed: args.seed,
+    nodesPerProcess: checkCount(args['nodes-per-process'], '--nodes-per-process'),
+    prosumers: checkCount(args.prosumers, '--prosumers', 0),
+    prices: args.prices,
+    priceOptions: priceReadOptions(args),
+    date: args.date,
+    steps,
+    warmUpDays: args.warmUpDays,
+    startHour: args.startHour,
+    ...checkPolicyOption(args.policy),
+    protectMembers: args.protectMembers,
+  };
+}
+
+/** Access to one market-only study of a testnet's homes, which is loaded on first use. */
+export function connectStudy(description: TestnetDescription, signal: AbortSignal) {
+  let study: CompanionStudy | undefined;
+  const open = async (manifest: Manifest) => {
+    study ??= await (await import('./effect.ts')).studyTestnet(manifest, description, signal);
+    return study;
+  };
+
+  return {
+    async prepareHomes(manifest: Manifest) {
+      for (const line of describeQuotas(manifest.quotas)) printNote(line);
+      const warnings = manifest.community ? [] : darknessWarnings(presetOf(manifest), description.steps);
+      for (const warning of warnings) printNote(`warning: ${warning}`);
+      return manifest.warmUpDays ? (await open(manifest)).models : [];
+    },
+    measureEffect: async (manifest: Manifest) => (await open(manifest)).measureEffect(),
+  };
+}

@@ -1,0 +1,128 @@
+/** The description of a testnet. The same description gives the same homes and the same day wherever the nodes run. */
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { impliedPreset, presetOf } from '../../node/community/configured.ts';
+import { CommunityPlan, type LoadedCommunity } from '../../node/community/file/plan.ts';
+import { createManifest, lightOf, type Manifest } from '../../node/community/manifest.ts';
+import { type PolicyChoice, requirePolicySupport } from '../../node/community/policy-choice.ts';
+import { loadRunPrices } from '../../node/community/prices.ts';
+import { chooseStart, type RunStart } from '../../node/community/run-start.ts';
+import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
+
+export interface TestnetDescription extends PolicyChoice, RunStart {
+  /** Default: the existing testnet's preset, or `demo`; `polito-2025` if a configuration is given. */
+  preset: string | undefined;
+  /** Text of a configuration file that overrides the preset; null or omitted: none. */
+  config?: string | null;
+  community?: LoadedCommunity | null;
+  seed: string | undefined;
+  prices?: string | undefined;
+  priceOptions?: PriceReadOptions;
+  date?: string | undefined;
+  steps?: number | undefined;
+  /** Light nodes per process; defaults to the preset's value. */
+  nodesPerProcess?: number | undefined;
+  /** Households on light nodes; undefined: as many as the preset has. */
+  prosumers?: number | undefined;
+  /** Runs a new testnet's warm-up, and returns the members' home models. Without it, batteries start empty. */
+  prepareHomes?: (manifest: Manifest) => Promise<LoadedCommunity['models']>;
+}
+
+const DEFAULT_PRESET = 'demo';
+const DEFAULT_SEED = '42';
+
+export function choosePreset({ preset, config = null, community }: TestnetDescription): string {
+  return preset ?? impliedPreset(config, community?.plan) ?? DEFAULT_PRESET;
+}
+
+/** Checks a description and plans its testnet, with ports from 1 up. Throws the codes of `presetOf` and of price files. */
+export async function planTestnet(
+  description: TestnetDescription,
+  { timeMs, protocol }: { timeMs: number; protocol?: number | undefined },
+): Promise<Manifest> {
+  const { config = null, objective, protectMembers, policyFile } = description;
+  const chain = {
+    preset: choosePreset(description),
+    config,
+    community: description.community?.plan,
+    protocol,
+  };
+  const { warmUpDays, startHour } = chooseStart(description, chain);
+  const preset = presetOf({ ...chain, startHour });
+  requirePolicySupport(description, preset);
+
+  return createManifest({
+    ...chain,
+    objective,
+    protectMembers,
+    policyFile: policyFile && resolve(policyFile),
+    warmUpDays: description.prepareHomes && warmUpDays,
+    startHour,
+    seed: description.seed ?? DEFAULT_SEED,
+    timeMs,
+    portBase: 1,
+    prices: (await loadRunPrices(preset, description))?.source ?? null,
+    light: lightOf({ preset, config }, description),
+  });
+}
+
+/** What a testnet was created with, by option. */
+export function listSettings(manifest: Manifest) {
+  const { community, prices, nodes } = manifest;
+  const lightNodes = nodes.filter(({ roles }) => roles.includes('light')).length;
+  return {
+    '--preset': manifest.preset,
+    '--config': manifest.config,
+    '--community': community && JSON.stringify(CommunityPlan.parse(community)),
+    '--seed': manifest.seed,
+    '--prosumers': lightNodes,
+    '--nodes-per-process': lightNodes === 0 ? undefined : manifest.nodesPerProcess,
+    '--policy': manifest.policyFile ?? manifest.objective,
+    '--protect-members': manifest.protectMembers ?? true,
+    '--warm-up-days': manifest.warmUpDays ?? 0,
+    '--start-hour': manifest.startHour,
+    '--prices': prices && JSON.stringify(Object.entries({ ...prices, date: 0, fromMs: 0 }).sort()),
+    '--date': prices?.date,
+  };
+}
+type Settings = ReturnType<typeof listSettings>;
+
+/** The settings that a description states, as `listSettings` would give them for the `existing` testnet. */
+export async function listGivenSettings(
+  description: TestnetDescription,
+  existing: Manifest,
+): Promise<Partial<Settings>> {
+  const { policyFile, community } = description;
+  const prices =
+    description.prices === undefined ? null : await loadRunPrices(presetOf(existing), description);
+  const asked = listSettings({ ...existing, community: community?.plan, prices: prices?.source ?? null });
+  const given = {
+    '--preset': description.preset,
+    '--config': description.config,
+    '--community': asked['--community'],
+    '--seed': description.seed,
+    '--prosumers': description.prosumers,
+    '--nodes-per-process': description.nodesPerProcess,
+    '--policy': policyFile === undefined ? description.objective : resolve(policyFile),
+    '--protect-members': description.protectMembers,
+    '--warm-up-days': description.warmUpDays,
+    '--start-hour': description.startHour,
+    '--prices': asked['--prices'],
+    '--date': asked['--date'],
+  } satisfies Record<keyof Settings, unknown>;
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value != null));
+}
+
+/** Their values are whole documents. */
+const UNQUOTED = new Set(['--config', '--community', '--prices']);
+
+/** Names each asked setting that differs, with the value that the testnet has: `--seed (42, not 7)`. */
+export function describeChanges(held: Record<string, unknown>, asked: Record<string, unknown>): string[] {
+  return Object.keys(asked)
+    .filter((option) => !isDeepStrictEqual(held[option], asked[option]))
+    .map((option) =>
+      UNQUOTED.has(option)
+        ? option
+        : `${option} (${held[option] ?? 'unset'}, not ${asked[option] ?? 'unset'})`,
+    );
+}
