@@ -1,31 +1,44 @@
 /**
- * Writes testnet/deploy/compose from a preset: the Compose file with what its services read.
+ * Writes the Compose file of a testnet, with what its services read; by default, the demo in testnet/deploy/compose.
  *
- * Usage: node scripts/compose.mjs [--preset NAME] [--seed N] [--out FOLDER] [--check]
+ * Usage: node scripts/compose.mjs [OPTION VALUE]... [--out FOLDER] [--check]
  *
+ * The options that describe the testnet are those of `wattmesh testnet run`: --preset, --prosumers, --policy, --prices,
+ * --steps and so on. With --steps, a service checks that many steps and writes the report.
  * `--check` writes nothing and fails when a file differs from what the code says.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readArguments } from './arguments.mjs';
-import { ROOT } from './build.mjs';
+import { ensureBuilt, ROOT } from './build.mjs';
 import { importSource } from './import-source.mjs';
+
+const { composeFiles, DESCRIPTION_FLAGS } = await importSource('compose', [
+  'scripts/deploy/files.ts',
+  'scripts/deploy/testnet.ts',
+]);
 
 const { values } = readArguments(import.meta.url, {
   options: {
-    preset: { type: 'string', default: 'demo' },
-    seed: { type: 'string', default: '42' },
+    ...Object.fromEntries(DESCRIPTION_FLAGS.map((flag) => [flag, { type: 'string' }])),
     out: { type: 'string', default: join(ROOT, 'testnet/deploy/compose') },
     check: { type: 'boolean', default: false },
   },
 });
+const { out, check, ...flags } = values;
 
-const { composeFiles } = await importSource('compose', ['scripts/deploy/files.ts']);
+// A policy file is checked in a thread of the built program.
+if (flags.policy !== undefined) await ensureBuilt({ complete: false });
+const files = await composeFiles(flags, { out, root: ROOT }).catch((error) => {
+  if (error.remedy === undefined) throw error;
+  process.stderr.write(`error: ${error.message}\n${error.remedy}\n`);
+  process.exit(2);
+});
 
-mkdirSync(values.out, { recursive: true });
-for (const [name, text] of composeFiles({ preset: values.preset, seed: values.seed })) {
-  const path = join(values.out, name);
-  if (!values.check) writeFileSync(path, text);
+mkdirSync(out, { recursive: true });
+for (const [name, text] of files) {
+  const path = join(out, name);
+  if (!check) writeFileSync(path, text);
   else if (!existsSync(path) || readFileSync(path, 'utf8') !== text) {
     process.stderr.write(`${path} differs from the code\nRun: node scripts/compose.mjs\n`);
     process.exitCode = 1;

@@ -14,7 +14,7 @@ import { composeFiles } from './files.ts';
 import { yamlText } from './yaml.ts';
 
 const FOLDER = fileURLToPath(new URL('../../testnet/deploy/compose/', import.meta.url));
-const FILES = composeFiles({ preset: 'demo', seed: '42' });
+const FILES = await composeFiles({});
 
 interface Service {
   image: string;
@@ -86,6 +86,23 @@ describe('the Compose files', () => {
     for (const { environment } of ours) {
       expect(environment!.WATTMESH_GENESIS_TIME).toMatch(/^\$\{WATTMESH_GENESIS_TIME:\?/);
     }
+  });
+
+  it('follow a description: homes share services, and steps add the report', async () => {
+    const root = join(FOLDER, '../../..');
+    const prices = join(root, 'turin', 'prices.csv');
+    const flags = { preset: 'turin-100', prosumers: '30', policy: 'none', steps: '3' };
+    const files = await composeFiles(flags, { out: join(root, 'turin'), root });
+    const { services } = readYaml(files.get('compose.yaml')!)[0] as Compose;
+
+    expect(Object.keys(services).slice(10, 15)).toEqual(['n10', 'homes-10', 'homes-11', 'meters', 'report']);
+    expect(services.n01).toMatchObject({ build: { context: '..' } });
+    expect(services['homes-11']!.command![2]).toContain('--prosumers=30 --policy=none --steps=3 ');
+    expect(services.report!.command![2]).toContain('--url http://n01:8645 --steps=3 --out');
+    expect(files.get('prometheus.yml')).toContain('homes-11:8654');
+    await expect(composeFiles({ prices, date: '2024-08-15' })).rejects.toMatchObject({
+      code: 'PRICE_FILE_MISSING',
+    });
   });
 
   it('contain valid JSON and YAML', () => {

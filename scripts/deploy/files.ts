@@ -1,13 +1,15 @@
 /**
- * The Compose files of a community, generated from its preset: nodes, simulated meters, broker, Prometheus and Grafana.
+ * The Compose files of a testnet: nodes, simulated meters, broker, Prometheus, Grafana and, with steps, the report.
  */
-import { createManifest } from '../../node/community/manifest.ts';
+import { type ManifestNode, processesOf } from '../../node/community/manifest.ts';
 import { dashboardFile } from './dashboard.ts';
+import { type ComposeFolders, type ComposeTestnet, readComposeTestnet } from './testnet.ts';
 import { type Yaml, yamlText } from './yaml.ts';
 
-export interface ComposeOptions {
-  preset: string;
-  seed: string;
+/** The service of one process. */
+interface NodeService {
+  name: string;
+  nodes: readonly ManifestNode[];
 }
 
 const P2P_PORT = 4001;
@@ -15,6 +17,7 @@ const RPC_PORT = 8645;
 /** Empty: an existing volume keeps its genesis version, and a new one gets the newest. */
 const GENESIS_PROTOCOL = '$' + '{WATTMESH_GENESIS_PROTOCOL:-}';
 const PROTOCOL_OPTION = '$$' + '{WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL}';
+const METERS_PORT = 8646;
 const BROKER = 'mqtt://broker:1883';
 const NOTICE = '# Made by `node scripts/compose.mjs` from the preset. Do not edit.\n';
 /** A required environment variable: Compose refuses to start without it. */
@@ -22,13 +25,23 @@ const GENESIS_TIME =
   '$' + '{WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}';
 
 /** The `testnet folder` arguments shared by all services; the same arguments give the same chain. */
-function folderWords({ preset, seed }: ComposeOptions): string {
+function folderWords({ manifest, words }: ComposeTestnet): string {
   return [
-    `wattmesh testnet folder --preset ${preset} --seed ${seed} --genesis-time "$$WATTMESH_GENESIS_TIME"`,
-    `--hosts 'n{nn}' --p2p-port ${P2P_PORT} --rpc-port ${RPC_PORT} --rpc-host 0.0.0.0 --insecure-rpc`,
-    `--broker ${BROKER}`,
+    'wattmesh testnet folder',
+    ...words.values(),
+    '--genesis-time "$$WATTMESH_GENESIS_TIME"',
+    `--hosts 'n{nn}'${manifest.nodesPerProcess > 1 ? " --prosumer-hosts 'homes-{p}'" : ''}`,
+    `--p2p-port ${P2P_PORT} --rpc-port ${RPC_PORT} --rpc-host 0.0.0.0 --insecure-rpc`,
+    `--broker ${BROKER} --meters-url http://meters:${METERS_PORT}`,
     PROTOCOL_OPTION,
   ].join(' ');
+}
+
+function listNodeServices({ manifest }: ComposeTestnet): NodeService[] {
+  return processesOf(manifest, manifest.nodes).map((nodes, index) => {
+    const isPacked = manifest.nodesPerProcess > 1 && !nodes[0]!.roles.includes('miner');
+    return { name: isPacked ? `homes-${index}` : nodes[0]!.name, nodes };
+  });
 }
 
 /** A shell command that creates the folder, then execs the program. */
@@ -48,41 +61,58 @@ const HARDENED: Record<string, Yaml> = {
   cap_drop: ['ALL'],
 };
 
-function wattmeshService(fields: Record<string, Yaml>): Record<string, Yaml> {
+const ENVIRONMENT = { WATTMESH_GENESIS_TIME: GENESIS_TIME, WATTMESH_GENESIS_PROTOCOL: GENESIS_PROTOCOL };
+
+function wattmeshService(testnet: ComposeTestnet, name: string, fields: Record<string, Yaml>): Yaml {
   return {
     image: '$' + '{WATTMESH_IMAGE:-wattmesh}',
-    environment: { WATTMESH_GENESIS_TIME: GENESIS_TIME, WATTMESH_GENESIS_PROTOCOL: GENESIS_PROTOCOL },
-    entrypoint: [],
+    environment: ENVIRONMENT,
+    // Replaces the image's entry point. Older versions of Podman ignore an empty one.
+    entrypoint: ['env'],
     ...HARDENED,
+    volumes: [`${name}:/data`, ...testnet.mounts],
     ...fields,
   };
 }
 
-function nodeService(options: ComposeOptions, name: string, isFirst: boolean): Record<string, Yaml> {
-  return wattmeshService({
-    ...(isFirst ? { build: { context: '../../..' } } : {}),
+function nodeService(testnet: ComposeTestnet, name: string, index: number): Yaml {
+  const isFirst = index === 0;
+  return wattmeshService(testnet, name, {
+    ...(isFirst ? { build: { context: testnet.context } } : {}),
     hostname: name,
+    environment: { ...ENVIRONMENT, WATTMESH_DATA_DIR: '/data/node' },
     command: shell(
-      `${folderWords(options)} --node ${name} --out /data/node`,
-      'exec wattmesh start --data-dir /data/node',
+      `${folderWords(testnet)} --process ${index} --out /data/node`,
+      'exec wattmesh start --data-dir /data/node*',
     ),
     depends_on: { broker: { condition: 'service_healthy' } },
     stop_grace_period: '30s',
-    volumes: [`${name}:/data`],
     // The dashboard and JSON-RPC of one node, for this machine only.
     ...(isFirst ? { ports: [`127.0.0.1:${RPC_PORT}:${RPC_PORT}`] } : {}),
   });
 }
 
-function metersService(options: ComposeOptions): Record<string, Yaml> {
-  return wattmeshService({
+function metersService(testnet: ComposeTestnet): Yaml {
+  return wattmeshService(testnet, 'meters', {
     command: shell(
-      `${folderWords(options)} --all --out /data/net`,
-      'exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s',
+      `${folderWords(testnet)} --all --out /data/net`,
+      'exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s' +
+        ` --listen 0.0.0.0:${METERS_PORT}`,
     ),
     depends_on: { broker: { condition: 'service_healthy' } },
     healthcheck: { disable: true },
-    volumes: ['meters:/data'],
+  });
+}
+
+function reportService(testnet: ComposeTestnet): Yaml {
+  const { manifest, words } = testnet;
+  const options = ['steps', 'prices', ...(manifest.policyFile ? ['policy'] : [])];
+  const given = options.flatMap((option) => words.get(option) ?? []).join(' ');
+  const url = `http://${manifest.nodes[0]!.name}:${RPC_PORT}`;
+  return wattmeshService(testnet, 'report', {
+    command: shell(`exec wattmesh testnet report --url ${url} ${given} --out /data/report`),
+    restart: 'no',
+    healthcheck: { disable: true },
   });
 }
 
@@ -136,15 +166,20 @@ function watchServices(): Record<string, Yaml> {
   };
 }
 
-function composeFile(options: ComposeOptions, names: readonly string[]): Record<string, Yaml> {
-  const nodes = names.map((name, i) => [name, nodeService(options, name, i === 0)] as const);
-  const volumes = [...names, 'meters', 'broker', 'prometheus', 'grafana'];
+function composeFile(testnet: ComposeTestnet): Record<string, Yaml> {
+  const own = {
+    ...Object.fromEntries(
+      listNodeServices(testnet).map(({ name }, i) => [name, nodeService(testnet, name, i)]),
+    ),
+    meters: metersService(testnet),
+    ...(testnet.words.has('steps') ? { report: reportService(testnet) } : {}),
+  };
+  const volumes = [...Object.keys(own), 'broker', 'prometheus', 'grafana'];
   return {
-    name: `wattmesh-${options.preset}`,
+    name: `wattmesh-${testnet.manifest.preset}`,
     services: {
       broker: brokerService(),
-      ...Object.fromEntries(nodes),
-      meters: metersService(options),
+      ...own,
       ...watchServices(),
     },
     configs: {
@@ -169,13 +204,18 @@ max_queued_messages 100000
 log_dest stdout
 `;
 
-/** Content of every generated file in testnet/deploy/compose, by name. Throws PRESET_UNKNOWN. */
-export function composeFiles(options: ComposeOptions): Map<string, string> {
-  const { nodes } = createManifest({ ...options, timeMs: 0, portBase: 1 });
-  const names = nodes.map(({ name }) => name);
+/** Content of every file to generate, by name. `flags` describe the testnet. Throws as `readComposeTestnet`. */
+export async function composeFiles(
+  flags: Record<string, string>,
+  folders?: ComposeFolders,
+): Promise<Map<string, string>> {
+  const testnet = await readComposeTestnet(flags, folders);
+  const targets = listNodeServices(testnet).flatMap(({ name, nodes }) =>
+    nodes.map((_, i) => `${name}:${RPC_PORT + i}`),
+  );
   const yaml = (value: Yaml) => NOTICE + yamlText(value);
   return new Map([
-    ['compose.yaml', yaml(composeFile(options, names))],
+    ['compose.yaml', yaml(composeFile(testnet))],
     ['mosquitto.conf', NOTICE + MOSQUITTO],
     [
       'prometheus.yml',
@@ -185,11 +225,11 @@ export function composeFiles(options: ComposeOptions): Map<string, string> {
           {
             job_name: 'wattmesh',
             metrics_path: '/metrics',
-            static_configs: [{ targets: names.map((name) => `${name}:${RPC_PORT}`) }],
+            static_configs: [{ targets }],
             relabel_configs: [
               {
                 source_labels: ['__address__'],
-                regex: '([^:]+):.*',
+                regex: `(.+?)(?::${RPC_PORT})?`,
                 target_label: 'node',
                 replacement: '$1',
               },

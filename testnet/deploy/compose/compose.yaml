@@ -30,7 +30,9 @@ services:
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -40,19 +42,19 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n01:/data
     build:
       context: ../../..
     hostname: n01
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n01 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 0 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n01:/data
     ports:
       - 127.0.0.1:8645:8645
   n02:
@@ -60,7 +62,9 @@ services:
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -70,23 +74,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n02:/data
     hostname: n02
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n02 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 1 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n02:/data
   n03:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -96,23 +102,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n03:/data
     hostname: n03
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n03 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 2 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n03:/data
   n04:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -122,23 +130,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n04:/data
     hostname: n04
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n04 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 3 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n04:/data
   n05:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -148,23 +158,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n05:/data
     hostname: n05
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n05 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 4 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n05:/data
   n06:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -174,23 +186,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n06:/data
     hostname: n06
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n06 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 5 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n06:/data
   n07:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -200,23 +214,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n07:/data
     hostname: n07
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n07 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 6 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n07:/data
   n08:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -226,23 +242,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n08:/data
     hostname: n08
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n08 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 7 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n08:/data
   n09:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -252,23 +270,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n09:/data
     hostname: n09
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n09 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 8 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n09:/data
   n10:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -278,23 +298,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n10:/data
     hostname: n10
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n10 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 9 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n10:/data
   n11:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -304,23 +326,25 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n11:/data
     hostname: n11
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n11 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 10 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n11:/data
   n12:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+      WATTMESH_DATA_DIR: /data/node
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -330,23 +354,24 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - n12:/data
     hostname: n12
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --node n12 --out /data/node && exec wattmesh start --data-dir /data/node
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 11 --out /data/node && exec wattmesh start --data-dir /data/node*
     depends_on:
       broker:
         condition: service_healthy
     stop_grace_period: 30s
-    volumes:
-      - n12:/data
   meters:
     image: ${WATTMESH_IMAGE:-wattmesh}
     environment:
       WATTMESH_GENESIS_TIME: ${WATTMESH_GENESIS_TIME:?write the start of the chain into .env, as docs/guides/deployment.md says}
       WATTMESH_GENESIS_PROTOCOL: ${WATTMESH_GENESIS_PROTOCOL:-}
-    entrypoint: []
+    entrypoint:
+      - env
     security_opt:
       - no-new-privileges:true
     restart: unless-stopped
@@ -356,17 +381,17 @@ services:
       - /tmp
     cap_drop:
       - ALL
+    volumes:
+      - meters:/data
     command:
       - sh
       - -c
-      - wattmesh testnet folder --preset demo --seed 42 --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --all --out /data/net && exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --all --out /data/net && exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s --listen 0.0.0.0:8646
     depends_on:
       broker:
         condition: service_healthy
     healthcheck:
       disable: true
-    volumes:
-      - meters:/data
   prometheus:
     image: prom/prometheus:v3.5.0
     security_opt:

@@ -32,9 +32,11 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 }, LIMIT_MS);
 
+const PROMETHEUS_FILE = (await composeFiles({})).get('prometheus.yml')!;
+
 /** Writes the Compose project's Prometheus config, with service names mapped to the testnet's nodes. */
 function writeConfig(): string {
-  const [config] = readYaml(composeFiles({ preset: 'demo', seed: '42' }).get('prometheus.yml')!) as [Config];
+  const [config] = readYaml(PROMETHEUS_FILE) as [Config];
   config.global.scrape_interval = '1s';
   for (const name of readdirSync(join(dir, 'nodes'))) {
     const { host } = new URL(readRunningFile(join(dir, 'nodes', name))!.url);

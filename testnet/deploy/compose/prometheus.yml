@@ -21,6 +21,6 @@ scrape_configs:
     relabel_configs:
       - source_labels:
           - __address__
-        regex: ([^:]+):.*
+        regex: (.+?)(?::8645)?
         target_label: node
         replacement: $1

@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import * as z from 'zod';
-import { createManifest } from '../../../node/community/manifest.ts';
+import { processesOf } from '../../../node/community/manifest.ts';
+import { OBJECTIVES } from '../../../node/market/regulator.ts';
 import { IS_WINDOWS } from '../../../node/util/testing/platform.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
+import { planTestnet } from '../../setup/description.ts';
 import { readYaml } from '../compose/testing/yaml.ts';
 
 const CHART = fileURLToPath(new URL('wattmesh', import.meta.url));
@@ -32,7 +34,7 @@ interface Resource {
     ordinals?: { start: number };
     selector?: { matchLabels?: Record<string, string> } & Record<string, unknown>;
     podSelector?: { matchLabels: Record<string, string> };
-    ingress?: { ports: { port: string }[] }[];
+    ingress?: { ports: { port: string | number }[] }[];
     template?: {
       metadata: { labels: Record<string, string>; annotations?: Record<string, string> };
       spec: {
@@ -85,6 +87,11 @@ describe('the Helm chart', () => {
     expect([chart.version, chart.appVersion]).toEqual([packageJson.version, packageJson.version]);
   });
 
+  it('offers every built-in policy', () => {
+    const { policy } = JSON.parse(read('values.schema.json')).properties.community.properties;
+    expect(policy.enum).toEqual(['', ...OBJECTIVES]);
+  });
+
   it('has values that its schema accepts, and no unknown ones', () => {
     expect(schema.safeParse(values()).error).toBeUndefined();
     const bad: ((values: Values) => void)[] = [
@@ -114,22 +121,70 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     nodeSets = sets.filter(({ metadata }) => /-(miner|prosumer)$/.test(metadata.name));
   });
 
-  it('requires a genesis time', () => {
-    expect(() => render((v) => Object.assign(v.community!, { genesisTime: '' }))).toThrow(
-      'community.genesisTime',
+  it('starts the chain ahead by the margin, at one time for all pods', () => {
+    const earliestMs = Date.now() + 599_000;
+    const { resources } = render((v) =>
+      Object.assign(v.community!, { genesisTime: '', startDelaySeconds: 600 }),
     );
+    const times = [...new Set(JSON.stringify(resources).match(/\d{4}-\d\d-\d\dT[\d:]+Z/g))];
+    expect(times).toHaveLength(1);
+    expect(Date.parse(times[0]!)).toBeGreaterThanOrEqual(earliestMs);
+    expect(Date.parse(times[0]!)).toBeLessThanOrEqual(Date.now() + 600_000);
   });
 
-  it('has one StatefulSet per role, covering all nodes of the preset', () => {
-    const { nodes } = createManifest({ preset: 'demo', seed: '42', timeMs: 0, portBase: 1 });
-    const miners = nodes.filter(({ roles }) => roles.includes('miner')).length;
-    expect(nodeSets.map(({ spec }) => [spec.ordinals!.start, spec.replicas])).toEqual([
-      [0, miners],
-      [miners, nodes.length - miners],
+  it.each([
+    [{ preset: 'demo' }, {}],
+    [{ preset: 'turin-100' }, {}],
+    [{ preset: 'polito-2025' }, {}],
+    [{ preset: 'pilot-15min' }, {}],
+    [{ preset: 'pilot-15min', nodesPerProcess: 6 }, {}],
+    [{ preset: 'demo', prosumers: 41 }, { nodesPerProcess: 20 }],
+  ])('has a pod for each process of %j', async (community, implied) => {
+    const manifest = await planTestnet({ ...community, ...implied, seed: '42' }, { timeMs: 0 });
+    const pods = render((v) => Object.assign(v.community!, community))
+      .resources.filter(({ spec }) => spec?.ordinals)
+      .map(({ spec }) => [spec.ordinals!.start, spec.replicas]);
+    expect(pods).toEqual([
+      [0, 10],
+      [10, processesOf(manifest, manifest.nodes).length - 10],
     ]);
-    expect(
-      render((v) => Object.assign(v.prosumers!, { count: 0 })).resources.map(({ metadata }) => metadata.name),
-    ).not.toContain('turin-prosumer');
+  });
+
+  it('keeps one node per pod for the counts of earlier releases, and refuses a count that is too high', () => {
+    const counted = (preset: string, count: number) =>
+      render((v) => {
+        Object.assign(v.community!, { preset });
+        Object.assign(v.prosumers!, { count });
+      }).texts.get('nodes.yaml');
+    expect(counted('turin-100', 100)).toMatch(/replicas: 100\n.*--nodes-per-process 1 /s);
+    expect(counted('demo', 0)).not.toContain('name: turin-prosumer');
+    expect(() => counted('demo', 3)).toThrow('prosumers.count is 3, but the community needs 2');
+  });
+
+  it('passes the description to the nodes, and runs the report only with steps', () => {
+    const description = { seed: 7, steps: 4, startHour: 0, warmUpDays: 0, policyFile: 'export default {};' };
+    const { texts } = render((v) => Object.assign(v.community!, description));
+    expect(texts.get('nodes.yaml')).toMatch(
+      /--seed 7\s.* --start-hour 0 --steps 4 --warm-up-days 0 --policy \/etc\/wattmesh\/policy.mjs /s,
+    );
+    expect(texts.get('community.yaml')).toContain('{"policy.mjs":"export default {};"}');
+    expect(texts.get('report.yaml')).toContain(
+      '--steps 4 --out /data/report --policy /etc/wattmesh/policy.mjs',
+    );
+    expect(resources.map(({ kind }) => kind)).not.toContain('Job');
+  });
+
+  it('gives every pod the placement and pull settings', () => {
+    const placement = {
+      nodeSelector: { pool: 'lab' },
+      tolerations: [{ key: 'spot', operator: 'Exists' }],
+      imagePullSecrets: [{ name: 'registry' }],
+    };
+    const pods = render((v) => {
+      Object.assign(v, placement);
+      Object.assign(v.community!, { steps: 1 });
+    }).resources.flatMap(({ spec }) => spec?.template?.spec ?? []);
+    expect(pods).toMatchObject(Array(6).fill(placement));
   });
 
   it('gives every node probes, a volume claim and no privileges', () => {
@@ -167,6 +222,7 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     const services = resources.filter(({ kind }) => kind === 'Service');
     expect(services.map(({ metadata, spec }) => [metadata.name, matches(spec.selector!)])).toEqual([
       ['turin-broker', 1],
+      ['turin-meters', 1],
       ['turin-nodes', 2],
       ['turin-rpc', 2],
     ]);
@@ -178,7 +234,7 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     const ports = policies.flatMap(({ spec }) =>
       spec.ingress!.flatMap((rule) => rule.ports.map(({ port }) => port)),
     );
-    expect(ports).toEqual(['p2p', 'rpc', 'mqtt']);
+    expect(ports).toEqual([4001, 8645, 'mqtt', 'flows']);
   });
 
   it.skipIf(IS_WINDOWS)('starts every Wattmesh pod on the same chain, with valid shell (needs sh)', () => {
@@ -190,7 +246,7 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
       execFileSync('sh', ['-n', '-c', script]);
       expect(script).not.toContain('\n');
       expect(script).toContain(
-        "--preset demo --seed 42 --genesis-time 2026-06-01T10:00:00Z --hosts 'turin-miner-{i}.turin-nodes'",
+        "--seed 42 --genesis-time 2026-06-01T10:00:00Z --hosts 'turin-miner-{i}.turin-nodes'",
       );
       expect(script).toContain('--broker mqtt://turin-broker:1883 --');
     }
@@ -218,7 +274,7 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     expect(kindsOf((v) => Object.assign(v.metrics!, { serviceMonitor: true }))).toContain('ServiceMonitor');
     const without = render((v) => Object.assign(v.meters!, { enabled: false }));
     expect(without.texts.get('nodes.yaml')).not.toContain('--broker');
-    expect(without.resources.map(({ kind }) => kind)).not.toContain('ConfigMap');
+    expect(without.resources.map(({ metadata }) => metadata.name)).not.toContain('turin-broker');
     const named = render((v) => Object.assign(v, { storageClass: 'fast' }));
     expect(named.texts.get('nodes.yaml')!.match(/storageClassName: fast/g)).toHaveLength(2);
   });

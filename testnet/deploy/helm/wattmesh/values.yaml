@@ -5,41 +5,87 @@ image:
   # Empty: the version of the chart.
   tag: ""
   pullPolicy: IfNotPresent
+# Such as [{ name: my-registry }].
+imagePullSecrets: []
 
+# The testnet's description: the options of "wattmesh testnet run". Null or empty: the option's default.
 community:
-  preset: demo
+  # Empty: demo, or the preset that config or file implies.
+  preset: ""
   # Random seed for keys, homes and weather.
   seed: "42"
-  # Start of the chain, ISO 8601 in UTC. Required: helm install --set community.genesisTime=$(date -u +%FT%TZ)
+  # Homes on light nodes, beside the miners.
+  prosumers: null
+  # Homes in one pod; default: 20.
+  nodesPerProcess: null
+  # With a number, a Job checks that many steps and writes the report. Without, the chain just runs.
+  steps: null
+  startHour: null
+  warmUpDays: null
+  # The name of a built-in policy.
+  policy: ""
+  protectMembers: null
+  # First day in the price file, YYYY-MM-DD.
+  date: ""
+
+  # Contents of text files, up to 1 MB in all: --set-file community.policyFile=./policy.mjs
+  policyFile: ""
+  prices: ""
+  # A config.json of the Prosumers project, or a community file. Both need miners.count and prosumers.count.
+  config: ""
+  file: ""
+  # Files that those refer to, by name.
+  dataFiles: {}
+  # How to read the price file, such as { zone: NORD, price-unit: EUR/MWh }.
+  priceOptions: {}
+
+  # The chain starts this long after the install: time to pull images, attach disks and connect.
+  startDelaySeconds: 300
+  # A fixed start instead, ISO 8601 in UTC. Needed where Helm cannot read the cluster, as in "helm template".
   genesisTime: ""
   # Protocol version of the genesis; 5 or 6 for a chain that started on it, even after an upgrade.
   # 0: an existing volume keeps its version, and a new one gets the newest.
   genesisProtocol: 0
 
-# Mining nodes; the count must match the preset.
+# One pod for each miner.
 miners:
-  count: 10
+  # Null: follows from the community.
+  count: null
   resources:
-    requests: { cpu: 250m, memory: 192Mi }
+    requests: { cpu: 75m, memory: 192Mi }
     limits: { memory: 512Mi }
   storage: 2Gi
 
-# Non-mining nodes of the preset (demo 2, turin-100 and polito-2025 100 light nodes, pilot-15min 10).
+# The pods of the nodes that do not mine.
 prosumers:
-  count: 2
-  resources:
-    requests: { cpu: 50m, memory: 160Mi }
-    limits: { memory: 384Mi }
+  # Null: follows from the community. A number without community.nodesPerProcess means one node per pod.
+  count: null
+  # Empty: follows from the homes in a pod.
+  resources: {}
   storage: 1Gi
 
 # Empty: the cluster's default.
 storageClass: ""
 
+# For all pods. Miners are also spread over the machines.
+nodeSelector: {}
+affinity: {}
+tolerations: []
+
 meters:
   # A pod that simulates the meters of all homes, and a broker between it and the nodes.
   enabled: true
   brokerImage: eclipse-mosquitto:2
+  resources:
+    requests: { cpu: 50m, memory: 192Mi }
 
+report:
+  # Null: until twice the run's expected length has passed.
+  waitSeconds: null
+  resources:
+    requests: { cpu: 50m, memory: 256Mi }
+
+# The homes of one pod use consecutive ports from these.
 ports:
   p2p: 4001
   rpc: 8645

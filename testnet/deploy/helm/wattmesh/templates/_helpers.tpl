@@ -16,14 +16,25 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{/* Words that all pods share: the same words give the same chain. */}}
-{{- define "wattmesh.folder" -}}
-wattmesh testnet folder --preset {{ .Values.community.preset }} --seed {{ .Values.community.seed }}
---genesis-time {{ required "set community.genesisTime, such as 2026-06-01T10:00:00Z" .Values.community.genesisTime }}
---hosts '{{ .Release.Name }}-miner-{i}.{{ .Release.Name }}-nodes' --p2p-port {{ .Values.ports.p2p }}
---rpc-port {{ .Values.ports.rpc }} --rpc-host 0.0.0.0 --insecure-rpc --allowed-hosts {{ .Release.Name }}-rpc
-{{- with .Values.community.genesisProtocol }} --protocol {{ . }}{{ end }}
-{{- if .Values.meters.enabled }} --broker mqtt://{{ .Release.Name }}-broker:1883{{ end }}
+{{/* What every pod has, except for its affinity. */}}
+{{- define "wattmesh.podBase" -}}
+# Variables of services would be read as settings of the node.
+enableServiceLinks: false
+automountServiceAccountToken: false
+{{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- with $value }}
+{{ $key }}:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "wattmesh.pod" -}}
+{{ include "wattmesh.podBase" . }}
+{{- with .Values.affinity }}
+affinity:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}
 
 {{- define "wattmesh.podSecurity" -}}
@@ -31,6 +42,8 @@ runAsNonRoot: true
 runAsUser: 1000
 runAsGroup: 1000
 fsGroup: 1000
+# Otherwise every mount would make keys.json readable for the group.
+fsGroupChangePolicy: OnRootMismatch
 seccompProfile: { type: RuntimeDefault }
 {{- end }}
 
@@ -40,7 +53,74 @@ readOnlyRootFilesystem: true
 capabilities: { drop: [ALL] }
 {{- end }}
 
-{{/* One StatefulSet: dict root, role, first (position of its first node), values. */}}
+{{/* What every container of the Wattmesh image has. */}}
+{{- define "wattmesh.container" -}}
+image: {{ include "wattmesh.image" . | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  {{- include "wattmesh.containerSecurity" . | nindent 2 }}
+volumeMounts:
+  - { name: data, mountPath: /data }
+  - { name: tmp, mountPath: /tmp }
+  - { name: files, mountPath: /etc/wattmesh }
+{{- end }}
+
+{{- define "wattmesh.volumes" -}}
+- { name: tmp, emptyDir: {} }
+- { name: files, configMap: { name: {{ .Release.Name }}-files } }
+{{- end }}
+
+{{/* A StatefulSet's claim: dict root, storage. */}}
+{{- define "wattmesh.claim" -}}
+- metadata:
+    name: data
+  spec:
+    accessModes: [ReadWriteOnce]
+    {{- with .root.Values.storageClass }}
+    storageClassName: {{ . }}
+    {{- end }}
+    resources:
+      requests:
+        storage: {{ .storage }}
+{{- end }}
+
+{{- define "wattmesh.reportPod" -}}
+{{- $report := .Values.report | default dict -}}
+metadata:
+  labels:
+    {{- include "wattmesh.selector" . | nindent 4 }}
+    app.kubernetes.io/component: report
+spec:
+  {{- include "wattmesh.podBase" . | nindent 2 }}
+  restartPolicy: Never
+  # It shares a ReadWriteOnce volume with the results pod.
+  affinity:
+    podAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels:
+              {{- include "wattmesh.selector" . | nindent 14 }}
+              app.kubernetes.io/component: results
+  securityContext:
+    {{- include "wattmesh.podSecurity" . | nindent 4 }}
+  containers:
+    - name: report
+      {{- include "wattmesh.container" . | nindent 6 }}
+      command: [sh, -c]
+      args:
+        - >-
+          exec wattmesh testnet report --url http://{{ .Release.Name }}-miner-0.{{ .Release.Name }}-nodes:{{ .Values.ports.rpc }}
+          --steps {{ int .Values.community.steps }} --out /data/report{{ include "wattmesh.fileOptions" . }}
+          {{- with $report.waitSeconds }} --wait-seconds {{ int . }}{{ end }}
+      resources:
+        {{- toYaml ($report.resources | default dict) | nindent 8 }}
+  volumes:
+    {{- include "wattmesh.volumes" . | nindent 4 }}
+    - { name: data, persistentVolumeClaim: { claimName: data-{{ .Release.Name }}-results-0 } }
+{{- end }}
+
+{{/* One StatefulSet: dict root, role, first (index of its first process), count, values, resources. */}}
 {{- define "wattmesh.nodes" -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -51,7 +131,7 @@ metadata:
     app.kubernetes.io/component: {{ .role }}
 spec:
   serviceName: {{ .root.Release.Name }}-nodes
-  replicas: {{ .values.count }}
+  replicas: {{ .count }}
   podManagementPolicy: Parallel
   ordinals:
     start: {{ .first }}
@@ -65,38 +145,49 @@ spec:
         {{- include "wattmesh.selector" .root | nindent 8 }}
         app.kubernetes.io/component: {{ .role }}
         wattmesh/node: "true"
-      {{- if .root.Values.metrics.annotations }}
       annotations:
+        # Restarts the nodes when a file changes.
+        wattmesh/files: {{ include "wattmesh.files" .root | sha256sum | quote }}
+        {{- if .root.Values.metrics.annotations }}
         prometheus.io/scrape: "true"
         prometheus.io/path: /metrics
         prometheus.io/port: {{ .root.Values.ports.rpc | quote }}
-      {{- end }}
+        {{- end }}
     spec:
-      # Variables of services would be read as settings of the node.
-      enableServiceLinks: false
-      automountServiceAccountToken: false
+      {{- include "wattmesh.pod" .root | nindent 6 }}
+      {{- if eq .role "miner" }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              {{- include "wattmesh.selector" .root | nindent 14 }}
+              app.kubernetes.io/component: miner
+      {{- end }}
       terminationGracePeriodSeconds: 30
       securityContext:
         {{- include "wattmesh.podSecurity" .root | nindent 8 }}
       containers:
         - name: node
-          image: {{ include "wattmesh.image" .root | quote }}
-          imagePullPolicy: {{ .root.Values.image.pullPolicy }}
-          securityContext:
-            {{- include "wattmesh.containerSecurity" .root | nindent 12 }}
+          {{- include "wattmesh.container" .root | nindent 10 }}
+          env:
+            - { name: WATTMESH_DATA_DIR, value: /data/node }
           command: [sh, -c]
           args:
             - >-
               {{- include "wattmesh.folder" .root | nindent 14 }}
-              --node "${HOSTNAME##*-}" --out /data/node
-              && exec wattmesh start --data-dir /data/node
+              --process "${HOSTNAME##*-}" --out /data/node
+              && exec wattmesh start --data-dir /data/node*
           ports:
             - { name: p2p, containerPort: {{ .root.Values.ports.p2p }} }
             - { name: rpc, containerPort: {{ .root.Values.ports.rpc }} }
           startupProbe:
             httpGet: { path: /healthz, port: rpc }
             periodSeconds: 2
-            failureThreshold: 60
+            timeoutSeconds: 5
+            # The first start runs the warm-up of the whole community.
+            failureThreshold: 900
           livenessProbe:
             httpGet: { path: /healthz, port: rpc }
             periodSeconds: 10
@@ -107,22 +198,9 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- toYaml .values.resources | nindent 12 }}
-          volumeMounts:
-            - { name: data, mountPath: /data }
-            - { name: tmp, mountPath: /tmp }
+            {{- toYaml .resources | nindent 12 }}
       volumes:
-        - name: tmp
-          emptyDir: {}
+        {{- include "wattmesh.volumes" .root | nindent 8 }}
   volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .root.Values.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .values.storage }}
+    {{- include "wattmesh.claim" (dict "root" .root "storage" .values.storage) | nindent 4 }}
 {{- end }}

@@ -48,8 +48,7 @@ spec:
         {{- include "wattmesh.selector" . | nindent 8 }}
         app.kubernetes.io/component: broker
     spec:
-      enableServiceLinks: false
-      automountServiceAccountToken: false
+      {{- include "wattmesh.pod" . | nindent 6 }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 1883
@@ -59,6 +58,9 @@ spec:
       containers:
         - name: broker
           image: {{ .Values.meters.brokerImage | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          resources:
+            requests: { cpu: 20m, memory: 32Mi }
           securityContext:
             {{- include "wattmesh.containerSecurity" . | nindent 12 }}
           ports:
@@ -74,16 +76,21 @@ spec:
         - name: config
           configMap: { name: {{ .Release.Name }}-broker }
   volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: 1Gi
+    {{- include "wattmesh.claim" (dict "root" . "storage" "1Gi") | nindent 4 }}
+---
+# Full nodes read the homes' flows here, for the report.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-meters
+  labels:
+    {{- include "wattmesh.labels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "wattmesh.selector" . | nindent 4 }}
+    app.kubernetes.io/component: meters
+  ports:
+    - { name: flows, port: 8646, targetPort: flows }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -105,37 +112,25 @@ spec:
         {{- include "wattmesh.selector" . | nindent 8 }}
         app.kubernetes.io/component: meters
     spec:
-      enableServiceLinks: false
-      automountServiceAccountToken: false
+      {{- include "wattmesh.pod" . | nindent 6 }}
       securityContext:
         {{- include "wattmesh.podSecurity" . | nindent 8 }}
       containers:
         - name: meters
-          image: {{ include "wattmesh.image" . | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          securityContext:
-            {{- include "wattmesh.containerSecurity" . | nindent 12 }}
+          {{- include "wattmesh.container" . | nindent 10 }}
           command: [sh, -c]
           args:
             - >-
               {{- include "wattmesh.folder" . | nindent 14 }}
               --all --out /data/net
               && exec wattmesh meters simulate --testnet /data/net --state /data/meters --confirm stored --interval 1s
-          volumeMounts:
-            - { name: data, mountPath: /data }
-            - { name: tmp, mountPath: /tmp }
+              --listen 0.0.0.0:8646
+          ports:
+            - { name: flows, containerPort: 8646 }
+          resources:
+            {{- toYaml (.Values.meters.resources | default dict) | nindent 12 }}
       volumes:
-        - name: tmp
-          emptyDir: {}
+        {{- include "wattmesh.volumes" . | nindent 8 }}
   volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: 1Gi
+    {{- include "wattmesh.claim" (dict "root" . "storage" "1Gi") | nindent 4 }}
 {{- end }}

@@ -1,5 +1,6 @@
 {{- if .Values.networkPolicy.enabled }}
-# Peers speak with peers; JSON-RPC is for the namespaces named in the values; nothing else comes in.
+{{- $further := sub (include "wattmesh.counts" . | fromJson).perPod 1 }}
+# Peers speak with peers; JSON-RPC is for the release and the namespaces named in the values; nothing else comes in.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -19,9 +20,12 @@ spec:
               {{- include "wattmesh.selector" . | nindent 14 }}
               wattmesh/node: "true"
       ports:
-        - { protocol: TCP, port: p2p }
+        - { protocol: TCP, port: {{ .Values.ports.p2p }}, endPort: {{ add .Values.ports.p2p $further }} }
     - from:
         {{- if .Values.networkPolicy.rpcFromNamespaces }}
+        - podSelector:
+            matchLabels:
+              {{- include "wattmesh.selector" . | nindent 14 }}
         - namespaceSelector:
             matchLabels:
               {{- toYaml .Values.networkPolicy.rpcFromNamespaces | nindent 14 }}
@@ -29,7 +33,7 @@ spec:
         - podSelector: {}
         {{- end }}
       ports:
-        - { protocol: TCP, port: rpc }
+        - { protocol: TCP, port: {{ .Values.ports.rpc }}, endPort: {{ add .Values.ports.rpc $further }} }
 {{- if .Values.meters.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -64,6 +68,13 @@ spec:
       {{- include "wattmesh.selector" . | nindent 6 }}
       app.kubernetes.io/component: meters
   policyTypes: [Ingress]
-  ingress: []
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              {{- include "wattmesh.selector" . | nindent 14 }}
+              wattmesh/node: "true"
+      ports:
+        - { protocol: TCP, port: flows }
 {{- end }}
 {{- end }}

@@ -1,0 +1,44 @@
+{{- $c := .Values.community }}
+{{- $name := printf "%s-chain" .Release.Name }}
+{{- $counts := include "wattmesh.counts" . | fromJson }}
+{{- $chain := dict "genesisTime" (include "wattmesh.genesisTime" .) "seed" (include "wattmesh.seed" .) "nodesPerProcess" (toString $counts.perPod) }}
+{{- $_ := set $chain "preset" ($c.preset | default (ternary "" "demo" $counts.isFromFile)) }}
+{{- range list "prosumers" "startHour" "warmUpDays" "policy" "protectMembers" "date" }}
+{{- $_ := set $chain . (ternary "" (toString (index $c .)) (kindIs "invalid" (index $c .))) }}
+{{- end }}
+{{- range list "prices" "priceOptions" "config" "file" }}
+{{- $_ := set $chain . (ternary "" (index $c . | toJson | sha256sum | trunc 12) (empty (index $c .))) }}
+{{- end }}
+{{- /* An edited policy file is applied, but its presence is part of the genesis. */}}
+{{- $_ := set $chain "policyFile" (ternary "" "set" (empty $c.policyFile)) }}
+
+{{- /* The pods would refuse another chain too, but only after Helm has reported success. */}}
+{{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-miner-0" .Release.Name) }}
+{{- $recorded := dig "data" dict (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
+{{- $changes := list }}
+{{- range $key, $value := $recorded }}
+{{- if ne $value (get $chain $key) }}{{ $changes = append $changes (printf "community.%s (%q, not %q)" $key $value (get $chain $key)) }}{{ end }}
+{{- end }}
+{{- if $changes }}
+{{- fail (printf "the release's volumes hold a chain with another %s. To continue it, use those values. For a new chain, uninstall the release and run: kubectl -n %s delete pvc -l app.kubernetes.io/instance=%s" (join ", " $changes) .Release.Namespace .Release.Name) }}
+{{- end }}
+{{- end }}
+# What the volumes were created with. Like them, it outlives the release.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "wattmesh.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+data:
+  {{- toYaml $chain | nindent 2 }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-files
+  labels:
+    {{- include "wattmesh.labels" . | nindent 4 }}
+data: {{ include "wattmesh.files" . }}
