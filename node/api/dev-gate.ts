@@ -1,8 +1,9 @@
-/** Gate for the `dev_*` and `lab_*` methods: their code loads on first use, and only on a development node. */
+/** Gate for the `dev_*` and `lab_*` methods: their code loads on first use, and only on a development or testnet node. */
 
 import { resolve } from 'node:path';
+import { isTestnetNode } from '../community/testnet-file.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import type { DevControls, NodeAccess } from '../services/node-access.ts';
+import { type DevControls, genesisOf, type NodeAccess } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import type { Queries } from './queries.ts';
 
@@ -22,6 +23,16 @@ function labFolder({ config, dataDir }: NodeAccess): string {
     code: 'LAB_DISABLED',
     message: 'this node is not part of a testnet that it can control',
     remedy: 'start a testnet, whose nodes support fault injection: wattmesh testnet up',
+  });
+}
+
+/** Throws LAB_DISABLED. */
+function requireTestnet(access: NodeAccess): NodeAccess {
+  if (isTestnetNode(access.dataDir, access.config, genesisOf(access))) return access;
+  throw new WattmeshError({
+    code: 'LAB_DISABLED',
+    message: `node ${access.config.name} is not part of a testnet`,
+    remedy: 'ask a node that wattmesh testnet up or wattmesh testnet folder created',
   });
 }
 
@@ -46,11 +57,19 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     () => labFolder(queries.access),
     async (folder) => (await import('./dev/lab.ts')).labHandlers(queries, folder),
   );
+  const records = lazy(
+    () => requireTestnet(queries.access),
+    async (access) => (await import('./dev/records.ts')).recordHandlers(access),
+  );
   return {
     dev_getLinks: async (...call) => (await dev()).dev_getLinks(...call),
     dev_setLinks: async (...call) => (await dev()).dev_setLinks(...call),
     dev_setClockSkew: async (...call) => (await dev()).dev_setClockSkew(...call),
     lab_getNodes: async (...call) => (await lab()).lab_getNodes(...call),
     lab_act: async (...call) => (await lab()).lab_act(...call),
+    lab_getTestnet: async (...call) => (await records()).lab_getTestnet(...call),
+    lab_getRecord: async (...call) => (await records()).lab_getRecord(...call),
+    lab_getPolicyResults: async (...call) => (await records()).lab_getPolicyResults(...call),
+    lab_getHomes: async (...call) => (await records()).lab_getHomes(...call),
   };
 }

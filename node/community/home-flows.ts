@@ -3,10 +3,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import type { HomeModel } from '../household/model.ts';
 import { accountFromName } from '../protocol/accounts.ts';
 import { batteryOf } from './file/member-model.ts';
 import { METERS, nodeFolder, processFolder } from './folder.ts';
 import { startsWarm } from './home-models.ts';
+import type { Manifest } from './manifest.ts';
 import { readManifest } from './manifest-file.ts';
 import { HOME_MODEL_FILE, readHomeModel } from './model-file.ts';
 
@@ -32,36 +34,64 @@ export function homesPath(folder: string): string {
   return join(folder, 'homes.jsonl');
 }
 
-/** The batteries' charge before step 0, by member. */
-function readInitialCharges(dir: string): (number | undefined)[] {
-  const manifest = readManifest(dir);
-  if (manifest === null) return [];
+/** From `fromStep` until before `steps`. */
+export interface StepRange {
+  fromStep: number;
+  steps: number;
+}
 
-  const file = manifest.community?.file;
-  if (file) return file.members.map((member) => batteryOf(member, file.currency)?.initialWh);
+/** The lines of some steps, from the meters' state folder; default: all. */
+export function readHomesText(folder: string, range?: StepRange): string {
+  const path = homesPath(folder);
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  if (range === undefined) return text;
 
-  const chargesWh: (number | undefined)[] = [];
-  for (const node of manifest.nodes.filter((each) => startsWarm(manifest, each))) {
-    const model = readHomeModel(nodeFolder(dir, node.name), { homeModel: HOME_MODEL_FILE });
-    chargesWh[node.member!] = model?.start?.stores.storedWh;
-  }
-  return chargesWh;
+  const isWanted = (line: string) => {
+    const step = Number(/^\{"step":(\d+)/.exec(line)?.[1]);
+    return step >= range.fromStep && step < range.steps;
+  };
+  return text
+    .split(/(?<=\n)/)
+    .filter(isWanted)
+    .join('');
+}
+
+/** Skips any text after the last newline: it is still being written. */
+export function parseHomeLines(text: string): HomesLine[] {
+  return text
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => HomesLine.parse(JSON.parse(line)));
+}
+
+/** A battery's charge before step 0. */
+export function initialChargeWh(
+  { community }: Manifest,
+  member: number,
+  readModel: () => HomeModel | undefined,
+): number {
+  if (community === undefined) return readModel()?.start?.stores.storedWh ?? 0;
+
+  const listed = community.file.members[member];
+  return (listed && batteryOf(listed, community.file.currency)?.initialWh) ?? 0;
+}
+
+/** As `combineHomeLines`, for the local testnet in `dir`. */
+export function readHomes(dir: string) {
+  const lines = parseHomeLines(readHomesText(processFolder(dir, METERS)));
+  const manifest = lines.length === 0 ? null : readManifest(dir);
+
+  return combineHomeLines(lines, (name) => {
+    const node = manifest?.nodes.find(({ member }) => member === accountFromName(name));
+    if (manifest === null || node === undefined) return 0;
+    const feeds = startsWarm(manifest, node) ? { homeModel: HOME_MODEL_FILE } : {};
+    return initialChargeWh(manifest, node.member!, () => readHomeModel(nodeFolder(dir, node.name), feeds));
+  });
 }
 
 /** Returns a lookup of a home's flows in a step; null for a member without a home or a step without a record. */
-export function readHomes(dir: string) {
-  const path = homesPath(processFolder(dir, METERS));
-  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
-  // Skip any text after the last newline: it is still being written.
-  const lines = text.split('\n').slice(0, -1);
-  const steps = new Map(
-    lines.map((line) => {
-      const { step, homes } = HomesLine.parse(JSON.parse(line));
-      return [step, homes] as const;
-    }),
-  );
-  const chargesWh = steps.size === 0 ? [] : readInitialCharges(dir);
-  const initialWh = (member: string) => chargesWh[accountFromName(member)!] ?? 0;
+export function combineHomeLines(lines: readonly HomesLine[], initialWh: (member: string) => number) {
+  const steps = new Map(lines.map(({ step, homes }) => [step, homes]));
   return (member: string, step: number) => {
     const after = steps.get(step)?.[member];
     const before: HomesLine['homes'][string] | undefined =

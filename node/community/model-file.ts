@@ -37,7 +37,7 @@ const ClimateMonth = z.strictObject({
 });
 const stores = z.strictObject({ storedWh: count, flexible: z.array(z.strictObject({ owedWh: count })) });
 
-const StoredModel = z
+export const StoredModel = z
   .strictObject({
     battery: z.strictObject({
       capacityWh: count,

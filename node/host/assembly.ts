@@ -8,6 +8,7 @@ import type { OpenChain } from '../services/chain/open-chain.ts';
 import type { Repair } from '../services/chain/repair.ts';
 import type { PeerClock } from '../services/clock/peer-clock.ts';
 import type { LiveMember } from '../services/member/live-member.ts';
+import type { Journal } from '../services/testnet/journal.ts';
 import { chainClock } from '../time/clock.ts';
 import type { PeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
@@ -48,6 +49,8 @@ export interface LiveNode {
   chain: OpenChain;
   member: LiveMember;
   history: ReturnType<typeof createHistory>;
+  /** Null outside a testnet. */
+  journal: Journal | null;
   repair: Repair;
   /** For callbacks only: the runtime is created after the network and miner that call it. */
   readonly runtime: () => Runtime;

@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { readOwnHome } from '../community/own-home.ts';
+import { isTestnetNode } from '../community/testnet-file.ts';
 import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
 import { loadVerifier, signerFromSeed } from '../crypto/ed25519.ts';
@@ -27,11 +28,12 @@ import { openLightChain } from '../services/light/open-light-chain.ts';
 import { createLiveMember } from '../services/member/live-member.ts';
 import { openSealedOrders } from '../services/member/sealed-orders.ts';
 import { withStrategyFile } from '../services/member/strategy-file.ts';
-import { createHouseholdFile } from '../services/metering/household-file.ts';
+import { createHouseholdFile, type HouseholdFile } from '../services/metering/household-file.ts';
 import { calendarNow, type Metering, startMetering } from '../services/metering/metering.ts';
 import { openObservations } from '../services/oracle/source.ts';
 import { loadAccepted } from '../services/recovery/files.ts';
 import { requireRealTime } from '../services/setup/real-home.ts';
+import { type Journal, openJournal } from '../services/testnet/journal.ts';
 import { openInstalledUpgrade } from '../services/upgrade/installed.ts';
 import { chainClock } from '../time/clock.ts';
 import { fromHex } from '../util/bytes.ts';
@@ -131,15 +133,29 @@ async function openChainAndAccount(assembly: Assembly) {
   return { chain, account, verifier };
 }
 
+function startJournal({ folder, config, log }: Assembly, { document }: OpenChain): Journal | null {
+  if (!isTestnetNode(folder.root, config, document.genesis)) return null;
+  return openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
+}
+
+function openHousehold({ folder }: Assembly, journal: Journal | null): HouseholdFile {
+  return {
+    ...createHouseholdFile(folder.household),
+    noteDelivery: (delivery) => journal?.note({ event: 'delivered', delivery }),
+  };
+}
+
 async function assemble(assembly: Assembly): Promise<string> {
   const { options, folder, config, keys, log, stack } = assembly;
   const { chain, account, verifier } = await openChainAndAccount(assembly);
   const meter = signerFromHex(keys.meter);
   const clocks = startClocks(assembly, () => network);
   const metering = await openMetering(assembly, { chain, verifier, meter, peerClock: clocks.peerClock });
+  const journal = startJournal(assembly, chain);
   const node: LiveNode = {
     assembly,
     chain,
+    journal,
     member: createLiveMember({
       config,
       keys: {
@@ -149,7 +165,7 @@ async function assemble(assembly: Assembly): Promise<string> {
         feeder: signerFromHex(keys.feeder ?? null),
       },
       verifier,
-      file: createHouseholdFile(folder.household),
+      file: openHousehold(assembly, journal),
       model: readOwnHome(folder.root, config, localeOf(chain.document.genesis.policy)),
       sealed: openSealedOrders(chain.document.genesis, folder.sealed),
       core: chain.core,
@@ -312,7 +328,7 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
   stack.push({ name: 'rpc', stop: served.stop });
   const guard = startVersionGuard(access, (error) => fail(node, error));
   stack.push({ name: 'version guard', stop: guard.stop });
-  const regulate = startPolicy(node.assembly, access);
+  const regulate = startPolicy(node.assembly, access, node.journal);
   const reporter = await startReporter(node);
   node.onTip = (notice) => {
     void reporter.onTip();

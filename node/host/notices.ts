@@ -7,6 +7,15 @@ import { reportTip } from '../time/launcher-link.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 import { holdBilledMonths } from './billing-hold.ts';
 
+/** Blocks from before this start arrive by synchronisation, which says nothing about propagation. */
+function noteTip({ journal, chain: { core } }: LiveNode): void {
+  const { idHex: hash, timestampMs } = core.chain.tip();
+  if (journal === null || timestampMs < journal.startedMs) return;
+
+  const { blocksMined, blocksStale } = core.stats();
+  journal.note({ event: 'tip', hash, atMs: Math.floor(chainClock.wallMs()), blocksMined, blocksStale });
+}
+
 export function onNotice(node: LiveNode, notice: Notice): void {
   const { log } = node.assembly;
   const { core } = node.chain;
@@ -16,19 +25,14 @@ export function onNotice(node: LiveNode, notice: Notice): void {
     const kind = kindOf(transaction.body);
     const expiryHeight = kind === 'contract' ? payloadOf(transaction.body, kind).expiryHeight : undefined;
     const given = { code: why.code, step: transaction.body.step, id: transactionIdHex(transaction) };
-    if (why.code === 'TX_EXPIRED')
+    if (why.code === 'TX_EXPIRED') {
+      const expired = { id: given.id, kind, step: given.step, parties: listParties(transaction.body) };
+      node.journal?.note({ event: 'expired', transaction: expired });
       log.info(
-        {
-          event: 'expired',
-          kind,
-          ...given,
-          parties: listParties(transaction.body),
-          receivedMs,
-          expiryHeight,
-        },
+        { event: 'expired', code: why.code, ...expired, receivedMs, expiryHeight },
         'not included in a block in time',
       );
-    else log.debug(given, 'transaction dropped');
+    } else log.debug(given, 'transaction dropped');
     return;
   }
   if (notice.type === 'invalid') {
@@ -56,7 +60,10 @@ export function onNotice(node: LiveNode, notice: Notice): void {
 
   const tip = core.chain.tip();
   const paced = chainClock.pace() && { chainMs: chainClock.wallMs() };
-  if (!isLight(node.assembly.config)) reportTip(tip.idHex);
+  if (!isLight(node.assembly.config)) {
+    reportTip(tip.idHex);
+    noteTip(node);
+  }
   log.info(
     {
       event: 'tip',

@@ -5,15 +5,22 @@ import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts
 import { loadPolicyFile, type PolicyFile } from '../services/policy/file.ts';
 import { createObjectiveRegulator, hasAnnouncingObjective } from '../services/policy/objective-regulator.ts';
 import { createRegulator } from '../services/policy/regulator.ts';
+import type { Journal } from '../services/testnet/journal.ts';
 import { whyCannotAnnounce } from '../services/warnings/announcing.ts';
 import type { Assembly } from './assembly.ts';
 
 type Follow = () => Promise<void>;
 
 /** Logs each step's result. */
-function followFile({ log }: Assembly, access: NodeAccess, file: PolicyFile): Follow {
+function followFile(
+  { log }: Assembly,
+  access: NodeAccess,
+  file: PolicyFile,
+  journal: Journal | null,
+): Follow {
   const regulator = createRegulator(genesisOf(access), file, (result) => {
-    const fields = { event: 'policy', policy: file.name, measure: file.measure, result };
+    const fields = { event: 'policy', policy: file.name, measure: file.measure ?? null, result } as const;
+    journal?.note(fields);
     const isReduced = result.notices.some(({ reason }) => reason !== 'settled');
     if (result.error !== null) log.error(fields, `policy failed at step ${result.step}: ${result.error}`);
     else if (result.isReorganised)
@@ -36,7 +43,11 @@ function followObjective(access: NodeAccess): Follow {
 }
 
 /** Returns the handler for new tips; null without a file or a regulator key. Throws POLICY_*, REGULATOR_KEY_*. */
-export function startPolicy(assembly: Assembly, access: NodeAccess): (() => void) | null {
+export function startPolicy(
+  assembly: Assembly,
+  access: NodeAccess,
+  journal: Journal | null = null,
+): (() => void) | null {
   const { config, folder, log, stack } = assembly;
   const { policyFile } = config;
   if (policyFile === undefined && access.regulator === undefined) return null;
@@ -49,7 +60,7 @@ export function startPolicy(assembly: Assembly, access: NodeAccess): (() => void
     return running.then(file?.close);
   };
   stack.push({ name: 'policy', stop });
-  const follow = file === null ? followObjective(access) : followFile(assembly, access, file);
+  const follow = file === null ? followObjective(access) : followFile(assembly, access, file, journal);
   return () => {
     if (isStopped) return;
     running = running

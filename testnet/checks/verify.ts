@@ -1,23 +1,26 @@
 /** Verifies a testnet over RPC: every node verifies its whole chain, and all must agree. */
 import { once } from 'node:events';
-import { availableParallelism } from 'node:os';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Check, NodeVerdict, Verdict } from '../../node/reports/chain/verdict.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
+import type { RpcCall } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
+import { getOrInsert } from '../../node/util/maps.ts';
+import { createPatientCalls, listSome, PARALLEL_NODES, type Patience } from './patient-call.ts';
 
 /** Re-executing a long chain is slow. */
-const VERIFY_LIMIT_MS = 300_000;
+const VERIFY_LIMIT_MS = 600_000;
+const PROBE_LIMIT_MS = 60_000;
 
-async function finalHeightOf(address: NodeAddress): Promise<number | null> {
+async function askFinalHeight(call: RpcCall): Promise<number | null> {
   try {
-    return (await callOf({ url: address.url })('chain_getInfo', {})).finalHeight;
+    return (await call('chain_getInfo', {})).finalHeight;
   } catch {
     return null;
   }
 }
 
-async function verifyNode(address: NodeAddress, height: number): Promise<NodeVerdict> {
+/** `call` is null for a node that did not answer before. */
+async function verifyNode(address: NodeAddress, height: number, call: RpcCall | null): Promise<NodeVerdict> {
   const unknown = {
     peerId: null,
     isLight: false,
@@ -27,8 +30,8 @@ async function verifyNode(address: NodeAddress, height: number): Promise<NodeVer
     failedHeight: null,
   };
   const verdict = { ...unknown, name: address.name, height };
+  if (call === null) return { ...verdict, problem: `no response at ${address.url}` };
   try {
-    const call = callOf({ url: address.url, timeoutMs: VERIFY_LIMIT_MS });
     const { peerId, roles } = await call('node_info', {});
     const result = await call('chain_verify', { from: 0, to: height });
     const failure = result.firstFailure;
@@ -56,11 +59,11 @@ function agreement(name: string, nodes: readonly NodeVerdict[], key: 'hash' | 's
   const values = new Map<string, string[]>();
   for (const node of nodes) {
     const value = node[key] ?? 'unknown';
-    values.set(value, [...(values.get(value) ?? []), node.name]);
+    getOrInsert(values, value, () => []).push(node.name);
   }
   const [first] = values.keys();
   const ok = values.size === 1 && first !== 'unknown';
-  const groups = [...values].map(([value, names]) => `${names.join(' ')}: ${value.slice(0, 16)}`);
+  const groups = [...values].map(([value, names]) => `${listSome(names, ' ')}: ${value.slice(0, 16)}`);
   if (ok) return { name, ok, detail: `${first}` };
   const sides = [...values.values()].sort((a, b) => b.length - a.length);
   // Without a single largest group, any group may be wrong.
@@ -74,11 +77,11 @@ function placed(nodes: readonly string[], heights: readonly number[]): Pick<Chec
 }
 
 /** The ledger's own residuals, as a node states them. */
-async function ledgerCheck(address: NodeAddress, height: number): Promise<Check> {
+async function ledgerCheck(address: NodeAddress, height: number, call: RpcCall): Promise<Check> {
   const name = 'energy and money balance';
   const place = placed([address.name], [height]);
   try {
-    const kpis = await callOf({ url: address.url })('community_getKpis', {});
+    const kpis = await call('community_getKpis', {});
     const { residualNanoEur } = kpis.balances;
     const ok = kpis.residualWh === 0 && residualNanoEur === '0';
     return {
@@ -96,18 +99,25 @@ async function ledgerCheck(address: NodeAddress, height: number): Promise<Check>
 export async function verifyTestnet(
   addresses: readonly NodeAddress[],
   signal: AbortSignal,
+  restartLimitMs = 0,
 ): Promise<Verdict> {
   signal.throwIfAborted();
   const aborted = once(signal, 'abort').then(() => Promise.reject(signal.reason));
-  return Promise.race([verifyAll(addresses), aborted]);
+  return Promise.race([verifyAll(addresses, { signal, restartLimitMs }), aborted]);
 }
 
-async function verifyAll(addresses: readonly NodeAddress[]): Promise<Verdict> {
-  const finals = await Promise.all(addresses.map(finalHeightOf));
+async function verifyAll(addresses: readonly NodeAddress[], patience: Patience): Promise<Verdict> {
+  const probeAt = createPatientCalls(patience, PROBE_LIMIT_MS);
+  const finals = await mapPool(addresses, PARALLEL_NODES, ({ url }) => askFinalHeight(probeAt(url)));
   const silent = addresses.filter((_, i) => finals[i] === null).map(({ name }) => name);
   const known = finals.filter((height) => height !== null);
   const height = known.length === 0 ? 0 : Math.min(...known);
-  const nodes = await mapPool(addresses, availableParallelism(), (address) => verifyNode(address, height));
+
+  const callAt = createPatientCalls(patience, VERIFY_LIMIT_MS);
+  const nodes = await mapPool(addresses, PARALLEL_NODES, (address, i) =>
+    verifyNode(address, height, finals[i] === null ? null : callAt(address.url)),
+  );
+
   const broken = nodes.filter((node) => !node.verified && !silent.includes(node.name));
   const problems = broken.map((node) => `${node.name}: ${node.problem}`);
   const light = nodes.filter((node) => node.isLight).length;
@@ -118,7 +128,7 @@ async function verifyAll(addresses: readonly NodeAddress[]): Promise<Verdict> {
     {
       name: 'every node answers',
       ok: silent.length === 0,
-      detail: silent.length === 0 ? `${nodes.length} nodes` : `no response from ${silent.join(', ')}`,
+      detail: silent.length === 0 ? `${nodes.length} nodes` : `no response from ${listSome(silent)}`,
       ...placed(silent, [height]),
     },
     {
@@ -136,7 +146,7 @@ async function verifyAll(addresses: readonly NodeAddress[]): Promise<Verdict> {
           ? 'every block executed again on every node'
           : 'every block executed again on every full node, proofs checked on every light one',
       ok: broken.length === 0 && known.length > 0,
-      detail: problems.length === 0 ? `${height + 1} blocks on ${counts}` : problems.join('; '),
+      detail: problems.length === 0 ? `${height + 1} blocks on ${counts}` : listSome(problems, '; '),
       ...placed(
         broken.map(({ name }) => name),
         broken.map(({ failedHeight }) => failedHeight ?? height),
@@ -146,6 +156,6 @@ async function verifyAll(addresses: readonly NodeAddress[]): Promise<Verdict> {
     agreement('same state root', nodes, 'stateRoot'),
   ];
   const ledger = addresses.find(({ name }) => name === answering?.name);
-  if (ledger !== undefined) checks.push(await ledgerCheck(ledger, height));
+  if (ledger !== undefined) checks.push(await ledgerCheck(ledger, height, callAt(ledger.url)));
   return { nodes, checks };
 }

@@ -1,33 +1,57 @@
-/** Reads a policy file's results from the log of the regulator's node. */
+/** Asks the regulator's node for the results of its policy file. */
 
 import type { PolicyResult } from '../../node/analytics/kpi/policy.ts';
 import { presetOf } from '../../node/community/configured.ts';
+import { nodeFolder } from '../../node/community/folder.ts';
+import type { Manifest } from '../../node/community/manifest.ts';
 import { localeOf } from '../../node/protocol/locale.ts';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { type PolicyReport, policyReportOf } from '../../node/reports/policy.ts';
-import { readNodeLog } from '../checks/from-logs.ts';
+import type { RpcCall } from '../../node/rpc/client-pool.ts';
+import { readJournal } from '../../node/services/testnet/journal.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { nodeCall } from '../launcher/observe.ts';
 import type { Testnet } from '../launcher/state.ts';
 
-function loggedResults({
-  dir,
-  manifest,
-}: Testnet): { policy: string; measure?: string | null; result: PolicyResult }[] {
+interface Regulated {
+  testnet: { manifest: Manifest };
+  addresses: readonly NodeAddress[];
+  steps: number;
+}
+
+/** Null while the node does not answer. */
+function askResults({ testnet, addresses, steps }: Regulated, callAt: (url: string) => RpcCall) {
+  const regulator = testnet.manifest.nodes.find(({ roles }) => roles.includes('regulator'))!;
+  const { url } = addresses.find(({ name }) => name === regulator.name)!;
+  return callAt(url)('lab_getPolicyResults', { steps }).catch((error: unknown) => {
+    if (error instanceof WattmeshError) return null;
+    throw error;
+  });
+}
+
+export async function askPolicyComplete(
+  run: Regulated,
+  callAt = (url: string) => nodeCall({ url }),
+): Promise<boolean> {
+  return (await askResults(run, callAt))?.isComplete === true;
+}
+
+/** Undefined without a policy file. Without an answer it has no steps, which fails the policy's check. */
+export async function askPolicyReport(
+  run: Regulated,
+  callAt: (url: string) => RpcCall,
+): Promise<PolicyReport | undefined> {
+  const { manifest } = run.testnet;
+  if (manifest.policyFile === undefined) return undefined;
+
+  const answer = await askResults(run, callAt);
+  const { currency } = localeOf(presetOf(manifest).policy);
+  const results = (answer?.results ?? []) as unknown as PolicyResult[];
+  return policyReportOf(answer?.policy ?? manifest.policyFile, currency, results, answer?.measure);
+}
+
+export function isPolicyComplete({ dir, manifest }: Testnet, steps: number): boolean {
   const { name } = manifest.nodes.find(({ roles }) => roles.includes('regulator'))!;
-  return readNodeLog(dir, name)
-    .split('\n')
-    .filter((line) => line.includes('"event":"policy"'))
-    .map((line) => JSON.parse(line));
-}
-
-export function isPolicyComplete(testnet: Testnet, steps: number): boolean {
-  return loggedResults(testnet).some(({ result }) => result.step >= steps - 1);
-}
-
-/** Undefined without a policy file. */
-export function readPolicyReport(testnet: Testnet, steps: number): PolicyReport | undefined {
-  const { policyFile } = testnet.manifest;
-  if (policyFile === undefined) return undefined;
-  const logged = loggedResults(testnet);
-  const results = logged.map(({ result }) => result).filter(({ step }) => step < steps);
-  const { currency } = localeOf(presetOf(testnet.manifest).policy);
-  return policyReportOf(logged[0]?.policy ?? policyFile, currency, results, logged[0]?.measure);
+  const entries = readJournal(nodeFolder(dir, name));
+  return entries.some((entry) => entry.event === 'policy' && entry.result.step >= steps - 1);
 }

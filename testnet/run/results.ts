@@ -1,21 +1,13 @@
-/** Checks a finished testnet run and writes its result files. */
+/** Checks a finished testnet run and writes its result files. It reads everything over RPC. */
 
-import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { tallyFlows } from '../../node/analytics/kpi/regulation.ts';
 import { memberNames } from '../../node/community/file/plan.ts';
-import { nodeFolder } from '../../node/community/folder.ts';
 import { buildGenesis } from '../../node/community/genesis.ts';
-import { readHomes } from '../../node/community/home-flows.ts';
-import { readHomeModel } from '../../node/community/model-file.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { readJsonFile } from '../../node/config/json-file.ts';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { localeOf } from '../../node/protocol/locale.ts';
+import type { Genesis } from '../../node/protocol/types.ts';
 import { BPS_ONE } from '../../node/protocol/units.ts';
-import { blockchainCsv, type MinerPower } from '../../node/reports/chain/blockchain-csv.ts';
-import { type ChainData, collectChain } from '../../node/reports/chain/collect.ts';
+import { blockchainCsv, listPowers, type MinerPower } from '../../node/reports/chain/blockchain-csv.ts';
+import { type ChainData, collectFrom, type NodeAddress } from '../../node/reports/chain/collect.ts';
 import { prosumerCsv, type StepCalendar } from '../../node/reports/chain/csv.ts';
 import { askCalendar } from '../../node/reports/chain/export.ts';
 import { homesCheck } from '../../node/reports/chain/homes.ts';
@@ -23,7 +15,6 @@ import { kpisCsv, pricedSteps, type RunKpis, runKpis } from '../../node/reports/
 import { auditProofs, type ProofAudit, proofCheck } from '../../node/reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../node/reports/chain/kpis-queries.ts';
 import { type Expired, findMissing, lostCheck } from '../../node/reports/chain/lost.ts';
-import type { FlowsOf } from '../../node/reports/chain/steps.ts';
 import {
   meanBlockMsOf,
   type Summary,
@@ -36,50 +27,58 @@ import { type Check, settlementCheck, type Verdict } from '../../node/reports/ch
 import { checkLine, closingLines } from '../../node/reports/closing.ts';
 import { memberEnds, outcomeOf, postponedCharging, withUnusedEnergy } from '../../node/reports/outcome.ts';
 import { objectiveChanges, regulatorReportOf, sumPayments } from '../../node/reports/regulator.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
+import type { RpcCall } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
+import { writeOutFiles } from '../../node/studies/market/files.ts';
 import { modelsOf, withBaseline } from '../../node/studies/savings/chain-baseline.ts';
 import { feederCheck } from '../checks/feeder.ts';
-import { readLoggedRun } from '../checks/from-logs.ts';
+import { createPatientCalls, PARALLEL_NODES } from '../checks/patient-call.ts';
 import { readingsLine } from '../checks/readings.ts';
-import { staleCheck } from '../checks/stale.ts';
+import {
+  askRecords,
+  listExpired,
+  measurePropagationMs,
+  type RunRecords,
+  recordsCheck,
+} from '../checks/records.ts';
+import { type StaleFigures, staleCheck } from '../checks/stale.ts';
+import { startCheck } from '../checks/start.ts';
 import { verifyTestnet } from '../checks/verify.ts';
-import { nodeCall } from '../launcher/observe.ts';
 import { usageLines } from '../launcher/usage.ts';
-import { readPolicyReport } from './policy.ts';
-import type { Watch } from './watch.ts';
-import { present } from './watch.ts';
+import { askPolicyReport } from './policy.ts';
+import type { RunOutput, Watch } from './watch.ts';
+
+/** Of the testnet's folder, only the result files are written; nothing in it is read. */
+export interface FinishedRun
+  extends Pick<Watch, 'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect'> {
+  output: Pick<RunOutput, 'line' | 'isVerbose'>;
+  startOptions: { signal: AbortSignal };
+}
+
+type CallAt = (url: string) => RpcCall;
 
 /** A node that replays its chain under another policy executes it twice. */
 const REPLAY_LIMIT_MS = 600_000;
 
-/** Declared hash powers and block counters, as reported by the miners. */
-async function askMiners(watch: Watch): Promise<{ powers: MinerPower[]; mined: number; stale: number }> {
-  const { hashUnit } = watch.preset.params;
-  const full = watch.addresses.filter(({ isLight }) => isLight !== true);
-  const answers = await mapPool(full, availableParallelism(), (address) =>
-    nodeCall(address)('mining_getInfo', {}).catch(() => null),
-  );
-  const miners = answers.flatMap((info) => (info === null || info.member === null ? [] : [info]));
-  const powers = miners.flatMap((info) => {
-    if (info.member === null || info.declaredHashesPerSecond === null) return [];
-    return [
-      { member: info.member, hashPower: Math.round((1000 * info.declaredHashesPerSecond) / hashUnit) / 1000 },
-    ];
-  });
-  return {
-    powers,
-    mined: miners.reduce((sum, info) => sum + info.blocksMined, 0),
-    stale: miners.reduce((sum, info) => sum + info.blocksStale, 0),
-  };
+/** Declared hash powers, as reported by the miners. */
+async function askPowers(
+  { preset }: FinishedRun,
+  full: readonly NodeAddress[],
+  callAt: CallAt,
+): Promise<MinerPower[]> {
+  const infos = await mapPool(full, PARALLEL_NODES, ({ url }) => callAt(url)('mining_getInfo', {}));
+  return listPowers(infos, preset.params.hashUnit);
 }
 
 /** Reads the chain from the first node that can show all of it. */
-async function collect(watch: Watch, verdict: Verdict): Promise<ChainData | null> {
-  const height = verdict.nodes[0]?.height ?? 0;
-  for (const node of verdict.nodes.filter((candidate) => candidate.verified && !candidate.isLight)) {
-    const address = watch.addresses.find(({ name }) => name === node.name)!;
-    const data = await collectChain(address, { height, steps: watch.steps });
+async function collect(
+  { addresses, steps }: FinishedRun,
+  verdict: Verdict,
+  callAt: CallAt,
+): Promise<ChainData | null> {
+  for (const { name, height } of verdict.nodes.filter(({ verified, isLight }) => verified && !isLight)) {
+    const { url } = addresses.find((address) => address.name === name)!;
+    const data = await collectFrom({ url, call: callAt(url) }, { height, steps });
     if (data.complete) return data;
   }
   return null;
@@ -98,86 +97,150 @@ const NO_DATA: ChainData = {
   complete: false,
 };
 
+/** What was read from the nodes. */
+interface Evidence extends RunRecords {
+  genesis: Genesis;
+  verdict: Verdict;
+  /** Null if no node returned the full chain. */
+  data: ChainData | null;
+  powers: MinerPower[];
+  /** Expired transactions that are in no block. */
+  missing: Expired[];
+  audit: ProofAudit | null;
+  calendar: StepCalendar;
+  callAt: CallAt;
+}
+
+async function gatherEvidence(run: FinishedRun, restartLimitMs: number): Promise<Evidence> {
+  const {
+    testnet: { manifest },
+    steps,
+    addresses,
+    startOptions: { signal },
+  } = run;
+  const verdict = await verifyTestnet(addresses, signal, restartLimitMs);
+  const answering = addresses.filter((_, i) => verdict.nodes[i]!.peerId !== null);
+  const full = answering.filter(({ isLight }) => !isLight);
+
+  const records = await askRecords(
+    { manifest, steps },
+    answering,
+    createPatientCalls({ signal, restartLimitMs }),
+  );
+  const callAt = createPatientCalls({ signal, restartLimitMs }, REPLAY_LIMIT_MS);
+  const recorded = new Set(records.nodes.map(({ node }) => node.name));
+  const powers = await askPowers(
+    run,
+    full.filter(({ name }) => recorded.has(name)),
+    callAt,
+  );
+  const data = await collect(run, verdict, callAt);
+
+  const call = callAt((data ?? full[0] ?? addresses[0]!).url);
+  const hasPolicyFile = manifest.policyFile !== undefined;
+  const missing = await findMissing(call, listExpired(records.nodes), { ...data, hasPolicyFile });
+  const audit = data === null ? null : await auditProofs(call, data, () => performance.now());
+  const calendar = data === null ? { startMs: 0, stepMs: 0 } : await askCalendar(call);
+  return {
+    ...records,
+    genesis: buildGenesis(manifest),
+    verdict,
+    data,
+    powers,
+    missing,
+    audit,
+    calendar,
+    callAt,
+  };
+}
+
+function measureMining({ nodes, data }: Evidence): StaleFigures {
+  return {
+    mined: nodes.reduce((sum, { blocksMined }) => sum + blocksMined, 0),
+    stale: nodes.reduce((sum, { blocksStale }) => sum + blocksStale, 0),
+    propagationMs: measurePropagationMs(nodes),
+    meanBlockMs: meanBlockMsOf(data?.blocks ?? []),
+  };
+}
+
+function runChecks({ testnet: { manifest }, preset, steps }: FinishedRun, evidence: Evidence): Check[] {
+  const { genesis, verdict, nodes, flowsOf, missing, audit } = evidence;
+  const data = evidence.data ?? NO_DATA;
+  const hasFeeder = manifest.nodes.some(({ roles }) => roles.includes('network-operator'));
+
+  return [
+    ...verdict.checks,
+    settlementCheck(data, steps),
+    startCheck({ genesis, steps }, nodes, data),
+    recordsCheck(evidence, data),
+    ...(hasFeeder ? [feederCheck(data, manifest)] : []),
+    homesCheck(data, flowsOf),
+    lostCheck(genesis, data.blocks, missing),
+    ...(data.complete ? [proofCheck(audit)] : []),
+    staleCheck(
+      measureMining(evidence),
+      preset.maxStaleBps === undefined ? null : preset.maxStaleBps / BPS_ONE,
+    ),
+  ];
+}
+
+/** `restartLimitMs` is how long to wait for a node that cannot be reached. */
 export async function judge(
-  watch: Watch,
+  run: FinishedRun,
   finished: Check,
-  { usage, clockRate }: { usage: Usage | null; clockRate: number },
+  {
+    usage,
+    clockRate,
+    restartLimitMs = 0,
+  }: { usage: Usage | null; clockRate: number; restartLimitMs?: number },
 ): Promise<Summary> {
-  const { testnet, preset, steps, output } = watch;
+  const {
+    testnet: { manifest },
+    preset,
+    steps,
+    output,
+  } = run;
   output.line('Verifying the chain on every node ...');
-  const verdict = await verifyTestnet(watch.addresses, watch.startOptions.signal);
-  const data = await collect(watch, verdict);
-  const checks: Check[] = [finished, ...verdict.checks, settlementCheck(data ?? NO_DATA, steps)];
-  if (testnet.manifest.nodes.some(({ roles }) => roles.includes('network-operator')))
-    checks.push(feederCheck(data ?? NO_DATA, testnet.manifest));
-  const homes = readHomes(testnet.dir);
-  checks.push(homesCheck(data ?? NO_DATA, homes));
-  const run = readRun(testnet);
-  const flowsOf = data === null ? homes : withBaseline(data, { ...run, flowsOf: homes });
-  const miners = await askMiners(watch);
-  const logged = readLoggedRun(testnet);
-  const { blocks } = data ?? NO_DATA;
+  const evidence = await gatherEvidence(run, restartLimitMs);
+  const { data, verdict } = evidence;
 
-  const source = data ?? watch.addresses.find(({ isLight }) => isLight !== true)!;
-  const hasPolicyFile = testnet.manifest.policyFile !== undefined;
-  const missing = await findMissing(nodeCall(source), logged.expired, { ...data, hasPolicyFile });
-  checks.push(lostCheck(run.genesis, blocks, missing));
-
-  const audit = data === null ? null : await auditProofs(nodeCall(data), data, () => performance.now());
-  if (data !== null) checks.push(proofCheck(audit));
-
-  const stale = { ...miners, propagationMs: logged.propagationMs, meanBlockMs: meanBlockMsOf(blocks) };
-  checks.push(staleCheck(stale, preset.maxStaleBps === undefined ? null : preset.maxStaleBps / BPS_ONE));
-
-  const { kpis, ...findings } = await findingsOf(watch, run, { data, flowsOf, audit });
+  const flowsOf =
+    data === null ? evidence.flowsOf : withBaseline(data, { ...evidence, plan: manifest.community });
+  const { kpis, ...findings } = await findingsOf(run, { ...evidence, flowsOf });
+  const { mined, stale, propagationMs } = measureMining(evidence);
   const summary = summarise({
     ...findings,
     kpis: kpis?.kpis,
     preset: preset.name,
-    seed: testnet.manifest.seed,
+    seed: manifest.seed,
     steps,
-    warmUpDays: testnet.manifest.warmUpDays,
-    verdict: { nodes: verdict.nodes, checks },
+    warmUpDays: manifest.warmUpDays,
+    verdict: { nodes: verdict.nodes, checks: [finished, ...runChecks(run, evidence)] },
     data: data ?? NO_DATA,
-    blocksMined: miners.mined,
-    blocksStale: miners.stale,
-    propagationMs: logged.propagationMs,
+    blocksMined: mined,
+    blocksStale: stale,
+    propagationMs,
     usage,
   });
   summary.clockRate = Math.round(100 * clockRate) / 100;
-  await writeBooks(watch, summary, { data: data ?? NO_DATA, flowsOf, powers: miners.powers, kpis, missing });
+
+  writeBooks(run, summary, { ...evidence, flowsOf, kpis });
   return summary;
 }
 
-/** The calendar reported by a node; zeros if no node returned the full chain. */
-async function calendarOf(data: ChainData): Promise<StepCalendar> {
-  if (!data.complete) return { startMs: 0, stepMs: 0 };
-  return askCalendar(nodeCall({ url: data.url }));
-}
-
-/** The genesis, and each node's settings and home model. */
-function readRun(testnet: Watch['testnet']) {
-  const { dir, manifest } = testnet;
-  const nodes = present(testnet).manifest.nodes.map((node) => {
-    const config = readJsonFile(dataFolder(nodeFolder(dir, node.name)).config, NodeConfig);
-    return { config, model: readHomeModel(nodeFolder(dir, node.name), config.feeds) };
-  });
-  return { genesis: buildGenesis(manifest), plan: manifest.community, nodes };
-}
-
-/** The run's results for its members; `data` is null if no node returned the full chain. */
+/** The run's results for its members. */
 async function findingsOf(
-  { testnet, steps, measureEffect }: Watch,
-  run: ReturnType<typeof readRun>,
-  { data, flowsOf, audit }: { data: ChainData | null; flowsOf: FlowsOf; audit: ProofAudit | null },
+  run: FinishedRun,
+  { genesis, nodes, data, flowsOf, audit, callAt }: Evidence,
 ): Promise<
   Pick<SummaryInput, 'customPolicy' | 'outcome' | 'regulator' | 'priceForecasts'> & { kpis: RunKpis | null }
 > {
-  const customPolicy = readPolicyReport(testnet, steps);
+  const { testnet, steps, measureEffect } = run;
+  const customPolicy = await askPolicyReport(run, callAt);
   if (data === null) return { customPolicy, outcome: null, kpis: null };
-  const { genesis } = run;
-  const models = modelsOf(run);
-  const call = callOf({ url: data.url, timeoutMs: REPLAY_LIMIT_MS });
+
+  const models = modelsOf({ genesis, nodes });
+  const call = callAt(data.url);
   const asked = await askReferences(call, { steps, stepMs: genesis.params.stepNominalMs });
   const references = { ...asked, ...(audit === null ? {} : { audit }) };
   const kpis = runKpis(data, { genesis, flowsOf, references });
@@ -210,39 +273,27 @@ async function findingsOf(
   };
 }
 
-/** Inputs of a run's result files. */
-interface Books {
-  data: ChainData;
-  flowsOf: FlowsOf;
-  powers: readonly MinerPower[];
-  kpis: RunKpis | null;
-  /** Expired transactions that are in no block. */
-  missing: readonly Expired[];
-}
-
-async function writeBooks(watch: Watch, summary: Summary, books: Books): Promise<void> {
-  const { testnet, preset, output } = watch;
-  const { data, flowsOf, powers, kpis, missing } = books;
-  const calendar = await calendarOf(data);
+function writeBooks(
+  { testnet, preset, output }: FinishedRun,
+  summary: Summary,
+  books: Evidence & { kpis: RunKpis | null },
+): void {
+  const { genesis, flowsOf, powers, kpis, missing, calendar } = books;
+  const data = books.data ?? NO_DATA;
   const files = {
     'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
     'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
       flowsOf,
       names: memberNames(testnet.manifest.community),
-      genesis: buildGenesis(testnet.manifest),
+      genesis,
     }),
     'blockchain_stats.csv': blockchainCsv(data, calendar, powers),
     ...(kpis && { 'kpis.csv': kpisCsv(kpis) }),
   };
-
-  const paths = Object.entries(files).map(([name, content]) => {
-    const path = join(testnet.dir, name);
-    writeFileAtomic(path, content);
-    return path;
-  });
+  const paths = writeOutFiles(testnet.dir, files);
 
   const notes = [
-    ...(data.complete ? [readingsLine(buildGenesis(testnet.manifest), data, missing)] : []),
+    ...(data.complete ? [readingsLine(genesis, data, missing)] : []),
     `Clock: ${summary.clockRate?.toFixed(1)} times real time`,
   ];
   const lines = output.isVerbose ? detailLines(summary, notes, paths) : closingLines(summary, notes);

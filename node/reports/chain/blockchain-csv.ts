@@ -92,3 +92,14 @@ export function blockchainParts(
     return table(BLOCKCHAIN_COLUMNS, rows, false);
   };
 }
+
+/** The declared hash powers of the nodes that mine, in units of `hashUnit` hashes per second. */
+export function listPowers(
+  infos: readonly { member: string | null; declaredHashesPerSecond: number | null }[],
+  hashUnit: number,
+): MinerPower[] {
+  return infos.flatMap(({ member, declaredHashesPerSecond }) => {
+    if (member === null || declaredHashesPerSecond === null) return [];
+    return [{ member, hashPower: Math.round((1000 * declaredHashesPerSecond) / hashUnit) / 1000 }];
+  });
+}

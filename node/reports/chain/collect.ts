@@ -5,7 +5,7 @@ import { addPolicyAmount } from '../../analytics/kpi/policy.ts';
 import { recordSanctions, type Sanction } from '../../analytics/kpi/sanctions.ts';
 import { hasHousehold } from '../../protocol/households.ts';
 import { Policy } from '../../protocol/types.ts';
-import { callOf, type RpcCall } from '../../rpc/client-pool.ts';
+import type { RpcCall } from '../../rpc/client-pool.ts';
 import { mapPool } from '../../rpc/concurrency.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 
@@ -132,14 +132,6 @@ export interface ChainSource {
   call: RpcCall;
 }
 
-/** Reads one node's blocks up to `height` and keeps the data of steps below `steps`. */
-export async function collectChain(
-  { url }: NodeAddress,
-  range: { height: number; steps: number },
-): Promise<ChainData> {
-  return collectFrom({ url, call: callOf({ url, timeoutMs: 60_000 }) }, range);
-}
-
 /** The blocks between two heights, inclusive. */
 export function readBlocks(call: RpcCall, from: number, to: number): Promise<Block[]> {
   const heights = Array.from({ length: to - from + 1 }, (_, i) => from + i);
@@ -217,7 +209,7 @@ export function filterSteps(data: ChainData, isKept: (step: number) => boolean):
   };
 }
 
-/** Like `collectChain`, but over any RPC transport. */
+/** Reads one node's blocks up to `height` and keeps the data of steps below `steps`. */
 export async function collectFrom(
   source: ChainSource,
   range: { height: number; steps: number },

@@ -10,6 +10,7 @@ import { communityMethods } from './community.ts';
 import { decisionMethods } from './decisions.ts';
 import { devMethods } from './dev.ts';
 import { labMethods } from './lab.ts';
+import { labRecordMethods } from './lab-records.ts';
 import { marketMethods } from './market.ts';
 import { memberMethods } from './member.ts';
 import { meterMethods } from './meters.ts';
@@ -55,6 +56,7 @@ export const METHODS = {
   ...meterMethods,
   ...devMethods,
   ...labMethods,
+  ...labRecordMethods,
 };
 
 type Table = typeof METHODS;

@@ -64,6 +64,10 @@ export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMeter
       describe:
         "Testnet directory: publish each home to its node's broker; --interval is then wall-clock time",
     })
+    .option('listen', {
+      type: 'string',
+      describe: "With --testnet and --state: serve the homes' flows to the nodes at HOST:PORT, for reports",
+    })
     .option('data-dir', {
       type: 'string',
       conflicts: 'testnet',

@@ -5,6 +5,7 @@ import { type MetersSummary, runMeters } from '../../../simulation/meters/run.ts
 import { followLauncher, pacedSteps } from '../../../time/launcher-link.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress } from '../../options.ts';
+import { serveHomes } from './serve-homes.ts';
 import { realPorts } from './simulate-ports.ts';
 
 /** Terminates this process when stdin closes, which happens however the parent exits. */
@@ -20,10 +21,11 @@ function endWithParent(): void {
  * PRESET_UNKNOWN, CONFIG_KEY_UNKNOWN, CONFIG_INVALID, METERS_STATE.
  */
 export async function simulateMeters(
-  args: SimulateMetersArguments,
+  args: SimulateMetersArguments & { listen?: string | undefined },
   ports: SimulateMetersPorts = realPorts(args),
 ): Promise<MetersSummary> {
   checkAddress(args.broker, 'use --username and --password-file');
+  if (args.listen !== undefined) await serveHomes(args.listen, args);
   await followLauncher();
 
   return runMeters({ ...args, steps: pacedSteps() }, ports, (loop) => {

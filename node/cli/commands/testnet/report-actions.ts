@@ -1,0 +1,131 @@
+/** Implements `testnet report`; loaded on demand. */
+import { resolve } from 'node:path';
+import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
+import { reportTestnet } from '../../../../testnet/run/remote.ts';
+import { presetOf } from '../../../community/configured.ts';
+import type { Manifest } from '../../../community/manifest.ts';
+import { loadRunPrices } from '../../../community/prices.ts';
+import { installHasher } from '../../../crypto/hasher.ts';
+import { pickReadOptions } from '../../../feeds/wholesale/options.ts';
+import type { Summary } from '../../../reports/chain/summary.ts';
+import type { PolicyEffect } from '../../../reports/effect.ts';
+import { makeOutFolder } from '../../../studies/market/files.ts';
+import { startCompanionStudy } from '../../../studies/objectives/companion.ts';
+import { WattmeshError } from '../../../util/errors.ts';
+import { usageError } from '../../../util/usage-error.ts';
+import { withInterrupt } from '../../interrupt.ts';
+import { checkAddress, checkCount, checkSteps } from '../../options.ts';
+import { printJson, printLine, printNote } from '../../output.ts';
+import { checkPolicyOption, printPolicyWarnings } from '../../policy-actions.ts';
+import { writeReport } from '../report/actions.ts';
+
+interface ReportArguments {
+  url: string | undefined;
+  dir: string | undefined;
+  steps: number | undefined;
+  out: string | undefined;
+  waitSeconds: number | undefined;
+  policy: string | undefined;
+  prices: string | undefined;
+  verbose: boolean;
+  json: boolean;
+}
+
+/** Where to ask and to write, and the local files of the policy and the prices. A remote node's paths are never opened. */
+interface Target {
+  url: string;
+  out: string;
+  policyFile: string | undefined;
+  prices: string | undefined;
+}
+
+/** Throws USAGE, POLICY_FILE, and the codes of `findTestnet`. */
+function chooseTarget({ url, dir: given, out, policy, prices }: ReportArguments): Target {
+  if (url !== undefined) {
+    checkAddress(url, 'omit them: the report only reads');
+    if (!/^https?:\/\//.test(url) || !URL.canParse(url))
+      throw usageError(`invalid --url ${url}`, 'use http://HOST:PORT');
+    const { policyFile } = checkPolicyOption(policy);
+    return { url, out: out ?? 'testnet-report', policyFile: policyFile && resolve(policyFile), prices };
+  }
+
+  const { dir, manifest } = findTestnet(given);
+  const running = runningNodes(dir, manifest);
+  const node = manifest.nodes.find(({ name, roles }) => running.has(name) && !roles.includes('light'));
+  if (node === undefined)
+    throw usageError(`no full node of ${dir} is running`, `start them: wattmesh testnet up --dir ${dir}`);
+  const { policyFile, prices: source } = manifest;
+  return { url: `http://127.0.0.1:${node.rpcPort}`, out: out ?? dir, policyFile, prices: source?.file };
+}
+
+/** Null, with a note, if an input of the study is not on this machine. */
+async function measureEffect(
+  manifest: Manifest,
+  { policyFile, prices: file, steps }: Target & { steps: number | undefined },
+  signal: AbortSignal,
+): Promise<PolicyEffect | null> {
+  const lacking = [
+    ...(manifest.community ? ["the community's data files"] : []),
+    ...(manifest.policyFile && !policyFile ? ['--policy FILE'] : []),
+    ...(manifest.prices && !file ? ['--prices FILE'] : []),
+  ];
+  if (lacking.length > 0) {
+    printNote(`note: the policy's effect is not estimated; that needs ${lacking.join(' and ')}`);
+    return null;
+  }
+
+  const { config, nodesPerProcess, nodes, prices: source } = manifest;
+  const priced = source && { prices: file, date: source.date, priceOptions: pickReadOptions(source) };
+  const prices = await loadRunPrices(presetOf(manifest), { ...priced, config, steps });
+  const prosumers = nodes.filter(({ roles }) => roles.includes('light')).length;
+  const light = prosumers === 0 ? null : { nodesPerProcess, prosumers };
+
+  await installHasher();
+  const choice = {
+    ...manifest,
+    community: null,
+    policyFile: manifest.policyFile && policyFile,
+    prices,
+    light,
+    steps,
+  };
+  return (await startCompanionStudy(choice, signal)).measureEffect();
+}
+
+/** Writes the page and prints what is left to say. Throws CHECK_FAILED with the remedy if a check failed. */
+export function concludeRun(
+  summary: Summary,
+  { dir, json, remedy }: { dir: string; json: boolean; remedy: string },
+): void {
+  if (summary.outcome !== null) (json ? printNote : printLine)(`Report: ${writeReport({ folder: dir })}`);
+  printPolicyWarnings(summary.customPolicy);
+  if (json) printJson(summary);
+
+  const failed = summary.checks.filter((check) => !check.ok);
+  if (failed.length === 0) return;
+  throw new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: failed.map((check) => `${check.name}: ${check.detail}`).join('; '),
+    remedy,
+  });
+}
+
+export async function report(args: ReportArguments): Promise<void> {
+  const steps = checkSteps(args.steps);
+  const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds', 0);
+  const target = chooseTarget(args);
+  const dir = makeOutFolder(target.out);
+
+  const summary = await withInterrupt((signal) =>
+    reportTestnet({
+      url: target.url,
+      steps,
+      dir,
+      waitMs: waitSeconds && 1000 * waitSeconds,
+      signal,
+      output: { line: args.json ? printNote : printLine, isVerbose: args.verbose },
+      measureEffect: (manifest) => measureEffect(manifest, { ...target, steps }, signal),
+    }),
+  );
+  concludeRun(summary, { dir, json: args.json, remedy: "read the nodes' logs" });
+}

@@ -1,0 +1,52 @@
+/** RPC calls for the checks of a run, during which nodes may be slow or restarting. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+
+export interface Patience {
+  signal: AbortSignal;
+  /** How long to retry nodes that cannot be reached; default: not at all. */
+  restartLimitMs?: number | undefined;
+}
+
+/** Nodes that are asked at once. */
+export const PARALLEL_NODES = 16;
+const RETRY_MS = 1000;
+/** Holds on a machine that its nodes saturate. */
+const ANSWER_LIMIT_MS = 120_000;
+
+/**
+ * Returns the call function for a URL. The time to retry runs from the first failure at any URL, so that many dead nodes
+ * cost no more than one.
+ */
+export function createPatientCalls(
+  { signal, restartLimitMs = 0 }: Patience,
+  timeoutMs = ANSWER_LIMIT_MS,
+): (url: string) => RpcCall {
+  let untilMs: number | undefined;
+
+  const retry = async <T>(call: () => Promise<T>): Promise<T> => {
+    for (;;) {
+      signal.throwIfAborted();
+      try {
+        return await call();
+      } catch (error) {
+        if (!(error instanceof WattmeshError) || error.code !== 'NODE_UNREACHABLE') throw error;
+        untilMs ??= performance.now() + restartLimitMs;
+        if (performance.now() >= untilMs) throw error;
+        await delay(RETRY_MS, undefined, { signal });
+      }
+    }
+  };
+  return (url) =>
+    (method, ...rest) =>
+      retry(() => callOf({ url, timeoutMs })(method, ...rest));
+}
+
+const MAX_NAMES = 10;
+
+/** Such as "n01, n02 and 98 more". */
+export function listSome(names: readonly string[], separator = ', '): string {
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+  return `${names.slice(0, MAX_NAMES).join(separator)}${more}`;
+}

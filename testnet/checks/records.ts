@@ -1,0 +1,160 @@
+/** Reads over RPC what a run's results need beyond the chain: homes, settings, block arrivals and expired transactions. */
+import { combineHomeLines, type HomesLine, initialChargeWh } from '../../node/community/home-flows.ts';
+import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
+import { StoredModel } from '../../node/community/model-file.ts';
+import { NodeConfig } from '../../node/config/node-config.ts';
+import type { HomeModel } from '../../node/household/model.ts';
+import { accountName } from '../../node/protocol/accounts.ts';
+import type { ChainData, NodeAddress } from '../../node/reports/chain/collect.ts';
+import type { Expired } from '../../node/reports/chain/lost.ts';
+import type { FlowsOf } from '../../node/reports/chain/steps.ts';
+import type { Check } from '../../node/reports/chain/verdict.ts';
+import type { RpcCall } from '../../node/rpc/client-pool.ts';
+import { mapPool } from '../../node/rpc/concurrency.ts';
+import type { Result } from '../../node/rpc/schema/methods.ts';
+import { MOST_STEPS } from '../../node/simulation/meters/steps.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { getOrInsert } from '../../node/util/maps.ts';
+import { configOf } from '../setup/folders.ts';
+import { listSome, PARALLEL_NODES } from './patient-call.ts';
+
+export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'household' | 'feedsSeed'> {
+  node: ManifestNode;
+  /** The settings that shape the home are the node's; the others are those of a new folder. */
+  config: NodeConfig;
+  model: HomeModel | undefined;
+}
+
+export interface RunRecords {
+  nodes: NodeRecord[];
+  /** Null for the home of a node whose record is missing. */
+  flowsOf: FlowsOf;
+  /** What could not be read, and why. */
+  problems: string[];
+}
+
+/** Keeps a response within its size limit. */
+const HOME_STEPS_PER_CALL = 40_000;
+
+function parseRecord(manifest: Manifest, node: ManifestNode, answer: Result<'lab_getRecord'>): NodeRecord {
+  const { household, feedsSeed: seed, model, ...rest } = answer;
+  const created = configOf(manifest, node, []);
+  const config = NodeConfig.parse({ ...created, household, feeds: { ...created.feeds, seed } });
+  return { ...rest, node, config, model: model === null ? undefined : StoredModel.parse(model) };
+}
+
+/** The history grows with the number of homes and is the same for all, so only one node is asked for it. */
+async function addHistory(nodes: readonly NodeRecord[], callOf: (name: string) => RpcCall): Promise<void> {
+  const warmed = nodes.filter(({ model }) => model?.start !== undefined);
+  if (warmed.length === 0) return;
+
+  const { model } = await callOf(warmed[0]!.node.name)('lab_getRecord', { steps: 0, history: true });
+  const { history } = StoredModel.parse(model).start!;
+  for (const each of warmed) each.model = { ...each.model, start: { ...each.model!.start!, history } };
+}
+
+async function askHomeLines(call: RpcCall, homes: number, steps: number): Promise<HomesLine[]> {
+  const stepsPerCall = Math.ceil(HOME_STEPS_PER_CALL / homes);
+  const lines: HomesLine[] = [];
+  for (let fromStep = 0; fromStep < steps; fromStep += stepsPerCall) {
+    const page = await call('lab_getHomes', { fromStep, steps: Math.min(steps, fromStep + stepsPerCall) });
+    lines.push(...page.lines);
+  }
+  return lines;
+}
+
+/** A home is simulated either by the meters or in its node. */
+function combineFlows(manifest: Manifest, nodes: readonly NodeRecord[], lines: HomesLine[]): FlowsOf {
+  const homes = new Map(
+    nodes.flatMap(({ node: { member }, model, deliveries }) => {
+      if (member === null) return [];
+      const initialWh = initialChargeWh(manifest, member, () => model);
+      const delivered = new Map(deliveries.map((delivery) => [delivery.step, delivery]));
+      return [[accountName(member), { initialWh, delivered }] as const];
+    }),
+  );
+  const metered = combineHomeLines(lines, (member) => homes.get(member)!.initialWh);
+
+  return (member, step) => {
+    const home = homes.get(member);
+    return home === undefined ? null : (home.delivered.get(step) ?? metered(member, step));
+  };
+}
+
+/** Asks the given nodes for their records, and the first full one among them for the meters' counters. */
+export async function askRecords(
+  { manifest, steps }: { manifest: Manifest; steps: number },
+  addresses: readonly NodeAddress[],
+  callAt: (url: string) => RpcCall,
+): Promise<RunRecords> {
+  const urls = new Map(addresses.map(({ name, url }) => [name, url]));
+  const callOf = (name: string) => callAt(urls.get(name)!);
+  const problems: string[] = [];
+  const noteFailure = (source: string) => (error: unknown) => {
+    if (!(error instanceof WattmeshError)) throw error;
+    problems.push(`${source}: ${error.message}`);
+    return [];
+  };
+
+  const answers = await mapPool(manifest.nodes, PARALLEL_NODES, async (node) => {
+    if (urls.has(node.name)) {
+      const asked = callOf(node.name)('lab_getRecord', { steps });
+      return asked.then((answer) => [parseRecord(manifest, node, answer)], noteFailure(node.name));
+    }
+    problems.push(`${node.name}: no response`);
+    return [];
+  });
+  const nodes = answers.flat();
+  await addHistory(nodes, callOf).catch(noteFailure("the warm-up's history"));
+
+  const full = nodes.find(({ node }) => !node.roles.includes('light'));
+  const lines =
+    full && (await askHomeLines(callOf(full.node.name), nodes.length, steps).catch(noteFailure('meters')));
+  return { nodes, flowsOf: combineFlows(manifest, nodes, lines ?? []), problems };
+}
+
+/** The members whose homes the testnet simulates. */
+export function listSimulatedHomes(nodes: readonly Pick<NodeRecord, 'node'>[]): Set<string> {
+  return new Set(
+    nodes.flatMap(({ node }) =>
+      node.member === null || node.meter || isMinerOnly(node) ? [] : accountName(node.member),
+    ),
+  );
+}
+
+/** Without this check, missing flows would only leave columns empty and change the stand-alone costs. */
+export function recordsCheck(records: RunRecords, { settlements }: Pick<ChainData, 'settlements'>): Check {
+  const simulated = listSimulatedHomes(records.nodes);
+  const read = settlements.filter(
+    ({ member, step, substituted }) => simulated.has(member) && !substituted && step < MOST_STEPS,
+  );
+  const unknown = read.flatMap(({ member, step }) =>
+    records.flowsOf(member, step) === null ? `${member} in step ${step}` : [],
+  );
+  const problems = [...records.problems, ...(unknown.length > 0 ? [`no flows of ${listSome(unknown)}`] : [])];
+
+  return {
+    name: 'the records of all nodes and homes are complete',
+    ok: problems.length === 0,
+    detail: listSome(problems, '; ') || `${records.nodes.length} nodes, flows of ${read.length} readings`,
+  };
+}
+
+/** Mean time from the first node that followed a block to each other one; null: no block was seen twice. */
+export function measurePropagationMs(nodes: readonly Pick<NodeRecord, 'tips'>[]): number | null {
+  const seen = new Map<string, number[]>();
+  for (const { hash, atMs } of nodes.flatMap(({ tips }) => tips))
+    getOrInsert(seen, hash, () => []).push(atMs);
+
+  const delays = [...seen.values()].flatMap((times) => {
+    const [first, ...later] = times.toSorted((a, b) => a - b);
+    return later.map((time) => time - first!);
+  });
+  return delays.length === 0 ? null : delays.reduce((sum, delay) => sum + delay, 0) / delays.length;
+}
+
+/** Transactions that some node saw expire before inclusion, each once. */
+export function listExpired(nodes: readonly Pick<NodeRecord, 'expired'>[]): Expired[] {
+  const byId = new Map(nodes.flatMap(({ expired }) => expired).map((each) => [each.id, each as Expired]));
+  return [...byId.values()];
+}

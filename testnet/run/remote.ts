@@ -1,0 +1,174 @@
+/** `testnet report`: finds a running testnet through one of its nodes, and waits until its steps are final. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { expectedMs, presetOf } from '../../node/community/configured.ts';
+import type { Manifest } from '../../node/community/manifest.ts';
+import { parseManifest } from '../../node/community/manifest-file.ts';
+import type { NodeAddress } from '../../node/reports/chain/collect.ts';
+import type { Summary } from '../../node/reports/chain/summary.ts';
+import type { Check } from '../../node/reports/chain/verdict.ts';
+import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
+import { mapPool } from '../../node/rpc/concurrency.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
+import { listSome, PARALLEL_NODES } from '../checks/patient-call.ts';
+import { durationText } from '../launcher/view.ts';
+import { askPolicyComplete } from './policy.ts';
+import { type FinishedRun, judge } from './results.ts';
+
+export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'measureEffect'> {
+  /** Of any full node. */
+  url: string;
+  /** Default: the preset's. */
+  steps: number | undefined;
+  /** Receives the result files. */
+  dir: string;
+  /** The limit of all waiting; default: from the length of the run. */
+  waitMs: number | undefined;
+  signal: AbortSignal;
+}
+
+const POLL_MS = 2000;
+const ANSWER_LIMIT_MS = 30_000;
+const FIRST_NODE_LIMIT_MS = 900_000;
+/** Time for a node to return from a restart, or to catch up with the others. */
+const RESTART_LIMIT_MS = 180_000;
+
+const callAt = (url: string): RpcCall => callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
+
+/** The result of one poll: a value, or what it is still waiting for. */
+type Polled<T> = { value: T } | { awaited: string };
+
+/** Polls until there is a value or the time is up, and prints each change of what it waits for. */
+async function waitFor<T>(
+  poll: () => Promise<Polled<T>>,
+  untilMs: number,
+  { output, signal }: RemoteOptions,
+): Promise<Polled<T>> {
+  let shown = '';
+  for (;;) {
+    const polled = await poll();
+    if ('value' in polled || Date.now() >= untilMs) return polled;
+
+    if (polled.awaited !== shown) output.line(`Waiting for ${polled.awaited}`);
+    shown = polled.awaited;
+    await delay(POLL_MS, undefined, { signal });
+  }
+}
+
+function ignoreSilence(error: unknown): null {
+  if (error instanceof WattmeshError && ['NODE_UNREACHABLE', 'RPC_TIMEOUT'].includes(error.code)) return null;
+  throw error;
+}
+
+/** Throws NODE_UNREACHABLE, and LAB_DISABLED for a node outside a testnet. */
+async function findTestnet(
+  options: RemoteOptions,
+): Promise<{ manifest: Manifest; addresses: NodeAddress[] }> {
+  const { url, waitMs = FIRST_NODE_LIMIT_MS } = options;
+  const poll = async () => {
+    const value = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
+    return value === null ? { awaited: `the node at ${url}` } : { value };
+  };
+  const found = await waitFor(poll, Date.now() + waitMs, options);
+  if ('awaited' in found) {
+    throw new WattmeshError({
+      code: 'NODE_UNREACHABLE',
+      message: `no node answered at ${url} within ${durationText(waitMs)}`,
+      remedy: 'check the address, or wait longer with --wait-seconds',
+    });
+  }
+
+  const manifest = parseManifest(JSON.stringify(found.value.manifest), url);
+  const addresses = manifest.nodes.map(({ name, roles }, i) => ({
+    name,
+    url: found.value.urls[i]!,
+    isLight: roles.includes('light'),
+  }));
+  return { manifest, addresses };
+}
+
+/** Returns a poll for a final height that holds the last step and the policy's decisions. It moves on from a silent node. */
+function createFinalityPoll(run: FinishedRun): () => Promise<Polled<number>> {
+  const { testnet, steps, addresses } = run;
+  const full = addresses.filter(({ isLight }) => !isLight);
+  let turn = 0;
+  let settledHeight: number | null = null;
+
+  const ask = async (call: RpcCall): Promise<Polled<number>> => {
+    const isDecided = testnet.manifest.policyFile === undefined || (await askPolicyComplete(run, callAt));
+    const { step, height, finalHeight } = await call('chain_getInfo', {});
+    if (Date.now() < testnet.manifest.timeMs)
+      return { awaited: `the genesis time, ${new Date(testnet.manifest.timeMs).toISOString()}` };
+    if (height === 0) return { awaited: 'the first block' };
+    if (step < steps)
+      return { awaited: step < 0 ? 'step 0' : `the end of step ${step}; the last is ${steps - 1}` };
+    if (!isDecided) return { awaited: "the policy's last decision from the regulator's node" };
+
+    if (settledHeight === null) {
+      const { settled, asOf } = await call('market_getStep', { step: steps - 1 });
+      if (!settled) return { awaited: `the settlement of step ${steps - 1}` };
+      settledHeight = asOf.height;
+    }
+    return finalHeight < settledHeight
+      ? { awaited: `block ${settledHeight} to be final` }
+      : { value: settledHeight };
+  };
+
+  return async () => {
+    const { name, url } = full[turn % full.length]!;
+    const polled = await ask(callAt(url)).catch(ignoreSilence);
+    if (polled === null) turn++;
+    return polled ?? { awaited: `a full node: ${name} does not answer at ${url}` };
+  };
+}
+
+/** Returns a poll for the height to be final on every node. It asks only those that were behind. */
+function createCatchUpPoll(addresses: readonly NodeAddress[], height: number): () => Promise<Polled<null>> {
+  let behind = addresses;
+  return async () => {
+    const infos = await mapPool(behind, PARALLEL_NODES, ({ url }) =>
+      callAt(url)('chain_getInfo', {}).catch(ignoreSilence),
+    );
+    behind = behind.filter((_, i) => (infos[i]?.finalHeight ?? 0) < height);
+    if (behind.length === 0) return { value: null };
+    return { awaited: `block ${height} to be final on ${listSome(behind.map(({ name }) => name))}` };
+  };
+}
+
+async function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOptions): Promise<Check> {
+  const name = `step ${run.steps - 1} settled and final`;
+  const final = await waitFor(createFinalityPoll(run), untilMs, options);
+  if ('awaited' in final) return { name, ok: false, detail: `gave up waiting for ${final.awaited}` };
+
+  // A node that stays behind fails the verification, which names it.
+  const catchUp = createCatchUpPoll(run.addresses, final.value);
+  await waitFor(catchUp, Math.min(untilMs, Date.now() + RESTART_LIMIT_MS), options);
+  return { name, ok: true, detail: `by block ${final.value}` };
+}
+
+/** Checks a testnet that keeps running, and writes its result files. Throws NODE_UNREACHABLE, LAB_DISABLED. */
+export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
+  const { dir, output, measureEffect, signal, waitMs } = options;
+  const beganMs = Date.now();
+  const { manifest, addresses } = await findTestnet(options);
+  const preset = presetOf(manifest);
+  const steps = options.steps ?? preset.steps;
+  output.line(`Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps; seed ${manifest.seed}`);
+
+  const run = {
+    testnet: { dir, manifest },
+    addresses,
+    preset,
+    steps,
+    output,
+    measureEffect,
+    startOptions: { signal },
+  };
+  const untilMs =
+    waitMs === undefined
+      ? Math.max(Date.now(), manifest.timeMs) + 2 * expectedMs(preset, steps) + RESTART_LIMIT_MS
+      : beganMs + waitMs;
+  const finished = await waitUntilFinal(run, untilMs, options);
+
+  const restartLimitMs = Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
+  return judge(run, finished, { usage: null, clockRate: 1, restartLimitMs });
+}
