@@ -1,6 +1,7 @@
 /** Handlers of `node_*`. */
 
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { describeGenesisWait } from '../services/chain/genesis-wait.ts';
 import { declaredLocale } from '../services/chain/locale.ts';
 import type { NodeAccess } from '../services/node-access.ts';
 import { genesisOf } from '../services/node-access.ts';
@@ -25,6 +26,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
   const behind = Math.max(0, core.chain.bestHeader().height - core.chain.tip().height);
   const waiting = access.store.waiting();
   const damaged = access.damage().filter((damage) => !damage.repaired).length;
+  const genesisWait = describeGenesisWait(access);
   return {
     live: true,
     ready: unready.length === 0 && waiting === null,
@@ -46,6 +48,8 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
         ok: waiting === null,
         detail: waiting === null ? 'no pending writes' : `${waiting.code}: ${waiting.message}`,
       },
+      // Waiting is no fault: a node that is ready before the start is on time.
+      ...(genesisWait === null ? [] : [{ name: 'start', ok: true, detail: genesisWait }]),
       ...unready.map((detail) => ({ name: 'readiness', ok: false, detail })),
     ],
     clock: access.clockOffset?.() ?? null,

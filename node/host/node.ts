@@ -16,6 +16,7 @@ import { targetWithZeros } from '../protocol/hash-zeros.ts';
 import { localeOf } from '../protocol/locale.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
 import { openDroppedFile } from '../services/chain/dropped-file.ts';
+import { describeGenesisWait } from '../services/chain/genesis-wait.ts';
 import { createHistory } from '../services/chain/history.ts';
 import { type OpenChain, openChain } from '../services/chain/open-chain.ts';
 import { connectedPeers } from '../services/chain/peer-requests.ts';
@@ -326,6 +327,11 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
   const access = createAccess(node, { ...parts, upgrade, oracleKey }, startedMs);
   const served = await serveRpc({ access, folder, log, pagesDir: options.pagesDir ?? null });
   stack.push({ name: 'rpc', stop: served.stop });
+  const genesisWait = describeGenesisWait(access);
+  if (genesisWait !== null) {
+    log.info(genesisWait);
+    options.onWaiting?.(`${access.config.name}: ${genesisWait}`);
+  }
   const guard = startVersionGuard(access, (error) => fail(node, error));
   stack.push({ name: 'version guard', stop: guard.stop });
   const regulate = startPolicy(node.assembly, access, node.journal);
