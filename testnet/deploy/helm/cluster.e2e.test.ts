@@ -32,11 +32,15 @@ it.skipIf(!hasCluster)(
     await expect.poll(() => names('pod').sort(), { timeout: LIMIT_MS, interval: 500 }).toEqual(pods);
     expect(names('persistentvolumeclaim').sort()).toEqual(pods.map((name) => `data-${name}`));
 
-    run('helm', 'upgrade', 'turin', CHART, '--namespace', 'energy', ...GENESIS, '--set', 'prosumers.count=1');
+    // An upgrade keeps the genesis time, and refuses what would need another chain.
+    const upgrade = (value: string) => run('helm', 'upgrade', 'turin', CHART, '--namespace', 'energy', '--set', value);
+    expect(() => upgrade('community.seed=7')).toThrow('community.seed ("42", not "7")');
+    expect(upgrade('prosumers.count=1')).toContain('2026-06-01T10:00:00Z');
     await expect
       .poll(() => names('pod'), { timeout: LIMIT_MS, interval: 500 })
       .not.toContain('turin-prosumer-11');
     run('helm', 'uninstall', 'turin', '--namespace', 'energy', '--wait');
     expect(names('statefulset')).toEqual([]);
+    expect(() => run('helm', 'install', 'turin', CHART, '--namespace', 'energy')).toThrow('delete pvc');
   },
 );
