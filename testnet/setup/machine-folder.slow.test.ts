@@ -269,6 +269,17 @@ describe('the data folder of a machine', () => {
     expect(readManifest(options.dataDir)).not.toHaveProperty('warmUpDays');
   });
 
+  it("keeps the regulator's protection, which earlier releases had on for turin-100", async () => {
+    const options = optionsOf('0', { preset: 'turin-100' });
+    await writeMachineFolder(options);
+    const { protectMembers, ...earlier } = readManifest(options.dataDir)!;
+    expect(protectMembers).toBe(false);
+    writeFileSync(join(options.dataDir, 'manifest.json'), JSON.stringify(earlier));
+
+    await writeMachineFolder(options);
+    expect(readManifest(options.dataDir)?.protectMembers).toBe(true);
+  });
+
   it('looks up nodes by name and position', async () => {
     expect((await writeMachineFolder(optionsOf('11'))).node).toBe('n12');
     for (const node of ['12', 'n13', '']) {

@@ -89,7 +89,10 @@ function planEarlierFolder(
   { preset, config = null, seed }: TestnetDescription,
   genesis: Genesis,
 ): Promise<Manifest> {
-  return planTestnet({ preset, config, seed }, { timeMs: genesis.timeMs, protocol: genesisVersion(genesis) });
+  return planTestnet(
+    { preset, config, seed, protectMembers: true },
+    { timeMs: genesis.timeMs, protocol: genesisVersion(genesis) },
+  );
 }
 
 /** Plans the testnet. Throws DATA_FOLDER_IN_USE, naming each option that differs from those of an existing folder. */
@@ -103,7 +106,8 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   const newest = presetOf({ preset: choosePreset(options), config, community: community?.plan }).protocol;
   const protocol = options.protocol ?? Math.min(newest, held?.protocol ?? newest);
   const warmUpDays = options.warmUpDays ?? (held ? (held.warmUpDays ?? 0) : undefined);
-  const manifest = await planTestnet({ ...options, warmUpDays }, { timeMs, protocol });
+  const protectMembers = options.protectMembers ?? (held ? (held.protectMembers ?? true) : undefined);
+  const manifest = await planTestnet({ ...options, warmUpDays, protectMembers }, { timeMs, protocol });
   const places = placeNodes(manifest, options);
   if (held === null) return { manifest, places };
 

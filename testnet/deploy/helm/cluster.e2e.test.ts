@@ -33,7 +33,8 @@ it.skipIf(!hasCluster)(
     expect(names('persistentvolumeclaim').sort()).toEqual(pods.map((name) => `data-${name}`));
 
     // An upgrade keeps the genesis time, and refuses what would need another chain.
-    const upgrade = (value: string) => run('helm', 'upgrade', 'turin', CHART, '--namespace', 'energy', '--set', value);
+    const upgrade = (value: string) =>
+      run('helm', 'upgrade', 'turin', CHART, '--namespace', 'energy', '--set', value);
     expect(() => upgrade('community.seed=7')).toThrow('community.seed ("42", not "7")');
     expect(upgrade('prosumers.count=1')).toContain('2026-06-01T10:00:00Z');
     await expect

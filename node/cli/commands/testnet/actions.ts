@@ -30,7 +30,6 @@ import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';
-import { printPolicyWarnings } from '../../policy-actions.ts';
 import { connectStudy, readDescription } from './description.ts';
 import type { DescriptionArguments } from './description-options.ts';
 
@@ -129,17 +128,11 @@ export async function run(
     const start = startBase(signal);
     return runTestnet({ ...options, keep: args.keep, start, ...study }, output);
   });
-  if (summary.outcome !== null) {
-    const { writeReport } = await import('../report/actions.ts');
-    output.line(`Report: ${writeReport({ folder: dir })}`);
-  }
-  printPolicyWarnings(summary.customPolicy);
-  if (args.json) printJson(summary);
-  const failed = summary.checks.filter((check) => !check.ok);
-  if (failed.length === 0) return;
-  throw new WattmeshError({
-    code: 'CHECK_FAILED',
-    message: failed.map((check) => `${check.name}: ${check.detail}`).join('; '),
+
+  const { concludeRun } = await import('./report-actions.ts');
+  await concludeRun(summary, {
+    dir,
+    json: args.json,
     remedy: 'read the logs: wattmesh testnet logs --level warn',
   });
 }

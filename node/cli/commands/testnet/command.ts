@@ -8,6 +8,7 @@ import type { LaunchArguments } from './actions.ts';
 import { withDescriptionOptions } from './description-options.ts';
 import { faultCommands } from './faults.ts';
 import { folderCommand } from './folder.ts';
+import { reportCommand } from './report.ts';
 
 function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
   return withDescriptionOptions(y)
@@ -160,11 +161,12 @@ export function testnetCommand(y: Argv): Argv {
       startCommand,
       faultCommands,
       folderCommand,
+      reportCommand,
       downCommand,
     ];
     for (const register of verbs) register(group);
     const names =
       'run, up, status, logs, kill, start, pause, resume, partition, heal, slow, skew, corrupt, add, rm, folder';
-    return group.demandCommand(1, `expected a subcommand: ${names}, chaos, down`);
+    return group.demandCommand(1, `expected a subcommand: ${names}, report, chaos, down`);
   });
 }
