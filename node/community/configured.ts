@@ -70,6 +70,7 @@ export function readConfig(path: string | undefined): string | null {
 /** The command-line options that decide whether a setting is used. */
 interface ConfigOverrides {
   readonly prices?: string | undefined;
+  readonly prosumers?: number | undefined;
   readonly steps?: number | undefined;
   readonly startHour?: number | undefined;
   readonly policy?: string | undefined;
@@ -91,6 +92,7 @@ export function configWarnings(config: string | null, options: ConfigOverrides =
   const reasons: Record<string, string | false> = {
     hours: options.steps !== undefined && '--steps replaces it',
     start_hour: options.startHour !== undefined && '--start-hour replaces it',
+    'community.num_prosumers': options.prosumers !== undefined && '--prosumers replaces it',
     'community.pv_losses': 'the PV model has its own',
     'regulator.p2p_bonus_policy': noPolicy,
     'regulator.grid_penalty_policy': noPolicy,

@@ -9,14 +9,18 @@ export async function withProgress<T>(
 ): Promise<T> {
   const { stderr } = process;
   const intervalMs = stderr.isTTY ? 500 : 5000;
-  const startedMs = performance.now();
-  let shownMs = startedMs;
+  let shownMs = performance.now();
+  let first: { atMs: number; completedSteps: number } | undefined;
   try {
     return await run(({ completedSteps, steps }) => {
       const nowMs = performance.now();
-      if (completedSteps === 0 || completedSteps === steps || nowMs - shownMs < intervalMs) return;
+      // The pace counts from the first report: the warm-up before it takes as long as many steps.
+      first ??= { atMs: nowMs, completedSteps };
+      const timedSteps = completedSteps - first.completedSteps;
+      if (timedSteps <= 0 || completedSteps === steps || nowMs - shownMs < intervalMs) return;
+
       shownMs = nowMs;
-      const seconds = Math.ceil(((nowMs - startedMs) / 1000) * (steps / completedSteps - 1));
+      const seconds = Math.ceil(((nowMs - first.atMs) / 1000 / timedSteps) * (steps - completedSteps));
       const left = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
       const text = `${unit} ${completedSteps} of ${steps} (${Math.floor((100 * completedSteps) / steps)} %), about ${left} left`;
       stderr.write(stderr.isTTY ? `${CLEAR_LINE}${text}` : `${text}\n`);
