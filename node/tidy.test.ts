@@ -53,7 +53,7 @@ const MAY_IMPORT: Record<string, string> = {
   dashboard: 'accounting billing charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p services',
   'testnet/launcher': 'community config feeds files market p2p reports rpc services testnet/setup time',
-  'testnet/checks': 'community config market reports rpc testnet/launcher',
+  'testnet/checks': 'community config household market reports rpc simulation testnet/setup',
   'testnet/run':
     'analytics community config files reports rpc studies testnet/checks testnet/launcher testnet/setup',
   'testnet/byzantine': 'consensus crypto market p2p rpc',

@@ -36,6 +36,13 @@ function requireTestnet(access: NodeAccess): NodeAccess {
   });
 }
 
+/** Across machines, only full nodes have the list of all nodes. Throws LAB_DISABLED. */
+function requireNodeList(access: NodeAccess): NodeAccess {
+  if (access.config.lab === null && !access.config.roles.includes('light')) return requireTestnet(access);
+  labFolder(access);
+  return access;
+}
+
 type GatedHandlers = Pick<RpcHandlers, Extract<keyof RpcHandlers, `dev_${string}` | `lab_${string}`>>;
 
 /** Runs `check` on every call, and `load` once after the first check that passes. */
@@ -55,7 +62,11 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
   );
   const lab = lazy(
     () => labFolder(queries.access),
-    async (folder) => (await import('./dev/lab.ts')).labHandlers(queries, folder),
+    async (folder) => (await import('./dev/lab.ts')).faultHandlers(folder),
+  );
+  const survey = lazy(
+    () => requireNodeList(queries.access),
+    async (access) => (await import('./dev/lab.ts')).surveyHandlers(access),
   );
   const records = lazy(
     () => requireTestnet(queries.access),
@@ -65,7 +76,7 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     dev_getLinks: async (...call) => (await dev()).dev_getLinks(...call),
     dev_setLinks: async (...call) => (await dev()).dev_setLinks(...call),
     dev_setClockSkew: async (...call) => (await dev()).dev_setClockSkew(...call),
-    lab_getNodes: async (...call) => (await lab()).lab_getNodes(...call),
+    lab_getNodes: async (...call) => (await survey()).lab_getNodes(...call),
     lab_act: async (...call) => (await lab()).lab_act(...call),
     lab_getTestnet: async (...call) => (await records()).lab_getTestnet(...call),
     lab_getRecord: async (...call) => (await records()).lab_getRecord(...call),

@@ -1,12 +1,12 @@
 /** Handlers of `lab_*`: surveys the testnet, and runs the CLI to inject faults. */
 import { spawn } from 'node:child_process';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import type { NodeAccess } from '../../services/node-access.ts';
 import { trimBranches } from '../../services/testnet/branches.ts';
+import { readDescription } from '../../services/testnet/description.ts';
 import { createSurvey } from '../../services/testnet/survey.ts';
-import type { Queries } from '../queries.ts';
-
-type LabHandlers = Pick<RpcHandlers, 'lab_getNodes' | 'lab_act'>;
 
 /** Requests during a survey, and for this long after it, share its result. */
 const FRESH_MS = 500;
@@ -48,8 +48,11 @@ function runCommand(words: readonly string[]): Promise<{ exitCode: number; outpu
   });
 }
 
-export function labHandlers({ access }: Queries, folder: string): LabHandlers {
-  const survey = createSurvey(folder);
+export function surveyHandlers(access: NodeAccess): Pick<RpcHandlers, 'lab_getNodes'> {
+  const { dataDir, config } = access;
+  const survey = createSurvey(
+    config.lab === null ? readDescription(dataDir, null) : resolve(dataDir, config.lab),
+  );
   let answer: Promise<Result<'lab_getNodes'>> | null = null;
   let freshUntilMs = 0;
 
@@ -69,6 +72,11 @@ export function labHandlers({ access }: Queries, folder: string): LabHandlers {
       if (answer === null || performance.now() > freshUntilMs) answer = askAll();
       return answer;
     },
+  };
+}
+
+export function faultHandlers(folder: string): Pick<RpcHandlers, 'lab_act'> {
+  return {
     async lab_act(given) {
       const words = argumentsOf(given);
       const startedMs = performance.now();

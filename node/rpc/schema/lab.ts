@@ -1,4 +1,4 @@
-/** `lab_*`: the testnet that a node belongs to, and faults imposed on it. Development only. */
+/** `lab_*`: the testnet that a node belongs to, and faults imposed on it. */
 import * as z from 'zod';
 import { accountName, hash, ms, text, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
@@ -76,7 +76,7 @@ export type LabNetwork = z.infer<ReturnType<typeof labNetwork>>;
 
 export const labMethods = {
   lab_getNodes: method({
-    summary: 'Development only: get every testnet node, who reaches whom, all branches and the faults',
+    summary: 'Testnet only: get every testnet node, who reaches whom, all branches and the faults',
     access: 'read',
     light: true,
     params: () => z.strictObject({}),

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import type { PolicyResult } from '../../analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../files/atomic-write.ts';
 import type { Logger } from '../../log/logger.ts';
-import type { Expired } from '../../reports/chain/lost.ts';
+import type { TransactionKind } from '../../protocol/types.ts';
 import type { HomeDelivery } from '../metering/household-file.ts';
 
 /** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
 export type JournalEntry =
   | { event: 'started'; atMs: number }
   | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
-  | { event: 'expired'; transaction: Expired }
+  | { event: 'expired'; transaction: { id: string; kind: TransactionKind; step: number; parties?: string[] } }
   | { event: 'policy'; policy: string; measure: string | null; result: PolicyResult }
   | { event: 'delivered'; delivery: HomeDelivery };
 

@@ -1,13 +1,17 @@
-/** Asks every node of a testnet on this machine, and puts the answers together to one view of the network. */
+/** Asks every node of a testnet, and puts the answers together to one view of the network. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { nodeFolder, readManifestAs } from '../../community/folder.ts';
+import { keySeedsOf } from '../../community/genesis.ts';
+import type { TestnetDescription } from '../../community/testnet-file.ts';
 import { ROLES } from '../../config/node-config.ts';
 import { readRunningFile } from '../../config/running-file.ts';
+import { identityFromSeed } from '../../p2p/identity.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import { clientOf } from '../../rpc/client-pool.ts';
 import type { LabNetwork, LabNode } from '../../rpc/schema/lab.ts';
+import { WattmeshError } from '../../util/errors.ts';
 import { createBlockLog, type Follower } from './block-log.ts';
 import { findBranches } from './branches.ts';
 import { readFaults } from './faults-file.ts';
@@ -38,20 +42,17 @@ export function readProcessState(pid: number): 'running' | 'paused' | 'gone' {
   }
 }
 
-/** What is known of a node without asking it. */
-function readNode(dir: string, { name, member, roles }: z.infer<typeof Listed>): LabNode {
-  const found = readRunningFile(nodeFolder(dir, name));
-  const state = found === null ? 'gone' : readProcessState(found.pid);
-  const running = state === 'gone' ? null : found;
+/** What the manifest says of a node. */
+function listNode({ name, member, roles }: z.infer<typeof Listed>, url: string | null): LabNode {
   return {
     name,
-    state: running === null ? 'down' : 'silent',
-    paused: state === 'paused',
-    pid: running?.pid ?? null,
-    url: running?.url ?? null,
+    state: url === null ? 'down' : 'silent',
+    paused: false,
+    pid: null,
+    url,
     member: member === null ? null : accountName(member),
     roles,
-    peerId: found?.peerId ?? null,
+    peerId: null,
     height: null,
     hash: null,
     finalHeight: null,
@@ -63,11 +64,26 @@ function readNode(dir: string, { name, member, roles }: z.infer<typeof Listed>):
   };
 }
 
+/** What is known of a local node without asking it. */
+function readNode(dir: string, listed: z.infer<typeof Listed>): LabNode {
+  const found = readRunningFile(nodeFolder(dir, listed.name));
+  const state = found === null ? 'gone' : readProcessState(found.pid);
+  const running = state === 'gone' ? null : found;
+  return {
+    ...listNode(listed, running?.url ?? null),
+    paused: state === 'paused',
+    pid: running?.pid ?? null,
+    peerId: found?.peerId ?? null,
+  };
+}
+
 async function askNode(node: LabNode): Promise<LabNode> {
   const answers = await clientOf({ url: node.url!, timeoutMs: ANSWER_LIMIT_MS })
     .batch([{ method: 'chain_getInfo' }, { method: 'net_peers' }, { method: 'mining_getInfo' }])
-    .catch(() => null);
-  if (answers === null) return node;
+    .catch((error: unknown) => (error instanceof WattmeshError ? error.code : 'failed'));
+  // Of a node on another machine, only the refused connection shows that it has no process.
+  if (answers === 'NODE_UNREACHABLE' && node.pid === null) return { ...node, state: 'down' };
+  if (typeof answers === 'string') return node;
 
   const [chain, linked, mining] = answers;
   if (!chain.ok || !linked.ok || !mining.ok) return node;
@@ -125,8 +141,20 @@ export function createNodeWatch(
   };
 }
 
-/** Returns a function that surveys the testnet in `dir`. It remembers blocks, so calls must not overlap. */
-export function createSurvey(dir: string): () => Promise<LabNetwork> {
+function listRemoteNodes({ manifest, urls }: TestnetDescription): LabNode[] {
+  return manifest.nodes.map((node, i) => ({
+    ...listNode(node, urls[i]!),
+    peerId: identityFromSeed(keySeedsOf(manifest, node).peer).peerId,
+  }));
+}
+
+/**
+ * Returns a function that surveys a testnet: the local one in a folder, or one across machines. It remembers blocks, so
+ * calls must not overlap.
+ */
+export function createSurvey(testnet: string | TestnetDescription): () => Promise<LabNetwork> {
+  const dir = typeof testnet === 'string' ? testnet : null;
+  const remote = typeof testnet === 'string' ? [] : listRemoteNodes(testnet);
   const log = createBlockLog();
   let unasked = new Map<string, LabNode>();
   const look = createNodeWatch(
@@ -138,8 +166,9 @@ export function createSurvey(dir: string): () => Promise<LabNetwork> {
   );
 
   return async () => {
-    const listed = readManifestAs(Listing, dir)?.nodes ?? [];
-    unasked = new Map(listed.map((node) => [node.name, readNode(dir, node)]));
+    const listed =
+      dir === null ? remote : (readManifestAs(Listing, dir)?.nodes ?? []).map((node) => readNode(dir, node));
+    unasked = new Map(listed.map((node) => [node.name, node]));
     const nodes = await look([...unasked.keys()]);
     const groups = findGroups(nodes);
 
@@ -147,6 +176,7 @@ export function createSurvey(dir: string): () => Promise<LabNetwork> {
     const finalHeight = Math.max(0, ...followers.map((node) => node.finalHeight));
     const tips = await log.update(followers);
     const branches = findBranches(log.blocks, groups, tips);
-    return { nodes, groups, branches, finalHeight, faults: describeFaults(nodes, readFaults(dir)) };
+    const faults = describeFaults(nodes, dir === null ? { links: {}, skewsMs: {} } : readFaults(dir));
+    return { nodes, groups, branches, finalHeight, faults };
   };
 }
