@@ -22,6 +22,8 @@ export function nextCommand(error: unknown, argv: readonly string[]): string | n
   if (error.code === 'RPC_INVALID_PARAMS' && words[0] !== 'rpc') {
     return `Next: ${['wattmesh', ...words].join(' ')} --help`;
   }
+  // There the folder holds another chain than the user asked for, so starting it would not help.
+  if (error.code === 'DATA_FOLDER_IN_USE' && words[0] === 'testnet') return null;
   const next = NEXT[error.code];
   return next === undefined ? null : `Next: ${next}`;
 }

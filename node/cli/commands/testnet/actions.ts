@@ -130,7 +130,7 @@ export async function run(
   });
 
   const { concludeRun } = await import('./report-actions.ts');
-  await concludeRun(summary, {
+  concludeRun(summary, {
     dir,
     json: args.json,
     remedy: 'read the logs: wattmesh testnet logs --level warn',
