@@ -44,6 +44,7 @@ import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, wallMs } from './assembly.ts';
 import { holdBilledMonths } from './billing-hold.ts';
 import { startFromCheckpoint } from './checkpoint-start.ts';
+import { takeTurns } from './first-blocks.ts';
 import { createPeerNetwork } from './network.ts';
 import { onNotice } from './notices.ts';
 import { createPeerSide } from './peer-handlers.ts';
@@ -336,7 +337,9 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
   stack.push({ name: 'version guard', stop: guard.stop });
   const regulate = startPolicy(node.assembly, access, node.journal);
   const reporter = await startReporter(node);
+  const passTurn = takeTurns(node);
   node.onTip = (notice) => {
+    passTurn?.();
     void reporter.onTip();
     served.onTip(notice);
     guard.onTip();

@@ -81,7 +81,7 @@ function combineFlows(manifest: Manifest, nodes: readonly NodeRecord[], lines: H
   };
 }
 
-/** Asks the given nodes for their records, and the first full one among them for the meters' counters. */
+/** Asks every node for its record, and the first full one that answers for the meters' counters. */
 export async function askRecords(
   { manifest, steps }: { manifest: Manifest; steps: number },
   addresses: readonly NodeAddress[],
@@ -96,14 +96,12 @@ export async function askRecords(
     return [];
   };
 
-  const answers = await mapPool(manifest.nodes, PARALLEL_NODES, async (node) => {
-    if (urls.has(node.name)) {
-      const asked = callOf(node.name)('lab_getRecord', { steps });
-      return asked.then((answer) => [parseRecord(manifest, node, answer)], noteFailure(node.name));
-    }
-    problems.push(`${node.name}: no response`);
-    return [];
-  });
+  const answers = await mapPool(manifest.nodes, PARALLEL_NODES, (node) =>
+    callOf(node.name)('lab_getRecord', { steps }).then(
+      (answer) => [parseRecord(manifest, node, answer)],
+      noteFailure(node.name),
+    ),
+  );
   const nodes = answers.flat();
   await addHistory(nodes, callOf).catch(noteFailure("the warm-up's history"));
 

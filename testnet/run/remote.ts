@@ -1,13 +1,16 @@
 /** `testnet report`: finds a running testnet through one of its nodes, and waits until its steps are final. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { expectedMs, presetOf } from '../../node/community/configured.ts';
+import { buildGenesis } from '../../node/community/genesis.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
 import { parseManifest } from '../../node/community/manifest-file.ts';
+import { readingWindow } from '../../node/market/windows.ts';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Summary } from '../../node/reports/chain/summary.ts';
 import type { Check } from '../../node/reports/chain/verdict.ts';
 import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import { mapPool } from '../../node/rpc/concurrency.ts';
+import type { Result } from '../../node/rpc/schema/methods.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { listSome, PARALLEL_NODES } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
@@ -86,31 +89,47 @@ async function findTestnet(
   return { manifest, addresses };
 }
 
+/** Searches back to `closeMs`, the end of the step's readings: a full block leaves the settlement to a later one. */
+async function isSettledBy(
+  call: RpcCall,
+  last: Result<'chain_getBlock'>,
+  { step, closeMs }: { step: number; closeMs: number },
+): Promise<boolean> {
+  let block = last;
+  while (block.marketClockMs >= closeMs) {
+    const { settlements = [], emptyRanges = [] } = block.receipts ?? {};
+    if (settlements.some((line) => line.step >= step) || emptyRanges.some(({ endStep }) => endStep > step))
+      return true;
+    block = await call('chain_getBlock', { height: block.height - 1 });
+  }
+  return false;
+}
+
 /** Returns a poll for a final height that holds the last step and the policy's decisions. It moves on from a silent node. */
 function createFinalityPoll(run: FinishedRun): () => Promise<Polled<number>> {
   const { testnet, steps, addresses } = run;
-  const full = addresses.filter(({ isLight }) => !isLight);
+  const { manifest } = testnet;
+  const hasPolicy = manifest.policyFile !== undefined;
+  // Only the regulator's node knows when the policy's decisions are final.
+  const full = addresses.filter(
+    ({ isLight }, i) => !isLight && (!hasPolicy || manifest.nodes[i]!.roles.includes('regulator')),
+  );
+  const closeMs = readingWindow(buildGenesis(manifest), steps - 1).untilMs;
   let turn = 0;
-  let settledHeight: number | null = null;
 
   const ask = async (call: RpcCall): Promise<Polled<number>> => {
-    const isDecided = testnet.manifest.policyFile === undefined || (await askPolicyComplete(run, callAt));
-    const { step, height, finalHeight } = await call('chain_getInfo', {});
-    if (Date.now() < testnet.manifest.timeMs)
-      return { awaited: `the genesis time, ${new Date(testnet.manifest.timeMs).toISOString()}` };
+    const isDecided = !hasPolicy || (await askPolicyComplete(run, callAt));
+    const { step, height } = await call('chain_getInfo', {});
+    if (Date.now() < manifest.timeMs)
+      return { awaited: `the genesis time, ${new Date(manifest.timeMs).toISOString()}` };
     if (height === 0) return { awaited: 'the first block' };
     if (step < steps)
       return { awaited: step < 0 ? 'step 0' : `the end of step ${step}; the last is ${steps - 1}` };
-    if (!isDecided) return { awaited: "the policy's last decision from the regulator's node" };
 
-    if (settledHeight === null) {
-      const { settled, asOf } = await call('market_getStep', { step: steps - 1 });
-      if (!settled) return { awaited: `the settlement of step ${steps - 1}` };
-      settledHeight = asOf.height;
-    }
-    return finalHeight < settledHeight
-      ? { awaited: `block ${settledHeight} to be final` }
-      : { value: settledHeight };
+    const final = await call('chain_getBlock', { height: 'final' });
+    if (!(await isSettledBy(call, final, { step: steps - 1, closeMs })))
+      return { awaited: `the settlement of step ${steps - 1} to be final` };
+    return isDecided ? { value: final.height } : { awaited: "the policy's last decision to be final" };
   };
 
   return async () => {

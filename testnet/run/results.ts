@@ -118,22 +118,17 @@ async function gatherEvidence(run: FinishedRun, restartLimitMs: number): Promise
     addresses,
     startOptions: { signal },
   } = run;
-  const verdict = await verifyTestnet(addresses, signal, restartLimitMs);
-  const answering = addresses.filter((_, i) => verdict.nodes[i]!.peerId !== null);
-  const full = answering.filter(({ isLight }) => !isLight);
-
+  // Read first: the verification slows a running chain, which would show in its stale blocks and delays.
   const records = await askRecords(
     { manifest, steps },
-    answering,
+    addresses,
     createPatientCalls({ signal, restartLimitMs }),
   );
+  const verdict = await verifyTestnet(addresses, signal, restartLimitMs);
+  const full = addresses.filter(({ isLight }, i) => !isLight && verdict.nodes[i]!.peerId !== null);
+
   const callAt = createPatientCalls({ signal, restartLimitMs }, REPLAY_LIMIT_MS);
-  const recorded = new Set(records.nodes.map(({ node }) => node.name));
-  const powers = await askPowers(
-    run,
-    full.filter(({ name }) => recorded.has(name)),
-    callAt,
-  );
+  const powers = await askPowers(run, full, callAt);
   const data = await collect(run, verdict, callAt);
 
   const call = callAt((data ?? full[0] ?? addresses[0]!).url);
