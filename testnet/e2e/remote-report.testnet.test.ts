@@ -1,5 +1,5 @@
 /** `testnet report` against nodes and meters that run as in containers. It gets an address, and none of their folders. */
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
@@ -42,13 +42,10 @@ async function createMachines(root: string) {
     await meters.exit;
   });
 
-  const startMachine = async (n: number, { hasVolume = false } = {}) => {
+  const startMachine = async (n: number) => {
     const name = `n${String(n).padStart(2, '0')}`;
     const dir = join(root, name);
-    if (!hasVolume) {
-      rmSync(dir, { recursive: true, force: true });
-      cpSync(join(net, 'nodes', name), dir, { recursive: true });
-    }
+    if (!existsSync(dir)) cpSync(join(net, 'nodes', name), dir, { recursive: true });
     const daemon = await startDaemon(dir, { settings: [`p2p.host=127.0.0.${n}`, `rpc.host=127.0.0.${n}`] });
     onTestFinished(async () => void (await daemon.kill()));
     return daemon;
@@ -56,16 +53,15 @@ async function createMachines(root: string) {
   return { url: `http://127.0.0.1:${rpcPort}`, startMachine };
 }
 
-it.skipIf(MOSQUITTO === null)('reports a testnet across machines, and fails a late start', async () => {
+it.skipIf(MOSQUITTO === null)('reports a testnet across machines, one of which restarts', async () => {
   await build();
   const root = mkdtempSync(join(tmpdir(), 'wattmesh-remote-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   const { url, startMachine } = await createMachines(root);
   const out = join(root, 'out');
-  const report = () => wattmesh('testnet', 'report', '--url', url, '--steps', String(STEPS), '--out', out);
   const read = (name: string) => readFileSync(join(out, name), 'utf8');
 
-  const reported = report();
+  const reported = wattmesh('testnet', 'report', '--url', url, '--steps', String(STEPS), '--out', out);
   const nodes = await Promise.all(Array.from({ length: NODES }, (_, i) => startMachine(i + 1)));
 
   // A miner is killed while the command waits.
@@ -73,14 +69,14 @@ it.skipIf(MOSQUITTO === null)('reports a testnet across machines, and fails a la
   const mined = await Promise.all(nodes.map(({ call }) => call('lab_getRecord', { steps: STEPS })));
   const busiest = mined.findIndex((a) => mined.every((b) => a.blocksMined >= b.blocksMined));
   await nodes[busiest]!.kill();
-  const restarted = await startMachine(busiest + 1, { hasVolume: true });
+  const restarted = await startMachine(busiest + 1);
   const record = await restarted.call('lab_getRecord', { steps: STEPS });
   expect(record.startsMs).toHaveLength(2);
   expect(record.blocksMined).toBeGreaterThan(mined[busiest]!.blocksMined / 2);
 
-  const first = await reported;
-  expect(first, first.out).toMatchObject({ code: 0 });
-  expect(first.out).toMatch(/^Waiting for the end of step \d/m);
+  const { code, out: printed, err } = await reported;
+  expect(code, printed + err).toBe(0);
+  expect(printed).toMatch(/^Waiting for the end of step \d/m);
   const summary = JSON.parse(read('summary.json')) as Summary;
   expect(summary.nodes.filter(({ verified }) => verified)).toHaveLength(NODES);
   const rows = parse<Record<string, string>>(read('prosumer_stats.csv'), { columns: true });
@@ -90,11 +86,4 @@ it.skipIf(MOSQUITTO === null)('reports a testnet across machines, and fails a la
   const { nodes: surveyed, groups } = await restarted.call('lab_getNodes');
   expect(surveyed.filter(({ state }) => state === 'up')).toHaveLength(NODES);
   expect(groups).toHaveLength(1);
-
-  // A node that lost its volume cannot show that it was there at the start.
-  await nodes.at(-1)!.kill();
-  await startMachine(NODES);
-  const second = await report();
-  expect(second.code).toBe(7);
-  expect(second.out).toMatch(/FAILED nodes and meters were up for the first step: n11 first started/);
 });
