@@ -104,7 +104,7 @@ export const labRecordMethods = {
     summary: "Testnet only: get the simulated meters' counters of load, PV and battery at the end of steps",
     access: 'read',
     light: false,
-    params: () => z.strictObject({ fromStep: uint32().default(0), steps: steps() }),
+    params: () => z.strictObject({ steps: steps(), fromStep: uint32().default(0) }),
     result: () => z.strictObject({ lines: z.array(homesLine()) }),
     example: () => ({
       params: { steps: 1 },
