@@ -169,7 +169,7 @@ describe.skipIf(IS_WINDOWS)('the service commands (needs sh)', () => {
         argv[argv.indexOf('--out') + 1] = join(dir, name);
         await (await createParser(argv)).parseAsync();
         expect(start).toMatch(
-          /^exec wattmesh (start --data-dir \/data\/node|meters simulate --testnet \/data\/net )/,
+          /^exec wattmesh (start --data-dirs \/data\/node|meters simulate --testnet \/data\/net )/,
         );
       }
       const genesis = (root: string) => readFileSync(join(dir, root, 'genesis.json'), 'utf8');

@@ -83,7 +83,7 @@ function nodeService(testnet: ComposeTestnet, name: string, index: number): Yaml
     environment: { ...ENVIRONMENT, WATTMESH_DATA_DIR: '/data/node' },
     command: shell(
       `${folderWords(testnet)} --process ${index} --out /data/node`,
-      'exec wattmesh start --data-dir /data/node*',
+      'exec wattmesh start --data-dirs /data/node*',
     ),
     depends_on: { broker: { condition: 'service_healthy' } },
     stop_grace_period: '30s',

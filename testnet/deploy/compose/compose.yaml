@@ -50,7 +50,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 0 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 0 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -80,7 +80,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 1 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 1 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -108,7 +108,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 2 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 2 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -136,7 +136,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 3 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 3 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -164,7 +164,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 4 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 4 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -192,7 +192,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 5 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 5 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -220,7 +220,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 6 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 6 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -248,7 +248,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 7 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 7 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -276,7 +276,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 8 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 8 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -304,7 +304,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 9 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 9 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -332,7 +332,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 10 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 10 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy
@@ -360,7 +360,7 @@ services:
     command:
       - sh
       - -c
-      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 11 --out /data/node && exec wattmesh start --data-dir /data/node*
+      - wattmesh testnet folder --genesis-time "$$WATTMESH_GENESIS_TIME" --hosts 'n{nn}' --p2p-port 4001 --rpc-port 8645 --rpc-host 0.0.0.0 --insecure-rpc --broker mqtt://broker:1883 --meters-url http://meters:8646 $${WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL} --process 11 --out /data/node && exec wattmesh start --data-dirs /data/node*
     depends_on:
       broker:
         condition: service_healthy

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Tests the chart on the cluster that kubectl points at. It installs 110 nodes with a policy file, deletes a pod during
-# the run, and requires that the pod returns and that the Job passes every check and writes the report.
+# Tests the chart on the cluster that kubectl points at. It installs 110 nodes with a policy file, deletes two pods during
+# the run, and requires that they return and that the Job passes every check and writes the report.
 #
 # Usage: run-on-cluster.sh OUT [HELM OPTION]...
 #   run-on-cluster.sh ./report --set image.repository=registry.example.org/wattmesh
@@ -16,7 +16,7 @@ out=$1
 shift
 here=$(dirname "$0")
 namespace=wattmesh-test-$(date +%s)
-pod=turin-prosumer-10
+steps=4
 limit_seconds=1800
 
 kube() { kubectl --namespace "$namespace" "$@"; }
@@ -38,26 +38,38 @@ await() {
   done
 }
 
-pod_field() { kube get pod "$pod" --ignore-not-found --output "jsonpath={$1}"; }
-is_ready() { [[ $(pod_field '.status.conditions[?(@.type=="Ready")].status') == True ]]; }
-has_returned() { [[ $(pod_field .metadata.uid) != "$first_uid" ]] && is_ready; }
-is_trading() { kube exec turin-miner-0 -- wattmesh status | grep -E '^step +[0-9]' > /dev/null; }
+pod_field() { kube get pod "$1" --ignore-not-found --output "jsonpath={$2}"; }
+is_ready() { [[ $(pod_field "$1" '.status.conditions[?(@.type=="Ready")].status') == True ]]; }
+has_returned() { [[ $(pod_field "$1" .metadata.uid) != "$2" ]] && is_ready "$1"; }
+has_begun() {
+  local step
+  step=$(kube exec turin-miner-0 -- wattmesh status | awk '$1 == "step" { print $2 }')
+  ((${step:--1} >= $1))
+}
 job_state() { kube get job --output 'jsonpath={.items[0].status.conditions[?(@.status=="True")].type}'; }
 has_job_ended() { [[ $(job_state) =~ Complete|Failed ]]; }
+
+delete_pod() {
+  local uid
+  uid=$(pod_field "$1" .metadata.uid)
+  kube delete pod "$1"
+  await "$1 has returned" has_returned "$1" "$uid"
+  if has_job_ended; then fail "the Job ended before $1 returned"; fi
+}
 
 kubectl create namespace "$namespace"
 kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted
 helm install turin "$here/wattmesh" --namespace "$namespace" \
-  --set community.preset=turin-100,community.steps=4,community.startHour=11 \
+  --set community.preset=turin-100,community.steps=$steps,community.startHour=11 \
   --set-file community.policyFile="$here/../../../docs/examples/policy-local-first.mjs" "$@"
 
-await "$pod is ready" is_ready
-await 'the first step has begun' is_trading
+await 'the first miner is ready' is_ready turin-miner-0
+await 'the first step has begun' has_begun 0
+delete_pod turin-miner-3
 
-first_uid=$(pod_field .metadata.uid)
-kube delete pod "$pod"
-await "$pod has returned" has_returned
-if has_job_ended; then fail "the Job ended before $pod returned"; fi
+# A home that restarts while orders are open forgets its contracts, and may then send an order that the miners drop.
+await 'the last step has begun' has_begun $((steps - 1))
+delete_pod turin-prosumer-10
 
 await 'the Job has ended' has_job_ended
 kube logs --tail=-1 --selector app.kubernetes.io/component=report

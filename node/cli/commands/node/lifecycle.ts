@@ -144,10 +144,13 @@ export function startCommand(y: Argv): Argv {
     'Run a node until interrupted',
     (options) =>
       options
-        .option(DATA_DIR, {
+        .option(DATA_DIR, { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option('data-dirs', {
           type: 'string',
           array: true,
-          describe: `Data directory; several run in one process (default: ${defaultDataDir()})`,
+          requiresArg: true,
+          conflicts: DATA_DIR,
+          describe: 'Data directories of several nodes that run in this process',
         })
         .option('strategy', {
           type: 'string',
@@ -182,15 +185,13 @@ export function startCommand(y: Argv): Argv {
         .example('$0 start --strategy ./patient.mjs', 'Use a custom negotiation strategy'),
     async (args) => {
       const script = nodeScriptPath();
-      const [dataDir = resolve(defaultDataDir()), ...others] = (args.dataDir ?? []).map((dir) =>
-        resolve(dir),
-      );
+      const dataDir = resolve(args.dataDirs?.[0] ?? args.dataDir ?? defaultDataDir());
       printNote(
         `node in ${dataDir}; status: wattmesh status --data-dir ${shellWord(dataDir)}; press Ctrl-C to stop`,
       );
       // The daemon is a separate program that parses process.argv as if it had been invoked directly.
       process.argv = [process.execPath, script, 'start', '--data-dir', dataDir];
-      for (const other of others) process.argv.push('--data-dir', other);
+      for (const other of args.dataDirs?.slice(1) ?? []) process.argv.push('--data-dir', resolve(other));
       if (args.strategy !== undefined) process.argv.push('--strategy', resolve(args.strategy));
       const settings = [...(args.set ?? [])];
       if (args.keepBlocks !== undefined) settings.push(`chain.keepBlocks=${args.keepBlocks}`);

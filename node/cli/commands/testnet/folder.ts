@@ -95,11 +95,12 @@ async function folder(args: FolderArguments, signal: AbortSignal): Promise<void>
   if (!selection) throw usageError('no node specified', 'use --node n03, --node 2, --process 2, or --all');
 
   const made = await writeMachineFolder({ ...options, ...selection });
+  const dir = shellWord(made.dataDir);
   const others = made.dataDirs.length > 1 ? `, with ${made.dataDirs.length - 1} more beside it` : '';
   printResult(args.json, made, () => [
     `${made.node} of ${made.chainName} ${made.isNew ? 'created' : 'already exists'} in ${made.dataDir}${others}.`,
     ...changeLines(made),
-    `Start it: wattmesh start --data-dir ${shellWord(made.dataDir)}${others && ` ${shellWord(made.dataDir)}-n*`}`,
+    `Start it: wattmesh start ${others ? `--data-dirs ${dir} ${dir}-n*` : `--data-dir ${dir}`}`,
   ]);
 }
 

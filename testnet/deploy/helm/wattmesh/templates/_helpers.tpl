@@ -178,7 +178,7 @@ spec:
             - >-
               {{- include "wattmesh.folder" .root | nindent 14 }}
               --process "${HOSTNAME##*-}" --out /data/node
-              && exec wattmesh start --data-dir /data/node*
+              && exec wattmesh start --data-dirs /data/node*
           ports:
             - { name: p2p, containerPort: {{ .root.Values.ports.p2p }} }
             - { name: rpc, containerPort: {{ .root.Values.ports.rpc }} }
