@@ -161,7 +161,10 @@ function measureMining({ nodes, data }: Evidence): StaleFigures {
 function runChecks({ testnet: { manifest }, preset, steps }: FinishedRun, evidence: Evidence): Check[] {
   const { genesis, verdict, nodes, flowsOf, missing, audit } = evidence;
   const data = evidence.data ?? NO_DATA;
-  const hasFeeder = manifest.nodes.some(({ roles }) => roles.includes('network-operator'));
+  // Where the nodes simulate their own homes, no meter reads the feeder.
+  const hasFeeder =
+    manifest.nodes.some(({ roles }) => roles.includes('network-operator')) &&
+    nodes.every(({ deliveries }) => deliveries.length === 0);
 
   return [
     ...verdict.checks,
