@@ -55,7 +55,7 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/launcher': 'community config feeds files market p2p reports rpc services testnet/setup time',
   'testnet/checks': 'community config household market reports rpc simulation testnet/setup',
   'testnet/run':
-    'analytics community config files reports rpc studies testnet/checks testnet/launcher testnet/setup',
+    'analytics community config files market reports rpc studies testnet/checks testnet/launcher testnet/setup',
   'testnet/byzantine': 'consensus crypto market p2p rpc',
   'testnet/chaos':
     'community config files p2p reports rpc services testnet/byzantine testnet/checks testnet/launcher testnet/setup',
