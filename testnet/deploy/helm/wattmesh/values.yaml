@@ -51,16 +51,15 @@ community:
 miners:
   # Null: follows from the community.
   count: null
-  resources:
-    requests: { cpu: 75m, memory: 192Mi }
-    limits: { memory: 512Mi }
+  # What is not set follows from the number of homes.
+  resources: {}
   storage: 2Gi
 
 # The pods of the nodes that do not mine.
 prosumers:
   # Null: follows from the community. A number without community.nodesPerProcess means one node per pod.
   count: null
-  # Empty: follows from the homes in a pod.
+  # What is not set follows from the homes in a pod.
   resources: {}
   storage: 1Gi
 

@@ -120,7 +120,7 @@ spec:
     - { name: data, persistentVolumeClaim: { claimName: data-{{ .Release.Name }}-results-0 } }
 {{- end }}
 
-{{/* One StatefulSet: dict root, role, first (index of its first process), count, values, resources. */}}
+{{/* One StatefulSet: dict root, role, first (index of its first process), count, values, size (default resources). */}}
 {{- define "wattmesh.nodes" -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -198,7 +198,9 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- toYaml .resources | nindent 12 }}
+            {{- $requests := dict "cpu" (printf "%dm" .size.cpu) "memory" (printf "%dMi" .size.memory) }}
+            {{- $sized := dict "requests" $requests "limits" (dict "memory" (printf "%dMi" .size.limit)) }}
+            {{- toYaml (mergeOverwrite $sized (.values.resources | default dict)) | nindent 12 }}
       volumes:
         {{- include "wattmesh.volumes" .root | nindent 8 }}
   volumeClaimTemplates:

@@ -1,10 +1,10 @@
 {{- $counts := include "wattmesh.counts" . | fromJson }}
-{{- $miner := dict "root" . "role" "miner" "first" 0 "count" $counts.miners "values" .Values.miners "resources" .Values.miners.resources }}
-{{- include "wattmesh.nodes" $miner }}
+{{- $homes := mul $counts.needed $counts.perPod }}
+{{- /* Every pod's first start runs the warm-up of all homes, and a miner serves its share of them. */}}
+{{- $size := dict "cpu" (add 65 (div $homes 10)) "memory" (add 192 (div $homes 4)) "limit" (add 512 $homes) }}
+{{- include "wattmesh.nodes" (dict "root" . "role" "miner" "first" 0 "count" $counts.miners "values" .Values.miners "size" $size) }}
 {{- if $counts.pods }}
-{{- $requests := dict "cpu" (printf "%dm" (add 45 (mul 3 $counts.perPod))) "memory" (printf "%dMi" (add 150 (mul 10 $counts.perPod))) }}
-{{- $sized := dict "requests" $requests "limits" (dict "memory" (printf "%dMi" (add 480 (mul 32 $counts.perPod)))) }}
-{{- $resources := mergeOverwrite $sized (.Values.prosumers.resources | default dict) }}
+{{- $size = dict "cpu" (add 45 (mul 3 $counts.perPod)) "memory" (add 150 (mul 10 $counts.perPod)) "limit" (add 480 (mul 32 $counts.perPod) (div $homes 2)) }}
 ---
-{{ include "wattmesh.nodes" (dict "root" . "role" "prosumer" "first" $counts.miners "count" $counts.pods "values" .Values.prosumers "resources" $resources) }}
+{{ include "wattmesh.nodes" (dict "root" . "role" "prosumer" "first" $counts.miners "count" $counts.pods "values" .Values.prosumers "size" $size) }}
 {{- end }}
