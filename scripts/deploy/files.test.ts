@@ -11,6 +11,7 @@ import { IS_WINDOWS } from '../../node/util/testing/platform.ts';
 import { readYaml } from '../../testnet/deploy/compose/testing/yaml.ts';
 import { PANELS } from './dashboard.ts';
 import { composeFiles } from './files.ts';
+import { DESCRIPTION_FLAGS } from './testnet.ts';
 import { yamlText } from './yaml.ts';
 
 const FOLDER = fileURLToPath(new URL('../../testnet/deploy/compose/', import.meta.url));
@@ -86,6 +87,20 @@ describe('the Compose files', () => {
     for (const { environment } of ours) {
       expect(environment!.WATTMESH_GENESIS_TIME).toMatch(/^\$\{WATTMESH_GENESIS_TIME:\?/);
     }
+  });
+
+  it('take the options of a testnet', () => {
+    expect(DESCRIPTION_FLAGS).toEqual(
+      expect.arrayContaining([
+        'prosumers',
+        'policy',
+        'prices',
+        'zone',
+        'warm-up-days',
+        'start-hour',
+        'steps',
+      ]),
+    );
   });
 
   it('follow a description: homes share services, and steps add the report', async () => {
