@@ -135,6 +135,10 @@ export const NodeConfig = z.strictObject({
         .max(64)
         .default(8)
         .meta({ description: 'Target number of peer connections.' }),
+      maxConnections: z.int().min(1).max(10_000).optional().meta({
+        description:
+          'Most peer connections; absent: 64 on a light node, and on a full node 64 plus six times the members per miner, at least 512 on a relay.',
+      }),
       allowedPeers: z
         .array(z.string().regex(/^[1-9A-HJ-NP-Za-km-z]{40,64}$/))
         .optional()

@@ -1,6 +1,7 @@
 /** Peer admission rules, derived from the genesis and the configuration. */
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Membership, NetworkOptions } from '../p2p/interface.ts';
+import { DEFAULT_MAX_CONNECTIONS } from '../p2p/settings.ts';
 import { Genesis } from '../protocol/types.ts';
 import { PROTOCOLS } from '../protocol/wire.ts';
 import { type ApplicantServer, answerApplicant } from '../services/admission/applicant-server.ts';
@@ -23,6 +24,19 @@ type AdmittingNode = Pick<LiveNode, 'assembly' | 'chain' | 'runtime'>;
 
 /** A reachable member may be the only peer of every home behind a router. */
 const RELAY_MAX_CONNECTIONS = 512;
+/** A light node dials three full nodes. Twice as many leave room for an uneven spread, or for miners that are down. */
+const CONNECTIONS_PER_HOME = 6;
+
+function chooseMaxConnections({ assembly: { config }, chain }: AdmittingNode, servesRelay: boolean): number {
+  if (config.p2p.maxConnections !== undefined) return config.p2p.maxConnections;
+
+  const least = servesRelay ? RELAY_MAX_CONNECTIONS : DEFAULT_MAX_CONNECTIONS;
+  if (isLight(config)) return least;
+
+  const { state } = chain.core.chain.execution(chain.core.chain.tip());
+  const homesPerMiner = Math.ceil(state.memberCount() / state.miners().length);
+  return Math.max(least, DEFAULT_MAX_CONNECTIONS + CONNECTIONS_PER_HOME * homesPerMiner);
+}
 
 function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | null): Membership {
   const { core } = node.chain;
@@ -59,7 +73,8 @@ export function accessOf(
   const servesRelay = listen && (relay ?? (isMembersOnly && !isLight(config)));
   return {
     ...(isMembersOnly ? { membership: membershipOf(node, peerId, offer) } : { genesis: offer }),
-    ...(servesRelay ? { servesRelay, maxConnections: RELAY_MAX_CONNECTIONS } : {}),
+    servesRelay,
+    maxConnections: chooseMaxConnections(node, servesRelay),
     usesRelays: !listen || (isMembersOnly && announce.length === 0),
   };
 }

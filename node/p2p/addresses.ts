@@ -18,7 +18,7 @@ export interface DialAddress {
 }
 
 /** Peers name the same addresses again and again. */
-const parsedAddresses = createLru<string, DialAddress>(1024);
+const parsedAddresses = createLru<string, DialAddress>(4096);
 
 /** Parses `/ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT[/p2p/ID]`; `null` for anything else, or an undialable host. */
 export function parseAddress(text: string): DialAddress | null {

@@ -17,6 +17,8 @@ const DIAL_TIMEOUT_MS = 20_000;
 const DISCOVERY_TIMEOUT_MS = 15_000;
 const FAST_DISCOVERY_MS = 1_500;
 const SLOW_DISCOVERY_MS = 60_000;
+/** The address book is saved after this many redial intervals, and when the node stops. */
+const FLUSH_PASSES = 10;
 
 /** Keeps `targetPeers` connected for as long as it runs. */
 export interface Dialer {
@@ -56,6 +58,7 @@ export function createDialer(given: DialerParts): Dialer {
   let nextExploreMs = settings.now() + jitter(settings.exploreMs);
   let timer: NodeJS.Timeout | null = null;
   let timerAtMs = 0;
+  let nextFlushMs = 0;
 
   const run = (task: Promise<void>): void => {
     const tracked = task
@@ -77,7 +80,10 @@ export function createDialer(given: DialerParts): Dialer {
       nextExploreMs = now + jitter(settings.exploreMs);
       if (missing <= 0) run(explore(parts, peers));
     }
-    book.flush();
+    if (now >= nextFlushMs) {
+      nextFlushMs = now + FLUSH_PASSES * settings.redialMs;
+      book.flush();
+    }
   };
   const schedule = (delayMs: number): void => {
     if (timer !== null) clearTimeout(timer);
@@ -137,7 +143,7 @@ function createDiscovery(parts: DialerParts) {
 function choosePauseMs({ settings, links, relays }: DialerParts): number {
   const isIdle =
     settings.membership === null && relays === null && links.upPeers().length >= settings.targetPeers;
-  return isIdle ? 4 * settings.redialMs : settings.redialMs;
+  return isIdle ? 8 * settings.redialMs : settings.redialMs;
 }
 
 function jitter(ms: number): number {
@@ -226,12 +232,19 @@ async function requestAddresses(parts: DialerParts): Promise<number> {
   return learnt;
 }
 
-/** Dials an extra peer. At twice the target, first closes an outbound link that is in no gossip mesh. */
+/** Dials an extra peer. At twice the target, dials a seed, or first closes an outbound link that is in no gossip mesh. */
 async function explore(parts: DialerState, peers: number): Promise<void> {
   const { settings, links } = parts;
-  const entry = candidates(parts)[0];
+  const entries = candidates(parts);
+  const [entry] = entries;
   if (entry === undefined) return;
+
   if (peers >= Math.min(2 * settings.targetPeers, settings.maxConnections)) {
+    // Among hundreds of light nodes, a miner would hardly find the other miners again by chance.
+    const seed = entries.find((candidate) => candidate.seed);
+    if (seed !== undefined && peers < settings.maxConnections) await dial(parts, seed);
+    if (seed === entry) return;
+
     const idle = links
       .infos()
       .filter((peer) => peer.direction === 'outbound' && peer.meshTopics.length === 0);

@@ -2,6 +2,8 @@ import type { ConnectionGater } from '@libp2p/interface';
 import type { LinkDirection, LinkPolicy, LinkShape, Log } from './interface.ts';
 import type { Penalties } from './penalties.ts';
 
+const WARN_EVERY_MS = 600_000;
+
 /** Allows or denies links. Checks in order: link policy, admission, bans, connection limit. */
 export interface Gate {
   /** Not admitted, banned, or denied by the link policy. */
@@ -30,6 +32,18 @@ export function createGate(options: {
     log('debug', 'link refused', { peerId, direction });
     return true;
   };
+
+  let warnedMs = Number.NEGATIVE_INFINITY;
+  const isFull = (): boolean => {
+    if (connections() < maxConnections) return false;
+
+    if (performance.now() - warnedMs >= WARN_EVERY_MS) {
+      warnedMs = performance.now();
+      log('warn', 'refusing peers at the connection limit: raise p2p.maxConnections', { maxConnections });
+    }
+    return true;
+  };
+
   return {
     denies,
     shape: (peerId) => policy.shape?.(peerId) ?? null,
@@ -38,7 +52,7 @@ export function createGate(options: {
     },
     gater: {
       denyDialPeer: (peer) => refuses(peer.toString(), 'outbound'),
-      denyInboundConnection: () => connections() >= maxConnections,
+      denyInboundConnection: isFull,
       denyInboundEncryptedConnection: (peer) => refuses(peer.toString(), 'inbound'),
       denyOutboundEncryptedConnection: (peer) => refuses(peer.toString(), 'outbound'),
     },

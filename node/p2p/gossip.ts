@@ -39,6 +39,7 @@ export function gossipService(options: {
   topics: readonly string[];
   maxMessageBytes: number;
   heartbeatMs: number;
+  maxConnections: number;
   penalties: Penalties;
   /** Homes behind routers have few peers, so none may be pruned from the mesh or scored by its relay's address. */
   hasRelays?: boolean;
@@ -84,7 +85,8 @@ export function gossipService(options: {
       appSpecificScore: (peerId) => -penalties.points(peerId),
       appSpecificWeight: 1,
       IPColocationFactorWhitelist: LOOPBACK_IPS,
-      IPColocationFactorThreshold: 32,
+      // Many homes share the address of a pod.
+      IPColocationFactorThreshold: Math.ceil(options.maxConnections / 2),
       ...(hasRelays ? { IPColocationFactorWeight: 0 } : {}),
       behaviourPenaltyWeight: -1,
       behaviourPenaltyThreshold: 6,

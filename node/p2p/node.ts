@@ -145,6 +145,7 @@ export async function createNode(
         topics: [...settings.topics, ...settings.publishTopics],
         maxMessageBytes: settings.maxMessageBytes,
         heartbeatMs: settings.heartbeatMs,
+        maxConnections: settings.maxConnections,
         penalties,
         hasRelays: relay !== null,
       }),

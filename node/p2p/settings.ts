@@ -14,6 +14,8 @@ export const CHANNEL_PROTOCOL = 'channel';
 /** Open requests per protocol and connection. */
 export const MAX_OPEN_REQUESTS = { inbound: 16, outbound: 64 } as const;
 
+export const DEFAULT_MAX_CONNECTIONS = 64;
+
 /** Errors: `P2P_BAD_OPTIONS`. */
 export function settingsOf(options: NetworkOptions): Settings {
   const settings: Settings = {
@@ -25,7 +27,7 @@ export function settingsOf(options: NetworkOptions): Settings {
     usesChannels: true,
     askedProtocols: [],
     targetPeers: 8,
-    maxConnections: 64,
+    maxConnections: DEFAULT_MAX_CONNECTIONS,
     agent: 'wattmesh',
     banMs: 600_000,
     admits: () => true,
@@ -54,7 +56,7 @@ export function settingsOf(options: NetworkOptions): Settings {
   if (settings.targetPeers < 1 || settings.targetPeers > settings.maxConnections) {
     throw badOptions(
       `targetPeers ${settings.targetPeers} is not in 1..maxConnections (${settings.maxConnections})`,
-      'Set targetPeers to at least 1 and at most maxConnections.',
+      'Set p2p.targetPeers to at least 1 and at most p2p.maxConnections.',
     );
   }
   return settings;

@@ -29,16 +29,21 @@ export async function peerAddress(manifest: Manifest, node: ManifestNode): Promi
   return `/ip4/127.0.0.1/tcp/${node.p2pPort}/p2p/${peerId}`;
 }
 
+const isMiner = ({ roles }: ManifestNode): boolean => roles.includes('miner');
+const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
+
 /** The nodes that a node dials first, never itself. */
 export function seedsOf({ nodes }: Manifest, node: ManifestNode): ManifestNode[] {
-  // Spread light nodes over the miners: the first few could not hold connections to all of them.
-  const known = node.roles.includes('light')
-    ? turned(
-        nodes.filter(({ roles }) => roles.includes('miner')),
-        nodes.findIndex(({ name }) => name === node.name),
-      )
-    : nodes;
-  return known.filter(({ name }) => name !== node.name).slice(0, SEED_NODES);
+  const others = nodes.filter(({ name }) => name !== node.name);
+  const miners = others.filter(isMiner);
+  if (!nodes.some(isLight)) return others.slice(0, SEED_NODES);
+
+  // Light nodes soon fill a miner's peer target, so it must know the other miners from the start.
+  if (!isLight(node)) return miners;
+
+  // Each miner is a seed of equally many light nodes.
+  const index = nodes.findIndex(({ name }) => name === node.name);
+  return turned(miners, index).slice(0, SEED_NODES);
 }
 
 /** The seed addresses of a node in a local testnet. */
