@@ -4,6 +4,7 @@ import { isProven } from '../core/light/proven-state.ts';
 import type { Network, NetworkHandlers } from '../p2p/interface.ts';
 import { addressOptions } from '../p2p/listen-address.ts';
 import { createNetwork } from '../p2p/network.ts';
+import type { GenesisDocument } from '../protocol/genesis-file.ts';
 import { intentTopic } from '../protocol/negotiation-wire.ts';
 import { MAX_ZONES } from '../protocol/types.ts';
 import { MAX_ANSWER_BYTES, TOPICS, type Topic } from '../protocol/wire.ts';
@@ -16,9 +17,13 @@ import { VERSION } from '../util/version.ts';
 import { accessOf, admissionOf } from './admission.ts';
 import { type LiveNode, wallMs } from './assembly.ts';
 
+/** The light nodes of a process share their genesis document. */
+const offers = new WeakMap<GenesisDocument, Uint8Array | null>();
+
 /** The encoded genesis served to joining nodes. Null if too large; joining then needs a copy of the file. */
 function offerOf({ assembly, chain }: LiveNode): Uint8Array | null {
-  const offer = encodeOffer(chain.document);
+  const offer = offers.get(chain.document) ?? encodeOffer(chain.document);
+  offers.set(chain.document, offer);
   if (offer === null) assembly.log.warn('the genesis is too large to serve to peers');
   return offer;
 }

@@ -5,6 +5,7 @@ import { readOwnHome } from '../community/own-home.ts';
 import { isTestnetNode } from '../community/testnet-file.ts';
 import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
 import { readNodeConfig } from '../config/layers.ts';
+import { identityCachedVerifier } from '../crypto/cached-verifier.ts';
 import { loadVerifier, signerFromSeed } from '../crypto/ed25519.ts';
 import { installHasher } from '../crypto/hasher.ts';
 import { createLogger } from '../log/logger.ts';
@@ -104,10 +105,21 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
 
 const signerFromHex = (hex: string | null) => (hex === null ? null : signerFromSeed(fromHex(hex)!));
 
+let sharedVerifier: ReturnType<typeof loadVerifier> | undefined;
+
+/** The light nodes of a process share decoded headers and intents, so each signature is checked once for all. */
+function shareVerifier(): ReturnType<typeof loadVerifier> {
+  if (sharedVerifier === undefined) {
+    const { name, verifier } = loadVerifier();
+    sharedVerifier = { name, verifier: identityCachedVerifier(verifier) };
+  }
+  return sharedVerifier;
+}
+
 async function openChainAndAccount(assembly: Assembly) {
   const { folder, config, keys, log, stack } = assembly;
   const hasher = await installHasher();
-  const { name: verifierName, verifier } = loadVerifier();
+  const { name: verifierName, verifier } = isLight(config) ? shareVerifier() : loadVerifier();
   const randomSeed = BigInt(`0x${randomBytes(8).toString('hex')}`);
   const open = isLight(config) ? openLightChain : openChain;
   const given = {

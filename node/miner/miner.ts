@@ -43,7 +43,7 @@ export interface MinerOptions {
   readonly randomBytes: (length: number) => Uint8Array;
   /** Wall clock in ms, for block timestamps only. */
   readonly now: () => number;
-  /** How often the block's timestamp is refreshed; default 250. */
+  /** How often the block's timestamp is refreshed; default: a quarter of the spacing, from 250 to 1,000 ms. */
   readonly refreshMs?: number;
   /** Forces one hasher; default: the fastest that loads. */
   readonly hasher?: HasherName;
@@ -81,7 +81,7 @@ export interface Miner {
   stats(): MinerStats;
 }
 
-const DEFAULT_REFRESH_MS = 250;
+const REFRESH_MS = { least: 250, most: 1000 };
 const RATE_WINDOW_MS = 10_000;
 
 interface ActiveJob {
@@ -153,12 +153,17 @@ export function createMiner(options: MinerOptions): Miner {
   };
 }
 
+/** Each refresh wakes both threads. */
+function chooseRefreshMs({ refreshMs, spacingMs = 0 }: MinerOptions): number {
+  return refreshMs ?? Math.min(REFRESH_MS.most, Math.max(REFRESH_MS.least, spacingMs / 4));
+}
+
 async function start(state: MinerState): Promise<void> {
   if (state.stopRefreshing === null) {
     state.meter.reset();
     state.meter.record(chainClock.monoMs(), hashesTotal(state));
 
-    const stopTicks = repeatEvery(state.options.refreshMs ?? DEFAULT_REFRESH_MS, () => refresh(state));
+    const stopTicks = repeatEvery(chooseRefreshMs(state.options), () => refresh(state));
     const stopPaces = chainClock.onPace((pace) => state.supervisor.post({ type: 'pace', pace }));
     state.stopRefreshing = () => {
       stopTicks();

@@ -2,6 +2,7 @@
 import type { ValueOf } from '@chainsafe/ssz';
 import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
 import { Receipts } from './receipts.ts';
+import { SharedContainerType } from './shared-container.ts';
 import { Uint8, Uint32 } from './ssz-basic.ts';
 import { Bytes32, SignedHeader, Transaction } from './types.ts';
 import { MAX_BATCH, MAX_LOCATOR } from './wire.ts';
@@ -16,6 +17,8 @@ export const MAX_RECHECKED = 8;
 /** Maximum number of a light node's own transactions per block. */
 const MAX_OWN = 256;
 const MAX_PARTS = 128;
+/** The light nodes of one process share the headers and receipts of this many blocks. */
+const SHARED_BLOCKS = 256;
 
 const Bytes = new ByteListType(1_048_576);
 const Hashes = new ListCompositeType(Bytes32, 4096);
@@ -41,7 +44,7 @@ export const FollowRequest = new ContainerType(
 const { trades, clearings, settlements, feederChecks, actions, emptyRanges } = Receipts.fields;
 
 /** A block's receipts, with the predictions replaced by their roots. */
-export const ReceiptFacts = new ContainerType(
+export const ReceiptFacts = new SharedContainerType(
   {
     trades,
     clearings,
@@ -52,7 +55,7 @@ export const ReceiptFacts = new ContainerType(
     emptyRanges,
     predictionInputsRoot: Bytes32,
   },
-  { typeName: 'ReceiptFacts' },
+  { typeName: 'ReceiptFacts', kept: SHARED_BLOCKS },
 );
 
 /** A transaction with its index in the block and its Merkle branch to the transactions root. */
@@ -83,11 +86,16 @@ export const StateFacts = new ContainerType(
   { typeName: 'StateFacts' },
 );
 
+const SharedHeader = new SharedContainerType(SignedHeader.fields, {
+  typeName: 'SignedHeader',
+  kept: SHARED_BLOCKS,
+});
+
 export const FollowAnswer = new ContainerType(
   {
     /** The tip of the peer, whether its header is in this answer or not. */
     tip: Bytes32,
-    headers: new ListCompositeType(SignedHeader, MAX_FOLLOWED),
+    headers: new ListCompositeType(SharedHeader, MAX_FOLLOWED),
     /** One entry per header. */
     facts: new ListCompositeType(BlockFacts, MAX_FOLLOWED),
     /** State after the tip: one entry if the headers reach the tip, otherwise none. */

@@ -1,6 +1,8 @@
 /** Wire types for negotiation before a step: gossiped intents and frames of direct dialogues. */
+
 import type { ValueOf } from '@chainsafe/ssz';
 import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
+import { SharedContainerType } from './shared-container.ts';
 import { cachedMessage, type Signer, signingMessage, type Verifier, verifySignature } from './signing.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53 } from './ssz-basic.ts';
 import { Signature } from './types.ts';
@@ -23,9 +25,9 @@ export const IntentBody = new ContainerType(
   },
   { typeName: 'IntentBody' },
 );
-export const SignedIntent = new ContainerType(
+export const SignedIntent = new SharedContainerType(
   { body: IntentBody, signature: Signature },
-  { typeName: 'SignedIntent' },
+  { typeName: 'SignedIntent', kept: 1024 },
 );
 
 /** One message of a dialogue. Fields that its type does not use are zero. */

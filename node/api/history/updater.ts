@@ -1,5 +1,6 @@
 /** Keeps the running totals near the tip in the background, so that queries have few blocks left to sum. */
 import type { NodeAccess } from '../../services/node-access.ts';
+import { pacedSteps } from '../../time/launcher-link.ts';
 import { queriesOf } from '../queries.ts';
 import { TOTALS_INTERVAL } from './running-totals.ts';
 import { viewOf } from './view.ts';
@@ -14,6 +15,8 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
   const dueHeight = () => chain.tip().height - (chain.tip().height % TOTALS_INTERVAL);
   // Catching up with peers has priority.
   const isSyncing = () => chain.bestHeader().height > chain.tip().height + TOTALS_INTERVAL;
+  // A paced run is short, and few of its many light nodes are ever asked. A query sums what is missing.
+  const isOnDemand = access.store.isLight === true && pacedSteps() !== undefined;
   let attempted = 0;
   let isRunning = false;
   let isStopped = false;
@@ -29,7 +32,7 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
 
   return {
     async update(): Promise<void> {
-      if (isRunning) return;
+      if (isRunning || isOnDemand) return;
       isRunning = true;
       while (!isStopped && !isSyncing() && dueHeight() > attempted) {
         attempted = dueHeight();

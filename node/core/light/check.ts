@@ -4,6 +4,7 @@ import { type Violation, violation } from '../../market/violation.ts';
 import { transactionId } from '../../protocol/codec.ts';
 import { type BlockFacts, type ProvenTransaction, ReceiptFacts } from '../../protocol/follow-wire.ts';
 import { verifyBranch } from '../../protocol/proof.ts';
+import type { Receipts } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { HeaderBody, SignedHeader } from '../../protocol/types.ts';
 import { equalBytes } from '../../util/bytes.ts';
@@ -38,10 +39,31 @@ export function checkFacts({ header }: SignedHeader, facts: BlockFacts, account:
 /** The execution of a block run by other nodes: roots are taken from the header, the rest is proven against them. */
 export function executionOf({ header }: SignedHeader, facts: BlockFacts, state: StateStore): Execution {
   const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = header.body;
-  const { predictionsRoot: _, predictionInputsRoot: __, ...receipts } = facts.receipts;
   return {
     state,
-    receipts: { ...receipts, predictions: [], predictionInputs: [] },
-    ...{ transactionsRoot, receiptsRoot, stateRoot, minersRoot },
+    receipts: expandReceipts(facts.receipts),
+    transactionsRoot,
+    receiptsRoot,
+    stateRoot,
+    minersRoot,
   };
+}
+
+const expanded = new WeakMap<ReceiptFacts, Receipts>();
+
+/** A block's receipts without the predictions, which light nodes do not get. Shared facts give shared receipts. */
+export function expandReceipts(facts: ReceiptFacts): Receipts {
+  const { trades, clearings, settlements, feederChecks, actions, emptyRanges } = facts;
+  const receipts = expanded.get(facts) ?? {
+    trades,
+    clearings,
+    settlements,
+    predictions: [],
+    feederChecks,
+    actions,
+    emptyRanges,
+    predictionInputs: [],
+  };
+  expanded.set(facts, receipts);
+  return receipts;
 }

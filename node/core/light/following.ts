@@ -144,7 +144,11 @@ function importBlock(
   chain.addExecution(node, execution);
   const block = { signedHeader: signed, transactions: facts.own.map(({ transaction }) => transaction) };
   machine.blocks.set(node.idHex, {
-    ...{ node, facts, block, execution, hasState: false },
+    node,
+    facts,
+    block,
+    execution,
+    hasState: false,
     reportedBy: { peer, account },
   });
   return true;

@@ -272,10 +272,14 @@ function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
       // A copy: index entries are cached by block, and a second peer may add transactions to it.
       blocks: blocks.map(({ node, block, execution }) => ({
         node,
-        block: { ...block },
+        block: { signedHeader: block.signedHeader, transactions: block.transactions },
         receipts: execution.receipts,
       })),
-      ...{ snapshots: [], dropSnapshots: [], commit, authored: null, forgetAuthored: [] },
+      snapshots: [],
+      dropSnapshots: [],
+      commit,
+      authored: null,
+      forgetAuthored: [],
     },
   });
 }

@@ -64,7 +64,9 @@ export function provenState(
     return found;
   };
   return partial({
-    ...{ genesisRoot, tree: () => parts.tree, root: () => parts.tree.root },
+    genesisRoot,
+    tree: () => parts.tree,
+    root: () => parts.tree.root,
     market: () => parts.get('market')!,
     memberCount: () => parts.members.members.length,
     member: (index) => parts.members.members[index]!,

@@ -49,11 +49,10 @@ export interface OpenChain {
   unreadTo: number;
 }
 
-/** Throws GENESIS_FILE, GENESIS_MISSING or the code of the genesis rule that is broken. */
-export function readGenesis(path: string, options: { development: boolean }): GenesisDocument {
-  let text: string;
+/** Throws GENESIS_FILE, GENESIS_MISSING. */
+export function readGenesisText(path: string): string {
   try {
-    text = readTextFile(path, MAX_BYTES.document);
+    return readTextFile(path, MAX_BYTES.document);
   } catch (cause) {
     rethrowTooLarge(cause, 'GENESIS_FILE');
     throw new WattmeshError({
@@ -63,7 +62,11 @@ export function readGenesis(path: string, options: { development: boolean }): Ge
       cause,
     });
   }
-  const document = genesisFromJson(text);
+}
+
+/** Throws GENESIS_FILE, GENESIS_MISSING or the code of the genesis rule that is broken. */
+export function readGenesis(path: string, options: { development: boolean }): GenesisDocument {
+  const document = genesisFromJson(readGenesisText(path));
   requireGenesis(document.genesis, options);
   return document;
 }

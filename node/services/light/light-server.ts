@@ -24,6 +24,8 @@ const MAX_CACHED_BLOCKS = 128;
 /** Delays in chain time that let a block reach the other full nodes first, then stagger the responses to light nodes. */
 const FIRST_MS = 50;
 const NEXT_MS = 10;
+/** Responses at a time. Waking up costs a process more than a response does. */
+const RELEASED_TOGETHER = 16;
 
 export interface LightServer {
   /** Returns null if the request is malformed or too many are pending. */
@@ -62,10 +64,9 @@ export function createLightServer(parts: LightServerParts): LightServer {
   const releaseNext = (): void => {
     round = null;
     // A light node that has just got this tip from another peer keeps waiting.
-    const next = [...waiting].find(({ asked }) => isNewTip(chain.tip(), asked));
-    if (next === undefined) return;
-    end(next);
-    round = setTimeout(releaseNext, toRealDelayMs(NEXT_MS));
+    const due = [...waiting].filter(({ asked }) => isNewTip(chain.tip(), asked));
+    for (const entry of due.slice(0, RELEASED_TOGETHER)) end(entry);
+    if (due.length > RELEASED_TOGETHER) round = setTimeout(releaseNext, toRealDelayMs(NEXT_MS));
   };
   const waitForTip = (from: string, asked: FollowRequest): Promise<void> =>
     new Promise((release) => {

@@ -88,7 +88,8 @@ async function follow(light: LightCore, peers: Record<string, Lie | null>, round
 }
 
 function changed(bytes: Uint8Array, lie: Lie): Uint8Array {
-  const answer = decode(FollowAnswer, bytes)!;
+  // Decoded headers and receipts are shared, and must not be changed.
+  const answer = structuredClone(decode(FollowAnswer, bytes)!);
   lie(answer);
   return encode(FollowAnswer, answer);
 }

@@ -1,7 +1,9 @@
 /** Opens a data folder and creates a light node's core from its stored headers. */
 
+import { getNode } from '@chainsafe/persistent-merkle-tree';
 import { genesisRoot } from '../../consensus/genesis.ts';
 import { createLightCore, type LightCore } from '../../core/light/node.ts';
+import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import { State } from '../../protocol/state.ts';
 import type { Store } from '../../storage/interface.ts';
 import { tipKey } from '../../storage/layout.ts';
@@ -13,10 +15,12 @@ import { withWindow } from '../chain/archive/window.ts';
 import { readAbandoned } from '../chain/deep-fork/records.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
-import { type OpenChain, readGenesis } from '../chain/open-chain.ts';
-import { genesisAnchorOf } from '../chain/restore.ts';
+import { type OpenChain, readGenesis, readGenesisText } from '../chain/open-chain.ts';
+import { type GenesisAnchor, genesisAnchorOf } from '../chain/restore.ts';
 import { refetchFacts } from './refetch.ts';
 import { createLightStore, loadHeaders } from './store.ts';
+
+const MEMBERS = State.getPathInfo(['members']).gindex;
 
 export interface OpenLightChain extends OpenChain {
   core: LightCore;
@@ -39,7 +43,7 @@ export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<
       rules,
       genesis: beginning.block,
       genesisState: beginning.state,
-      members: { members: genesis.members, root: State.fields.members.hashTreeRoot(genesis.members) },
+      members: { members: genesis.members, root: getNode(beginning.state.tree(), MEMBERS).root },
       archive,
       baseHeight,
       headers,
@@ -61,16 +65,37 @@ export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<
   });
 }
 
+interface Origin {
+  readonly text: string;
+  readonly development: boolean;
+  readonly document: GenesisDocument;
+  readonly root: Uint8Array;
+  readonly beginning: GenesisAnchor;
+}
+
+let lastOrigin: Origin | undefined;
+
+/** Light nodes execute no blocks, so those of one process can share the genesis and its state. */
+function loadOrigin(path: string, development: boolean): Origin {
+  const text = readGenesisText(path);
+  if (lastOrigin?.text === text && lastOrigin.development === development) return lastOrigin;
+
+  const document = readGenesis(path, { development });
+  const root = genesisRoot(document.genesis);
+  lastOrigin = { text, development, document, root, beginning: genesisAnchorOf(document) };
+  return lastOrigin;
+}
+
 /** Throws as `openChain`. */
 export async function openLightChain(given: OpenChainOptions): Promise<OpenLightChain> {
   const { config, folder, account, verifier, randomSeed, log } = given;
-  const document = readGenesis(folder.genesis, { development: config.dev });
+  const { document, root, beginning } = loadOrigin(folder.genesis, config.dev);
   const { genesis } = document;
   const raw = await openLevelStore(folder.headers, { log });
   try {
     const chain = await readLightChain(raw, {
-      rules: { genesis, genesisRoot: genesisRoot(genesis), verifier },
-      beginning: genesisAnchorOf(document),
+      rules: { genesis, genesisRoot: root, verifier },
+      beginning,
       accountKey: account?.publicKey ?? null,
       randomSeed,
       limits: { reorgDepth: config.chain.reorgDepth },

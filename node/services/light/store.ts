@@ -1,7 +1,7 @@
 /** A light node's store: headers, each block's proven facts and the commit record, written in synced batches. */
 
 import type { PersistBatch } from '../../core/events.ts';
-import { emptyReceipts } from '../../market/context.ts';
+import { expandReceipts } from '../../core/light/check.ts';
 import { blockId, decode, encode, encodeOnce } from '../../protocol/codec.ts';
 import { BlockFacts } from '../../protocol/follow-wire.ts';
 import type { SignedHeader as SignedHeaderType } from '../../protocol/types.ts';
@@ -54,9 +54,7 @@ export function createLightStore(
     },
     async receipts(id) {
       const facts = await factsOf(id);
-      if (facts === null) return null;
-      const { predictionsRoot: _, predictionInputsRoot: __, ...receipts } = facts.receipts;
-      return { ...emptyReceipts(), ...receipts };
+      return facts === null ? null : expandReceipts(facts.receipts);
     },
   };
 }

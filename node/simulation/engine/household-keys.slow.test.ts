@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { identityCachedVerifier } from '../../crypto/cached-verifier.ts';
 import { loadVerifier, signerFromSeed } from '../../crypto/ed25519.ts';
-import { identityCachedVerifier } from './household-keys.ts';
 import { memoisedVerifier } from './keys.ts';
 
 const bytes = (...values: number[]) => new Uint8Array(values);

@@ -4,6 +4,7 @@
  */
 
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
+import { identityCachedVerifier } from '../../crypto/cached-verifier.ts';
 import { loadVerifier } from '../../crypto/ed25519.ts';
 import { installHasher } from '../../crypto/hasher.ts';
 import { listParties } from '../../market/parties.ts';
@@ -17,7 +18,6 @@ import type { MemberServices } from '../../services/member/member-services.ts';
 import type { HomeDelivery } from '../../services/metering/household-file.ts';
 import type { Rng } from '../../util/rng.ts';
 import { createAccess, createCall } from './household-access.ts';
-import { identityCachedVerifier } from './household-keys.ts';
 import { memoisedVerifier } from './keys.ts';
 import type { HouseholdNode } from './members.ts';
 import { createSimMembers } from './members.ts';

@@ -12,6 +12,7 @@ import { indexedHeightOf, indexKey, metaKey } from '../../../storage/layout.ts';
 import { isDamage } from '../../../storage/store-errors.ts';
 import { compareBytes } from '../../../util/bytes.ts';
 import { assert, WattmeshError } from '../../../util/errors.ts';
+import { createLru } from '../../../util/lru.ts';
 import { termsOfBlock, termsOfReceipts } from './terms.ts';
 
 /** Holds the height, in decimal, up to which every stored block is indexed. */
@@ -36,8 +37,17 @@ export interface BlockIndex {
 }
 
 export function indexEntries(height: number, { block, receipts }: Content): StoreOp[] {
-  const terms = [...(block ? termsOfBlock(block) : []), ...(receipts ? termsOfReceipts(receipts) : [])];
+  const terms = [...(block ? termsOfBlock(block) : []), ...(receipts ? listTermsOnce(receipts) : [])];
   return terms.map((term) => ({ type: 'put', key: indexKey(term, height), value: EMPTY }));
+}
+
+/** The light nodes of a process index the same receipts, and each trade's term needs its hash. */
+const receiptTerms = createLru<Receipts, Uint8Array[]>(8);
+
+function listTermsOnce(receipts: Receipts): Uint8Array[] {
+  const terms = receiptTerms.get(receipts) ?? termsOfReceipts(receipts);
+  receiptTerms.set(receipts, terms);
+  return terms;
 }
 
 /** Cached by block: simulated nodes index the same blocks. */

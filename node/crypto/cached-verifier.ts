@@ -1,6 +1,6 @@
 /** Caches signature verification results by the identity of the signature array. */
-import type { Verifier } from '../../protocol/signing.ts';
-import { equalBytes } from '../../util/bytes.ts';
+import type { Verifier } from '../protocol/signing.ts';
+import { equalBytes } from '../util/bytes.ts';
 
 interface Known {
   publicKey: Uint8Array;
