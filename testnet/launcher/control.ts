@@ -36,6 +36,8 @@ import { stopNodes } from './stop-nodes.ts';
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
 const END_LIMIT_MS = 15_000;
+/** This many nodes stop within one grace period. */
+const NODES_PER_GRACE = 50;
 
 export function notRunning(name: string): WattmeshError {
   return new WattmeshError({
@@ -143,8 +145,10 @@ export interface DownResult extends StopResult {
 }
 
 /** Stops the supervisor, the meters and the nodes, in this order, and reports anything that is left. */
-export async function stopTestnet(testnet: Testnet, graceMs: number): Promise<DownResult> {
+export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promise<DownResult> {
   const { dir, manifest } = testnet;
+  // The nodes share the CPU while they close their connections and stores.
+  const graceMs = nodeGraceMs * Math.max(1, manifest.nodes.length / NODES_PER_GRACE);
   // When a node is down, the meters wait about one grace period for it before they exit.
   const metersGraceMs = 2 * graceMs;
   const supervisor = livingSupervisor(dir);

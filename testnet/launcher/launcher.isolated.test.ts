@@ -216,7 +216,7 @@ describe('the launcher', () => {
     }
     await expect(open({ preset: undefined, config: '{}' })).rejects.toMatchObject({
       code: 'TESTNET_EXISTS',
-      message: expect.stringContaining('a different configuration'),
+      message: expect.stringContaining('another --config'),
     });
   });
 

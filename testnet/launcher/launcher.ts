@@ -24,6 +24,8 @@ const CRASH_LINES = 20;
 const EXIT_NEWS_MS = 5000;
 /** Peers that every node must have before a testnet counts as up. */
 const READY_PEERS = 3;
+/** This many nodes get ready within `readyLimitMs`. */
+const NODES_PER_LIMIT = 200;
 
 export interface StartOptions {
   /** The daemon's bundle. */
@@ -226,7 +228,8 @@ async function waitForNodes(
   { height, what }: { height: number; what: string },
 ): Promise<void> {
   const peersWanted = Math.min(READY_PEERS, nodes.length - 1);
-  const endMs = performance.now() + options.readyLimitMs;
+  const limitMs = options.readyLimitMs * Math.max(1, nodes.length / NODES_PER_LIMIT);
+  const endMs = performance.now() + limitMs;
   let left = nodes;
   for (;;) {
     options.signal.throwIfAborted();
@@ -239,7 +242,7 @@ async function waitForNodes(
     if (performance.now() > endMs) {
       throw new WattmeshError({
         code: 'TESTNET_NOT_READY',
-        message: `not ready within ${Math.round(options.readyLimitMs / 1000)} s: ${laggards.join(', ')}`,
+        message: `not ready within ${Math.round(limitMs / 1000)} s: ${laggards.join(', ')}`,
         remedy: 'read their logs: wattmesh testnet logs --level warn',
         details: { laggards },
       });

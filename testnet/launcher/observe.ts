@@ -4,11 +4,14 @@ import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import type { Outcome } from '../../node/rpc/client-errors.ts';
 import { callOf, clientOf, type RpcCall } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
+import { WattmeshError } from '../../node/util/errors.ts';
 
 export interface NodeView {
   name: string;
   /** The peers that it is connected to. */
   peers?: { peerId: string }[];
+  /** The node accepts connections, but did not answer in time. */
+  isSlow?: boolean;
   /** Null: the node does not answer. */
   up: {
     height: number;
@@ -80,8 +83,9 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
       reorgs: info.reorgs,
     };
     return { name: address.name, peers, up, info };
-  } catch {
-    return { name: address.name, up: null, info: null };
+  } catch (error) {
+    const isSlow = error instanceof WattmeshError && error.code === 'RPC_TIMEOUT';
+    return { name: address.name, up: null, info: null, ...(isSlow && { isSlow }) };
   }
 }
 

@@ -1,5 +1,5 @@
 /** Stored state of a testnet's processes. */
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { processFolder } from '../../node/community/folder.ts';
@@ -90,20 +90,20 @@ export function findTestnet(dir: string | undefined): Testnet {
   return locateTestnet(Manifest, dir);
 }
 
-/** The path of a start request for the supervisor. */
-const requestPath = (dir: string, name: string): string => join(processFolder(dir, name), 'start-request');
+/** The folder of start requests for the supervisor: an empty file for each name. */
+const requestsFolder = (dir: string): string => join(dir, 'start-requests');
 
 /** Asks the supervisor to start a node. */
 export function requestStart(dir: string, name: string): void {
-  writeFileAtomic(requestPath(dir, name), '');
+  mkdirSync(requestsFolder(dir), { recursive: true });
+  writeFileSync(join(requestsFolder(dir), name), '');
 }
 
-/** Whether a start was requested; consumes the request. */
-export function takeStartRequest(dir: string, name: string): boolean {
-  try {
-    rmSync(requestPath(dir, name));
-    return true;
-  } catch {
-    return false;
-  }
+/** The names whose start was requested; consumes the requests. */
+export function takeStartRequests(dir: string): string[] {
+  const folder = requestsFolder(dir);
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+
+  for (const name of names) rmSync(join(folder, name));
+  return names;
 }

@@ -18,6 +18,7 @@ import {
 } from '../setup/description.ts';
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
+import { chooseNodesPerProcess, measureSize, requireRoom } from '../setup/resources.ts';
 import { backdate, scheduled, startFirstTime } from './first-start.ts';
 import { type StartedNode, type StartOptions, startNodes, waitUntilReady } from './launcher.ts';
 import { rememberTestnet, stateHome } from './locate.ts';
@@ -28,6 +29,7 @@ import { livingSupervisor, runningNodes, type Testnet, writeState } from './stat
 
 /** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;
+const FEW_LIGHT_NODES = 10;
 
 export interface UpOptions extends TestnetDescription {
   /** Undefined: a new folder under the state directory. */
@@ -74,8 +76,17 @@ function movePorts(manifest: Manifest, base: number): Manifest {
   return { ...manifest, nodes };
 }
 
+/** Sizes the processes of light nodes for this machine, unless the user chose. A few nodes keep a process each. */
+function packLightNodes(manifest: Manifest, { nodesPerProcess }: UpOptions): Manifest {
+  const { light } = measureSize(manifest);
+  if (nodesPerProcess !== undefined || light <= FEW_LIGHT_NODES) return manifest;
+  return { ...manifest, nodesPerProcess: chooseNodesPerProcess(light) };
+}
+
 async function createTestnet(options: UpOptions): Promise<Opened> {
-  const planned = await planTestnet(options, { timeMs: Date.now() });
+  const planned = packLightNodes(await planTestnet(options, { timeMs: Date.now() }), options);
+  requireRoom(measureSize(planned));
+
   const dir = resolve(options.dir ?? freshDir(planned.community ? 'community' : planned.preset));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
 

@@ -102,9 +102,30 @@ describe('the live view', () => {
       'before step 0 of 24',
       'step 0 of 0-23',
       'step 1 of 0-23',
-      'all 24 steps delivered',
+      'all 24 steps delivered, waiting for finality',
     ]);
     expect(lines.join()).not.toMatch(/price|auction/);
+  });
+
+  it('goes on printing lines while the last step becomes final', () => {
+    const lineOf = createStepLines();
+    const view = { ...FRAME.view, community: { ...FRAME.view.community, step: 24 } };
+    const lines = [0.4, 0.45, 0.55, 0.6, 0.95].flatMap(
+      (progress) => lineOf({ ...FRAME, view, progress }) ?? [],
+    );
+    expect(lines.map((line) => Number.parseInt(line, 10))).toEqual([40, 55, 95]);
+  });
+
+  it('tells a busy node from a stopped one, and lists light nodes only if they do not answer', () => {
+    const lights = [
+      { name: 'n13', up: UP },
+      { name: 'n14', up: null, isSlow: true },
+    ];
+    const roles = new Map(lights.map(({ name }) => [name, ['light']]));
+    const frame = { ...FRAME, roles, view: { ...FRAME.view, nodes: [...FRAME.view.nodes, ...lights] } };
+
+    expect(plainLine(frame)).toContain('nodes 4/5 (1 slow to answer)  3:10 left');
+    expect(renderFrame(frame, plain).join('\n')).toMatch(/n12 .*\nn14 +SLOW\nand 1 light nodes/);
   });
 
   it.each([

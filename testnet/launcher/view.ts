@@ -18,6 +18,7 @@ export interface ViewFrame {
 }
 
 const BAR_CELLS = 32;
+const PROGRESS_PER_LINE = 0.1;
 
 /** m:ss */
 export function durationText(ms: number): string {
@@ -34,7 +35,7 @@ function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): str
     .filter((role) => roles.includes(role))
     .map((role) => role[0]);
   const name = `${node.name.padEnd(5)} ${marks.join('').padEnd(4)}`;
-  if (node.up === null) return `${name} ${colors.red('DOWN')}`;
+  if (node.up === null) return `${name} ${node.isSlow ? colors.yellow('SLOW') : colors.red('DOWN')}`;
   const { height, hash, finalHeight, peers, blocksMined, hashesPerSecond } = node.up;
   const cells = [
     String(height).padStart(7),
@@ -64,7 +65,9 @@ function forksOf(view: TestnetView): number {
 
 function stepText(community: CommunityView, steps: number): string {
   if (community.step < 0) return `before step 0 of ${steps}`;
-  return community.step < steps ? `step ${community.step} of 0-${steps - 1}` : `all ${steps} steps delivered`;
+  return community.step < steps
+    ? `step ${community.step} of 0-${steps - 1}`
+    : `all ${steps} steps delivered, waiting for finality`;
 }
 
 /** Why a view has no market summary. */
@@ -95,12 +98,18 @@ export function progressBar(progress: number, remainingMs: number): string {
 
 /** The whole frame, one string per line. */
 export function renderFrame(frame: ViewFrame, colors: Colors): string[] {
+  // A row for every light node would push the progress bar off the screen.
+  const { nodes } = frame.view;
+  const shown = nodes.filter(({ name, up }) => up === null || !frame.roles.get(name)?.includes('light'));
+  const hidden = nodes.length - shown.length;
+
   return [
     colors.bold(frame.title),
     ...communityLines(frame, colors),
     '',
     colors.dim('node  role  height          tip  final  peers mined   hash rate'),
-    ...frame.view.nodes.map((node) => nodeLine(node, frame.roles.get(node.name) ?? [], colors)),
+    ...shown.map((node) => nodeLine(node, frame.roles.get(node.name) ?? [], colors)),
+    ...(hidden > 0 ? [colors.dim(`and ${hidden} light nodes`)] : []),
     '',
     colors.cyan(progressBar(frame.progress, frame.remainingMs)),
   ];
@@ -109,8 +118,11 @@ export function renderFrame(frame: ViewFrame, colors: Colors): string[] {
 /** One line for a log or a pipe. */
 export function plainLine(frame: ViewFrame): string {
   const { community, nodes } = frame.view;
-  const up = nodes.filter((node) => node.up !== null).length;
-  if (community === null) return `${noSummaryText(up > 0)}  nodes ${up}/${nodes.length}`;
+  const slow = nodes.filter((node) => node.isSlow).length;
+  const up = nodes.filter((node) => node.up !== null).length + slow;
+  const count = `nodes ${up}/${nodes.length}${slow > 0 ? ` (${slow} slow to answer)` : ''}`;
+  if (community === null) return `${noSummaryText(up > 0)}  ${count}`;
+
   const kwh = (wh: number) => `${kwhText(wh, { decimals: 1 })} kWh`;
   return [
     `${Math.floor(100 * Math.min(1, Math.max(0, frame.progress)))} %`.padStart(5),
@@ -120,16 +132,18 @@ export function plainLine(frame: ViewFrame): string {
     `height ${community.height}`,
     `final ${community.finalHeight}`,
     `forks ${forksOf(frame.view)}`,
-    `nodes ${up}/${nodes.length}`,
+    count,
+    `${durationText(frame.remainingMs)} left`,
     pricesText(community),
   ]
     .join('  ')
     .trimEnd();
 }
 
-/** Returns a function that gives the plain line of each step's first frame, and null for later frames. */
+/** Returns a function that gives a plain line for each new step, or tenth of the run without one; otherwise null. */
 export function createStepLines(): (frame: ViewFrame) => string | null {
   let shownStep = Number.NEGATIVE_INFINITY;
+  let shownProgress = 0;
   let isOutageShown = false;
   return (frame) => {
     const { community } = frame.view;
@@ -139,8 +153,10 @@ export function createStepLines(): (frame: ViewFrame) => string | null {
       return plainLine(frame);
     }
     const step = Math.max(-1, Math.min(community.step, frame.steps));
-    if (step <= shownStep) return null;
-    shownStep = step;
+    if (step <= shownStep && frame.progress < shownProgress + PROGRESS_PER_LINE) return null;
+
+    shownStep = Math.max(step, shownStep);
+    shownProgress = frame.progress;
     isOutageShown = false;
     return plainLine(frame);
   };

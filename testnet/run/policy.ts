@@ -2,16 +2,13 @@
 
 import type { PolicyResult } from '../../node/analytics/kpi/policy.ts';
 import { presetOf } from '../../node/community/configured.ts';
-import { nodeFolder } from '../../node/community/folder.ts';
 import type { Manifest } from '../../node/community/manifest.ts';
 import { localeOf } from '../../node/protocol/locale.ts';
 import type { NodeAddress } from '../../node/reports/chain/collect.ts';
 import { type PolicyReport, policyReportOf } from '../../node/reports/policy.ts';
 import type { RpcCall } from '../../node/rpc/client-pool.ts';
-import { readJournal } from '../../node/services/testnet/journal.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { nodeCall } from '../launcher/observe.ts';
-import type { Testnet } from '../launcher/state.ts';
 
 interface Regulated {
   testnet: { manifest: Manifest };
@@ -48,10 +45,4 @@ export async function askPolicyReport(
   const { currency } = localeOf(presetOf(manifest).policy);
   const results = (answer?.results ?? []) as unknown as PolicyResult[];
   return policyReportOf(answer?.policy ?? manifest.policyFile, currency, results, answer?.measure);
-}
-
-export function isPolicyComplete({ dir, manifest }: Testnet, steps: number): boolean {
-  const { name } = manifest.nodes.find(({ roles }) => roles.includes('regulator'))!;
-  const entries = readJournal(nodeFolder(dir, name));
-  return entries.some((entry) => entry.event === 'policy' && entry.result.step >= steps - 1);
 }

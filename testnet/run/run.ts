@@ -1,7 +1,7 @@
 /** `testnet run`: trades a number of steps, verifies the chain on every node and writes the result files. */
 
 import { existsSync } from 'node:fs';
-import { expectedMs, presetOf } from '../../node/community/configured.ts';
+import { presetOf } from '../../node/community/configured.ts';
 import type { Preset } from '../../node/protocol/presets/interface.ts';
 import type { Summary } from '../../node/reports/chain/summary.ts';
 import { type DownResult, stopTestnet } from '../launcher/control.ts';
@@ -10,6 +10,7 @@ import { type Pacer, startPacer } from '../launcher/pacer.ts';
 import { faultsPath, type Testnet } from '../launcher/state.ts';
 import { bringUp, dashboardLine, openTestnet, STOP_GRACE_MS, type UpOptions } from '../launcher/up.ts';
 import { readCounters, usageSince } from '../launcher/usage.ts';
+import { estimateWallMs } from '../setup/resources.ts';
 import { judge } from './results.ts';
 import { stopMining } from './stop-mining.ts';
 import { present, type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
@@ -18,14 +19,17 @@ export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect'> {
   keep: boolean;
   start: Omit<StartOptions, 'bound' | 'onProgress'>;
 }
-const STARTUP_MS = 10_000;
+
+/** Machines differ in speed by about this factor. */
+const SLOWER_MACHINE = 2;
 
 function introduction(testnet: Testnet, preset: Preset, steps: number, speed: number | undefined): string[] {
-  const minutes = ((expectedMs(preset, steps) / (speed ?? 1) + STARTUP_MS) / 60_000).toFixed(1);
+  const minutes = estimateWallMs(testnet.manifest, steps, speed) / 60_000;
+  const least = Math.max(1, Math.round(minutes));
   const duration =
     speed === undefined
-      ? `about ${minutes} min, in real time`
-      : `${minutes} min or more; the clock runs at up to ${speed} times real time, as far as this computer keeps up`;
+      ? `about ${least} min, in real time`
+      : `${least} to ${Math.max(least + 1, Math.round(SLOWER_MACHINE * minutes))} min on an idle computer; the clock runs at up to ${speed} times real time`;
 
   const { nodes } = testnet.manifest;
   const miners = nodes.filter((node) => node.roles.includes('miner')).length;

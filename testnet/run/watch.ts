@@ -11,9 +11,9 @@ import type { PolicyEffect } from '../../node/reports/effect.ts';
 import { type StartOptions, startNode } from '../launcher/launcher.ts';
 import { startMeters } from '../launcher/meters.ts';
 import { type NodeView, observe, settledHeight, type TestnetView } from '../launcher/observe.ts';
-import { runningNodes, type Testnet, takeStartRequest } from '../launcher/state.ts';
+import { runningNodes, type Testnet, takeStartRequests } from '../launcher/state.ts';
 import { durationText, type ViewFrame } from '../launcher/view.ts';
-import { isPolicyComplete } from './policy.ts';
+import { askPolicyComplete } from './policy.ts';
 
 export interface RunOutput {
   /** Print every figure, check and file instead of the closing summary. */
@@ -27,6 +27,8 @@ export interface RunOutput {
 }
 
 const POLL_MS = 2500;
+/** After the last step, the run's end should not wait for a poll. */
+const LAST_POLL_MS = 1000;
 /** Light nodes are polled in turn, this many at a time, so that the view does not dominate their load. */
 const LIGHT_NODES_PER_POLL = 5;
 /** How long nodes behind the others may take to make the last block final. */
@@ -51,12 +53,15 @@ export function present({ dir, manifest }: Testnet): Testnet {
 
 /** Starts nodes requested from another terminal, so that they are bound to this process like the others. */
 async function serveRequests({ testnet: begun, startOptions, output }: Watch): Promise<void> {
+  const requested = takeStartRequests(begun.dir);
+  if (requested.length === 0) return;
+
   // Nodes may have joined since.
   const testnet = present(begun);
   const running = runningNodes(testnet.dir, testnet.manifest);
-  if (takeStartRequest(testnet.dir, METERS)) await startMeters(testnet, startOptions);
+  if (requested.includes(METERS)) await startMeters(testnet, startOptions);
   for (const node of testnet.manifest.nodes) {
-    if (!takeStartRequest(testnet.dir, node.name) || running.has(node.name)) continue;
+    if (!requested.includes(node.name) || running.has(node.name)) continue;
     try {
       await startNode(testnet, node, startOptions);
     } catch (error) {
@@ -81,19 +86,21 @@ function frameOf(watch: Watch, view: TestnetView): ViewFrame {
   };
 }
 
-/** Returns a function that refreshes the view of the next few nodes, or of all. */
+/** Returns a function that refreshes the view of the next few nodes, or of all that may not have `finalHeight` yet. */
 function createPoller(
   addresses: readonly NodeAddress[],
-): (given: { isComplete: boolean }) => Promise<TestnetView> {
+): (given: { finalHeight: number | null }) => Promise<TestnetView> {
   const light = addresses.filter(({ isLight }) => isLight === true);
   const views = new Map<string, NodeView>();
   let turn = 0;
 
-  return async ({ isComplete }) => {
+  return async ({ finalHeight }) => {
     const turns = Math.ceil(light.length / LIGHT_NODES_PER_POLL);
-    const skipped = new Set(
-      isComplete || turn === 0 ? [] : light.filter((_, i) => i % turns !== turn % turns),
-    );
+    const isDue = ({ name }: NodeAddress, index: number): boolean => {
+      const up = views.get(name)?.up ?? null;
+      return up === null || index % turns === turn % turns || up.finalHeight < (finalHeight ?? 0);
+    };
+    const skipped = new Set(light.filter((address, index) => !isDue(address, index)));
     turn++;
 
     const view = await observe(
@@ -130,8 +137,8 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
     startOptions.signal.throwIfAborted();
     await serveRequests(watch);
     // Read before the nodes' heights, so that those cover the policy's last transactions.
-    const isDecided = hasPolicy && isPolicyComplete(watch.testnet, steps);
-    const view = await poll({ isComplete: firstFinalMs !== null || isDecided });
+    const isDecided = hasPolicy && (await askPolicyComplete(watch));
+    const view = await poll({ finalHeight: firstFinalMs === null ? null : settled });
     output.frame(frameOf(watch, view));
     const finals = view.nodes.flatMap((node) => (node.up === null ? [] : [node.up.finalHeight]));
     const isDelivered = (view.community?.step ?? steps) >= steps;
@@ -140,14 +147,12 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
     const height = settled;
     if (height !== null && finals.length > 0 && Math.max(...finals) >= height) {
       firstFinalMs ??= nowMs();
-      const everybody = finals.every((final) => final >= height);
+      const everybody = finals.every((final) => final >= height) && !view.nodes.some(({ isSlow }) => isSlow);
       if (everybody || nowMs() - firstFinalMs > STRAGGLER_MS) {
         return { name, ok: true, detail: `by block ${height}` };
       }
     }
-    await delay(POLL_MS, undefined, {
-      signal: startOptions.signal,
-    });
+    await delay(isDelivered ? LAST_POLL_MS : POLL_MS, undefined, { signal: startOptions.signal });
   }
   const missing = hasPolicy ? "no final decision from the regulator's node" : 'never settled';
   const reached = settled === null ? missing : `settled by block ${settled}, which is not final`;

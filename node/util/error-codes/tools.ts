@@ -58,5 +58,6 @@ export const TOOLS_ERRORS = {
   TESTNET_MISSING: ['missing', 'The folder contains no testnet.'],
   TESTNET_NONE: ['missing', 'No testnet has been started; run `wattmesh testnet up`.'],
   TESTNET_NOT_READY: ['timeout', 'The testnet did not become ready in time; see its logs.'],
+  TESTNET_TOO_LARGE: ['refused', "The testnet exceeds this machine's memory or its limit of open files."],
   USAGE: ['usage', 'Invalid command line; see `--help`.'],
 } satisfies ErrorTable;

@@ -35,7 +35,7 @@ import type { DescriptionArguments } from './description-options.ts';
 
 /** About two minutes of wall time. */
 const MAX_DEFAULT_STEPS = 24;
-const DEFAULT_SPEED = 4;
+const DEFAULT_SPEED = 8;
 const SPEED_RANGE = { least: 0.1, most: 16 };
 const START_LIMIT_MS = 90_000;
 const READY_LIMIT_MS = 180_000;

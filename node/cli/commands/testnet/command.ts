@@ -38,7 +38,7 @@ function runCommand(y: Argv): Argv {
         .option('speed', {
           type: 'number',
           requiresArg: true,
-          describe: 'Run the clock at up to this many times real time (default: 4)',
+          describe: 'Run the clock at up to this many times real time (default: 8)',
         })
         .option('real-time', {
           type: 'boolean',
