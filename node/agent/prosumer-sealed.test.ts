@@ -5,6 +5,7 @@ import { kindOf, payloadOf } from '../protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../protocol/types.ts';
 import { createRng } from '../util/rng.ts';
 import type { AgentEffect, MarketView } from './interface.ts';
+import { NEGOTIATION_STRATEGIES } from './negotiation/strategies.ts';
 import { PRICING } from './pricing.ts';
 import { createProsumer } from './prosumer.ts';
 import type { SizingName } from './sizing.ts';
@@ -16,7 +17,7 @@ const OPEN = createTestGenesis();
 /** Its order window begins after the genesis. */
 const STEP = 2;
 
-const prosumerOf = (genesis: Genesis, sizing?: SizingName) =>
+const prosumerOf = (genesis: Genesis, sizing?: SizingName, negotiation = null) =>
   createProsumer({
     ...(sizing === undefined ? {} : { sizing }),
     genesis,
@@ -34,7 +35,7 @@ const prosumerOf = (genesis: Genesis, sizing?: SizingName) =>
     pricing: PRICING.truthful,
     dispatcher: 'greedy',
     usual: { priceEurPerMwh: () => 100, temperatureCentiC: () => 1000 },
-    negotiation: null,
+    negotiation,
     rng: createRng(5n),
   });
 
@@ -128,4 +129,24 @@ it('waits for a block that can hold the price after a gap, but not for oracles t
   expect(decidesAt(fromMs, [STEP - 1])).toBe(false);
   expect(decidesAt((fromMs + untilMs) / 2, [STEP - 1])).toBe(true);
   expect(decidesAt(fromMs, [])).toBe(true);
+});
+
+describe('a prosumer that has restarted', () => {
+  const { fromMs, untilMs } = orderWindow(OPEN, STEP);
+  const decideMs = fromMs + (untilMs - fromMs) / 4;
+
+  it.each([
+    ['before it would have negotiated', decideMs - 1, 1],
+    ['after it may have signed contracts', decideMs + 1, 0],
+  ])('%s sends orders accordingly', (_, restartedMs, orders) => {
+    const negotiation = {
+      strategy: NEGOTIATION_STRATEGIES.concession,
+      neighbourhoodOf: () => 0,
+      restartedMs,
+    };
+    const agent = prosumerOf(OPEN, undefined, negotiation);
+
+    const effects = [decideMs + 1, untilMs - 1].flatMap((clockMs) => agent.step(tipAt(clockMs)));
+    expect(sentOf(effects)).toHaveLength(orders);
+  });
 });

@@ -196,6 +196,12 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     if (decisions.length > MAX_DECISIONS) decisions.shift();
     // Once a step's commitments have closed, only the battery plan applies.
     if (decision.side === 'none' || view.clockMs >= untilMs) continue;
+
+    // Before a restart the member may have signed contracts for this step. An order could then buy the same energy
+    // twice, or be refused for taking the other side.
+    const restartedMs = options.negotiation?.restartedMs ?? Number.NEGATIVE_INFINITY;
+    if (decideAtMs <= restartedMs && restartedMs <= untilMs) continue;
+
     const endMs = chooseNegotiationEnd({ fromMs, untilMs }, nowMs);
     prosumer.open.set(step, { decision, orderAtMs: bargaining === null ? nowMs : endMs });
     if (bargaining === null || endMs <= nowMs) continue;
