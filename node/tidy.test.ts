@@ -38,27 +38,33 @@ const MAY_IMPORT: Record<string, string> = {
   log: '',
   config: 'files time',
   community: 'config crypto feeds files forecast household market meter-exports tables tariffs time',
-  services:
-    'accounting agent analytics community config consensus core crypto feeds files forecast household log market metering miner p2p rpc storage tariffs time',
-  api: 'accounting agent analytics community config consensus core market metering p2p rpc services tariffs time',
-  host: 'api community config core crypto files log market metrics miner p2p rpc services storage time',
+  store: 'config consensus core crypto files log market p2p rpc storage time',
+  roles:
+    'accounting agent analytics config consensus core crypto feeds files forecast household log market metering p2p rpc store tariffs time',
+  access: 'agent config core market miner p2p roles rpc store tariffs time',
+  setup: 'community config consensus core crypto files market metering p2p roles rpc store tariffs time',
+  warnings: 'access config consensus core files log market metering p2p roles rpc storage store tariffs time',
+  'testnet-support': 'analytics community config files log p2p roles rpc',
+  api: 'access accounting agent analytics community config consensus core market metering p2p roles rpc setup store tariffs testnet-support time warnings',
+  host: 'access api community config core crypto files log market metrics miner p2p roles rpc setup storage store testnet-support time warnings',
   proofs: 'consensus crypto market rpc',
   reports: 'accounting analytics charts community consensus crypto files market proofs rpc tariffs time',
   billing: 'accounting community feeds files market meter-exports reports rpc tables tariffs time',
   simulation:
-    'agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports rpc services storage',
+    'access agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports roles rpc storage store',
   studies:
-    'accounting agent analytics charts community config consensus crypto feeds files forecast household market p2p reports services simulation tables tariffs time',
-  library: 'agent community consensus market proofs rpc services studies',
+    'accounting agent analytics charts community config consensus crypto feeds files forecast household market p2p reports roles simulation tables tariffs time',
+  library: 'agent community consensus market proofs roles rpc studies',
   dashboard: 'accounting billing charts consensus market rpc',
-  'testnet/setup': 'community config feeds files p2p services',
-  'testnet/launcher': 'community config feeds files market p2p reports rpc services testnet/setup time',
+  'testnet/setup': 'community config feeds files p2p setup',
+  'testnet/launcher':
+    'community config feeds files market p2p reports rpc setup testnet-support testnet/setup time',
   'testnet/checks': 'community config household market reports rpc simulation testnet/setup',
   'testnet/run':
     'analytics community config files market reports rpc studies testnet/checks testnet/launcher testnet/setup',
   'testnet/byzantine': 'consensus crypto market p2p rpc',
   'testnet/chaos':
-    'community config files p2p reports rpc services testnet/byzantine testnet/checks testnet/launcher testnet/setup',
+    'community config files p2p reports rpc store testnet-support testnet/byzantine testnet/checks testnet/launcher testnet/setup',
   'testnet/deploy': '',
   'testnet/compatibility': '',
   'testnet/e2e': '',
@@ -70,8 +76,8 @@ const PURE = 'util protocol market accounting consensus core forecast household 
 const DAEMON_ENTRIES = [
   'node/host/daemon.ts',
   'node/miner/worker.ts',
-  'node/services/member/price-worker.ts',
-  'node/services/member/strategy-worker.ts',
+  'node/roles/member/price-worker.ts',
+  'node/roles/member/strategy-worker.ts',
 ];
 /** Files outside a folder's rule, with the reason. */
 const EXEMPT_FROM_PURITY = new Set([
@@ -139,6 +145,16 @@ function reachable(entry: string, edges = graph): string[] {
   return [...found];
 }
 
+/** The two subfolders in which the paths of one folder's files part; null if either file lies above them. */
+function findSiblingFolders(path: string, target: string): [string, string] | null {
+  if (folderOf(path) !== folderOf(target)) return null;
+
+  const [from, to] = [dirname(path).split('/'), dirname(target).split('/')];
+  const depth = from.findIndex((name, i) => name !== to[i]);
+  if (depth < 0 || depth >= to.length) return null;
+  return [from.slice(0, depth + 1).join('/'), to.slice(0, depth + 1).join('/')];
+}
+
 function mayImport(folder: string, target: string): boolean {
   if (!FOLDERS.slice(0, FOLDERS.indexOf(folder) + 1).includes(target)) return false;
   const listed = MAY_IMPORT[folder]!;
@@ -184,6 +200,19 @@ describe('tidy', () => {
     expect(typed.filter((path) => reachable(path).includes(path))).toEqual([]);
   });
 
+  it('has no loops between the subfolders of a folder', () => {
+    const edges = new Map<string, string[]>();
+    for (const { path } of sources) {
+      for (const target of graph.get(path)!) {
+        const pair = findSiblingFolders(path, target);
+        if (pair !== null) edges.set(pair[0], [...(edges.get(pair[0]) ?? []), pair[1]]);
+      }
+    }
+
+    expect(edges.size).toBeGreaterThan(20);
+    expect([...edges.keys()].filter((folder) => reachable(folder, edges).includes(folder))).toEqual([]);
+  });
+
   it.each(DAEMON_ENTRIES)('keeps simulation, study, testnet and test code out of %s', (entry) => {
     const imported = reachable(entry);
     expect(imported).not.toEqual([]);
@@ -199,7 +228,7 @@ describe('tidy', () => {
 
   it('imports computed paths only where code is not cached', () => {
     const users = sources.filter((file) => /\bimport\(\s*[^'\s]/.test(codeOf(file))).map((file) => file.path);
-    expect(users).toEqual(['node/files/import-file.ts', 'node/services/member/strategy-worker.ts']);
+    expect(users).toEqual(['node/files/import-file.ts', 'node/roles/member/strategy-worker.ts']);
   });
 
   it('keeps pure folders pure', () => {

@@ -36,8 +36,8 @@ const PROGRAMS = {
   wattmesh: 'node/cli/boot.ts',
   node: 'node/host/boot.ts',
   'miner-worker': 'node/miner/worker.ts',
-  'strategy-worker': 'node/services/member/strategy-worker.ts',
-  'price-worker': 'node/services/member/price-worker.ts',
+  'strategy-worker': 'node/roles/member/strategy-worker.ts',
+  'price-worker': 'node/roles/member/price-worker.ts',
   'exogenous-worker': 'node/studies/market/exogenous-worker.ts',
   'holiday-program': 'node/tariffs/holiday-program.ts',
 };

@@ -10,20 +10,20 @@ import { withInterrupt } from '../node/cli/interrupt.ts';
 import { dataFolder } from '../node/config/data-folder.ts';
 import { readJsonFile } from '../node/config/json-file.ts';
 import { NodeKeys } from '../node/config/node-config.ts';
-import { STORED } from '../node/metering/mqtt/reading.ts';
-import { openSpool } from '../node/metering/mqtt/spool.ts';
+import { STORED } from '../node/metering/reading.ts';
+import { openSpool } from '../node/metering/spool.ts';
 import {
   type Audit,
   auditReadings,
   runKills,
   type Target,
   type Victim,
-} from '../node/metering/mqtt/testing/kills.ts';
-import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/mqtt/testing/mosquitto.ts';
+} from '../node/metering/testing/kills.ts';
+import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/testing/mosquitto.ts';
 import { accountName } from '../node/protocol/accounts.ts';
-import { readGenesis } from '../node/services/chain/open-chain.ts';
-import { calendarNow, meteringSecret } from '../node/services/metering/metering.ts';
-import { initNode } from '../node/services/setup/init.ts';
+import { calendarNow, meteringSecret } from '../node/roles/metering/metering.ts';
+import { initNode } from '../node/setup/init.ts';
+import { readGenesis } from '../node/store/chain/open-chain.ts';
 import { toHex } from '../node/util/bytes.ts';
 import { createRng } from '../node/util/rng.ts';
 import { freePort } from '../node/util/testing/port.ts';

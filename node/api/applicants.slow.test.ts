@@ -4,11 +4,11 @@ import { KeyProofs, proveKeys } from '../p2p/credentials.ts';
 import { createBody, encode } from '../protocol/codec.ts';
 import { type Signer, transactionMessage } from '../protocol/signing.ts';
 import { Transaction, type TransactionBody } from '../protocol/types.ts';
-import { type ApplicantServer, answerApplicant } from '../services/admission/applicant-server.ts';
-import { encodeMessage } from '../services/admission/messages.ts';
-import { registrationBody } from '../services/admission/registration.ts';
-import { createRoster } from '../services/admission/roster.ts';
-import { collectSeeds } from '../services/setup/join.ts';
+import { type ApplicantServer, answerApplicant } from '../setup/admission/applicant-server.ts';
+import { encodeMessage } from '../setup/admission/messages.ts';
+import { registrationBody } from '../setup/admission/registration.ts';
+import { createRoster } from '../setup/admission/roster.ts';
+import { collectSeeds } from '../setup/join.ts';
 import { toHex } from '../util/bytes.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 

@@ -1,10 +1,11 @@
 /** Handlers of `audit_*`. */
+
+import { genesisOf } from '../access/node-access.ts';
 import { calendarMs } from '../market/windows.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { exportPredictions } from '../services/chain/audit-bundle.ts';
-import { verifyPredictions } from '../services/chain/verify-predictions.ts';
-import { genesisOf } from '../services/node-access.ts';
+import { exportPredictions } from '../store/chain/audit-bundle.ts';
+import { verifyPredictions } from '../store/chain/verify-predictions.ts';
 import { toHex } from '../util/bytes.ts';
 import { newestPredictions, resultsDownFrom } from './history/price-log.ts';
 import { accountOf, asOf, isFinal, nameOf, type Queries } from './queries.ts';

@@ -9,9 +9,9 @@ import { checkProofText } from '../protocol/proof-check.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
 import type { CheckpointFile } from '../rpc/schema/authorities.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
-import { loadAccepted } from '../services/recovery/files.ts';
-import { authorityWarnings } from '../services/warnings/authorities.ts';
+import { loadAccepted } from '../store/recovery/files.ts';
 import { toHex } from '../util/bytes.ts';
+import { authorityWarnings } from '../warnings/authorities.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 
 type Action = ParamsInput<'regulator_propose'>['action'];

@@ -1,4 +1,6 @@
 /** Lists the authorities and builds the decrees that change them. */
+
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { VOTE_WINDOW } from '../consensus/conflicts.ts';
 import { newestByAuthor, quorumOf } from '../consensus/finality.ts';
 import { type ChangedSet, heightOf, pendingSets } from '../consensus/miner-set.ts';
@@ -9,7 +11,6 @@ import { MAX_MINERS, type Miner } from '../protocol/types.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { AuthorityProposal, MinerChangeRow } from '../rpc/schema/authorities.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { accountOf, asOf } from './queries.ts';

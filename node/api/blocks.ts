@@ -1,5 +1,6 @@
 /** Blocks, headers and receipts in their RPC form. */
 
+import type { NodeAccess } from '../access/node-access.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { reasonNames } from '../market/policies/decisions.ts';
 import { postedNanoEur, referenceHex } from '../market/postings.ts';
@@ -21,7 +22,6 @@ import { moneyToJson, targetToHex } from '../rpc/codec.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { CLEARING_RULES } from '../rpc/schema/shared.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { type BlockSummary, nameOf, type Queries } from './queries.ts';
 import { requireKept } from './retention.ts';

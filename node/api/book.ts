@@ -1,4 +1,6 @@
 /** Handlers of `market_getOrders` and `market_compareRules`. */
+
+import { genesisOf, tipState } from '../access/node-access.ts';
 import type { Auction, AuctionRule, AuctionTerms } from '../market/clearing/auction.ts';
 import { AUCTION_RULES } from '../market/clearing/auction-rules.ts';
 import { BID, type Book } from '../market/clearing/interface.ts';
@@ -12,8 +14,7 @@ import { valueNanoEur } from '../protocol/units.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { CLEARING_RULES } from '../rpc/schema/shared.ts';
-import { TERMS } from '../services/chain/index/terms.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
 import { toHex } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
 import { requireStep } from './history/base.ts';

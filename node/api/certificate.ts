@@ -1,5 +1,6 @@
 /** `market_getCertificate`: explains a step's auction result, with proofs of all its inputs. */
 import { getNode } from '@chainsafe/persistent-merkle-tree';
+import { tipState } from '../access/node-access.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { certifyStep, hasCertificate } from '../market/certified-step.ts';
 import { accountName } from '../protocol/accounts.ts';
@@ -11,8 +12,7 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { Policy, STEP_RING } from '../protocol/types.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { MAX_FINALITY_HEADERS } from '../services/chain/finality-proofs.ts';
-import { tipState } from '../services/node-access.ts';
+import { MAX_FINALITY_HEADERS } from '../store/chain/finality-proofs.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { type Proven, proofRow } from './proofs.ts';
 import { asOf, type Queries } from './queries.ts';

@@ -1,5 +1,7 @@
 /** Handlers of `chain_*`. */
 
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
 import { quorumOf } from '../consensus/finality.ts';
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from '../core/chain.ts';
@@ -8,11 +10,9 @@ import { transactionId } from '../protocol/codec.ts';
 import { numberToHex, targetToHex } from '../rpc/codec.ts';
 import { invalidParams, limitExceeded, notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { checkpointOf } from '../services/chain/checkpoint/bundle.ts';
-import type { ReorgRecord } from '../services/chain/history.ts';
-import type { ChainVerification } from '../services/chain/verify-chain.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf } from '../services/node-access.ts';
+import { checkpointOf } from '../store/chain/checkpoint/bundle.ts';
+import type { ReorgRecord } from '../store/chain/history.ts';
+import type { ChainVerification } from '../store/chain/verify-chain.ts';
 import { toHex } from '../util/bytes.ts';
 import { blockBytes, headerOf, leadingZeros, readBlock, readSummary, receiptsOf } from './blocks.ts';
 import { blocksFrom, clockOf } from './history/branch.ts';

@@ -1,5 +1,7 @@
 /** Handlers of `community_*`. */
 
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
 import { residualWh, type Totals } from '../accounting/digest.ts';
 import { totalBalanceNanoEur } from '../market/ledger.ts';
 import { deliveryStartMs } from '../market/windows.ts';
@@ -8,8 +10,6 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../protocol/units.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf } from '../services/node-access.ts';
 import { firstHeightAt } from './history/branch.ts';
 import { combine, outcomeOf } from './history/sums.ts';
 import type { View } from './history/view.ts';

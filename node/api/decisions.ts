@@ -1,8 +1,9 @@
 /** Handler of `prosumer_getDecisions`: the household agent's decisions and their reasons. */
+
+import type { NodeAccess } from '../access/node-access.ts';
 import type { Decision } from '../agent/interface.ts';
 import type { NegotiationDecision } from '../agent/negotiation/decisions.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { asOf, nameOf, type Queries } from './queries.ts';
 

@@ -1,9 +1,9 @@
 /** Gate for the `dev_*` and `lab_*` methods: their code loads on first use, and only on a development or testnet node. */
 
 import { resolve } from 'node:path';
+import { type DevControls, genesisOf, type NodeAccess } from '../access/node-access.ts';
 import { isTestnetNode } from '../community/testnet-file.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import { type DevControls, genesisOf, type NodeAccess } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import type { Queries } from './queries.ts';
 

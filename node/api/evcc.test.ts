@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { genesisOf } from '../access/node-access.ts';
 import { createTestChain } from '../consensus/testing/helpers.ts';
-import { genesisOf } from '../services/node-access.ts';
 import { toChainTariff } from '../tariffs/convert.ts';
 import type { TariffSpec } from '../tariffs/schema.ts';
 import { evccRates, memberForecast } from './evcc.ts';

@@ -14,7 +14,7 @@ import {
 } from '../market/prediction/window.ts';
 import { stepPrices } from '../market/tariff.ts';
 import { calendarMs } from '../market/windows.ts';
-import type { PriceSlot } from '../metering/mqtt/home-assistant.ts';
+import type { PriceSlot } from '../metering/home-assistant.ts';
 import { PREDICTION_STEPS } from '../protocol/prediction-params.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Genesis } from '../protocol/types.ts';

@@ -1,4 +1,6 @@
 /** Lists announced incentives, and describes an announcement for its signers. */
+
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import {
   announceableSteps,
   cappedRates,
@@ -13,7 +15,6 @@ import type { StateStore } from '../protocol/state-store.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { rulesOfState } from '../protocol/versions.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 import { asOf } from './queries.ts';
 
 export function listIncentives(access: NodeAccess): Result<'regulator_listIncentives'> {

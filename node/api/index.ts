@@ -1,7 +1,7 @@
 /** Creates the handlers of all RPC methods, sharing one view of the running node. */
 
+import type { NodeAccess } from '../access/node-access.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { auditHandlers } from './audit.ts';
 import { bookHandlers } from './book.ts';
 import { chainHandlers } from './chain.ts';

@@ -1,8 +1,9 @@
 /** The RPC methods of a light node: those about its own member, and headers. */
+
+import type { NodeAccess } from '../access/node-access.ts';
 import { notStoredError } from '../core/light/proven-state.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { findMethod, type RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { baseOf } from './history/base.ts';
 
 /** Methods whose schema row has `light: false` throw LIGHT_DISABLED. */

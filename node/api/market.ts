@@ -1,4 +1,7 @@
 /** Handlers of `market_*`. */
+
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
 import { ASK, BID } from '../market/clearing/interface.ts';
 import { stepPrices } from '../market/tariff.ts';
 import { openSteps, sendWindow } from '../market/windows.ts';
@@ -7,11 +10,9 @@ import { createBody, kindOf, payloadOf } from '../protocol/codec.ts';
 import { transactionMessage } from '../protocol/signing.ts';
 import type { OrderEntry } from '../protocol/state.ts';
 import type { TransactionBody } from '../protocol/types.ts';
+import { precheckReveal } from '../roles/member/sealed-orders.ts';
 import { rejected } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { precheckReveal } from '../services/member/sealed-orders.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { getCertificate } from './certificate.ts';

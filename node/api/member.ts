@@ -1,14 +1,14 @@
 /** Handlers of `member_*`: status, registration and appeals of this node's household. */
 
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
 import { REGISTRATION_STEPS } from '../market/rules/joining.ts';
 import { departureStep } from '../market/rules/membership.ts';
 import { openSteps } from '../market/windows.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { bodyRoot, createBody } from '../protocol/codec.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { householdOf, registrationBody, submittedRegistration } from '../services/admission/registration.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
+import { householdOf, registrationBody, submittedRegistration } from '../setup/admission/registration.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { meterStatus } from './meter-changes.ts';

@@ -1,11 +1,11 @@
 /** The member life cycle through the handlers, with two of three regulators. */
 import { beforeAll, expect, it } from 'vitest';
+import { tipState } from '../access/node-access.ts';
 import { reading, register, testSigner } from '../market/testing/helpers.ts';
 import { stepAt } from '../market/windows.ts';
 import { type Signer, transactionMessage } from '../protocol/signing.ts';
 import type { TransactionBody } from '../protocol/types.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
-import { tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { lastOpenStep } from './signed-transactions.ts';
 import { createFixture, type Fixture } from './testing/access.ts';

@@ -1,4 +1,6 @@
 /** Handlers for a member's own changes: assets, meter and departure. */
+
+import { type NodeAccess, tipState } from '../access/node-access.ts';
 import { departureStep } from '../market/rules/membership.ts';
 import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { accountName } from '../protocol/accounts.ts';
@@ -6,9 +8,8 @@ import { bodyRoot, createBody } from '../protocol/codec.ts';
 import { amendmentOf, NEVER } from '../protocol/membership.ts';
 import type { Payloads } from '../protocol/types.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import { memberOfHome, registrationBody } from '../services/admission/registration.ts';
-import { NO_METER_KEY, singleUseSigner } from '../services/admission/without-node.ts';
-import { type NodeAccess, tipState } from '../services/node-access.ts';
+import { memberOfHome, registrationBody } from '../setup/admission/registration.ts';
+import { NO_METER_KEY, singleUseSigner } from '../setup/admission/without-node.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { meterChangeOf, priceFinalReading } from './meter-changes.ts';

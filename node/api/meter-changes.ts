@@ -1,13 +1,14 @@
 /** Converts manually read meter registers into on-chain registers, and rejects implausible values. */
+
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { connectionLimitWh, stepsPerDay } from '../market/windows.ts';
-import { eachRegister, REGISTERS, type Registers } from '../metering/mqtt/reading.ts';
+import { eachRegister, REGISTERS, type Registers } from '../metering/reading.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { type MeterChange, STATUS } from '../protocol/membership.ts';
 import { valueNanoEur } from '../protocol/units.ts';
+import { isWithin, settledMeter } from '../roles/metering/meter-anchor.ts';
+import { followsRecord, isReplacement, NO_ENERGY, offsetOf } from '../roles/metering/meter-record.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { isWithin, settledMeter } from '../services/metering/meter-anchor.ts';
-import { followsRecord, isReplacement, NO_ENERGY, offsetOf } from '../services/metering/meter-record.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { accountOf, asOf, type Queries } from './queries.ts';
 import { createActionList } from './regulator/regulator-actions.ts';

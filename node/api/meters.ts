@@ -1,11 +1,11 @@
 /** Handlers of `meters_*`, and the event of the `meter` topic. */
 
-import { mappingOf } from '../metering/mqtt/mappings.ts';
-import type { StoredReading } from '../metering/mqtt/reading.ts';
+import { mappingOf } from '../metering/mappings.ts';
+import type { StoredReading } from '../metering/reading.ts';
+import type { Metering } from '../roles/metering/metering.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
-import type { Metering } from '../services/metering/metering.ts';
 import { toHex } from '../util/bytes.ts';
 import { nearestRankQuantile } from '../util/statistics.ts';
 import { HOUR_MS } from '../util/time.ts';

@@ -1,7 +1,8 @@
 /** Handlers of `mining_*`. */
+
+import type { NodeAccess } from '../access/node-access.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { asOf, type Queries } from './queries.ts';
 

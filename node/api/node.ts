@@ -1,11 +1,11 @@
 /** Handlers of `node_*`. */
 
+import { describeGenesisWait } from '../access/genesis-wait.ts';
+import { declaredLocale } from '../access/locale.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
+import { protocolStatusOf } from '../access/protocol-status.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { describeGenesisWait } from '../services/chain/genesis-wait.ts';
-import { declaredLocale } from '../services/chain/locale.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf } from '../services/node-access.ts';
-import { protocolStatusOf } from '../services/upgrade/schedule.ts';
 import { memberName, type Queries } from './queries.ts';
 
 type NodeHandlers = Pick<

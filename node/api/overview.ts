@@ -1,13 +1,13 @@
 /** `community_getOverview`. */
 import { resolve } from 'node:path';
+import { genesisOf } from '../access/node-access.ts';
 import type { StepOutcome } from '../accounting/step-outcome.ts';
 import { readHomes } from '../community/home-flows.ts';
 import { sum } from '../market/sharing/keys.ts';
 import { calendarMs, stepsPerDay } from '../market/windows.ts';
 import { accountName, FUND } from '../protocol/accounts.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { TERMS } from '../services/chain/index/terms.ts';
-import { genesisOf } from '../services/node-access.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
 import { findBlocks, firstHeightOfStep } from './history/branch.ts';
 import { ofMember, outcomesIn } from './history/outcomes.ts';
 import { combine, outcomeOf, type Sums } from './history/sums.ts';

@@ -1,4 +1,6 @@
 /** Converts policies to and from their RPC form. */
+
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { sharingTerms } from '../market/sharing/terms.ts';
 import { accountName } from '../protocol/accounts.ts';
 import type { PendingPolicy } from '../protocol/state.ts';
@@ -7,7 +9,6 @@ import { rulesOfStep } from '../protocol/versions.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../rpc/schema/regulator.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
 import { bandOfRow } from '../tariffs/bands.ts';
 import { localRow, localTermsOf } from '../tariffs/local-row.ts';
 import { isTimeZone } from '../time/time-zone.ts';

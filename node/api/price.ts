@@ -1,4 +1,6 @@
 /** Handlers of `price_*`. */
+
+import { genesisOf } from '../access/node-access.ts';
 import { errorBps } from '../market/prediction/accuracy.ts';
 import { explainCommunity, isShared } from '../market/prediction/community.ts';
 import { HOUSEHOLD_FACTORS, OWN_FACTOR, scaled } from '../market/prediction/factors.ts';
@@ -8,7 +10,6 @@ import { PREDICTION_STEPS } from '../protocol/prediction-params.ts';
 import { FACTOR_NAMES, type FactorName, type Prediction } from '../protocol/receipts.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { genesisOf } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { type IssuedPrediction, newestPredictions, predictionOf, realisedOf } from './history/price-log.ts';
 import { accountOf, asOf, nameOf, type Queries } from './queries.ts';

@@ -9,8 +9,8 @@ import { SignedHeader } from '../protocol/types.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { blocksFrom } from './history/branch.ts';
+import { createPolicyHistory } from './history/statement-policies.ts';
 import { queriesOf } from './queries.ts';
-import { createPolicyHistory } from './statements/statement-policies.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 
 const REGULATOR = signerFromSeed(new Uint8Array(32).fill(1));

@@ -1,5 +1,6 @@
 /** `chain_getProof`: Merkle proofs from a block's contents, receipts or state to the block hash. */
 
+import { genesisOf } from '../access/node-access.ts';
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { accountName, isSystemAccount, SYSTEM_ACCOUNT_BASE } from '../protocol/accounts.ts';
 import { ACTION_KINDS } from '../protocol/action-kinds.ts';
@@ -13,10 +14,9 @@ import { Policy, Transaction } from '../protocol/types.ts';
 import type { NamedHeight } from '../rpc/block-names.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { proveAuthors } from '../services/chain/author-proofs.ts';
-import { MAX_FINALITY_HEADERS, proveFinality, readFinalityPage } from '../services/chain/finality-proofs.ts';
-import { TERMS } from '../services/chain/index/terms.ts';
-import { genesisOf } from '../services/node-access.ts';
+import { proveAuthors } from '../store/chain/author-proofs.ts';
+import { MAX_FINALITY_HEADERS, proveFinality, readFinalityPage } from '../store/chain/finality-proofs.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
 import { equalBytes, fromHex, toHex } from '../util/bytes.ts';
 import { headerOf } from './blocks.ts';
 import { blocksFrom, findBlocks } from './history/branch.ts';

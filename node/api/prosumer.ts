@@ -1,5 +1,7 @@
 /** Handlers of `prosumer_*`. */
 
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
 import { openSteps } from '../market/windows.ts';
 import { accountFromName, accountName, isSystemAccount } from '../protocol/accounts.ts';
 import { STATUS } from '../protocol/membership.ts';
@@ -7,8 +9,6 @@ import type { StateStore } from '../protocol/state-store.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
 import { toHex } from '../util/bytes.ts';
 import { listTestnetHomes } from './names.ts';
 import { accountOf, asOf, type Queries } from './queries.ts';

@@ -1,5 +1,7 @@
 /** Caches and helpers shared by all RPC handlers. */
 
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
 import type { StepOutcome } from '../accounting/step-outcome.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from '../core/chain.ts';
@@ -8,8 +10,6 @@ import { findHome } from '../protocol/home-names.ts';
 import type { NamedHeight } from '../rpc/block-names.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
 import { createLru, type Lru } from '../util/lru.ts';
 import { listTestnetHomes } from './names.ts';
 import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';

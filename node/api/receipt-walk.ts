@@ -5,7 +5,7 @@ import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Chain } from '../core/chain.ts';
 import { emptyReceipts } from '../market/context.ts';
 import { Receipts, type Receipts as ReceiptsValue, Trade } from '../protocol/receipts.ts';
-import type { ChainStore } from '../services/chain/chain-store.ts';
+import type { ChainStore } from '../store/chain/chain-store.ts';
 import { equalBytes, toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createLru } from '../util/lru.ts';

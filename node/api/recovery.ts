@@ -1,16 +1,17 @@
 /** Handlers of `recovery_*` and `regulator_getAuthorities`. */
+
+import type { NodeAccess } from '../access/node-access.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import type { authorityMethods, CheckpointFile } from '../rpc/schema/authorities.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import {
   type CheckpointReview,
   newCheckpoint,
   requireAcceptable,
   reviewCheckpoint,
   signCheckpoint,
-} from '../services/recovery/checkpoint.ts';
-import { storeAccepted } from '../services/recovery/files.ts';
+} from '../store/recovery/checkpoint.ts';
+import { storeAccepted } from '../store/recovery/files.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { getAuthorities, minerChangeRow } from './authorities.ts';
 import { asOf, type Queries } from './queries.ts';

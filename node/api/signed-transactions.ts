@@ -1,12 +1,12 @@
 /** Shared helpers for registrations, appeals and decrees. */
 
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
 import type { Violation } from '../market/violation.ts';
 import { openSteps } from '../market/windows.ts';
 import { type Signer, transactionMessage } from '../protocol/signing.ts';
 import type { TransactionBody } from '../protocol/types.ts';
 import { rejected } from '../rpc/errors.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf } from '../services/node-access.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { asOf } from './queries.ts';
 import { precheck } from './submit.ts';

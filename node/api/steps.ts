@@ -1,13 +1,13 @@
 /** Phase and results of a market step. */
 
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
 import { addTotals, zeroTotals } from '../accounting/digest.ts';
 import { calendarMs, deliveryStartMs, orderWindow, readingWindow, stepAt } from '../market/windows.ts';
 import type { ClearingReceipt, FeederCheck } from '../protocol/receipts.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
 import { feederCheckOf } from './blocks.ts';
 import { outcomesIn, totalOutcome } from './history/outcomes.ts';
 import { blocksOfStep } from './history/step-blocks.ts';

@@ -1,9 +1,10 @@
 /** Checks client transactions and submits them to the core. */
+
+import type { NodeAccess } from '../access/node-access.ts';
 import type { Violation } from '../market/violation.ts';
 import type { Transaction, TransactionBody } from '../protocol/types.ts';
 import { rejected } from '../rpc/errors.ts';
-import { checkNext } from '../services/chain/next-block.ts';
-import type { NodeAccess } from '../services/node-access.ts';
+import { checkNext } from '../store/chain/next-block.ts';
 
 /**
  * Validates a transaction against the next block, so that the client gets an immediate error. A window that is not open

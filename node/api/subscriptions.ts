@@ -1,10 +1,11 @@
 /** Subscription events emitted when the tip changes. */
+
+import type { NodeAccess } from '../access/node-access.ts';
+import { tipState } from '../access/node-access.ts';
 import type { Notice } from '../core/events.ts';
 import { openSteps } from '../market/windows.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';
 import type { RpcServer } from '../rpc/server.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { tipState } from '../services/node-access.ts';
 import { readSummary } from './blocks.ts';
 import { reorganisationOf } from './chain.ts';
 import { firstListedStep } from './history/step-blocks.ts';

@@ -3,7 +3,7 @@ import type { HeaderNode } from '../consensus/header-chain.ts';
 import { TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
-import { TERMS } from '../services/chain/index/terms.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
 import { fromHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { tradeOf } from './blocks.ts';

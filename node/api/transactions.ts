@@ -1,4 +1,6 @@
 /** Converts transactions to their RPC form, and finds them on the chain. */
+
+import type { NodeAccess } from '../access/node-access.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { senderNameOf } from '../market/sender-name.ts';
 import { encode, kindOf, transactionId } from '../protocol/codec.ts';
@@ -6,8 +8,7 @@ import { Transaction, type Transaction as TransactionValue } from '../protocol/t
 import { jsonOf } from '../rpc/codec.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { Result } from '../rpc/schema/methods.ts';
-import { TERMS } from '../services/chain/index/terms.ts';
-import type { NodeAccess } from '../services/node-access.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { readBlock } from './blocks.ts';
 import { lookUp } from './history/branch.ts';

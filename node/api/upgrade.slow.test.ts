@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { signerFromSeed } from '../crypto/ed25519.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
 import type { UpgradeFile } from '../rpc/schema/upgrade.ts';
-import { openInstalledUpgrade } from '../services/upgrade/installed.ts';
-import { upgradeWarnings } from '../services/warnings/upgrade.ts';
+import { openInstalledUpgrade } from '../store/upgrade/installed.ts';
+import { upgradeWarnings } from '../warnings/upgrade.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 
 type Action = ParamsInput<'regulator_propose'>['action'];

@@ -1,11 +1,12 @@
 /** Handlers of `upgrade_*`. */
+
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
+import { activationDateMs } from '../access/protocol-status.ts';
 import { openSteps } from '../market/windows.ts';
 import { rulesOfState, stateVersion } from '../protocol/versions.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import type { UpgradeFile, upgradeMethods } from '../rpc/schema/upgrade.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
-import { activationDateMs } from '../services/upgrade/schedule.ts';
-import { verifyUpgradeFile } from '../services/upgrade/signatures.ts';
+import { verifyUpgradeFile } from '../store/upgrade/signatures.ts';
 import { toHex } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { chainName } from './node.ts';

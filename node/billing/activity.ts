@@ -1,8 +1,8 @@
 /** Reads and adds up the pages of `billing_getActivity`. Also runs in the browser. */
 import type { Statement } from '../reports/statement/rows.ts';
 import type { ParamsInput, Result } from '../rpc/schema/methods.ts';
-import { monthOutcome } from './final/outcome.ts';
 import { finalSteps, type Period } from './period.ts';
+import { monthOutcome } from './statements/outcome.ts';
 
 export type Activity = Result<'billing_getActivity'>['items'][number];
 

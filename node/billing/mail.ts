@@ -7,10 +7,10 @@ import { accountKey } from '../community/file/billing-schema.ts';
 import type { CommunitySource } from '../community/file/read.ts';
 import { writeFileAtomic } from '../files/atomic-write.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { type IssuedDocument, orderState } from './books/account.ts';
+import { type Books, issuesOf } from './books/journal.ts';
+import { buildLedger } from './books/ledger.ts';
 import { issueFolder } from './invoices/documents.ts';
-import { type Books, issuesOf } from './invoices/journal.ts';
-import { type IssuedDocument, orderState } from './payments/account.ts';
-import { buildLedger } from './payments/ledger.ts';
 import { type InvoiceView, viewOf } from './print/view.ts';
 
 export interface Mail {

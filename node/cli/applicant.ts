@@ -11,8 +11,8 @@ export async function findApplicant(options: NodeOptions) {
   const selectsOther = options.rpc || process.env.WATTMESH_RPC || options.node || options.dir;
   if (selectsOther || !awaitsAdmission(folder)) return null;
   const { readNodeConfig } = await import('../config/layers.ts');
-  const { publicKeyHex, readNodeKeys } = await import('../services/keys/keys-file.ts');
-  const { applicationStatus, submitApplication } = await import('../services/admission/applicant.ts');
+  const { publicKeyHex, readNodeKeys } = await import('../setup/keys/keys-file.ts');
+  const { applicationStatus, submitApplication } = await import('../setup/admission/applicant.ts');
   const { config } = readNodeConfig({ path: folder.config, env: process.env, settings: [] });
   const keys = await readNodeKeys(folder, config);
   const applicant = { folder, config, keys };

@@ -6,9 +6,9 @@ import { readConfig } from '../community/configured.ts';
 import { readNodeConfig } from '../config/layers.ts';
 import { parseSeedConfig } from '../config/seed-config.ts';
 import { scratchFile } from '../files/testing/scratch.ts';
-import { readGenesis } from '../services/chain/open-chain.ts';
-import { isKeystoreFile } from '../services/keys/keys-file.ts';
-import { findPassword } from '../services/keys/password.ts';
+import { isKeystoreFile } from '../setup/keys/keys-file.ts';
+import { findPassword } from '../setup/keys/password.ts';
+import { readGenesis } from '../store/chain/open-chain.ts';
 import { policyChangeOf } from './commands/regulator/policy-simulation.ts';
 import { readText } from './document-files.ts';
 

@@ -4,7 +4,7 @@ import { createGenesisBlock } from '../consensus/genesis.ts';
 import { createTestChain, mineBlock } from '../consensus/testing/helpers.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { encode } from '../protocol/codec.ts';
-import { genesisAnchorOf, restoreChain } from '../services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../store/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
 import { type Core, createCore } from './node.ts';

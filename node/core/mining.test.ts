@@ -6,7 +6,7 @@ import { createTestChain, mineBlock, mineHeader } from '../consensus/testing/hel
 import { accountSigner } from '../market/testing/helpers.ts';
 import { decode, encode } from '../protocol/codec.ts';
 import { Status } from '../protocol/wire.ts';
-import { genesisAnchorOf, restoreChain } from '../services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../store/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { Effect } from './events.ts';
 import { createCore } from './node.ts';

@@ -6,8 +6,8 @@ import { accountSigner } from '../market/testing/helpers.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
 import { decode, encode } from '../protocol/codec.ts';
 import { Status } from '../protocol/wire.ts';
-import { readChain } from '../services/chain/open-chain.ts';
 import { createMemoryStore } from '../storage/testing/memory-store.ts';
+import { readChain } from '../store/chain/open-chain.ts';
 import type { CoreEvent } from './events.ts';
 
 const { rules, genesisNode, genesisState } = createTestChain({ members: 4, miners: 3 });

@@ -1,7 +1,7 @@
 /** A first sync from ten peers in virtual time, of which some never answer. */
 import { expect, it } from 'vitest';
-import { makeLongChain, openFull } from '../services/chain/testing/long-chain.ts';
 import { createMemoryStore } from '../storage/testing/memory-store.ts';
+import { makeLongChain, openFull } from '../store/chain/testing/long-chain.ts';
 import type { CoreEvent } from './events.ts';
 
 const HEIGHT = 1100;

@@ -10,7 +10,7 @@ import { exportStateParts, readState } from '../protocol/state-parts.ts';
 import { deserializeState } from '../protocol/state-store.ts';
 import type { Block } from '../protocol/types.ts';
 import { stateVersion } from '../protocol/versions.ts';
-import { genesisAnchorOf, restoreChain } from '../services/chain/restore.ts';
+import { genesisAnchorOf, restoreChain } from '../store/chain/restore.ts';
 import { createRng } from '../util/rng.ts';
 import type { CoreEvent } from './events.ts';
 import { createCore } from './node.ts';

@@ -2,7 +2,7 @@
 import { QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { App } from './app/app.tsx';
+import { App } from './app.tsx';
 import { takeTokenFromUrl } from './rpc/client.ts';
 import { queryClient } from './rpc/queries.ts';
 import './styles/base.css';

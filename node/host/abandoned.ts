@@ -2,7 +2,7 @@
 
 import { kindOf } from '../protocol/codec.ts';
 import { isDecree } from '../protocol/kinds.ts';
-import { openReporter, type Reporter } from '../services/chain/deep-fork/reporter.ts';
+import { openReporter, type Reporter } from '../store/chain/deep-fork/reporter.ts';
 import { chainClock } from '../time/clock.ts';
 import type { LiveNode } from './assembly.ts';
 

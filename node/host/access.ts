@@ -1,8 +1,9 @@
 /** Builds the view of a running node that RPC handlers and metrics use. */
+
+import type { NodeAccess } from '../access/node-access.ts';
 import { lacksState, notReadyReasons } from '../api/readiness.ts';
-import { verifyHeaders } from '../services/light/verify.ts';
-import { withMember } from '../services/member/member-services.ts';
-import type { NodeAccess } from '../services/node-access.ts';
+import { withMember } from '../roles/member/member-services.ts';
+import { verifyHeaders } from '../store/light/verify.ts';
 import { chainClock } from '../time/clock.ts';
 import { VERSION } from '../util/version.ts';
 import { isLight, type LiveNode } from './assembly.ts';

@@ -4,9 +4,9 @@ import type { Membership, NetworkOptions } from '../p2p/interface.ts';
 import { DEFAULT_MAX_CONNECTIONS } from '../p2p/settings.ts';
 import { Genesis } from '../protocol/types.ts';
 import { PROTOCOLS } from '../protocol/wire.ts';
-import { type ApplicantServer, answerApplicant } from '../services/admission/applicant-server.ts';
-import { claimedWork, createRoster } from '../services/admission/roster.ts';
-import { membershipSigners } from '../services/admission/signers.ts';
+import { type ApplicantServer, answerApplicant } from '../setup/admission/applicant-server.ts';
+import { claimedWork, createRoster } from '../setup/admission/roster.ts';
+import { membershipSigners } from '../setup/admission/signers.ts';
 import { MINUTE_MS } from '../util/time.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 

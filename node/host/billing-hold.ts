@@ -1,6 +1,6 @@
 /** Passes a billing node's hold on pruning to its core. */
-import { billingHold } from '../services/chain/billing-hold.ts';
-import type { OpenChain } from '../services/chain/open-chain.ts';
+import { billingHold } from '../access/billing-hold.ts';
+import type { OpenChain } from '../store/chain/open-chain.ts';
 import type { Assembly } from './assembly.ts';
 
 /** Call before the first block arrives, and at each new tip, so that a closed month is noticed. */

@@ -1,9 +1,9 @@
 /** Fault injection for a development node's own links and clock. */
 
+import type { DevControls } from '../access/node-access.ts';
 import type { Logger } from '../log/logger.ts';
 import type { Network } from '../p2p/interface.ts';
 import { type LinkRule, policyOf } from '../p2p/link-rules.ts';
-import type { DevControls } from '../services/node-access.ts';
 
 export function createDevControls(given: {
   clock: { skewMs: number };

@@ -1,10 +1,10 @@
 import { networkInterfaces } from 'node:os';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { listenHost } from '../config/fields.ts';
-import { startBroker } from '../metering/mqtt/broker.ts';
-import { connect } from '../metering/mqtt/connection.ts';
-import { brokerPassword } from '../metering/mqtt/credentials.ts';
-import { silentLog as log } from '../metering/mqtt/testing/helpers.ts';
+import { startBroker } from '../metering/broker.ts';
+import { connect } from '../metering/connection.ts';
+import { brokerPassword } from '../metering/credentials.ts';
+import { silentLog as log } from '../metering/testing/helpers.ts';
 import { listenAddress } from '../p2p/listen-address.ts';
 import { createTestCluster, until } from '../p2p/testing/nodes.ts';
 import { createRpcClient } from '../rpc/client.ts';

@@ -1,9 +1,9 @@
 /** Prometheus metrics of the node. Loaded lazily on the first scrape, so an unscraped node pays nothing. */
 
+import type { NodeAccess } from '../access/node-access.ts';
 import { createMetrics, type MetricValues } from '../metrics/registry.ts';
 import { accountName, FUND } from '../protocol/accounts.ts';
 import { NOTICE_CODES, WARNING_CODES, type Warning, type WarningReport } from '../rpc/schema/warnings.ts';
-import type { NodeAccess } from '../services/node-access.ts';
 import type { WattmeshError } from '../util/errors.ts';
 
 const metrics = createMetrics();

@@ -1,6 +1,7 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
 
 import { randomBytes } from 'node:crypto';
+import { describeGenesisWait } from '../access/genesis-wait.ts';
 import { readOwnHome } from '../community/own-home.ts';
 import { isTestnetNode } from '../community/testnet-file.ts';
 import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
@@ -16,27 +17,26 @@ import type { Network } from '../p2p/interface.ts';
 import { targetWithZeros } from '../protocol/hash-zeros.ts';
 import { localeOf } from '../protocol/locale.ts';
 import type { Signer, Verifier } from '../protocol/signing.ts';
-import { openDroppedFile } from '../services/chain/dropped-file.ts';
-import { describeGenesisWait } from '../services/chain/genesis-wait.ts';
-import { createHistory } from '../services/chain/history.ts';
-import { type OpenChain, openChain } from '../services/chain/open-chain.ts';
-import { connectedPeers } from '../services/chain/peer-requests.ts';
-import { createRepair } from '../services/chain/repair.ts';
-import { createMeterClock } from '../services/clock/meter-clock.ts';
-import { type PeerClock, startPeerClock } from '../services/clock/peer-clock.ts';
-import { lockAccountKey } from '../services/keys/account-key.ts';
-import { readNodeKeys } from '../services/keys/keys-file.ts';
-import { openLightChain } from '../services/light/open-light-chain.ts';
-import { createLiveMember } from '../services/member/live-member.ts';
-import { openSealedOrders } from '../services/member/sealed-orders.ts';
-import { withStrategyFile } from '../services/member/strategy-file.ts';
-import { createHouseholdFile, type HouseholdFile } from '../services/metering/household-file.ts';
-import { calendarNow, type Metering, startMetering } from '../services/metering/metering.ts';
-import { openObservations } from '../services/oracle/source.ts';
-import { loadAccepted } from '../services/recovery/files.ts';
-import { requireRealTime } from '../services/setup/real-home.ts';
-import { type Journal, openJournal } from '../services/testnet/journal.ts';
-import { openInstalledUpgrade } from '../services/upgrade/installed.ts';
+import { createMeterClock } from '../roles/clock/meter-clock.ts';
+import { type PeerClock, startPeerClock } from '../roles/clock/peer-clock.ts';
+import { createLiveMember } from '../roles/member/live-member.ts';
+import { openSealedOrders } from '../roles/member/sealed-orders.ts';
+import { withStrategyFile } from '../roles/member/strategy-file.ts';
+import { createHouseholdFile, type HouseholdFile } from '../roles/metering/household-file.ts';
+import { calendarNow, type Metering, startMetering } from '../roles/metering/metering.ts';
+import { openObservations } from '../roles/oracle/source.ts';
+import { requireRealTime } from '../roles/real-home.ts';
+import { lockAccountKey } from '../setup/keys/account-key.ts';
+import { readNodeKeys } from '../setup/keys/keys-file.ts';
+import { openDroppedFile } from '../store/chain/dropped-file.ts';
+import { createHistory } from '../store/chain/history.ts';
+import { type OpenChain, openChain } from '../store/chain/open-chain.ts';
+import { connectedPeers } from '../store/chain/peer-requests.ts';
+import { createRepair } from '../store/chain/repair.ts';
+import { openLightChain } from '../store/light/open-light-chain.ts';
+import { loadAccepted } from '../store/recovery/files.ts';
+import { openInstalledUpgrade } from '../store/upgrade/installed.ts';
+import { type Journal, openJournal } from '../testnet-support/journal.ts';
 import { chainClock } from '../time/clock.ts';
 import { fromHex } from '../util/bytes.ts';
 import { VERSION } from '../util/version.ts';
@@ -88,7 +88,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
   const assembly: Assembly = { options, folder, config, keys, log, stack, unwind, restart: restarts.restart };
   try {
     if (awaitsAdmission(folder)) {
-      const { awaitAdmission } = await import('../services/admission/applicant.ts');
+      const { awaitAdmission } = await import('../setup/admission/applicant.ts');
       await awaitAdmission({ folder, config, keys }, (message) => {
         log.info(message);
         options.onWaiting?.(message);

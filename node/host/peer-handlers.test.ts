@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { NodeConfig } from '../config/node-config.ts';
 import type { CoreEvent } from '../core/events.ts';
-import type { OpenChain } from '../services/chain/open-chain.ts';
+import type { OpenChain } from '../store/chain/open-chain.ts';
 import { createPeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
 import { SILENT, until } from './testing/node.ts';

@@ -6,16 +6,16 @@ import type { Network, NetworkHandlers, NetworkOptions } from '../p2p/interface.
 import { encode } from '../protocol/codec.ts';
 import { LIGHT_PROTOCOLS, type LightProtocol } from '../protocol/follow-wire.ts';
 import { MAX_ANSWER_BYTES, PROTOCOLS, type Protocol, TOPICS, TransactionBatch } from '../protocol/wire.ts';
-import { createCheckpointServer } from '../services/chain/checkpoint/bundle.ts';
-import type { OpenChain } from '../services/chain/open-chain.ts';
-import { createLightServer, type LightServer } from '../services/light/light-server.ts';
 import {
   answerFill,
   computeFill,
   type ExpectFill,
   FILL_PROTOCOL,
   requestFill,
-} from '../services/member/expected-fill.ts';
+} from '../roles/member/expected-fill.ts';
+import { createCheckpointServer } from '../store/chain/checkpoint/bundle.ts';
+import type { OpenChain } from '../store/chain/open-chain.ts';
+import { createLightServer, type LightServer } from '../store/light/light-server.ts';
 import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
 
 /** Full nodes dial new peers at this interval to recover from partitions; light nodes do so far less often. */

@@ -1,12 +1,12 @@
 /** Runs the regulator of a node: the file of the `policyFile` setting, or else the chain's built-in objective. */
 import { resolve } from 'node:path';
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { followChain } from '../api/regulator/policy-follower.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
-import { loadPolicyFile, type PolicyFile } from '../services/policy/file.ts';
-import { createObjectiveRegulator, hasAnnouncingObjective } from '../services/policy/objective-regulator.ts';
-import { createRegulator } from '../services/policy/regulator.ts';
-import type { Journal } from '../services/testnet/journal.ts';
-import { whyCannotAnnounce } from '../services/warnings/announcing.ts';
+import { loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
+import { createObjectiveRegulator, hasAnnouncingObjective } from '../roles/policy/objective-regulator.ts';
+import { createRegulator } from '../roles/policy/regulator.ts';
+import type { Journal } from '../testnet-support/journal.ts';
+import { whyCannotAnnounce } from '../warnings/announcing.ts';
 import type { Assembly } from './assembly.ts';
 
 type Follow = () => Promise<void>;

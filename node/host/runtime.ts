@@ -11,8 +11,8 @@ import type { Network } from '../p2p/interface.ts';
 import { encode, encodeOnce } from '../protocol/codec.ts';
 import { Block, HeaderBody, type Transaction } from '../protocol/types.ts';
 import { BlocksAnswer, MAX_ANSWER_BYTES, type Protocol } from '../protocol/wire.ts';
-import type { ChainStore } from '../services/chain/chain-store.ts';
-import { stateAfter } from '../services/chain/rebuild-state.ts';
+import type { ChainStore } from '../store/chain/chain-store.ts';
+import { stateAfter } from '../store/chain/rebuild-state.ts';
 import { chainClock } from '../time/clock.ts';
 import type { WattmeshError } from '../util/errors.ts';
 

@@ -1,6 +1,9 @@
 /** A running node's local interfaces: the RPC server with its subscriptions, the dashboard and the running file. */
 
 import { rmSync } from 'node:fs';
+import { declaredLocale } from '../access/locale.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
 import { evccRates, memberForecast } from '../api/evcc.ts';
 import { createTotalsUpdater } from '../api/history/updater.ts';
 import { createHomeDocument } from '../api/home/document.ts';
@@ -12,16 +15,13 @@ import { createEvents } from '../api/subscriptions.ts';
 import type { dataFolder } from '../config/data-folder.ts';
 import { writeFileAtomic } from '../files/atomic-write.ts';
 import type { Logger } from '../log/logger.ts';
+import { createSolarLog } from '../roles/member/solar-log.ts';
+import { calendarNow } from '../roles/metering/metering.ts';
 import type { HomeDocument } from '../rpc/home/document.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import { createRpcServer } from '../rpc/server.ts';
-import { declaredLocale } from '../services/chain/locale.ts';
-import { createSolarLog } from '../services/member/solar-log.ts';
-import { calendarNow } from '../services/metering/metering.ts';
-import type { NodeAccess } from '../services/node-access.ts';
-import { genesisOf, tipState } from '../services/node-access.ts';
-import { startWarningMonitor, withWarnings } from '../services/warnings/monitor.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
 
 export interface Served {
   url: string;

@@ -1,10 +1,11 @@
 /** Stops a node whose chain activates a protocol version that this software does not implement. */
+
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { isProven } from '../core/light/proven-state.ts';
 import { unsupportedUpgrade } from '../market/upgrade.ts';
 import { PROTOCOL_VERSION } from '../protocol/types.ts';
-import { genesisOf, type NodeAccess, tipState } from '../services/node-access.ts';
-import { installRemedy } from '../services/warnings/upgrade.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { installRemedy } from '../warnings/upgrade.ts';
 
 /**
  * The core already refuses further blocks. The process stays this long so that peers and light nodes can fetch its last

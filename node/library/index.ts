@@ -8,7 +8,7 @@ export type {
   PolicyStep,
   RegulatorPolicy,
   UpcomingStep,
-} from '../services/policy/interface.ts';
+} from '../roles/policy/interface.ts';
 export type {
   PlanCases,
   PlanComparison,

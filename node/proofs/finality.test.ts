@@ -10,7 +10,7 @@ import { encode } from '../protocol/codec.ts';
 import { checkProofText } from '../protocol/proof-check.ts';
 import type { FinalityProof } from '../protocol/proof-file.ts';
 import { Miners } from '../protocol/types.ts';
-import { proveFinality } from '../services/chain/finality-proofs.ts';
+import { proveFinality } from '../store/chain/finality-proofs.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { finalityLines, missingFinalityLines } from './finality-notes.ts';
 import { createSignedChain, span } from './testing/signed-chain.ts';

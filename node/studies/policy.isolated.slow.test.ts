@@ -1,13 +1,13 @@
 import { parse } from 'csv-parse/sync';
 import { describe, expect, it, vi } from 'vitest';
-import type { RegulatorPolicy } from '../services/policy/interface.ts';
+import type { RegulatorPolicy } from '../roles/policy/interface.ts';
 import { simulateCommunity } from './community/run.ts';
 import { studyCommunity } from './market/community.ts';
-import { summariseStudy } from './market/summary.ts';
+import { summariseStudy } from './summary.ts';
 
 const decide = vi.hoisted(() => vi.fn<RegulatorPolicy['decide']>());
 const onStart = vi.hoisted(() => vi.fn<NonNullable<RegulatorPolicy['onStart']>>(() => ({})));
-vi.mock('../services/policy/file.ts', () => ({
+vi.mock('../roles/policy/file.ts', () => ({
   loadPolicyFile: () => ({ name: 'test', decide, onStart, close() {} }),
 }));
 

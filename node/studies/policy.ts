@@ -3,10 +3,10 @@ import type { PolicyResult } from '../analytics/kpi/policy.ts';
 import { localeOf } from '../protocol/locale.ts';
 import type { Genesis } from '../protocol/types.ts';
 import { type PolicyReport, policyReportOf } from '../reports/policy.ts';
-import { loadPolicyFile } from '../services/policy/file.ts';
-import type { PolicyStep } from '../services/policy/interface.ts';
-import { createObjectiveRegulator } from '../services/policy/objective-regulator.ts';
-import { createRegulator, type Regulator } from '../services/policy/regulator.ts';
+import { loadPolicyFile } from '../roles/policy/file.ts';
+import type { PolicyStep } from '../roles/policy/interface.ts';
+import { createObjectiveRegulator } from '../roles/policy/objective-regulator.ts';
+import { createRegulator, type Regulator } from '../roles/policy/regulator.ts';
 
 export interface PolicyRun {
   readonly regulator: Regulator;

@@ -7,10 +7,10 @@ import { ask, bid, observation, reading } from '../../node/market/testing/helper
 import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
 import type { Transaction, TransactionBody } from '../../node/protocol/types.ts';
 import { PROTOCOL_VERSION } from '../../node/protocol/types.ts';
-import { Terms } from '../../node/services/setup/founding/documents.ts';
-import { deriveFounding, type Founding } from '../../node/services/setup/founding/genesis.ts';
-import { founderHome } from '../../node/services/setup/founding/request.ts';
-import { signRequest } from '../../node/services/setup/founding/signatures.ts';
+import { Terms } from '../../node/setup/founding/documents.ts';
+import { deriveFounding, type Founding } from '../../node/setup/founding/genesis.ts';
+import { founderHome } from '../../node/setup/founding/request.ts';
+import { signRequest } from '../../node/setup/founding/signatures.ts';
 import { fromHex } from '../../node/util/bytes.ts';
 import { createRng } from '../../node/util/rng.ts';
 import { HOUR_MS } from '../../node/util/time.ts';

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
 import { clientOf } from '../../node/rpc/client-pool.ts';
-import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { seedsOf } from './ageing-community.ts';
 

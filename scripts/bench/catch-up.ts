@@ -8,7 +8,7 @@ import { NodeConfig } from '../../node/config/node-config.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
 import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
 import { clientOf } from '../../node/rpc/client-pool.ts';
-import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { longChain } from './long-chain.ts';

@@ -9,11 +9,11 @@ import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Level } from 'level';
 import { meterEvent } from '../../node/api/meters.ts';
-import { startBroker } from '../../node/metering/mqtt/broker.ts';
-import { brokerPassword } from '../../node/metering/mqtt/credentials.ts';
-import { createGateway } from '../../node/metering/mqtt/gateway.ts';
-import { createMeterPublisher } from '../../node/metering/mqtt/publisher.ts';
-import { CHILD_SECRET, openStore, silentLog, sourceOf } from '../../node/metering/mqtt/testing/helpers.ts';
+import { startBroker } from '../../node/metering/broker.ts';
+import { brokerPassword } from '../../node/metering/credentials.ts';
+import { createGateway } from '../../node/metering/gateway.ts';
+import { createMeterPublisher } from '../../node/metering/publisher.ts';
+import { CHILD_SECRET, openStore, silentLog, sourceOf } from '../../node/metering/testing/helpers.ts';
 import { createRpcClient } from '../../node/rpc/client.ts';
 import type { RpcHandlers } from '../../node/rpc/schema/methods.ts';
 import { createRpcServer } from '../../node/rpc/server.ts';
@@ -230,7 +230,7 @@ async function benchLatency(): Promise<Benchmark> {
   }
 }
 
-/** `gateway`: the bundle of node/metering/mqtt/testing/gateway-child.ts. */
+/** `gateway`: the bundle of node/metering/testing/gateway-child.ts. */
 export async function benchMetering(gateway: string, wants: (name: string) => boolean): Promise<Benchmark[]> {
   const found: Benchmark[] = [];
   if (wants('metering-throughput')) found.push(await benchThroughput(gateway));

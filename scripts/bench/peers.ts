@@ -12,9 +12,9 @@ import { createNetwork } from '../../node/p2p/network.ts';
 import { decode, encode } from '../../node/protocol/codec.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import { BlocksAnswer, BlocksRequest, PROTOCOLS, type Protocol, TOPICS } from '../../node/protocol/wire.ts';
-import { readChain } from '../../node/services/chain/open-chain.ts';
-import { genesisAnchorOf } from '../../node/services/chain/restore.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
+import { readChain } from '../../node/store/chain/open-chain.ts';
+import { genesisAnchorOf } from '../../node/store/chain/restore.ts';
 import type { LongChain } from './long-chain.ts';
 
 const PEERS = 10;

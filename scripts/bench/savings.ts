@@ -7,7 +7,7 @@ import { sharingCostNanoEur, tradeCostNanoEur } from '../../node/market/sharing/
 import { stepsPerDay } from '../../node/market/windows.ts';
 import { collectFrom } from '../../node/reports/chain/collect.ts';
 import { pricedSteps } from '../../node/reports/chain/kpis.ts';
-import { createObjectiveRegulator } from '../../node/services/policy/objective-regulator.ts';
+import { createObjectiveRegulator } from '../../node/roles/policy/objective-regulator.ts';
 import { createHouseholdRun } from '../../node/simulation/engine/household-run.ts';
 import { runRegulated } from '../../node/studies/community/regulated-run.ts';
 import { floorHashesPerSecond, homesOf } from '../../node/studies/community/run.ts';

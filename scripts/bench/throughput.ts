@@ -15,7 +15,7 @@ import { type Genesis, MAX_TRANSACTIONS, PROTOCOL_VERSION, Transaction } from '.
 import type { RpcClient } from '../../node/rpc/client.ts';
 import { clientOf } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { createSimCommunity } from '../../node/simulation/engine/community.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { type Benchmark, round } from './interface.ts';

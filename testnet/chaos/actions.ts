@@ -1,6 +1,6 @@
 /** Applies scenario faults to real processes and counts them. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { readFaults } from '../../node/services/testnet/faults-file.ts';
+import { readFaults } from '../../node/testnet-support/faults-file.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { adminCall, killNode, startDownNode } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';

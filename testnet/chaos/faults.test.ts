@@ -8,7 +8,7 @@ import { createManifest } from '../../node/community/manifest.ts';
 import { readManifest } from '../../node/community/manifest-file.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
-import { readFaults } from '../../node/services/testnet/faults-file.ts';
+import { readFaults } from '../../node/testnet-support/faults-file.ts';
 import { addNode, newNodeName, removeNode } from '../launcher/members.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { writeDataFolders } from '../setup/folders.ts';

@@ -7,7 +7,7 @@ import { readRunningFile } from '../../node/config/running-file.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
 import type { LinkRule } from '../../node/p2p/link-rules.ts';
-import { type Faults, faultsPath, readFaults } from '../../node/services/testnet/faults-file.ts';
+import { type Faults, faultsPath, readFaults } from '../../node/testnet-support/faults-file.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { adminCall, notRunning, sharersOf } from '../launcher/control.ts';
 import { requireNode } from '../launcher/locate.ts';

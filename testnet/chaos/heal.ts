@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { callOf } from '../../node/rpc/client-pool.ts';
 import type { LabNetwork } from '../../node/rpc/schema/lab.ts';
-import { createSurvey } from '../../node/services/testnet/survey.ts';
+import { createSurvey } from '../../node/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { healLinks } from './faults.ts';

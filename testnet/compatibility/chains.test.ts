@@ -11,7 +11,7 @@ import { installHasher } from '../../node/crypto/hasher.ts';
 import { decode } from '../../node/protocol/codec.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import { Block } from '../../node/protocol/types.ts';
-import { genesisAnchorOf } from '../../node/services/chain/restore.ts';
+import { genesisAnchorOf } from '../../node/store/chain/restore.ts';
 import { fromHex } from '../../node/util/bytes.ts';
 
 /** Tips as the Python verifier reports them. They are pinned, so that regenerating a chain cannot hide a rule change. */

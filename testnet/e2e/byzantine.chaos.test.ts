@@ -10,7 +10,7 @@ import { NodeConfig } from '../../node/config/node-config.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
 import { versionField } from '../../node/protocol/versions.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import type { AttackReport } from '../byzantine/attack.ts';
 import { ATTACKS, runByzantinePeer } from '../byzantine/index.ts';

@@ -7,7 +7,7 @@ import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import type { Joined } from '../../node/services/setup/join.ts';
+import type { Joined } from '../../node/setup/join.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
 import { untilChain } from '../testing/until-chain.ts';

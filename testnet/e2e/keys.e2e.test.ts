@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeKeys } from '../../node/config/node-config.ts';
-import { initNode } from '../../node/services/setup/init.ts';
+import { initNode } from '../../node/setup/init.ts';
 import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;

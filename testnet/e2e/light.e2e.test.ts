@@ -10,7 +10,7 @@ import { createManifest, type Manifest } from '../../node/community/manifest.ts'
 import { writeHomeModel } from '../../node/community/model-file.ts';
 import { readRunningFile, readToken } from '../../node/config/running-file.ts';
 import { clientOf, type RpcCall } from '../../node/rpc/client-pool.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { pauseNode } from '../chaos/faults.ts';
 import { killNode, startDownNode } from '../launcher/control.ts';
 import { type StartOptions, startNodes } from '../launcher/launcher.ts';

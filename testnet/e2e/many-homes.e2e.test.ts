@@ -8,7 +8,7 @@ import { buildGenesis } from '../../node/community/genesis.ts';
 import { createManifest } from '../../node/community/manifest.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { callOf } from '../../node/rpc/client-pool.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { startNodes } from '../launcher/launcher.ts';
 import { stopProcesses } from '../launcher/processes.ts';
 import { runningNodes } from '../launcher/state.ts';

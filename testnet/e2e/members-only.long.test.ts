@@ -9,7 +9,7 @@ import { createManifest } from '../../node/community/manifest.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 import { withWideWindows } from '../testing/edit-genesis.ts';

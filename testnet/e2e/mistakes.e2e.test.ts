@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dataFolder } from '../../node/config/data-folder.ts';
-import { initNode } from '../../node/services/setup/init.ts';
+import { initNode } from '../../node/setup/init.ts';
 import { build, type Daemon, startDaemon } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;

@@ -8,7 +8,7 @@ import { buildGenesis, keySeedsOf } from '../../node/community/genesis.ts';
 import { createManifest, type Manifest } from '../../node/community/manifest.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { untilChain } from '../testing/until-chain.ts';

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { deliveryStartMs, stepAt } from '../../node/market/windows.ts';
 import { clientOf } from '../../node/rpc/client-pool.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import { readGenesis } from '../../node/services/chain/open-chain.ts';
+import { readGenesis } from '../../node/store/chain/open-chain.ts';
 import type { UpNode } from '../launcher/up.ts';
 import { build, wattmesh } from '../testing/daemon.ts';
 import { ask, makeTestnetHome } from '../testing/testnet.ts';

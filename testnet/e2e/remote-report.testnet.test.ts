@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { expect, it, onTestFinished } from 'vitest';
-import { createMosquitto, MOSQUITTO } from '../../node/metering/mqtt/testing/mosquitto.ts';
+import { createMosquitto, MOSQUITTO } from '../../node/metering/testing/mosquitto.ts';
 import type { Summary } from '../../node/reports/chain/summary.ts';
 import { freePort } from '../../node/util/testing/port.ts';
 import { build, launchWattmesh, startDaemon, until, wattmesh } from '../testing/daemon.ts';

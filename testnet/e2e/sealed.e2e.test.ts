@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import type { Result } from '../../node/rpc/schema/methods.ts';
-import { initNode } from '../../node/services/setup/init.ts';
+import { initNode } from '../../node/setup/init.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis } from '../testing/edit-genesis.ts';
 import { untilChain } from '../testing/until-chain.ts';

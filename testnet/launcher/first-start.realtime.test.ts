@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { nodeFolder } from '../../node/community/folder.ts';
 import { createManifest } from '../../node/community/manifest.ts';
 import { readManifest } from '../../node/community/manifest-file.ts';
-import { readGenesis } from '../../node/services/chain/open-chain.ts';
+import { readGenesis } from '../../node/store/chain/open-chain.ts';
 import { writeDataFolders } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { writeFakeNode } from '../testing/fake-node.ts';

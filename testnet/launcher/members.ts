@@ -6,7 +6,7 @@ import type { Manifest, ManifestNode } from '../../node/community/manifest.ts';
 import { readManifest, writeManifest } from '../../node/community/manifest-file.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
-import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { seedAddresses } from '../setup/folders.ts';

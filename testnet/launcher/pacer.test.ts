@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { requireRealTime } from '../../node/services/setup/real-home.ts';
+import { requireRealTime } from '../../node/roles/real-home.ts';
 import { chainMsAt, createClock } from '../../node/time/clock.ts';
 import { createPaceControl } from './pace-control.ts';
 import { continuePace, startPacer } from './pacer.ts';

@@ -8,7 +8,7 @@ import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { locateTestnet } from './locate.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
 
-export { faultsPath } from '../../node/services/testnet/faults-file.ts';
+export { faultsPath } from '../../node/testnet-support/faults-file.ts';
 
 const Process = z.object({ pid: z.int().min(1), birth: z.string() });
 

@@ -3,9 +3,9 @@
 import { nodeFolder } from '../../node/community/folder.ts';
 import { readRunningFile } from '../../node/config/running-file.ts';
 import { tableLines } from '../../node/reports/terminal/table.ts';
-import { readFaults } from '../../node/services/testnet/faults-file.ts';
-import { readProcessState } from '../../node/services/testnet/survey.ts';
-import { describeFaults, findGroups } from '../../node/services/testnet/topology.ts';
+import { readFaults } from '../../node/testnet-support/faults-file.ts';
+import { readProcessState } from '../../node/testnet-support/survey.ts';
+import { describeFaults, findGroups } from '../../node/testnet-support/topology.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, runningNodes, type Testnet } from './state.ts';
 import { type Colors, noSummaryText } from './view.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { MOSQUITTO } from '../../node/metering/mqtt/testing/mosquitto.ts';
+import { MOSQUITTO } from '../../node/metering/testing/mosquitto.ts';
 import type { RpcClient } from '../../node/rpc/client.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { build, until } from '../testing/daemon.ts';

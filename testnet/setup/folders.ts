@@ -14,7 +14,7 @@ import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
 import { pickReadOptions } from '../../node/feeds/wholesale/options.ts';
 import { writeFileAtomic } from '../../node/files/atomic-write.ts';
 import { identityFromSeed } from '../../node/p2p/identity.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { toHex } from '../../node/util/bytes.ts';
 import { deriveSeed } from '../../node/util/rng.ts';
 

@@ -11,7 +11,7 @@ import { readManifest } from '../../node/community/manifest-file.ts';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { NodeConfig } from '../../node/config/node-config.ts';
 import { parseAddress } from '../../node/p2p/addresses.ts';
-import { genesisFileText } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText } from '../../node/setup/node-folder.ts';
 import { composeFiles } from '../../scripts/deploy/files.ts';
 import { openTestnet } from '../launcher/up.ts';
 import { writeDataFolders } from './folders.ts';

@@ -18,7 +18,7 @@ import { identityFromSeed } from '../../node/p2p/identity.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
 import { genesisVersion } from '../../node/protocol/versions.ts';
-import { genesisFileText } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText } from '../../node/setup/node-folder.ts';
 import { WattmeshError } from '../../node/util/errors.ts';
 import { usageError } from '../../node/util/usage-error.ts';
 import {

@@ -12,14 +12,14 @@ import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts
 import { encode } from '../../node/protocol/codec.ts';
 import { type GenesisDocument, genesisToJson } from '../../node/protocol/genesis-file.ts';
 import type { Block } from '../../node/protocol/types.ts';
-import { createChainStore } from '../../node/services/chain/chain-store.ts';
-import { genesisAnchorOf, restoreChain } from '../../node/services/chain/restore.ts';
-import { writeNodeFolder } from '../../node/services/setup/node-folder.ts';
+import { writeNodeFolder } from '../../node/setup/node-folder.ts';
 import { createSimCommunity } from '../../node/simulation/engine/community.ts';
 import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
 import { createSimulation } from '../../node/simulation/engine/simulation.ts';
 import { openLevelStore } from '../../node/storage/level-store.ts';
 import { encodeRecord } from '../../node/storage/record.ts';
+import { createChainStore } from '../../node/store/chain/chain-store.ts';
+import { genesisAnchorOf, restoreChain } from '../../node/store/chain/restore.ts';
 import { createRng } from '../../node/util/rng.ts';
 
 const NODES = 5;

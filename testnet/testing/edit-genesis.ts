@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dataFolder } from '../../node/config/data-folder.ts';
 import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
 import type { Genesis } from '../../node/protocol/types.ts';
-import { genesisFileText } from '../../node/services/setup/node-folder.ts';
+import { genesisFileText } from '../../node/setup/node-folder.ts';
 
 export function editGenesis(dataDir: string, edit: (genesis: Genesis) => Genesis): void {
   const path = dataFolder(dataDir).genesis;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { createRng } from '../../util/rng.ts';
+import { communityStepFromOutcome } from '../kpi/to-community-step.ts';
 import type { BaselineMember, BaselineStep } from './baseline.ts';
 import { tradeFeeMicroEurPerKwh, tradersOf } from './baseline.ts';
 import { BASELINES } from './baselines.ts';
 import { gridOnly } from './grid-only.ts';
 import { plainStep } from './testing/markets.ts';
-import { communityStepFromOutcome } from './to-community-step.ts';
 import { welfareNanoEur } from './welfare.ts';
 
 describe('grid only', () => {

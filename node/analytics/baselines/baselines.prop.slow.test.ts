@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createRng } from '../../util/rng.ts';
 import { kpisOf } from '../kpi/kpi-table.ts';
+import { communityStepFromOutcome } from '../kpi/to-community-step.ts';
 import type { BaselineOutcome, BaselineStep } from './baseline.ts';
 import { BASELINES, type BaselineName } from './baselines.ts';
 import { communities } from './testing/markets.ts';
-import { communityStepFromOutcome } from './to-community-step.ts';
 import { welfareNanoEur } from './welfare.ts';
 
 const NAMES = Object.keys(BASELINES) as BaselineName[];

@@ -6,7 +6,6 @@ import type { Genesis } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { BASELINES, type BaselineName } from '../baselines/baselines.ts';
-import { communityStepFromOutcome } from '../baselines/to-community-step.ts';
 import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
 import { communityCostNanoEur, type MemberBill, memberBills } from './bills.ts';
@@ -23,6 +22,7 @@ import {
   type SettledStep,
   type TradeQuality,
 } from './settled-step.ts';
+import { communityStepFromOutcome } from './to-community-step.ts';
 
 /** A scheme's outcome for one community. */
 export interface SchemeResult {

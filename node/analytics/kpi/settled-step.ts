@@ -20,10 +20,10 @@ import {
 import type { OrderEntry } from '../../protocol/state.ts';
 import type { Genesis, Policy } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
-import type { HouseholdFlows } from '../baselines/to-community-step.ts';
 import type { CommunityStep, MemberStep, OffChain } from './community-step.ts';
 import { policyTotal } from './policy.ts';
 import type { StandAloneFlow } from './stand-alone.ts';
+import type { HouseholdFlows } from './to-community-step.ts';
 
 /** A step after its settlement. */
 export interface SettledStep {

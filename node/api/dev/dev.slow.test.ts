@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import type { DevControls } from '../../access/node-access.ts';
 import type { LinkRule } from '../../p2p/link-rules.ts';
-import type { DevControls } from '../../services/node-access.ts';
 import { createFixture, type Fixture } from '../testing/access.ts';
 
 let fixture: Fixture;

@@ -1,6 +1,7 @@
 /** Handlers of `dev_*`: fault injection on a development node. */
+
+import type { DevControls } from '../../access/node-access.ts';
 import type { RpcHandlers } from '../../rpc/schema/methods.ts';
-import type { DevControls } from '../../services/node-access.ts';
 
 type DevHandlers = Pick<RpcHandlers, 'dev_getLinks' | 'dev_setLinks' | 'dev_setClockSkew'>;
 

@@ -2,11 +2,11 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { NodeAccess } from '../../access/node-access.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
-import { trimBranches } from '../../services/testnet/branches.ts';
-import { readDescription } from '../../services/testnet/description.ts';
-import { createSurvey } from '../../services/testnet/survey.ts';
+import { trimBranches } from '../../testnet-support/branches.ts';
+import { readDescription } from '../../testnet-support/description.ts';
+import { createSurvey } from '../../testnet-support/survey.ts';
 
 /** Requests during a survey, and for this long after it, share its result. */
 const FRESH_MS = 500;

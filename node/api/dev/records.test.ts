@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { configOf, keysOf } from '../../../testnet/setup/folders.ts';
 import { createManifest } from '../../community/manifest.ts';
 import { writeTestnetFile } from '../../community/testnet-file.ts';
-import { openJournal } from '../../services/testnet/journal.ts';
+import { openJournal } from '../../testnet-support/journal.ts';
 import { gatedDevHandlers } from '../dev-gate.ts';
 import type { Queries } from '../queries.ts';
 

@@ -1,12 +1,12 @@
 /** Handlers of the `lab_*` methods that a report reads. They serve no keys, and of the settings only the household's. */
 import { resolve } from 'node:path';
+import type { NodeAccess } from '../../access/node-access.ts';
 import { METERS, processFolder } from '../../community/folder.ts';
 import { parseHomeLines, readHomesText, type StepRange } from '../../community/home-flows.ts';
 import { readHomeModel } from '../../community/model-file.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
-import { readDescription } from '../../services/testnet/description.ts';
-import { countBlocks, readJournal } from '../../services/testnet/journal.ts';
+import { readDescription } from '../../testnet-support/description.ts';
+import { countBlocks, readJournal } from '../../testnet-support/journal.ts';
 import { WattmeshError } from '../../util/errors.ts';
 
 type RecordHandlers = Pick<

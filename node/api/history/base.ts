@@ -1,8 +1,9 @@
 /** Start of a node's history: genesis, or the state after the last block that it does not store. */
+
+import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { openSteps } from '../../market/windows.ts';
 import { deserializeState, type StateStore } from '../../protocol/state-store.ts';
-import { genesisOf, type NodeAccess } from '../../services/node-access.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { ARCHIVE_REMEDY } from '../retention.ts';
 import { clockOf } from './branch.ts';

@@ -1,9 +1,10 @@
 /** Finds blocks by height, clock or index term. A query fixes its tip first, so that it never mixes two branches. */
+
+import type { NodeAccess } from '../../access/node-access.ts';
 import { ancestorAt, type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
 import type { Chain } from '../../core/chain.ts';
 import { deliveryStartMs } from '../../market/windows.ts';
-import { TERMS } from '../../services/chain/index/terms.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
 
 /** Heights in the first index read of a search; each further read covers four times as many. */
 const FIRST_WINDOW = 4096;

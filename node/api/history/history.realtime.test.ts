@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { NodeAccess } from '../../access/node-access.ts';
 import { createGenesisBlock } from '../../consensus/genesis.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
 import { createChain } from '../../core/chain.ts';
@@ -7,10 +8,6 @@ import { flatTariff } from '../../market/sharing/testing/community.ts';
 import { bid, createTestMember, decree, reading, register, sealed } from '../../market/testing/helpers.ts';
 import { stepAt } from '../../market/windows.ts';
 import { bodyRoot, transactionIdHex } from '../../protocol/codec.ts';
-import { createChainStore } from '../../services/chain/chain-store.ts';
-import { migrateIndex } from '../../services/chain/index/migrate.ts';
-import { TERMS } from '../../services/chain/index/terms.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
 import type { Store } from '../../storage/interface.ts';
 import {
   familyRange,
@@ -21,6 +18,9 @@ import {
   snapshotKey,
 } from '../../storage/layout.ts';
 import { createMemoryStore } from '../../storage/testing/memory-store.ts';
+import { createChainStore } from '../../store/chain/chain-store.ts';
+import { migrateIndex } from '../../store/chain/index/migrate.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
 import { fromHex, toHex } from '../../util/bytes.ts';
 import { callersOf } from '../testing/access.ts';
 import { plannedChain } from '../testing/planned-chain.ts';

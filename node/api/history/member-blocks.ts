@@ -2,7 +2,7 @@
 import { ancestorAt, type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
 import { openSteps } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { isStillBilled } from '../../services/admission/roster.ts';
+import { isStillBilled } from '../../setup/admission/roster.ts';
 import { type RunningTotals, TOTALS_INTERVAL } from './running-totals.ts';
 import type { View } from './view.ts';
 

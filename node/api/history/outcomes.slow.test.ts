@@ -2,6 +2,7 @@
 
 import { parse } from 'csv-parse/sync';
 import { describe, expect, it } from 'vitest';
+import type { NodeAccess } from '../../access/node-access.ts';
 import { factText } from '../../cli/commands/proof/verify.ts';
 import { verifyProof } from '../../library/proof.ts';
 import { flatTariff } from '../../market/sharing/testing/community.ts';
@@ -13,7 +14,6 @@ import { statementHtml } from '../../reports/statement/html.ts';
 import { statementProofs } from '../../reports/statement/proofs.ts';
 import { statementCsv, statementLines } from '../../reports/statement/text.ts';
 import type { RpcClient } from '../../rpc/client.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
 import { toHex } from '../../util/bytes.ts';
 import { callersOf } from '../testing/access.ts';
 import { plannedChain } from '../testing/planned-chain.ts';

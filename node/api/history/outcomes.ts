@@ -1,16 +1,16 @@
 /** Savings and shared energy over the settled steps of the main chain. */
 
+import { genesisOf } from '../../access/node-access.ts';
 import { memberOutcomes, type StepOutcome } from '../../accounting/step-outcome.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { sharedEnergyWh } from '../../market/sharing/savings.ts';
 import { stepPrices } from '../../market/tariff.ts';
 import { deliveryStartMs, readingWindow, stepAt } from '../../market/windows.ts';
 import type { Outcome } from '../../rpc/schema/outcome.ts';
-import { TERMS } from '../../services/chain/index/terms.ts';
-import { genesisOf } from '../../services/node-access.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
 import type { Queries } from '../queries.ts';
-import type { PolicyHistory } from '../statements/statement-policies.ts';
 import { blocksFrom, firstHeightAt, lookUp } from './branch.ts';
+import type { PolicyHistory } from './statement-policies.ts';
 import { addOutcome, outcomeOf, zeroSums } from './sums.ts';
 
 /** The block that cleared a step; the settling block itself if no stored block did. */

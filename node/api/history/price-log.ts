@@ -1,12 +1,12 @@
 /** Predictions and realised prices of the main chain, read from block receipts. */
 
+import { tipState } from '../../access/node-access.ts';
 import { purchasesOf } from '../../accounting/purchases.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { realisedPrice } from '../../market/prediction/realised.ts';
 import { NOBODY } from '../../protocol/accounts.ts';
 import type { Prediction, PredictionInputs, Receipts } from '../../protocol/receipts.ts';
-import { TERMS } from '../../services/chain/index/terms.ts';
-import { tipState } from '../../services/node-access.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
 import { createLru, type Lru } from '../../util/lru.ts';
 import type { Queries } from '../queries.ts';
 import { baseOf } from './base.ts';

@@ -6,17 +6,17 @@ import { SNAPSHOT_INTERVAL } from '../../core/snapshots.ts';
 import { emptyReceipts } from '../../market/context.ts';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { Receipts } from '../../protocol/receipts.ts';
-import { concernsBilling, hasResults } from '../../services/chain/index/terms.ts';
-import { readTotals, writeTotals } from '../../services/chain/index/totals-record.ts';
+import { concernsBilling, hasResults } from '../../store/chain/index/terms.ts';
+import { readTotals, writeTotals } from '../../store/chain/index/totals-record.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { createLru, type Lru } from '../../util/lru.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import type { Queries } from '../queries.ts';
-import { readEntries } from '../statements/statement-entries.ts';
-import { type PolicyHistory, policiesAtBase } from '../statements/statement-policies.ts';
 import type { Base } from './base.ts';
 import { blockAt, blocksFrom } from './branch.ts';
 import { outcomesIn } from './outcomes.ts';
+import { readEntries } from './statement-entries.ts';
+import { type PolicyHistory, policiesAtBase } from './statement-policies.ts';
 import { addOutcome, combine, memberSums, type Sums, zeroSums } from './sums.ts';
 
 /** Pruning stops at snapshots, so the base always has a record from which the totals continue. */

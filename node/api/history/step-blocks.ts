@@ -1,7 +1,7 @@
+import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { stepAt } from '../../market/windows.ts';
-import { TERMS } from '../../services/chain/index/terms.ts';
-import { genesisOf, type NodeAccess } from '../../services/node-access.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
 import type { Queries } from '../queries.ts';
 import { baseOf, requireStep } from './base.ts';
 import { clockOf, lookUp } from './branch.ts';

@@ -1,5 +1,5 @@
 /** Keeps the running totals near the tip in the background, so that queries have few blocks left to sum. */
-import type { NodeAccess } from '../../services/node-access.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
 import { pacedSteps } from '../../time/launcher-link.ts';
 import { queriesOf } from '../queries.ts';
 import { TOTALS_INTERVAL } from './running-totals.ts';

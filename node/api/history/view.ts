@@ -1,10 +1,9 @@
 /** The chain's history as of one tip. The number of blocks an operation reads does not grow with the chain. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
-import { concernsBilling, hasResults, TERMS } from '../../services/chain/index/terms.ts';
+import { concernsBilling, hasResults, TERMS } from '../../store/chain/index/terms.ts';
 import type { Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
-import type { PolicyHistory } from '../statements/statement-policies.ts';
 import { type Base, baseOf, requireStep } from './base.ts';
 import { blockAt, blocksFrom, findBlocks, firstHeightOfStep } from './branch.ts';
 import {
@@ -16,6 +15,7 @@ import {
   TOTALS_INTERVAL,
   totalsAt,
 } from './running-totals.ts';
+import type { PolicyHistory } from './statement-policies.ts';
 import { combine, type Sums } from './sums.ts';
 
 /** The boundary between earlier steps and those from a given step on. Their block ranges overlap slightly. */

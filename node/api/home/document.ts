@@ -1,19 +1,20 @@
 /** Builds the document of the page "My home" for the node's own member. */
+
+import { declaredLocale } from '../../access/locale.ts';
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import type { Agent } from '../../agent/interface.ts';
 import { isProven } from '../../core/light/proven-state.ts';
 import { openSteps, readingWindow } from '../../market/windows.ts';
 import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import { CHANGE } from '../../protocol/membership.ts';
+import { calendarNow } from '../../roles/metering/metering.ts';
 import type { HomeDocument, HomeFigures, HomePrice, HomeTask } from '../../rpc/home/document.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import { declaredLocale } from '../../services/chain/locale.ts';
-import { calendarNow } from '../../services/metering/metering.ts';
-import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
-import { ownCreditWarnings } from '../../services/warnings/credit.ts';
-import { isSimulatedInNode, readSimulatedPeriods } from '../../services/warnings/simulated-home.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { createLru } from '../../util/lru.ts';
 import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../util/time.ts';
+import { ownCreditWarnings } from '../../warnings/credit.ts';
+import { isSimulatedInNode, readSimulatedPeriods } from '../../warnings/simulated-home.ts';
 import { evccRates } from '../evcc.ts';
 import type { Sums } from '../history/sums.ts';
 import { viewOf } from '../history/view.ts';

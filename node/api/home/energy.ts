@@ -1,5 +1,6 @@
 /** Sources and destinations of a member's energy in one month. */
 import { resolve } from 'node:path';
+import { genesisOf } from '../../access/node-access.ts';
 import type { Span } from '../../accounting/corrections.ts';
 import { readHomes } from '../../community/home-flows.ts';
 import { dataFolder } from '../../config/data-folder.ts';
@@ -7,9 +8,8 @@ import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { sum } from '../../market/sharing/keys.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { accountName } from '../../protocol/accounts.ts';
+import { readSolarLog, solarWh } from '../../roles/member/solar-log.ts';
 import type { HomeEnergy } from '../../rpc/home/document.ts';
-import { readSolarLog, solarWh } from '../../services/member/solar-log.ts';
-import { genesisOf } from '../../services/node-access.ts';
 import { firstHeightOfStep } from '../history/branch.ts';
 import { outcomesIn } from '../history/outcomes.ts';
 import type { Subject } from './months.ts';

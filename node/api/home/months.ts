@@ -1,4 +1,6 @@
 /** A member's monthly savings and invoiced amounts, and its outstanding balance. */
+
+import { genesisOf } from '../../access/node-access.ts';
 import {
   type Booked,
   correctionsOf,
@@ -16,8 +18,7 @@ import { accountName, FUND } from '../../protocol/accounts.ts';
 import type { HomeAccount, HomeMonth, HomeSaving } from '../../rpc/home/document.ts';
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
 import type { Outcome } from '../../rpc/schema/outcome.ts';
-import { readFinalSavings } from '../../services/chain/final-savings.ts';
-import { genesisOf } from '../../services/node-access.ts';
+import { readFinalSavings } from '../../store/chain/final-savings.ts';
 import { stepsOfMonth } from '../../tariffs/periods.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { toHex } from '../../util/bytes.ts';

@@ -1,11 +1,11 @@
 /** Chooses a new decree's sequence number and expiry, given the decrees pending in this node's mempool. */
 
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
 import { isDecree } from '../../protocol/kinds.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
 import { rulesOfState } from '../../protocol/versions.ts';
-import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { refusalOf } from '../signed-transactions.ts';
 import { precheck } from '../submit.ts';

@@ -1,5 +1,7 @@
 /** Proposes, reviews and co-signs decrees. */
 
+import type { NodeAccess } from '../../access/node-access.ts';
+import { genesisOf, tipState } from '../../access/node-access.ts';
 import { LOCATION_GRID_MICRO_DEG } from '../../config/node-config.ts';
 import { admissionOf } from '../../market/rules/joining.ts';
 import { checkTransactionVersion } from '../../market/rules/upgrade.ts';
@@ -8,11 +10,9 @@ import { createBody, kindOf, payloadOf, transactionIdHex } from '../../protocol/
 import { type Signer, transactionMessage, verifySignature } from '../../protocol/signing.ts';
 import type { Transaction, TransactionBody, Upgrade } from '../../protocol/types.ts';
 import { stateVersion } from '../../protocol/versions.ts';
+import type { PolicySchedule } from '../../roles/policy/schedule.ts';
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
-import { genesisOf, tipState } from '../../services/node-access.ts';
-import type { PolicySchedule } from '../../services/policy/schedule.ts';
 import { equalBytes, fromHex, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { authorityChange, tipAuthorities } from '../authorities.ts';

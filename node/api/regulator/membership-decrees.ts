@@ -1,4 +1,6 @@
 /** Builds the regulator's postings, admissions and changes to members. */
+
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { referenceOf } from '../../market/postings.ts';
 import { departureStep } from '../../market/rules/membership.ts';
 import { createBody } from '../../protocol/codec.ts';
@@ -8,7 +10,6 @@ import type { TransactionBody } from '../../protocol/types.ts';
 import { rulesOfState } from '../../protocol/versions.ts';
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params } from '../../rpc/schema/methods.ts';
-import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
 import { firstStepOfDate } from '../../tariffs/periods.ts';
 import { equalBytes, fromHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';

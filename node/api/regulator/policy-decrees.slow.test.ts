@@ -2,7 +2,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import { termsLines } from '../../cli/commands/member/terms.ts';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
-import { publicTerms } from '../../services/admission/terms.ts';
+import { publicTerms } from '../../setup/admission/terms.ts';
 import { createFixture, type Fixture } from '../testing/access.ts';
 import { decodeDecreeFile, encodeDecreeFile, NO_BASIS } from './decree-file.ts';
 

@@ -1,10 +1,11 @@
 /** Keeps policy decrees from undoing each other, in whatever order they are proposed, signed and dated. */
+
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { bodyRoot, createBody, kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { PendingPolicy } from '../../protocol/state.ts';
 import { MAX_PENDING, type Transaction, type TransactionBody } from '../../protocol/types.ts';
+import { type PolicySchedule, scheduleOf } from '../../roles/policy/schedule.ts';
 import { rejected } from '../../rpc/errors.ts';
-import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
-import { type PolicySchedule, scheduleOf } from '../../services/policy/schedule.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { refusalOf } from '../signed-transactions.ts';
 import { actionOf, type DecreeFile, NO_BASIS } from './decree-file.ts';

@@ -1,9 +1,10 @@
 /** Describes a policy decree's changes and the resulting schedule for its signers. */
+
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { localeOf } from '../../protocol/locale.ts';
 import type { PendingPolicy } from '../../protocol/state.ts';
+import { type PolicySchedule, policyStartMs } from '../../roles/policy/schedule.ts';
 import { policyChangeLines, scheduleLines, startText } from '../../rpc/policy-text.ts';
-import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
-import { type PolicySchedule, policyStartMs } from '../../services/policy/schedule.ts';
 import { effectivePolicyRow, policyAt } from '../policy-json.ts';
 import { withEntries } from './policy-schedule.ts';
 

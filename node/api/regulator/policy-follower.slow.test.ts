@@ -1,11 +1,11 @@
 /** A built-in objective beside an operator's own decrees, through the handlers. */
 import { beforeEach, expect, it } from 'vitest';
+import { tipState } from '../../access/node-access.ts';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
 import { announceableSteps } from '../../market/incentives.ts';
 import { OBJECTIVES } from '../../market/regulator.ts';
 import { kindOf } from '../../protocol/codec.ts';
-import { tipState } from '../../services/node-access.ts';
-import { createObjectiveRegulator } from '../../services/policy/objective-regulator.ts';
+import { createObjectiveRegulator } from '../../roles/policy/objective-regulator.ts';
 import { createFixture, type Fixture } from '../testing/access.ts';
 import { followChain } from './policy-follower.ts';
 

@@ -1,4 +1,6 @@
 /** Connects a policy to the regulator's node, real or simulated. */
+
+import { type NodeAccess, tipState } from '../../access/node-access.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { Chain } from '../../core/chain.ts';
 import { MAX_REORG_DEPTH } from '../../core/limits.ts';
@@ -7,8 +9,7 @@ import { kindOf } from '../../protocol/codec.ts';
 import type { RegulatorAction } from '../../protocol/receipts.ts';
 import { transactionMessage } from '../../protocol/signing.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
-import { type NodeAccess, tipState } from '../../services/node-access.ts';
-import type { Regulator } from '../../services/policy/regulator.ts';
+import type { Regulator } from '../../roles/policy/regulator.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { tipAuthorities } from '../authorities.ts';
 import { readBlock } from '../blocks.ts';

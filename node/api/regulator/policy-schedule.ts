@@ -8,8 +8,8 @@ import { sharingTerms } from '../../market/sharing/terms.ts';
 import { encode } from '../../protocol/codec.ts';
 import { PendingPolicy } from '../../protocol/state.ts';
 import type { Genesis, Policy } from '../../protocol/types.ts';
+import { type PolicySchedule, scheduleOf } from '../../roles/policy/schedule.ts';
 import { jsonOf } from '../../rpc/codec.ts';
-import { type PolicySchedule, scheduleOf } from '../../services/policy/schedule.ts';
 import { policyAt } from '../policy-json.ts';
 
 type Grant = Pick<Genesis, 'grantNanoEur'>;

@@ -1,5 +1,7 @@
 /** Pages of the regulator's actions, read from receipts, and the pending changes. */
 
+import type { NodeAccess } from '../../access/node-access.ts';
+import { tipState } from '../../access/node-access.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { accountName, NOBODY } from '../../protocol/accounts.ts';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
@@ -7,9 +9,7 @@ import { bodyRoot, transactionIdHex } from '../../protocol/codec.ts';
 import type { RegulatorAction } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
-import { TERMS } from '../../services/chain/index/terms.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
-import { tipState } from '../../services/node-access.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
 import { toHex } from '../../util/bytes.ts';
 import { postingFieldOf, readBlock } from '../blocks.ts';
 import { findBlocks } from '../history/branch.ts';

@@ -1,14 +1,14 @@
 /** Handlers of `regulator_*`. */
 
+import { genesisOf, tipState } from '../../access/node-access.ts';
 import { REGISTRATION_STEPS } from '../../market/rules/joining.ts';
 import { FUND } from '../../protocol/accounts.ts';
 import { HEATING_TYPES } from '../../protocol/households.ts';
 import type { Registration } from '../../protocol/state.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
+import { policyStartMs } from '../../roles/policy/schedule.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { genesisOf, tipState } from '../../services/node-access.ts';
-import { policyStartMs } from '../../services/policy/schedule.ts';
 import { toHex } from '../../util/bytes.ts';
 import { tipAuthorities } from '../authorities.ts';
 import { listIncentives } from '../incentives.ts';

@@ -1,5 +1,7 @@
 /** `regulator_simulatePolicy`: replays the chain's inputs under another policy, alongside the actual one. */
 
+import type { NodeAccess } from '../../access/node-access.ts';
+import { genesisOf, tipState } from '../../access/node-access.ts';
 import { differenceOf, type PolicyDifference } from '../../analytics/counterfactual/difference.ts';
 import { type ChainReplay, createChainReplay } from '../../analytics/counterfactual/replay.ts';
 import type { MemberTally, PolicySuspension } from '../../analytics/counterfactual/tally.ts';
@@ -13,9 +15,7 @@ import { rulesOfState } from '../../protocol/versions.ts';
 import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { findMilestone } from '../../services/chain/milestones.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
-import { genesisOf, tipState } from '../../services/node-access.ts';
+import { findMilestone } from '../../store/chain/milestones.ts';
 import { equalBytes } from '../../util/bytes.ts';
 import { readBlock } from '../blocks.ts';
 import { type Base, baseOf, requireStep } from '../history/base.ts';

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
+import { genesisOf, tipState } from '../../access/node-access.ts';
 import { decree } from '../../market/testing/helpers.ts';
 import { statementHtml } from '../../reports/statement/html.ts';
 import { statementLines } from '../../reports/statement/text.ts';
-import { genesisOf, tipState } from '../../services/node-access.ts';
-import { calendarWarnings } from '../../services/warnings/calendar.ts';
 import { toChainTariff } from '../../tariffs/convert.ts';
 import { dateOfDay } from '../../tariffs/holidays.ts';
+import { calendarWarnings } from '../../warnings/calendar.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 import { tariffPayload } from './tariff-proposals.ts';
 

@@ -1,15 +1,15 @@
 /** Turns a proposed tariff or calendar into the payload of a `policy` transaction. */
 
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { JsonTextError, readJsonText } from '../../config/json-text.ts';
 import { sharingTerms } from '../../market/sharing/terms.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { type Locale, localeOf } from '../../protocol/locale.ts';
 import type { Payloads, Policy, Tariff } from '../../protocol/types.ts';
 import { stepVersion } from '../../protocol/versions.ts';
+import type { PolicySchedule } from '../../roles/policy/schedule.ts';
 import { invalidParams } from '../../rpc/errors.ts';
 import type { Params } from '../../rpc/schema/methods.ts';
-import { genesisOf, type NodeAccess, tipState } from '../../services/node-access.ts';
-import type { PolicySchedule } from '../../services/policy/schedule.ts';
 import { buildCalendar } from '../../tariffs/calendar.ts';
 import { tariffOfVersion, toChainTariff } from '../../tariffs/convert.ts';
 import { firstStepOfDate } from '../../tariffs/periods.ts';

@@ -6,9 +6,9 @@ import { accountName, FUND } from '../../protocol/accounts.ts';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
+import { readEntries } from '../history/statement-entries.ts';
+import type { PolicyHistory } from '../history/statement-policies.ts';
 import type { Queries } from '../queries.ts';
-import { readEntries } from './statement-entries.ts';
-import type { PolicyHistory } from './statement-policies.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 

@@ -1,4 +1,6 @@
 /** `billing_getSteps`: executes final blocks again, because receipts lack tiers, offers and balances. */
+
+import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import {
   createRecorder,
   type OpenedStep,
@@ -12,7 +14,6 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import { Policy } from '../../protocol/types.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
-import { genesisOf, type NodeAccess } from '../../services/node-access.ts';
 import { equalBytes, toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { readBlock } from '../blocks.ts';

@@ -1,5 +1,7 @@
 /** Billing periods, and members' activity in pages of blocks. */
 
+import { declaredLocale } from '../../access/locale.ts';
+import { genesisOf } from '../../access/node-access.ts';
 import { dataFolder } from '../../config/data-folder.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { Chain } from '../../core/chain.ts';
@@ -8,15 +10,14 @@ import { DEFAULT_LOCALE } from '../../protocol/locale.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { readFinalSavings } from '../../services/chain/final-savings.ts';
-import { declaredLocale } from '../../services/chain/locale.ts';
-import { genesisOf } from '../../services/node-access.ts';
+import { readFinalSavings } from '../../store/chain/final-savings.ts';
 import { stepsOfMonth } from '../../tariffs/periods.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { toHex } from '../../util/bytes.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { requireStep } from '../history/base.ts';
 import { blockAt, firstHeightOfStep } from '../history/branch.ts';
+import { memberOf } from '../history/statement-entries.ts';
 import { amountOf, combine, zeroSums } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
 import { viewOf } from '../history/view.ts';
@@ -25,7 +26,6 @@ import { asOf, type Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
 import { createActivityPage } from './billing-activity.ts';
 import { recordedPage } from './billing-steps.ts';
-import { memberOf } from './statement-entries.ts';
 
 /** A page covers at most `blocks`, and about `readings` settlement lines. */
 const PAGE = { blocks: 4000, readings: 3000 };

@@ -2,17 +2,17 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
+import type { NodeAccess } from '../../access/node-access.ts';
 import { readJsonFile } from '../../config/json-file.ts';
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import { TERMS } from '../../services/chain/index/terms.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
 import {
   isOpen,
   isSimulatedInNode,
   type Periods,
   readSimulatedPeriods,
-} from '../../services/warnings/simulated-home.ts';
+} from '../../warnings/simulated-home.ts';
 import { readBlock } from '../blocks.ts';
 import { lookUp } from '../history/branch.ts';
 

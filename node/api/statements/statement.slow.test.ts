@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import type { NodeAccess } from '../../access/node-access.ts';
 import { isSharingKind } from '../../accounting/statement-kinds.ts';
 import { createGenesisBlock } from '../../consensus/genesis.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
@@ -7,7 +8,6 @@ import { emptyReceipts } from '../../market/context.ts';
 import { ask, bid, sealed } from '../../market/testing/helpers.ts';
 import { transactionIdHex } from '../../protocol/codec.ts';
 import type { Transaction } from '../../protocol/types.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
 import { createRng } from '../../util/rng.ts';
 import { queriesOf } from '../queries.ts';
 import { createFixture, type Fixture, VERSIONS } from '../testing/access.ts';

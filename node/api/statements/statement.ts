@@ -1,20 +1,20 @@
 /** `prosumer_getStatement`: a member's account, line by line, checked against the state of the ledger. */
 
+import { declaredLocale } from '../../access/locale.ts';
 import type { StepOutcome } from '../../accounting/step-outcome.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import { limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
-import { declaredLocale } from '../../services/chain/locale.ts';
 import { memberBlocks } from '../history/member-blocks.ts';
 import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
+import { memberOf, readEntries } from '../history/statement-entries.ts';
 import { amountOf } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
 import { storedRange, viewOf } from '../history/view.ts';
 import { chainName } from '../node.ts';
 import type { Queries } from '../queries.ts';
-import { memberOf, readEntries } from './statement-entries.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 

@@ -1,4 +1,6 @@
 /** Shared test fixture: a simulated chain, queried through the RPC handlers. */
+
+import type { NodeAccess } from '../../access/node-access.ts';
 import { createGenesisBlock, createGenesisState } from '../../consensus/genesis.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { Notice, PersistBatch } from '../../core/events.ts';
@@ -15,16 +17,15 @@ import { BASE_VERSION, isKnownVersion } from '../../protocol/versions.ts';
 import { createDispatcher, type Dispatcher } from '../../rpc/dispatch.ts';
 import { DEFAULT_LIMITS } from '../../rpc/limits.ts';
 import type { HandlerName, ParamsInput, Result } from '../../rpc/schema/methods.ts';
-import { createChainStore } from '../../services/chain/chain-store.ts';
-import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../../services/chain/history.ts';
-import { createHistory } from '../../services/chain/history.ts';
-import type { DamageRecord } from '../../services/chain/stored-records.ts';
-import { verifyChain } from '../../services/chain/verify-chain.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
 import { createSimCommunity, type SimCommunity } from '../../simulation/engine/community.ts';
 import { GOOD_LINKS } from '../../simulation/engine/network.ts';
 import { createSimulation, type Simulation } from '../../simulation/engine/simulation.ts';
 import { createMemoryStore } from '../../storage/testing/memory-store.ts';
+import { createChainStore } from '../../store/chain/chain-store.ts';
+import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../../store/chain/history.ts';
+import { createHistory } from '../../store/chain/history.ts';
+import type { DamageRecord } from '../../store/chain/stored-records.ts';
+import { verifyChain } from '../../store/chain/verify-chain.ts';
 import { toHex } from '../../util/bytes.ts';
 import { createHandlers } from '../index.ts';
 

@@ -3,12 +3,12 @@
  * aggregator sells at 30 ct and buys at 10, so shared energy costs 20.
  */
 
+import type { NodeAccess } from '../../access/node-access.ts';
 import { referenceOf } from '../../market/postings.ts';
 import type { PlannedStep } from '../../market/sharing/testing/community.ts';
 import { decree } from '../../market/testing/helpers.ts';
 import { POSTING_KINDS, type PostingKind } from '../../protocol/membership.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
 import { createHomeDocument } from '../home/document.ts';
 import { plannedChain } from './planned-chain.ts';
 

@@ -1,4 +1,6 @@
 /** A mined chain with chosen flows and transactions, queried through the RPC dispatcher. */
+
+import type { NodeAccess } from '../../access/node-access.ts';
 import { createGenesisBlock } from '../../consensus/genesis.ts';
 import { marketClockMs } from '../../consensus/header-chain.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
@@ -8,7 +10,6 @@ import { flatTariff, type PlannedStep } from '../../market/sharing/testing/commu
 import { reading, type TestCommunity } from '../../market/testing/helpers.ts';
 import { transactionIdHex } from '../../protocol/codec.ts';
 import type { Transaction } from '../../protocol/types.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
 import { callersOf } from './access.ts';
 import { addBlocks, storeOf } from './stored-blocks.ts';
 

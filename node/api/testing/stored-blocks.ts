@@ -1,6 +1,6 @@
 import type { mineBlock } from '../../consensus/testing/helpers.ts';
-import { type ChainStore, createChainStore } from '../../services/chain/chain-store.ts';
 import { createMemoryStore } from '../../storage/testing/memory-store.ts';
+import { type ChainStore, createChainStore } from '../../store/chain/chain-store.ts';
 
 /** An indexed in-memory store holding a mined chain. */
 export function storeOf(mined: Iterable<ReturnType<typeof mineBlock>>): ChainStore {

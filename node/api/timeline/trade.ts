@@ -1,4 +1,6 @@
 /** Follows a mined order or contract to its fills, its delivery and its statement lines. */
+
+import { genesisOf, tipState } from '../../access/node-access.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { ASK, BID } from '../../market/clearing/interface.ts';
 import { isTradingClosed, mayTrade } from '../../market/order-book.ts';
@@ -7,7 +9,6 @@ import { accountName } from '../../protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../protocol/codec.ts';
 import type { TransactionBody } from '../../protocol/types.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
-import { genesisOf, tipState } from '../../services/node-access.ts';
 import { auctionOf, type StepBook, type StepOrder, stepBook } from '../book.ts';
 import { blocksOfStep } from '../history/step-blocks.ts';
 import { nameOf, type Queries } from '../queries.ts';

@@ -1,7 +1,7 @@
 /** Reads ISO 20022 bank statements: CAMT.053, and the reports and notifications of CAMT.052 and 054. */
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { cleanText, TableError } from '../../tables/table.ts';
-import { sumOf } from '../invoices/invoice.ts';
+import { sumOf } from '../model/invoice.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
 import type { BankStatement, BankTransaction } from './transaction.ts';
 

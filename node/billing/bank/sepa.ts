@@ -1,7 +1,7 @@
 /** SEPA core direct debits (pain.008.001.08) and credit transfers (pain.001.001.09) for an issue's invoices. */
 import { escaped } from '../../reports/statement/markup.ts';
 import { centsText } from '../cents.ts';
-import { type BankDetails, type Invoice, type Issue, sumOf } from '../invoices/invoice.ts';
+import { type BankDetails, type Invoice, type Issue, sumOf } from '../model/invoice.ts';
 
 export const ORDER_KINDS = ['debit', 'payout'] as const;
 type OrderKind = (typeof ORDER_KINDS)[number];

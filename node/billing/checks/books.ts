@@ -2,13 +2,13 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { WattmeshError } from '../../util/errors.ts';
-import { listMarkedFolders } from '../invoices/bookmark.ts';
+import { listMarkedFolders } from '../books/bookmark.ts';
+import { type Books, findLastNumber, issuesOf, readBooks } from '../books/journal.ts';
+import { buildLedger, type EntryState, isInSuspense } from '../books/ledger.ts';
 import { isOwner } from '../invoices/close.ts';
-import type { Issue } from '../invoices/invoice.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
-import { type Books, findLastNumber, issuesOf, readBooks } from '../invoices/journal.ts';
+import type { Issue } from '../model/invoice.ts';
 import { findNumbers } from '../payments/clues.ts';
-import { buildLedger, type EntryState, isInSuspense } from '../payments/ledger.ts';
 import type { Finding } from './finding.ts';
 
 const keepBooks = (folders: readonly string[]): string[] =>

@@ -2,10 +2,10 @@
 import { unusedKeyWarnings } from '../../community/file/unused-keys.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { changedYearWarnings } from '../export/exported-years.ts';
-import type { Issue } from '../invoices/invoice.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
-import { termsWarnings } from '../invoices/terms.ts';
-import { vatWarnings } from '../invoices/vat.ts';
+import type { Issue } from '../model/invoice.ts';
+import { termsWarnings } from '../model/terms.ts';
+import { vatWarnings } from '../model/vat.ts';
 import { checkFirstNumber, checkLostMonths, checkSecondBooks } from './books.ts';
 import { editWarnings } from './edits.ts';
 import { type Finding, findingText } from './finding.ts';

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { accountKey } from '../../community/file/billing-schema.ts';
 import { addMonths } from '../../util/time.ts';
-import type { Issue } from '../invoices/invoice.ts';
+import { issuesOf } from '../books/journal.ts';
 import { type IssueRequest, latestInvoices, updatedMembers } from '../invoices/issue.ts';
-import { issuesOf } from '../invoices/journal.ts';
+import type { Issue } from '../model/invoice.ts';
 import {
   billingTermsOf,
   fileRatesOn,
@@ -14,7 +14,7 @@ import {
   ratePeriods,
   ratesOn,
   supplyVatOn,
-} from '../invoices/terms.ts';
+} from '../model/terms.ts';
 
 const RATE_NAMES: [keyof Rates, string][] = [
   ['prices', 'prices'],

@@ -2,12 +2,12 @@
 import { hasPlaceholderTariff } from '../../community/file/placeholder.ts';
 import { toMicro } from '../../tariffs/bands.ts';
 import { addMonths } from '../../util/time.ts';
+import { issuesOf } from '../books/journal.ts';
+import { buildLedger } from '../books/ledger.ts';
 import { listIssuerAdditions, listIssuerChanges } from '../invoices/content.ts';
-import type { Issue } from '../invoices/invoice.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
-import { issuesOf } from '../invoices/journal.ts';
-import { lastDayOf, type Rates, ratePeriods, ratesOn } from '../invoices/terms.ts';
-import { buildLedger } from '../payments/ledger.ts';
+import type { Issue } from '../model/invoice.ts';
+import { lastDayOf, type Rates, ratePeriods, ratesOn } from '../model/terms.ts';
 import type { Finding } from './finding.ts';
 
 /** A slipped decimal point changes a value tenfold; real changes stay well below this factor. */

@@ -1,6 +1,6 @@
 /** A year as a double-entry journal for hledger, with one account per member. */
 import { centsText } from '../cents.ts';
-import { sumOf } from '../invoices/invoice.ts';
+import { sumOf } from '../model/invoice.ts';
 import type { Amount, Year } from './year.ts';
 
 type Posting = readonly [account: string, cents: number, assertedBalanceCents?: number];

@@ -1,8 +1,8 @@
 /** A year's CSV files. Each column of amounts can be added up. */
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
 import { getOrInsert } from '../../util/maps.ts';
+import { sumCents } from '../books/account.ts';
 import { centsText } from '../cents.ts';
-import { sumCents } from '../payments/account.ts';
 import { type Amount, sumAmounts, type Year } from './year.ts';
 
 const writeTable = <T>(rows: readonly T[], columns: Record<string, (row: T) => CsvCell>): string =>

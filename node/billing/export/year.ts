@@ -1,12 +1,12 @@
 /** A year of the books: documents by their day of issue, and money by the day on which it moved. */
 import { accountKey } from '../../community/file/billing-schema.ts';
-import { memberIds } from '../invoices/identity.ts';
-import { type InvoiceLine, sumOf } from '../invoices/invoice.ts';
+import { type Account, type IssuedDocument, sumCents } from '../books/account.ts';
+import { memberIds } from '../books/identity.ts';
+import { buildLedger, isFromChain, type Ledger } from '../books/ledger.ts';
+import type { Booking } from '../books/records.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
-import { isSaleLine } from '../invoices/vat.ts';
-import { type Account, type IssuedDocument, sumCents } from '../payments/account.ts';
-import { buildLedger, isFromChain, type Ledger } from '../payments/ledger.ts';
-import type { Booking } from '../payments/records.ts';
+import { type InvoiceLine, sumOf } from '../model/invoice.ts';
+import { isSaleLine } from '../model/vat.ts';
 
 /** Money that the community passes on, and sells or buys nothing for. */
 const PASSED_ON: readonly InvoiceLine['kind'][] = [

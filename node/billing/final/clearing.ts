@@ -12,11 +12,11 @@ import {
 } from '../../accounting/corrections.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import type { Activity } from '../activity.ts';
+import { balanceCents } from '../books/account.ts';
+import type { Books } from '../books/journal.ts';
+import { buildLedger } from '../books/ledger.ts';
 import { NANO_PER_CENT, unitCentsOf } from '../cents.ts';
-import { grossCents, type Invoice } from '../invoices/invoice.ts';
-import type { Books } from '../invoices/journal.ts';
-import { balanceCents } from '../payments/account.ts';
-import { buildLedger } from '../payments/ledger.ts';
+import { grossCents, type Invoice } from '../model/invoice.ts';
 import type { Period } from '../period.ts';
 import type { Ledger } from './chain-month.ts';
 

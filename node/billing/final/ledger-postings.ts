@@ -1,7 +1,7 @@
 /** Collects the postings that a closed month still needs on the chain. */
 import type { Posting } from '../../accounting/corrections.ts';
+import { type Books, issuesOf } from '../books/journal.ts';
 import { latestInvoices } from '../invoices/issue.ts';
-import { type Books, issuesOf } from '../invoices/journal.ts';
 import { type Client, readLedger } from './chain-month.ts';
 import { clearingOf, firstChainMonth, paymentsToCopy } from './clearing.ts';
 import { firstInvoicedStep } from './invoice-data.ts';

@@ -15,8 +15,8 @@ import { createFiles, writeFileAtomic } from '../../files/atomic-write.ts';
 import { MAX_BYTES, readTextFile } from '../../files/read-file.ts';
 import { nanoEur } from '../../rpc/schema/common.ts';
 import { WattmeshError } from '../../util/errors.ts';
-import type { Issue } from '../invoices/invoice.ts';
 import type { MonthPricing } from '../invoices/issue.ts';
+import type { Issue } from '../model/invoice.ts';
 import type { Period } from '../period.ts';
 import { parseCheck } from './member-check.ts';
 

@@ -20,10 +20,10 @@ import { accountFromName, accountName } from '../../protocol/accounts.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { NANO_PER_CENT } from '../cents.ts';
 import { stepStartMs } from '../period.ts';
+import { bookedFor } from '../statements/outcome.ts';
 import type { ChainMonth } from './chain-month.ts';
 import { commitTo } from './member-check.ts';
 import { NO_OFFICIAL_DATA, type OfficialFiles, officialData } from './official-steps.ts';
-import { bookedFor } from './outcome.ts';
 import type { SettlementRecord } from './records.ts';
 
 export interface SettledMember extends FinalMember {

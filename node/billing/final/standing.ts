@@ -3,7 +3,7 @@
 import { type Booked, totalOf } from '../../accounting/corrections.ts';
 import { stepPrices } from '../../market/tariff.ts';
 import { BPS_ONE, valueNanoEur } from '../../protocol/units.ts';
-import type { Item, MemberTotals } from '../invoices/totals.ts';
+import type { Item, MemberTotals } from '../model/totals.ts';
 import type { ChainMonth } from './chain-month.ts';
 
 /** The credit for export. The chain holds one amount for both directions, so a mixed one uses the mean feed-in price. */

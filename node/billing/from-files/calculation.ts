@@ -1,7 +1,7 @@
 /** Versions of the calculation from files. A closed month keeps its own, so that an upgrade never changes it. */
 import { WattmeshError } from '../../util/errors.ts';
+import { issuesOf } from '../books/journal.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
-import { issuesOf } from '../invoices/journal.ts';
 
 export interface Calculation {
   readonly version: number;

@@ -8,7 +8,7 @@ import { kwhText } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { HOUR_MS } from '../../util/time.ts';
-import { sumOf } from '../invoices/invoice.ts';
+import { sumOf } from '../model/invoice.ts';
 import type { MonthMember } from './members.ts';
 import type { Flow } from './meters.ts';
 import { type MemberReadings, substitutedMs } from './readings.ts';

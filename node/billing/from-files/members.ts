@@ -12,10 +12,10 @@ import type { MemberSection } from '../../community/file/member-schema.ts';
 import type { Period } from '../../meter-exports/series.ts';
 import { localDayStartUtcMs, nextDate } from '../../time/local-time.ts';
 import { addMonths } from '../../util/time.ts';
-import { memberIds } from '../invoices/identity.ts';
-import type { Invoice } from '../invoices/invoice.ts';
+import { memberIds } from '../books/identity.ts';
+import { issuesOf } from '../books/journal.ts';
 import { type IssueRequest, latestInvoices, updatedMembers } from '../invoices/issue.ts';
-import { issuesOf } from '../invoices/journal.ts';
+import type { Invoice } from '../model/invoice.ts';
 
 export interface MonthMember {
   /** Position in the community file. */

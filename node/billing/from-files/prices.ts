@@ -8,7 +8,7 @@ import { priceSeries } from '../../feeds/wholesale/series.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { needsWholesalePrices } from '../../tariffs/schema.ts';
 import { MINUTE_MS } from '../../util/time.ts';
-import type { BillingTerms } from '../invoices/terms.ts';
+import type { BillingTerms } from '../model/terms.ts';
 
 /**
  * MicroEUR/kWh for each step start; zeros if nothing depends on them. Null if only the saving does and there is no price

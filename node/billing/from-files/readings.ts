@@ -12,7 +12,7 @@ import {
   totalWh,
 } from '../../meter-exports/series.ts';
 import { getOrInsert } from '../../util/maps.ts';
-import type { MemberTotals } from '../invoices/totals.ts';
+import type { MemberTotals } from '../model/totals.ts';
 import type { Flow } from './meters.ts';
 
 export type Estimate = 'similar-days' | 'zero';

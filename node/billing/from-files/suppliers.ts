@@ -3,7 +3,7 @@ import type { CommunitySource } from '../../community/file/read.ts';
 import type { StepCalendar } from '../../market/windows.ts';
 import { needsWholesalePrices, offChainKeyOf } from '../../tariffs/schema.ts';
 import { createSupplierBill, supplierTermsOf } from '../../tariffs/supplier.ts';
-import type { BillingTerms } from '../invoices/terms.ts';
+import type { BillingTerms } from '../model/terms.ts';
 import type { BilledMember } from './checks.ts';
 import { readWholesale } from './prices.ts';
 

@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeFileAtomic } from '../../files/atomic-write.ts';
 import { batchId, ORDER_KINDS, sepaFile } from '../bank/sepa.ts';
-import { type Order, orderState } from '../payments/account.ts';
-import { buildLedger } from '../payments/ledger.ts';
+import { type Order, orderState } from '../books/account.ts';
+import { type Books, issuesOf } from '../books/journal.ts';
+import { buildLedger } from '../books/ledger.ts';
+import type { Issue } from '../model/invoice.ts';
 import { issueFolder, SEPA_FILES } from './documents.ts';
-import type { Issue } from './invoice.ts';
-import { type Books, issuesOf } from './journal.ts';
 
 /** The other documents stay in the issue, because the file's id names the first of them. */
 const keepOrders = (issue: Issue, orders: readonly Order[]): Issue => ({

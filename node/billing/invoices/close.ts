@@ -6,11 +6,11 @@ import type { CommunityFile } from '../../community/file/schema.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { addMonths } from '../../util/time.ts';
+import { appendEntry, type Books, issuesOf, readBooks } from '../books/journal.ts';
+import type { Issue } from '../model/invoice.ts';
+import type { MonthData } from '../model/totals.ts';
 import { issueFolder, writeDocuments } from './documents.ts';
-import type { Issue } from './invoice.ts';
 import type { IssueRequest } from './issue.ts';
-import { appendEntry, type Books, issuesOf, readBooks } from './journal.ts';
-import type { MonthData } from './totals.ts';
 
 const refusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: string, remedy: string) =>
   new WattmeshError({ code, message, remedy });

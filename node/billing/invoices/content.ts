@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { accountKey, metersIn } from '../../community/file/billing-schema.ts';
 import type { MemberSection } from '../../community/file/member-schema.ts';
 import { localDateAt } from '../../time/local-time.ts';
-import type { IssuedDocument } from '../payments/account.ts';
-import { type Invoice, type InvoiceLine, type Issue, type Issuer, isCancellation } from './invoice.ts';
+import type { IssuedDocument } from '../books/account.ts';
+import { recipientOf } from '../books/parties.ts';
+import { type Invoice, type InvoiceLine, type Issue, type Issuer, isCancellation } from '../model/invoice.ts';
+import type { MemberTotals } from '../model/totals.ts';
 import { linesOf, savingOf } from './lines.ts';
-import { recipientOf } from './parties.ts';
-import type { MemberTotals } from './totals.ts';
 
 /** The part of an invoice that describes the month. */
 export function contentOf(

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '../../files/atomic-write.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import { ORDER_KINDS, sepaFile } from '../bank/sepa.ts';
+import { createFolder } from '../books/journal.ts';
+import type { Issue } from '../model/invoice.ts';
 import { printable } from '../print/fonts.ts';
 import { invoiceHtml } from '../print/html.ts';
 import { invoicePdf } from '../print/pdf.ts';
 import { viewOf } from '../print/view.ts';
-import type { Issue } from './invoice.ts';
-import { createFolder } from './journal.ts';
 import { summaryCsv } from './summary.ts';
 
 export const SEPA_FILES = { debit: 'direct-debits.xml', payout: 'credit-transfers.xml' } as const;

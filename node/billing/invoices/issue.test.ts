@@ -3,22 +3,22 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readCommunityFile } from '../../community/file/read.ts';
 import { sepaFile } from '../bank/sepa.ts';
+import { balanceCents } from '../books/account.ts';
+import { buildLedger } from '../books/ledger.ts';
 import { checkIssue } from '../checks/check-issue.ts';
-import { balanceCents } from '../payments/account.ts';
+import { requestedCents } from '../model/invoice.ts';
 import { bookByHand } from '../payments/by-hand.ts';
 import { undo } from '../payments/decisions.ts';
 import { journalEntry, openDraft } from '../payments/draft.ts';
-import { buildLedger } from '../payments/ledger.ts';
 import { listReminders } from '../payments/reminders.ts';
 import { bookStatement } from '../payments/statement.ts';
 import { readOrders } from '../payments/testing/bank.ts';
 import { writeOff } from '../payments/write-off.ts';
-import { findWrongOrders, withdrawOrders } from '../payments/wrong-orders.ts';
 import { dueOf } from '../print/due.ts';
 import { translatorOf } from '../print/language.ts';
-import { requestedCents } from './invoice.ts';
 import { prepareIssue } from './issue.ts';
 import { summaryOf } from './summary.ts';
+import { findWrongOrders, withdrawOrders } from './wrong-orders.ts';
 
 const SOURCE = readCommunityFile(join(import.meta.dirname, '../payments/testing/community.json5'));
 /** Roof is paid out, Flat and Shop have mandates, and Loft transfers. Prices are 0.25 and 0.20. */

@@ -5,9 +5,21 @@ import type { CommunitySource } from '../../community/file/read.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { usageError } from '../../util/usage-error.ts';
 import { executionDay } from '../bank/calendar.ts';
-import { type Account, fileOpeningCents } from '../payments/account.ts';
+import { type Account, fileOpeningCents } from '../books/account.ts';
+import { checkAccounts, memberIds } from '../books/identity.ts';
+import { type Books, findLastNumber, issuesOf } from '../books/journal.ts';
+import { accountIn, buildLedger, type Ledger } from '../books/ledger.ts';
+import { issuerOf, recipientOf } from '../books/parties.ts';
+import { grossCents, type Invoice, type Issue } from '../model/invoice.ts';
+import {
+  type BillingTerms,
+  billingTermsOf,
+  fileSupplyVatOn,
+  requireBillable,
+  withSupplyVat,
+} from '../model/terms.ts';
+import type { MemberTotals, PeriodTotals } from '../model/totals.ts';
 import { stateDemand } from '../payments/demands.ts';
-import { accountIn, buildLedger, type Ledger } from '../payments/ledger.ts';
 import { settleAccount } from '../payments/next-order.ts';
 import { addDays } from '../period.ts';
 import {
@@ -18,19 +30,7 @@ import {
   listIssuerAdditions,
   listIssuerChanges,
 } from './content.ts';
-import { checkAccounts, memberIds } from './identity.ts';
-import { grossCents, type Invoice, type Issue } from './invoice.ts';
-import { type Books, findLastNumber, issuesOf } from './journal.ts';
 import { deductionsOf, divideIncentive, listCharges } from './lines.ts';
-import { issuerOf, recipientOf } from './parties.ts';
-import {
-  type BillingTerms,
-  billingTermsOf,
-  fileSupplyVatOn,
-  requireBillable,
-  withSupplyVat,
-} from './terms.ts';
-import type { MemberTotals, PeriodTotals } from './totals.ts';
 
 /** The inputs for pricing a month, apart from its settlement. */
 export interface MonthPricing {

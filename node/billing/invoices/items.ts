@@ -1,7 +1,7 @@
 /** Converts the totals of a final settlement to the items of an invoice. */
 import type { MemberTotals as Settled } from '../../accounting/period-types.ts';
 import type { Tariff } from '../../protocol/types.ts';
-import type { Item, MemberTotals } from './totals.ts';
+import type { Item, MemberTotals } from '../model/totals.ts';
 
 type SettledPart = Pick<
   MemberTotals,

@@ -1,7 +1,7 @@
 /** One flat record per invoice, for `--json` and the bookkeeper's CSV. */
 import { type CsvCell, csvText } from '../../files/csv-output.ts';
-import { type Invoice, type InvoiceLine, type Issue, sumOf, supplierEnergy } from './invoice.ts';
-import { sumVat, supplyVatCents } from './vat.ts';
+import { type Invoice, type InvoiceLine, type Issue, sumOf, supplierEnergy } from '../model/invoice.ts';
+import { sumVat, supplyVatCents } from '../model/vat.ts';
 
 /** Null for a correction whose deductions do not state their direction. */
 function vatFields({ lines, deductions }: Invoice) {

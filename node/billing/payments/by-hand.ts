@@ -1,16 +1,16 @@
 /** Payments that the operator books without a bank statement. */
 import { WattmeshError } from '../../util/errors.ts';
 import { usageError } from '../../util/usage-error.ts';
+import { balanceCents, unconfirmedOrders } from '../books/account.ts';
+import { accountIn, handleOf, suspenseList } from '../books/ledger.ts';
+import { type Booking, BY_HAND_DAYS, type OrderEvent } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { daysBetween } from '../period.ts';
-import { balanceCents, unconfirmedOrders } from './account.ts';
 import { isOfAnotherMember, readClues } from './clues.ts';
 import { findAccount, isExecution, isForeign, showsAmount, tieEntry } from './decisions.ts';
 import { addRecord, addRemark, type Draft, unusedId } from './draft.ts';
 import { canReturn } from './evidence.ts';
-import { accountIn, handleOf, suspenseList } from './ledger.ts';
 import { listOpenItems, openDemandCents } from './open-items.ts';
-import { type Booking, BY_HAND_DAYS, type OrderEvent } from './records.ts';
 
 interface HandPayment {
   readonly kind: 'payment' | 'payout' | 'deposit';

@@ -1,9 +1,10 @@
 /** Finds payments that seem to be recorded both on a chain and in the books. */
-import type { Invoice } from '../invoices/invoice.ts';
-import type { Payment } from '../invoices/totals.ts';
+
+import { accountIn, isFromChain, type Ledger } from '../books/ledger.ts';
+import { type Booking, BY_HAND_DAYS } from '../books/records.ts';
+import type { Invoice } from '../model/invoice.ts';
+import type { Payment } from '../model/totals.ts';
 import { daysBetween } from '../period.ts';
-import { accountIn, isFromChain, type Ledger } from './ledger.ts';
-import { type Booking, BY_HAND_DAYS } from './records.ts';
 
 /** Pairs a chain's new payments one to one with equal ones in the books. One that the chain has reversed is no repeat. */
 export function findChainRepeats(

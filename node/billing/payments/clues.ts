@@ -1,6 +1,6 @@
 /** What a bank entry says about its owner. */
 import type { BankTransaction } from '../bank/transaction.ts';
-import type { IssuedDocument } from './account.ts';
+import type { IssuedDocument } from '../books/account.ts';
 import type { Draft } from './draft.ts';
 
 export interface Clues {

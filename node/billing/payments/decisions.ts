@@ -1,14 +1,14 @@
 /** The operator's decisions about bank entries and orders. Each throws USAGE if it does not fit the books. */
 import { accountKey } from '../../community/file/billing-schema.ts';
 import { usageError } from '../../util/usage-error.ts';
+import { findConfirmation, isUnconfirmed, type Order, orderState } from '../books/account.ts';
+import { memberIds } from '../books/identity.ts';
+import { accountIn, type EntryState, handleOf, isInSuspense, listBookings } from '../books/ledger.ts';
+import type { Booking, OrderEvent } from '../books/records.ts';
 import { centsText } from '../cents.ts';
-import { memberIds } from '../invoices/identity.ts';
-import { findConfirmation, isUnconfirmed, type Order, orderState } from './account.ts';
 import { listCandidates, quotes, readClues } from './clues.ts';
 import { addFee, addRecord, addRemark, addShare, addUndo, type Draft, unusedId } from './draft.ts';
 import { canConfirm, canReturn, orderShare, ordersWithTotal } from './evidence.ts';
-import { accountIn, type EntryState, handleOf, isInSuspense, listBookings } from './ledger.ts';
-import type { Booking, OrderEvent } from './records.ts';
 
 const SEE_LIST = '"billing pay --list" shows the ids';
 

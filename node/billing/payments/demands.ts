@@ -1,5 +1,5 @@
 /** What a new document asks of a member, given what earlier documents have asked or announced. */
-import { type Invoice, requestedCents, sumOf } from '../invoices/invoice.ts';
+
 import {
   type Account,
   fileOpeningCents,
@@ -7,7 +7,8 @@ import {
   orderState,
   sumCents,
   unconfirmedOrders,
-} from './account.ts';
+} from '../books/account.ts';
+import { type Invoice, requestedCents, sumOf } from '../model/invoice.ts';
 
 interface Demand {
   readonly number: string;

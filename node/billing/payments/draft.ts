@@ -4,10 +4,10 @@ import type { CommunitySource } from '../../community/file/read.ts';
 import { localDateAt } from '../../time/local-time.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { validIban } from '../bank/identifiers.ts';
-import type { Books, Entry } from '../invoices/journal.ts';
-import { issuerOf } from '../invoices/parties.ts';
-import { applyRecord, buildLedger, type EntryState, type Ledger } from './ledger.ts';
-import type { Booking, MoneyRecord, Remark } from './records.ts';
+import type { Books, Entry } from '../books/journal.ts';
+import { applyRecord, buildLedger, type EntryState, type Ledger } from '../books/ledger.ts';
+import { issuerOf } from '../books/parties.ts';
+import type { Booking, MoneyRecord, Remark } from '../books/records.ts';
 
 /** A member's part of a bank entry. */
 export type Share = Pick<Booking, 'account' | 'cents' | 'number' | 'order'>;

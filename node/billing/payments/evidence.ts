@@ -1,6 +1,5 @@
 /** The evidence on which a bank entry is assigned without the operator. */
 import { nextTargetDay, targetDayFrom } from '../bank/calendar.ts';
-import { centsText } from '../cents.ts';
 import {
   type Account,
   findConfirmation,
@@ -11,12 +10,13 @@ import {
   sumCents,
   unconfirmedOrders,
   uncoveredCents,
-} from './account.ts';
+} from '../books/account.ts';
+import { accountIn, type EntryState } from '../books/ledger.ts';
+import type { Doubt } from '../books/records.ts';
+import { centsText } from '../cents.ts';
 import { type Clues, isOfAnotherMember, listCandidates, quotes } from './clues.ts';
 import type { Draft, Share } from './draft.ts';
-import { accountIn, type EntryState } from './ledger.ts';
 import { listOpenItems, openDemandCents } from './open-items.ts';
-import type { Doubt } from './records.ts';
 
 export const orderShare = ({ invoice, number, cents }: Order, state: 'confirmed' | 'returned'): Share => ({
   account: invoice.account,

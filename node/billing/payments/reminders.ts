@@ -1,11 +1,17 @@
 /** Who is late with a transfer, and for which documents. A reminder changes no balance, so the journal omits it. */
 import { accountKey } from '../../community/file/billing-schema.ts';
 import type { MemberSection } from '../../community/file/member-schema.ts';
-import { memberIds } from '../invoices/identity.ts';
-import type { Issuer } from '../invoices/invoice.ts';
-import { issuerOf } from '../invoices/parties.ts';
+import {
+  type Account,
+  type IssuedDocument,
+  sumCents,
+  unconfirmedOrders,
+  uncoveredCents,
+} from '../books/account.ts';
+import { memberIds } from '../books/identity.ts';
+import { issuerOf } from '../books/parties.ts';
+import type { Issuer } from '../model/invoice.ts';
 import { addDays } from '../period.ts';
-import { type Account, type IssuedDocument, sumCents, unconfirmedOrders, uncoveredCents } from './account.ts';
 import { listOpenDemands } from './demands.ts';
 import type { Draft } from './draft.ts';
 

@@ -1,16 +1,16 @@
 /** Books a bank statement: stores its entries, ties those whose money is in the books, and assigns or lists the rest. */
 import { WattmeshError } from '../../util/errors.ts';
 import type { BankStatement } from '../bank/transaction.ts';
-import { findLastNumber } from '../invoices/journal.ts';
+import { findConfirmation, findEvent, isUnconfirmed, type Order } from '../books/account.ts';
+import { findLastNumber } from '../books/journal.ts';
+import { accountIn, type EntryState, handleOf, isFromChain, isInSuspense } from '../books/ledger.ts';
+import { type Booking, BY_HAND_DAYS, type Doubt } from '../books/records.ts';
 import { daysBetween } from '../period.ts';
-import { findConfirmation, findEvent, isUnconfirmed, type Order } from './account.ts';
 import { type Clues, findNumbers, isOfAnotherMember, listCandidates, quotes, readClues } from './clues.ts';
 import { isForeign, showsAmount, tieEntry } from './decisions.ts';
 import { addFee, addRemark, addShare, type Draft } from './draft.ts';
 import { findCollective, judgeEntry, orderShare } from './evidence.ts';
-import { accountIn, type EntryState, handleOf, isFromChain, isInSuspense } from './ledger.ts';
 import { listOpenItems, openDemandCents } from './open-items.ts';
-import { type Booking, BY_HAND_DAYS, type Doubt } from './records.ts';
 import { storeEntries } from './store-entries.ts';
 
 /** An entry that is new to the books. */

@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../util/usage-error.ts';
 import { findReturnStop, type OrderDetail, returnText, type Stop } from '../bank/return-reasons.ts';
-import type { Invoice, Issuer } from '../invoices/invoice.ts';
-import { type Account, findEvent, type Order, orderState } from './account.ts';
+import { type Account, findEvent, type Order, orderState } from '../books/account.ts';
+import { accountIn, type EntryState } from '../books/ledger.ts';
+import type { Invoice, Issuer } from '../model/invoice.ts';
 import { findAccount } from './decisions.ts';
 import { addRemark, type Draft } from './draft.ts';
-import { accountIn, type EntryState } from './ledger.ts';
 
 /** What an order tells the bank about both parties. */
 type Parties = Pick<Invoice, 'recipient' | 'mandate' | 'bank'> & { readonly issuer: Issuer };

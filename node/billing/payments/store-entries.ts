@@ -1,9 +1,9 @@
 /** Stores each bank entry once, although statements overlap and their formats describe it differently. */
 import { getOrInsert } from '../../util/maps.ts';
 import type { BankStatement, BankTransaction } from '../bank/transaction.ts';
+import { type EntryState, isFromChain, shortId } from '../books/ledger.ts';
 import { quotes, readClues } from './clues.ts';
 import { addRecord, addRemark, type Draft } from './draft.ts';
-import { type EntryState, isFromChain, shortId } from './ledger.ts';
 
 /** Compares the bank accounts and the invoice numbers of two entries, where both have some. */
 function compare(

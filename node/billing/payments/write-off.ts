@@ -1,11 +1,11 @@
 /** Gives up a debt, or a credit that nobody claims. */
 import { usageError } from '../../util/usage-error.ts';
+import { unconfirmedOrders, uncoveredCents } from '../books/account.ts';
+import { accountIn, handleOf } from '../books/ledger.ts';
+import type { Booking } from '../books/records.ts';
 import { centsText } from '../cents.ts';
-import { unconfirmedOrders, uncoveredCents } from './account.ts';
 import { findAccount } from './decisions.ts';
 import { addRecord, type Draft, unusedId } from './draft.ts';
-import { accountIn, handleOf } from './ledger.ts';
-import type { Booking } from './records.ts';
 
 interface WriteOff {
   readonly member: string;

@@ -5,11 +5,11 @@ import { readCommunityFile } from '../../community/file/read.ts';
 import { createRng } from '../../util/rng.ts';
 import * as books from '../checks/books.ts';
 import * as members from '../checks/members.ts';
+import * as wrongOrders from '../invoices/wrong-orders.ts';
 import * as demands from './demands.ts';
 import * as evidence from './evidence.ts';
 import * as nextOrder from './next-order.ts';
 import { Year } from './testing/year.ts';
-import * as wrongOrders from './wrong-orders.ts';
 
 const source = readCommunityFile(join(import.meta.dirname, 'testing/community.json5'));
 const [{ judgeEntry }, { settleAccount }] = [evidence, nextOrder];

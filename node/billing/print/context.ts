@@ -1,5 +1,5 @@
 /** What the parts of a document's view share. */
-import type { Invoice, Issue } from '../invoices/invoice.ts';
+import type { Invoice, Issue } from '../model/invoice.ts';
 import type { InvoiceTranslator } from './language.ts';
 
 export interface Field {

@@ -1,7 +1,7 @@
 /** The payment code and the daily chart as shapes, which the PDF and the HTML page both draw. Units are points. */
 import { encode } from 'uqr';
 import { centsText } from '../cents.ts';
-import { type Invoice, type Issuer, requestedCents } from '../invoices/invoice.ts';
+import { type Invoice, type Issuer, requestedCents } from '../model/invoice.ts';
 import type { InvoiceTranslator } from './language.ts';
 
 export interface Drawing {

@@ -1,6 +1,6 @@
 /** The box of a document that says what to pay, and how. */
 import { groupedIban } from '../bank/identifiers.ts';
-import { type Issuer, requestedCents, sumOf } from '../invoices/invoice.ts';
+import { type Issuer, requestedCents, sumOf } from '../model/invoice.ts';
 import { type Context, type Field, present } from './context.ts';
 import { type Drawing, paymentCode } from './drawings.ts';
 import type { InvoiceTranslator } from './language.ts';

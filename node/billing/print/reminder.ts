@@ -1,6 +1,7 @@
 /** A payment reminder, laid out like an invoice. It has no payment code, because its invoices have theirs. */
-import { recipientOf } from '../invoices/parties.ts';
-import { sumCents } from '../payments/account.ts';
+
+import { sumCents } from '../books/account.ts';
+import { recipientOf } from '../books/parties.ts';
 import type { Reminder } from '../payments/reminders.ts';
 import { transferFields } from './due.ts';
 import { translatorOf } from './language.ts';

@@ -7,9 +7,9 @@ import {
   type Issuer,
   sumOf,
   supplierEnergy,
-} from '../invoices/invoice.ts';
-import { changesTariff, ratesOn } from '../invoices/terms.ts';
-import { isSaleLine, sumVat, supplyVatCents } from '../invoices/vat.ts';
+} from '../model/invoice.ts';
+import { changesTariff, ratesOn } from '../model/terms.ts';
+import { isSaleLine, sumVat, supplyVatCents } from '../model/vat.ts';
 import { daysBetween, daysOfMonth } from '../period.ts';
 import { type Context, type Field, present } from './context.ts';
 import { type Drawing, dailyChart } from './drawings.ts';

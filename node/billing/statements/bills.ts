@@ -5,8 +5,8 @@ import { withKwh } from '../../reports/format.ts';
 import { kindText, type Line } from '../../reports/statement/rows.ts';
 import { type Activity, balancesOf, type Caller, readActivity } from '../activity.ts';
 import { centsOf } from '../cents.ts';
-import { monthOutcome } from '../final/outcome.ts';
 import { finalSteps, type Period, spanText, stepTime } from '../period.ts';
+import { monthOutcome } from './outcome.ts';
 
 /** The bookkeeper's columns between opening and closing balance. */
 export const GROUPS = [

@@ -11,7 +11,7 @@ import { deliveryStartMs } from '../../market/windows.ts';
 import { seriesOf } from '../../meter-exports/series.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import type { Member, Policy, TransactionBody } from '../../protocol/types.ts';
-import { basePreset } from '../../services/setup/founding/parameters.ts';
+import { basePreset } from '../../setup/founding/parameters.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import type { Activity } from '../activity.ts';
 import type { ChainMonth } from '../final/chain-month.ts';

@@ -15,9 +15,9 @@ import {
   MAX_HEADERS,
   Status,
 } from '../../protocol/wire.ts';
-import type { ChainStore } from '../../services/chain/chain-store.ts';
-import { createRepair, type Repair } from '../../services/chain/repair.ts';
-import type { Damage } from '../../services/chain/stored-records.ts';
+import type { ChainStore } from '../../store/chain/chain-store.ts';
+import { createRepair, type Repair } from '../../store/chain/repair.ts';
+import type { Damage } from '../../store/chain/stored-records.ts';
 import { toHex } from '../../util/bytes.ts';
 import { createRuntime, type Runtime } from '../runtime.ts';
 

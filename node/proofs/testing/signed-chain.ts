@@ -12,7 +12,7 @@ import { FINALITY_DEPTH_GINDEX, MINERS_GINDEX, proveGenesis, proveState } from '
 import type { ProofRules } from '../../protocol/proof-check.ts';
 import { type FinalityProof, proofFileToText } from '../../protocol/proof-file.ts';
 import { type HeaderBody, Miners, Policy, SignedHeader } from '../../protocol/types.ts';
-import { proveAuthors } from '../../services/chain/author-proofs.ts';
+import { proveAuthors } from '../../store/chain/author-proofs.ts';
 
 const keyOf = (member?: number) => (member === undefined ? NO_KEY : accountSigner(member).publicKey);
 

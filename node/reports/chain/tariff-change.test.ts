@@ -1,12 +1,12 @@
 /** The figures of a run during which the regulator changes the tariff. */
 import { expect, it } from 'vitest';
+import { genesisOf } from '../../access/node-access.ts';
 import { breakEvenPrices } from '../../analytics/kpi/settled-step.ts';
 import { plannedChain } from '../../api/testing/planned-chain.ts';
 import { decree } from '../../market/testing/helpers.ts';
 import { DEFAULT_SHARING, NO_TARIFF, SEED_POLICY } from '../../protocol/presets/seed-policy.ts';
 import type { Tariff } from '../../protocol/types.ts';
 import type { RpcCall } from '../../rpc/client-pool.ts';
-import { genesisOf } from '../../services/node-access.ts';
 import { toChainTariff } from '../../tariffs/convert.ts';
 import { collectFrom } from './collect.ts';
 import { pricedSteps, runKpis } from './kpis.ts';

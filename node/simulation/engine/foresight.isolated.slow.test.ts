@@ -13,15 +13,15 @@ import { clearSkyPvW } from '../../forecast/solar.ts';
 import { createHomeMeter } from '../../household/home/meter.ts';
 import { accountSigner, meterSigner, oracleSigner, testVerifier } from '../../market/testing/helpers.ts';
 import { calendarMs, deliveryStartMs } from '../../market/windows.ts';
-import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
+import type { HomeFigures } from '../../metering/home-link.ts';
 import { type Signer, transactionMessage } from '../../protocol/signing.ts';
 import type { Transaction, TransactionBody } from '../../protocol/types.ts';
-import type { TipNotice } from '../../services/member/market-events.ts';
-import { createMemberServices } from '../../services/member/member-services.ts';
-import { homeOf } from '../../services/metering/household-meter.ts';
-import { calendarNow, type Metering } from '../../services/metering/metering.ts';
-import { createTestReadings } from '../../services/metering/testing/readings.ts';
-import { createOracle } from '../../services/oracle/oracle.ts';
+import type { TipNotice } from '../../roles/member/market-events.ts';
+import { createMemberServices } from '../../roles/member/member-services.ts';
+import { homeOf } from '../../roles/metering/household-meter.ts';
+import { calendarNow, type Metering } from '../../roles/metering/metering.ts';
+import { createTestReadings } from '../../roles/metering/testing/readings.ts';
+import { createOracle } from '../../roles/oracle/oracle.ts';
 import { centralEuropeanTime } from '../../util/calendar.ts';
 
 /** When the futures diverge, calendar time in UTC ms. */

@@ -1,19 +1,19 @@
 /** Read-only RPC handlers over a simulated node, and the regulator's access. */
 
+import type { NodeAccess } from '../../access/node-access.ts';
 import { createHandlers } from '../../api/index.ts';
 import { followChain } from '../../api/regulator/policy-follower.ts';
 import type { Miner } from '../../miner/miner.ts';
 import type { Network } from '../../p2p/interface.ts';
 import { transactionIdHex } from '../../protocol/codec.ts';
 import type { Signer } from '../../protocol/signing.ts';
+import { type MemberServices, withMember } from '../../roles/member/member-services.ts';
+import type { Regulator } from '../../roles/policy/regulator.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { answerOf } from '../../rpc/client-errors.ts';
 import { createDispatcher } from '../../rpc/dispatch.ts';
 import { DEFAULT_LIMITS } from '../../rpc/limits.ts';
-import { verifyChain } from '../../services/chain/verify-chain.ts';
-import { type MemberServices, withMember } from '../../services/member/member-services.ts';
-import type { NodeAccess } from '../../services/node-access.ts';
-import type { Regulator } from '../../services/policy/regulator.ts';
+import { verifyChain } from '../../store/chain/verify-chain.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
 import type { HouseholdNode } from './members.ts';
 import { type Machine, wallMs } from './world.ts';

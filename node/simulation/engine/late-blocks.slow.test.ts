@@ -11,7 +11,7 @@ import {
   computeFill,
   followExpectedFill,
   requestFill,
-} from '../../services/member/expected-fill.ts';
+} from '../../roles/member/expected-fill.ts';
 import { createSimCommunity } from './community.ts';
 import { simulatedSigner, simulatedVerifier } from './keys.ts';
 import { GOOD_LINKS } from './network.ts';

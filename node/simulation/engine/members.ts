@@ -9,16 +9,16 @@ import type { HomeModel } from '../../household/model.ts';
 import { intentTopic } from '../../protocol/negotiation-wire.ts';
 import type { Verifier } from '../../protocol/signing.ts';
 import type { Genesis, Transaction } from '../../protocol/types.ts';
-import type { TipNotice } from '../../services/member/market-events.ts';
+import type { TipNotice } from '../../roles/member/market-events.ts';
 import {
   createMemberServices,
   intentTopics,
   type MemberServices,
-} from '../../services/member/member-services.ts';
-import type { MemberKeys } from '../../services/member/options.ts';
-import { createSealedOrders, type SealedOrders } from '../../services/member/sealed-orders.ts';
-import type { HomeDelivery, HouseholdFile, SavedHousehold } from '../../services/metering/household-file.ts';
-import type { ObservationSource } from '../../services/oracle/oracle.ts';
+} from '../../roles/member/member-services.ts';
+import type { MemberKeys } from '../../roles/member/options.ts';
+import { createSealedOrders, type SealedOrders } from '../../roles/member/sealed-orders.ts';
+import type { HomeDelivery, HouseholdFile, SavedHousehold } from '../../roles/metering/household-file.ts';
+import type { ObservationSource } from '../../roles/oracle/oracle.ts';
 import { getOrInsert } from '../../util/maps.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import type { Scheduler } from '../../util/scheduler.ts';

@@ -2,7 +2,7 @@
 import type { NegotiationEffort } from '../../analytics/kpi/welfare-kpis.ts';
 import { decode, shareDecoded } from '../../protocol/codec.ts';
 import { SignedFrame } from '../../protocol/negotiation-wire.ts';
-import type { NegotiationPorts } from '../../services/member/negotiation-transport.ts';
+import type { NegotiationPorts } from '../../roles/member/negotiation-transport.ts';
 import { assert } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/maps.ts';
 

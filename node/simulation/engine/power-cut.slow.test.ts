@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { createGenesisBlock, createGenesisState } from '../../consensus/genesis.ts';
 import { installHasher } from '../../crypto/hasher.ts';
-import { basePreset } from '../../services/setup/founding/parameters.ts';
-import { stallWarnings } from '../../services/warnings/finality.ts';
+import { basePreset } from '../../setup/founding/parameters.ts';
+import { stallWarnings } from '../../warnings/finality.ts';
 import { createSimCommunity } from './community.ts';
 import { simulatedSigner, simulatedVerifier } from './keys.ts';
 import { GOOD_LINKS } from './network.ts';

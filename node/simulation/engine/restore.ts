@@ -1,14 +1,14 @@
 /** Builds a simulated node's core and store from its disk, with the daemon's loaders. */
 import { finalityOf } from '../../consensus/finality.ts';
 import { type Core, createCore } from '../../core/node.ts';
-import type { Archive } from '../../services/chain/archive/archive.ts';
-import { loadWithArchive } from '../../services/chain/archive/open.ts';
-import { withWindow } from '../../services/chain/archive/window.ts';
-import { type ChainStore, createChainStore } from '../../services/chain/chain-store.ts';
-import { type LoadedChain, loadChain, mayHaveLost } from '../../services/chain/load-chain.ts';
-import { rebuildState } from '../../services/chain/rebuild-state.ts';
-import { restoreChain } from '../../services/chain/restore.ts';
 import type { RetryingStore } from '../../storage/retrying-store.ts';
+import type { Archive } from '../../store/chain/archive/archive.ts';
+import { loadWithArchive } from '../../store/chain/archive/open.ts';
+import { withWindow } from '../../store/chain/archive/window.ts';
+import { type ChainStore, createChainStore } from '../../store/chain/chain-store.ts';
+import { type LoadedChain, loadChain, mayHaveLost } from '../../store/chain/load-chain.ts';
+import { rebuildState } from '../../store/chain/rebuild-state.ts';
+import { restoreChain } from '../../store/chain/restore.ts';
 import { type Machine, wallMs } from './world.ts';
 
 interface Restored {

@@ -8,7 +8,7 @@ import type { Core } from '../../core/node.ts';
 import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import type { Verifier } from '../../protocol/signing.ts';
 import type { Transaction } from '../../protocol/types.ts';
-import { genesisAnchorOf } from '../../services/chain/restore.ts';
+import { genesisAnchorOf } from '../../store/chain/restore.ts';
 import { assert } from '../../util/errors.ts';
 import { createRng, deriveSeed } from '../../util/rng.ts';
 import { createScheduler } from '../../util/scheduler.ts';

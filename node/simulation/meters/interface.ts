@@ -1,7 +1,7 @@
 /** Options and I/O ports of the meter simulator. */
 import type { HomeMeter } from '../../household/home/meter.ts';
-import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
-import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
+import type { HomeFigures } from '../../metering/home-link.ts';
+import type { MeterFigures } from '../../metering/publisher.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { HomeBroker } from './testnet.ts';
 

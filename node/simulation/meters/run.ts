@@ -1,10 +1,10 @@
 /** Publishes the readings of simulated meters. */
 import { setImmediate } from 'node:timers/promises';
 import type { HomeMeter, HomeReading } from '../../household/home/meter.ts';
-import type { HomeFigures } from '../../metering/mqtt/home-link.ts';
-import type { MeterFigures } from '../../metering/mqtt/publisher.ts';
+import type { HomeFigures } from '../../metering/home-link.ts';
+import type { MeterFigures } from '../../metering/publisher.ts';
 import { timeText } from '../../reports/format.ts';
-import { FEEDER_METER } from '../../services/metering/metering.ts';
+import { FEEDER_METER } from '../../roles/metering/metering.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { MeterPort, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
 import { type Clock, prepare } from './prepare.ts';

@@ -1,7 +1,7 @@
 /** A simulation run as data: everything that a seed decides in advance, so that a failure can be minimised. */
 import * as z from 'zod';
 import { quorumOf } from '../../consensus/finality.ts';
-import { HEADER_WINDOW } from '../../services/chain/archive/window.ts';
+import { HEADER_WINDOW } from '../../store/chain/archive/window.ts';
 
 const node = z.int().min(0).max(255);
 const ms = z.number().min(0);

@@ -5,8 +5,8 @@ import { meterCsv, writeCommunity } from '../../community/file/testing/files.ts'
 import { buildGenesis } from '../../community/genesis.ts';
 import { parseManifest } from '../../community/manifest-file.ts';
 import { Genesis } from '../../protocol/types.ts';
-import { pastOf } from '../../services/member/household-history.ts';
-import { drawCommunity } from './drawn-community.ts';
+import { pastOf } from '../../roles/member/household-history.ts';
+import { drawCommunity } from '../market/drawn-community.ts';
 import { simulateCommunity } from './run.ts';
 import { communityOf } from './simulated-community.ts';
 

@@ -2,7 +2,7 @@
 import { keySeedsOf } from '../../community/genesis.ts';
 import { createGenesisState } from '../../consensus/genesis.ts';
 import { signerFromSeed } from '../../crypto/ed25519.ts';
-import { hasAnnouncingObjective } from '../../services/policy/objective-regulator.ts';
+import { hasAnnouncingObjective } from '../../roles/policy/objective-regulator.ts';
 import { attachRegulator } from '../../simulation/engine/household-access.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import { withPolicyFile } from '../policy.ts';

@@ -12,7 +12,7 @@ import type { GenesisDocument } from '../../protocol/genesis-file.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { deriveSeed } from '../../util/rng.ts';
-import { type CommunityOptions, drawCommunity } from './drawn-community.ts';
+import { type CommunityOptions, drawCommunity } from '../market/drawn-community.ts';
 
 export interface Community {
   preset: Preset;

@@ -17,7 +17,6 @@ import { stepsPerDay } from '../../market/windows.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import type { FigureData } from '../../reports/html/data.ts';
 import type { PolicyReport } from '../../reports/policy.ts';
-import type { CommunityOptions } from '../community/drawn-community.ts';
 import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
 import {
   type DispatcherName,
@@ -29,6 +28,7 @@ import {
   type StudiedCommunity,
   studyCommunity,
 } from '../market/community.ts';
+import type { CommunityOptions } from '../market/drawn-community.ts';
 import { figureDataOf } from '../market/figures.ts';
 import { createPredictionTracker } from '../market/prediction-accuracy.ts';
 import { schemeOfRule } from '../market/replica.ts';

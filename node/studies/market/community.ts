@@ -13,11 +13,11 @@ import { OBJECTIVE_RULES } from '../../market/policies/objectives.ts';
 import { calendarMs } from '../../market/windows.ts';
 import type { Preset } from '../../protocol/presets/interface.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
-import { pastStepsOf } from '../../services/member/household-history.ts';
-import { homeOf } from '../../services/metering/household-meter.ts';
+import { pastStepsOf } from '../../roles/member/household-history.ts';
+import { homeOf } from '../../roles/metering/household-meter.ts';
 import { assert, WattmeshError } from '../../util/errors.ts';
 import { deriveSeed } from '../../util/rng.ts';
-import { type CommunityOptions, drawCommunity } from '../community/drawn-community.ts';
+import { type CommunityOptions, drawCommunity } from './drawn-community.ts';
 import { drawExogenousSeries, type ExogenousOptions, type ExogenousSeries } from './exogenous-series.ts';
 import { NODE_BATTERY, type StudyBattery } from './planner.ts';
 

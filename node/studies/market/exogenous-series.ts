@@ -14,7 +14,7 @@ import type { HouseholdWorld } from '../../household/options.ts';
 import { calendarMs } from '../../market/windows.ts';
 import { localClock } from '../../protocol/locale.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { homeOf } from '../../services/metering/household-meter.ts';
+import { homeOf } from '../../roles/metering/household-meter.ts';
 import { meanBy } from '../../util/statistics.ts';
 
 /** Realised values in one ring buffer per member. */

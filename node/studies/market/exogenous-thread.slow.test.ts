@@ -1,7 +1,7 @@
 /** Homes simulated in a real worker thread. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleWorker } from '../../services/member/testing/worker.ts';
+import { bundleWorker } from '../../roles/member/testing/worker.ts';
 import { studyCommunity } from './community.ts';
 import { energyAt } from './exogenous-series.ts';
 import { createExogenousThread, type ExogenousThread } from './exogenous-thread.ts';

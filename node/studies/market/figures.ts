@@ -14,7 +14,7 @@ import type { Genesis } from '../../protocol/types.ts';
 import type { FigureData, FigureMember, FigureStep } from '../../reports/html/data.ts';
 import { type FigureLink, rankLinks } from '../../reports/html/data.ts';
 import { meanBy } from '../../util/statistics.ts';
-import { raceForBlocks } from '../compare/mining.ts';
+import { raceForBlocks } from './mining.ts';
 import type { SettledStep } from './run.ts';
 
 export interface FigureCollector {

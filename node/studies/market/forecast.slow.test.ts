@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createOutlook } from '../../agent/outlook.ts';
-import { PRIORS } from '../../services/member/priors.ts';
+import { PRIORS } from '../../roles/member/priors.ts';
 import { studyCommunity } from './community.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
 

@@ -2,7 +2,7 @@
 import { createHomeForecast, type HomeForecast } from '../../agent/home-forecast.ts';
 import type { Outlook } from '../../agent/outlook.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
-import { homeOf } from '../../services/metering/household-meter.ts';
+import { homeOf } from '../../roles/metering/household-meter.ts';
 import { type ExogenousSeries, energyAt } from './exogenous-series.ts';
 
 /** The daemon's forecasts; all roofs of a neighbourhood use one location, so that they share the sun's position. */

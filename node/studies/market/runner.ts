@@ -13,7 +13,7 @@ import { createBody } from '../../protocol/codec.ts';
 import type { Receipts } from '../../protocol/receipts.ts';
 import type { StateStore } from '../../protocol/state-interface.ts';
 import type { Genesis, Payloads, TransactionBody } from '../../protocol/types.ts';
-import type { Regulator } from '../../services/policy/regulator.ts';
+import type { Regulator } from '../../roles/policy/regulator.ts';
 
 /** Blocks before step 0 whose order windows are open, and after the last step until it is settled. */
 export const BLOCKS_BEFORE = 2;

@@ -1,9 +1,9 @@
 /** A market-only study from its inputs to its files, for the CLI and the library. */
 import { installHasher } from '../../crypto/hasher.ts';
+import { type MarketOnlySummary, type StudyRun, summariseStudy } from '../summary.ts';
 import { type StudyChoice, studyCommunity } from './community.ts';
 import { createExogenousThread } from './exogenous-thread.ts';
 import { makeOutFolder, streamOutFiles, type WriteResult } from './files.ts';
-import { type MarketOnlySummary, type StudyRun, summariseStudy } from './summary.ts';
 
 /** Writes no files without `out`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, and the signal's reason. */
 export async function simulateMarket(

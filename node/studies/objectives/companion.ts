@@ -2,8 +2,8 @@
 import type { HomeModel } from '../../household/model.ts';
 import { stepsPerDay } from '../../market/windows.ts';
 import type { PolicyEffect } from '../../reports/effect.ts';
-import { drawCommunity } from '../community/drawn-community.ts';
 import { type StudyChoice, studyCommunity } from '../market/community.ts';
+import { drawCommunity } from '../market/drawn-community.ts';
 import { hasMeasurableEffect, measureEffect } from './effect.ts';
 import { warmUp } from './warm-up.ts';
 

@@ -7,7 +7,7 @@ import { supplierOf } from '../../community/file/suppliers.ts';
 import { findMemberClimate } from '../../community/file/typical-home.ts';
 import { isFullyMeasured } from '../../household/model.ts';
 import { poolPrices } from '../../market/sharing/terms.ts';
-import type { CaseBasis, LoadSource, PlanBasis, Range, YieldSource } from '../report/first-page/types.ts';
+import type { CaseBasis, LoadSource, PlanBasis, Range, YieldSource } from '../savings/first-page-types.ts';
 import { findInvoiceTerms } from './billing.ts';
 import type { AloneMember, Evaluation } from './evaluate.ts';
 import { YEAR_DAYS } from './finance.ts';

@@ -6,7 +6,7 @@ import type { Figure } from '../../reports/html/figures.ts';
 import { escaped } from '../../reports/statement/markup.ts';
 import { figureHtml, tableHtml } from '../report/elements.ts';
 import { list, paragraphs, reportDocument } from '../report/first-page/html.ts';
-import type { FirstPage, FirstPageVariant, SupplierPrices } from '../report/first-page/types.ts';
+import type { FirstPage, FirstPageVariant, SupplierPrices } from '../savings/first-page-types.ts';
 import { equipmentOf } from '../savings/members.ts';
 import { priceRange } from './basis.ts';
 import type { Plan, PlanOption } from './plan.ts';

@@ -8,7 +8,7 @@ import { isNewInstallation, resolveVariant } from '../../community/file/variants
 import { localDateAt } from '../../time/local-time.ts';
 import { shellWord } from '../../util/shell-word.ts';
 import { DAY_MS, MINUTE_MS } from '../../util/time.ts';
-import type { CaseBasis, PlanBasis } from '../report/first-page/types.ts';
+import type { CaseBasis, PlanBasis } from '../savings/first-page-types.ts';
 import { describeCase, listMissingInputs } from './basis.ts';
 import { type Alternatives, type Assumptions, compare } from './compare.ts';
 import { createEvaluator, type Evaluation, type Evaluator } from './evaluate.ts';

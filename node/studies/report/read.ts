@@ -9,8 +9,8 @@ import type { Outcome } from '../../reports/outcome.ts';
 import type { RegulatorReport } from '../../reports/regulator.ts';
 import { WattmeshError } from '../../util/errors.ts';
 import type { CompareDocument } from '../compare/table.ts';
-import type { MarketOnlySummary } from '../market/summary.ts';
 import type { SavingsReport } from '../savings/types.ts';
+import type { MarketOnlySummary } from '../summary.ts';
 
 /** The fields of a testnet's summary.json that the report uses. */
 export interface RunSummary {

@@ -1,5 +1,5 @@
 /** The page for neighbours from a study's savings. */
-import type { FirstPage } from '../report/first-page/types.ts';
+import type { FirstPage } from './first-page-types.ts';
 import type { SavingsReport } from './types.ts';
 
 const units = (nanoEur: string): number => Number(nanoEur) / 1e9;

@@ -6,7 +6,7 @@ import type { AggregatorPrices } from '../../market/tariff.ts';
 import { HEATING_TYPES } from '../../protocol/households.ts';
 import type { Genesis, Member } from '../../protocol/types.ts';
 import { supplierTermsOf } from '../../tariffs/supplier.ts';
-import type { Equipment, SupplierPrices } from '../report/first-page/types.ts';
+import type { Equipment, SupplierPrices } from './first-page-types.ts';
 
 /** Sizes are as the community file gives them; the chain holds derived ones. */
 export function equipmentOf(

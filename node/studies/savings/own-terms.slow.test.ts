@@ -4,7 +4,7 @@ import { meterCsv, writeCommunity } from '../../community/file/testing/files.ts'
 import { BID } from '../../market/clearing/interface.ts';
 import { knowledgeOf, pricingOf, studyCommunity } from '../market/community.ts';
 import { runStudy } from '../market/run.ts';
-import { summariseStudy } from '../market/summary.ts';
+import { summariseStudy } from '../summary.ts';
 
 it('prices a study under seasons, own tariffs, monthly charges and an export limit', async () => {
   const series = (kwh: number) => meterCsv(new Array(48).fill(kwh), 60, '2024-06-30');

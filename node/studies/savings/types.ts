@@ -1,5 +1,5 @@
 /** The result of a study. Part of the library's API. Money is a decimal string in 1e-9 of `currency`. */
-import type { Equipment, SupplierPrices } from '../report/first-page/types.ts';
+import type { Equipment, SupplierPrices } from './first-page-types.ts';
 
 export interface SavingsRow {
   /** Without a community: the same planner against the supplier's tariff. Negative costs are income. */

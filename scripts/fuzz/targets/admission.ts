@@ -1,5 +1,5 @@
 /** The JSON messages between applicants and a members-only chain. */
-import { ApplicantRequest, decodeMessage, Refusal } from '../../../node/services/admission/messages.ts';
+import { ApplicantRequest, decodeMessage, Refusal } from '../../../node/setup/admission/messages.ts';
 import { fromHex } from '../../../node/util/bytes.ts';
 import { bytesOfTexts, invariant, type Target } from '../interface.ts';
 

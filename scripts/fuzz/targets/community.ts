@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { registeredHome } from '../../../node/community/file/homes.ts';
 import { readCommunityFile } from '../../../node/community/file/read.ts';
-import { drawCommunity } from '../../../node/studies/community/drawn-community.ts';
+import { drawCommunity } from '../../../node/studies/market/drawn-community.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
 

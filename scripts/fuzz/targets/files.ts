@@ -18,7 +18,7 @@ import { executeBlock } from '../../../node/market/pipeline.ts';
 import { encode } from '../../../node/protocol/codec.ts';
 import { genesisFromJson, genesisToJson } from '../../../node/protocol/genesis-file.ts';
 import { Genesis } from '../../../node/protocol/types.ts';
-import { createHouseholdFile } from '../../../node/services/metering/household-file.ts';
+import { createHouseholdFile } from '../../../node/roles/metering/household-file.ts';
 import { equalBytes } from '../../../node/util/bytes.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { createLineReader, formatLogLine, parseLogLine } from '../../../testnet/launcher/log-lines.ts';

@@ -6,9 +6,9 @@ import {
   FoundingRequest,
   parseDocument,
   Terms,
-} from '../../../node/services/setup/founding/documents.ts';
-import { founderHome } from '../../../node/services/setup/founding/request.ts';
-import { requireSignatures, signRequest } from '../../../node/services/setup/founding/signatures.ts';
+} from '../../../node/setup/founding/documents.ts';
+import { founderHome } from '../../../node/setup/founding/request.ts';
+import { requireSignatures, signRequest } from '../../../node/setup/founding/signatures.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { bytesOfTexts, type OpenTarget, type Target, textOf } from '../interface.ts';
 

@@ -1,10 +1,10 @@
 /** Captured MQTT messages, through every built-in mapping and the counters. */
 import assert from 'node:assert/strict';
-import { type CapturedMessage, parseCapture } from '../../../node/metering/mqtt/capture.ts';
-import { DEFAULT_MAX_POWER_W } from '../../../node/metering/mqtt/counter.ts';
-import { PAYLOAD_MAPS, type PayloadMap } from '../../../node/metering/mqtt/devices.ts';
-import { isPower, mappingOf, readMessage } from '../../../node/metering/mqtt/mappings.ts';
-import { openRegisters, updateRegisters } from '../../../node/metering/mqtt/registers.ts';
+import { type CapturedMessage, parseCapture } from '../../../node/metering/capture.ts';
+import { DEFAULT_MAX_POWER_W } from '../../../node/metering/counter.ts';
+import { PAYLOAD_MAPS, type PayloadMap } from '../../../node/metering/devices.ts';
+import { isPower, mappingOf, readMessage } from '../../../node/metering/mappings.ts';
+import { openRegisters, updateRegisters } from '../../../node/metering/registers.ts';
 import { WattmeshError } from '../../../node/util/errors.ts';
 import { COMMUNITY_TIME_ZONE } from '../../../node/util/time.ts';
 import type { Target } from '../interface.ts';

@@ -4,7 +4,7 @@ import { nodeFolder } from '../../../node/community/folder.ts';
 import { dataFolder } from '../../../node/config/data-folder.ts';
 import { writeFileAtomic } from '../../../node/files/atomic-write.ts';
 import { callOf } from '../../../node/rpc/client-pool.ts';
-import { readSummaries } from '../../../node/services/chain/deep-fork/summary.ts';
+import { readSummaries } from '../../../node/store/chain/deep-fork/summary.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 
 const REORG_DEPTH = 8;

@@ -21,8 +21,8 @@ interface Modules {
   'node/cli/exit-codes.ts': typeof import('../../../node/cli/exit-codes.ts');
   'node/community/file/schema.ts': typeof import('../../../node/community/file/schema.ts');
   'node/config/node-config.ts': typeof import('../../../node/config/node-config.ts');
-  'node/metering/mqtt/home-link.ts': typeof import('../../../node/metering/mqtt/home-link.ts');
-  'node/metering/mqtt/reading.ts': typeof import('../../../node/metering/mqtt/reading.ts');
+  'node/metering/home-link.ts': typeof import('../../../node/metering/home-link.ts');
+  'node/metering/reading.ts': typeof import('../../../node/metering/reading.ts');
   'node/metrics/registry.ts': typeof import('../../../node/metrics/registry.ts');
   'node/rpc/errors.ts': typeof import('../../../node/rpc/errors.ts');
   'node/rpc/schema/methods.ts': typeof import('../../../node/rpc/schema/methods.ts');
@@ -132,7 +132,7 @@ const PLUGIN_INTERFACES: Names = {
     'OfferChoice',
   ],
   'node/market/clearing/interface.ts': ['Book'],
-  'node/services/policy/interface.ts': ['RegulatorPolicy', 'PolicyStep', 'PolicyMember', 'PolicyDecision'],
+  'node/roles/policy/interface.ts': ['RegulatorPolicy', 'PolicyStep', 'PolicyMember', 'PolicyDecision'],
 };
 
 function interfaceFields(checkout: string): Names {
@@ -153,8 +153,8 @@ export async function readSurface(checkout: string): Promise<Surface> {
   const { NodeConfig } = await load(checkout, 'node/config/node-config.ts');
   const { CommunityFile } = await load(checkout, 'node/community/file/schema.ts');
   const { METRICS } = await load(checkout, 'node/metrics/registry.ts');
-  const { readingTopic, storedTopic } = await load(checkout, 'node/metering/mqtt/reading.ts');
-  const { homeTopic, batteryTopic } = await load(checkout, 'node/metering/mqtt/home-link.ts');
+  const { readingTopic, storedTopic } = await load(checkout, 'node/metering/reading.ts');
+  const { homeTopic, batteryTopic } = await load(checkout, 'node/metering/home-link.ts');
   const topics = { reading: readingTopic, stored: storedTopic, home: homeTopic, battery: batteryTopic };
   const required: Names = {};
   const names = {

@@ -8,11 +8,11 @@ import { fileURLToPath } from 'node:url';
 import type { TestContext } from 'vitest';
 import { readRunningFile } from '../../../node/config/running-file.ts';
 import type { MethodName, Result } from '../../../node/rpc/schema/methods.ts';
-import { acceptFounding } from '../../../node/services/setup/founding/accept.ts';
-import { buildFounding } from '../../../node/services/setup/founding/build.ts';
-import { createRequest } from '../../../node/services/setup/founding/request.ts';
-import type { ScheduleOptions } from '../../../node/services/setup/founding/schedule.ts';
-import { writeCommunity } from '../../../node/services/setup/founding/testing/founders.ts';
+import { acceptFounding } from '../../../node/setup/founding/accept.ts';
+import { buildFounding } from '../../../node/setup/founding/build.ts';
+import { createRequest } from '../../../node/setup/founding/request.ts';
+import type { ScheduleOptions } from '../../../node/setup/founding/schedule.ts';
+import { writeCommunity } from '../../../node/setup/founding/testing/founders.ts';
 import { build } from '../../testing/daemon.ts';
 import { createInternet, type Machine, stopProgram } from './namespaces.ts';
 

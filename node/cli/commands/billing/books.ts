@@ -1,9 +1,9 @@
 /** Helpers for the commands that take `--community`: locating the books and printing. */
 import { dirname, join } from 'node:path';
-import { checkBookmark, locateBookmark } from '../../../billing/invoices/bookmark.ts';
+import { checkBookmark, locateBookmark } from '../../../billing/books/bookmark.ts';
+import { readBooks } from '../../../billing/books/journal.ts';
 import { checkOwner } from '../../../billing/invoices/close.ts';
 import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { readBooks } from '../../../billing/invoices/journal.ts';
 import { readCommunityFile } from '../../../community/file/read.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { printNote } from '../../output.ts';

@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { tipState } from '../../../access/node-access.ts';
 import { callersOf } from '../../../api/testing/access.ts';
 import { plannedChain } from '../../../api/testing/planned-chain.ts';
 import { CommunityFile } from '../../../community/file/schema.ts';
 import { termsOf } from '../../../community/file/terms.ts';
 import { regulatorSigner } from '../../../market/testing/helpers.ts';
-import { tipState } from '../../../services/node-access.ts';
-import { basePreset } from '../../../services/setup/founding/parameters.ts';
+import { basePreset } from '../../../setup/founding/parameters.ts';
 import { run, serve } from '../../testing/served-chain.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'wattmesh-chain-currency-'));

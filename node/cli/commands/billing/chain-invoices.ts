@@ -1,6 +1,7 @@
 /** `wattmesh billing preview|close --community FILE` at a node: invoices from the chain's final settlement. */
 import { join } from 'node:path';
 import { MAX_POSTINGS_AT_ONCE } from '../../../accounting/corrections.ts';
+import type { Books } from '../../../billing/books/journal.ts';
 import { keepRecord, requireNoPendingPostings } from '../../../billing/final/booking.ts';
 import type { ChainSource } from '../../../billing/final/chain-month.ts';
 import { isCorrection, upgradeWarnings } from '../../../billing/final/cosign.ts';
@@ -11,7 +12,6 @@ import {
 } from '../../../billing/final/invoice-month.ts';
 import { readLedgerPostings } from '../../../billing/final/ledger-postings.ts';
 import { latestInvoices } from '../../../billing/invoices/issue.ts';
-import type { Books } from '../../../billing/invoices/journal.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';

@@ -1,13 +1,13 @@
 /** `wattmesh billing remind|write-off`. */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { balanceCents, sumCents } from '../../../billing/books/account.ts';
+import { appendEntry } from '../../../billing/books/journal.ts';
+import { accountIn, handleOf, suspenseList } from '../../../billing/books/ledger.ts';
 import { centsOf, centsText } from '../../../billing/cents.ts';
-import { appendEntry } from '../../../billing/invoices/journal.ts';
 import { type Mail, statusOf } from '../../../billing/mail.ts';
-import { balanceCents, sumCents } from '../../../billing/payments/account.ts';
 import { findAccount } from '../../../billing/payments/decisions.ts';
 import { type Draft, journalEntry, openDraft } from '../../../billing/payments/draft.ts';
-import { accountIn, handleOf, suspenseList } from '../../../billing/payments/ledger.ts';
 import { listReminders, type Reminder } from '../../../billing/payments/reminders.ts';
 import { writeOff } from '../../../billing/payments/write-off.ts';
 import { daysBetween } from '../../../billing/period.ts';

@@ -1,14 +1,14 @@
 /** `wattmesh billing export`. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { isInSuspense } from '../../../billing/books/ledger.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { changedYearWarnings, rememberExport } from '../../../billing/export/exported-years.ts';
 import { hledgerJournal } from '../../../billing/export/hledger.ts';
 import { balancesCsv, documentsCsv, paymentsCsv, vatCsv } from '../../../billing/export/tables.ts';
 import { collectYear, sumAmounts, type Year } from '../../../billing/export/year.ts';
-import { sumOf } from '../../../billing/invoices/invoice.ts';
 import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { isInSuspense } from '../../../billing/payments/ledger.ts';
+import { sumOf } from '../../../billing/model/invoice.ts';
 import { writeFileAtomic } from '../../../files/atomic-write.ts';
 import { localDateAt } from '../../../time/local-time.ts';
 import { WattmeshError } from '../../../util/errors.ts';

@@ -1,5 +1,7 @@
 /** `wattmesh billing preview|close --community FILE`. */
 
+import { appendEntry, type Books, issuesOf } from '../../../billing/books/journal.ts';
+import { buildLedger } from '../../../billing/books/ledger.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { checkIssue, requireNoStops } from '../../../billing/checks/check-issue.ts';
 import { findingText } from '../../../billing/checks/finding.ts';
@@ -11,14 +13,12 @@ import {
   scriptWarnings,
   writeDraftDocuments,
 } from '../../../billing/invoices/documents.ts';
-import { type Invoice, type Issue, sumOf } from '../../../billing/invoices/invoice.ts';
 import { type IssueRequest, prepareIssue } from '../../../billing/invoices/issue.ts';
-import { appendEntry, type Books, issuesOf } from '../../../billing/invoices/journal.ts';
+import { moneyWarnings } from '../../../billing/invoices/notices.ts';
 import { summaryOf } from '../../../billing/invoices/summary.ts';
-import type { MonthData } from '../../../billing/invoices/totals.ts';
-import { buildLedger } from '../../../billing/payments/ledger.ts';
-import { moneyWarnings } from '../../../billing/payments/notices.ts';
-import { describeOrder, withdrawOrders } from '../../../billing/payments/wrong-orders.ts';
+import { describeOrder, withdrawOrders } from '../../../billing/invoices/wrong-orders.ts';
+import { type Invoice, type Issue, sumOf } from '../../../billing/model/invoice.ts';
+import type { MonthData } from '../../../billing/model/totals.ts';
 import { viewOf } from '../../../billing/print/view.ts';
 import { kwhText } from '../../../reports/format.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';

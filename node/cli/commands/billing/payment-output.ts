@@ -1,12 +1,7 @@
 /** Prints payments, the suspense list and the bank files to upload. */
 import { join } from 'node:path';
 import { returnText } from '../../../billing/bank/return-reasons.ts';
-import { centsText } from '../../../billing/cents.ts';
-import { issueFolder, SEPA_FILES } from '../../../billing/invoices/documents.ts';
-import type { Issue } from '../../../billing/invoices/invoice.ts';
-import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { balanceCents, isUnconfirmed, orderState } from '../../../billing/payments/account.ts';
-import type { Draft } from '../../../billing/payments/draft.ts';
+import { balanceCents, isUnconfirmed, orderState } from '../../../billing/books/account.ts';
 import {
   buildLedger,
   type EntryState,
@@ -15,10 +10,15 @@ import {
   type Ledger,
   listBookings,
   suspenseList,
-} from '../../../billing/payments/ledger.ts';
-import { lastNoticeDay, listUploads } from '../../../billing/payments/notices.ts';
+} from '../../../billing/books/ledger.ts';
+import type { Booking } from '../../../billing/books/records.ts';
+import { centsText } from '../../../billing/cents.ts';
+import { issueFolder, SEPA_FILES } from '../../../billing/invoices/documents.ts';
+import type { IssueRequest } from '../../../billing/invoices/issue.ts';
+import { lastNoticeDay, listUploads } from '../../../billing/invoices/notices.ts';
+import type { Issue } from '../../../billing/model/invoice.ts';
+import type { Draft } from '../../../billing/payments/draft.ts';
 import { listOpenItems } from '../../../billing/payments/open-items.ts';
-import type { Booking } from '../../../billing/payments/records.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import { localDateAt } from '../../../time/local-time.ts';
 import { shellWord } from '../../../util/shell-word.ts';

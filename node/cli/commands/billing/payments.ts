@@ -1,8 +1,10 @@
 /** `wattmesh billing pay --community FILE`. */
 import { readPaymentFile } from '../../../billing/bank/read.ts';
+import { appendEntry } from '../../../billing/books/journal.ts';
+import type { EntryState } from '../../../billing/books/ledger.ts';
 import { centsOf } from '../../../billing/cents.ts';
 import { changedYearWarnings } from '../../../billing/export/exported-years.ts';
-import { appendEntry } from '../../../billing/invoices/journal.ts';
+import { outdatedOrderWarnings } from '../../../billing/invoices/notices.ts';
 import { bookByHand } from '../../../billing/payments/by-hand.ts';
 import {
   assignToBooking,
@@ -14,8 +16,6 @@ import {
   undo,
 } from '../../../billing/payments/decisions.ts';
 import { type Draft, journalEntry, openDraft } from '../../../billing/payments/draft.ts';
-import type { EntryState } from '../../../billing/payments/ledger.ts';
-import { outdatedOrderWarnings } from '../../../billing/payments/notices.ts';
 import { bookStatement } from '../../../billing/payments/statement.ts';
 import { liftStops } from '../../../billing/payments/stops.ts';
 import { type BankOptions, bankChoiceSchema } from '../../../community/file/bank-choices.ts';

@@ -1,10 +1,10 @@
 /** Decides what a revision does with the direct debits and payouts that it makes wrong. */
 import { join } from 'node:path';
+import type { Order } from '../../../billing/books/account.ts';
 import { issueFolder, SEPA_FILES } from '../../../billing/invoices/documents.ts';
-import type { Issue } from '../../../billing/invoices/invoice.ts';
 import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import type { Order } from '../../../billing/payments/account.ts';
-import { describeOrder, findWrongOrders } from '../../../billing/payments/wrong-orders.ts';
+import { describeOrder, findWrongOrders } from '../../../billing/invoices/wrong-orders.ts';
+import type { Issue } from '../../../billing/model/invoice.ts';
 import { askYesNo } from '../../ask.ts';
 import { printLine } from '../../output.ts';
 

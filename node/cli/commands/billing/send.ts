@@ -2,9 +2,9 @@
 import { centsText } from '../../../billing/cents.ts';
 import { restoreDocuments } from '../../../billing/invoices/close.ts';
 import type { IssueRequest } from '../../../billing/invoices/issue.ts';
+import { lateNoticeWarnings } from '../../../billing/invoices/notices.ts';
+import { describeOrder, findWrongOrders } from '../../../billing/invoices/wrong-orders.ts';
 import { type InvoiceMail, mailsOf } from '../../../billing/mail.ts';
-import { lateNoticeWarnings } from '../../../billing/payments/notices.ts';
-import { describeOrder, findWrongOrders } from '../../../billing/payments/wrong-orders.ts';
 import { tableLines } from '../../../reports/terminal/table.ts';
 import { localDateAt } from '../../../time/local-time.ts';
 import { usageError } from '../../../util/usage-error.ts';

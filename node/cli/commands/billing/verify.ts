@@ -9,14 +9,14 @@ import {
   parseCheck,
   savingOf,
 } from '../../../billing/final/member-check.ts';
-import { bookedFor } from '../../../billing/final/outcome.ts';
+import { bookedFor } from '../../../billing/statements/outcome.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { MAX_BYTES } from '../../../files/read-file.ts';
 import { sum } from '../../../market/sharing/keys.ts';
 import { valueNanoEur } from '../../../protocol/units.ts';
 import { withKwh } from '../../../reports/format.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
-import { writeFinalSavings } from '../../../services/chain/final-savings.ts';
+import { writeFinalSavings } from '../../../store/chain/final-savings.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { readText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';

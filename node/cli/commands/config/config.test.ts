@@ -6,7 +6,7 @@ import { rememberTestnet } from '../../../../testnet/launcher/locate.ts';
 import { createManifest } from '../../../community/manifest.ts';
 import { writeManifest } from '../../../community/manifest-file.ts';
 import { dataFolder } from '../../../config/data-folder.ts';
-import { initNode } from '../../../services/setup/init.ts';
+import { initNode } from '../../../setup/init.ts';
 import { main } from '../../main.ts';
 import { completions } from '../completion/command.ts';
 import { unknownVariables } from './actions.ts';

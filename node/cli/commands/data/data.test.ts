@@ -14,9 +14,9 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { dataFolder } from '../../../config/data-folder.ts';
 import { NodeConfig } from '../../../config/node-config.ts';
-import { ARRIVAL, openStore, readingOf } from '../../../metering/mqtt/testing/helpers.ts';
-import { writeBackup } from '../../../services/setup/backup.ts';
-import { backupWarnings } from '../../../services/setup/backup-record.ts';
+import { ARRIVAL, openStore, readingOf } from '../../../metering/testing/helpers.ts';
+import { writeBackup } from '../../../setup/backup.ts';
+import { backupWarnings } from '../../../setup/backup-record.ts';
 import { main } from '../../main.ts';
 
 let home: string;

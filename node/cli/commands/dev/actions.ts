@@ -7,7 +7,7 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { readRunningFile } from '../../../config/running-file.ts';
 import { clientOf } from '../../../rpc/client-pool.ts';
-import { initNode } from '../../../services/setup/init.ts';
+import { initNode } from '../../../setup/init.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';

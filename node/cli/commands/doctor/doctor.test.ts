@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { dataFolder } from '../../../config/data-folder.ts';
-import { estimateClockOffset } from '../../../services/clock/offset.ts';
-import { initNode } from '../../../services/setup/init.ts';
+import { estimateClockOffset } from '../../../roles/clock/offset.ts';
+import { initNode } from '../../../setup/init.ts';
 import { IS_WINDOWS } from '../../../util/testing/platform.ts';
 import {
   checkConfig,

@@ -9,8 +9,8 @@ import { genesisToJson } from '../../../protocol/genesis-file.ts';
 import { Receipts } from '../../../protocol/receipts.ts';
 import { Block } from '../../../protocol/types.ts';
 import type { NamedHeight } from '../../../rpc/block-names.ts';
-import { withChainCopy } from '../../../services/chain/chain-copy.ts';
-import type { ChainStore } from '../../../services/chain/chain-store.ts';
+import { withChainCopy } from '../../../store/chain/chain-copy.ts';
+import type { ChainStore } from '../../../store/chain/chain-store.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 

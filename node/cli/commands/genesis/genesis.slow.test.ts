@@ -7,9 +7,9 @@ import { checkGenesis } from '../../../consensus/genesis.ts';
 import { deliveryStartMs } from '../../../market/windows.ts';
 import { genesisFromJson } from '../../../protocol/genesis-file.ts';
 import { Genesis } from '../../../protocol/types.ts';
-import { openObservations } from '../../../services/oracle/source.ts';
-import { createFounders, NAMES, writeCommunity } from '../../../services/setup/founding/testing/founders.ts';
-import { requireRealMeter } from '../../../services/setup/real-home.ts';
+import { openObservations } from '../../../roles/oracle/source.ts';
+import { requireRealMeter } from '../../../roles/real-home.ts';
+import { createFounders, NAMES, writeCommunity } from '../../../setup/founding/testing/founders.ts';
 import { nodeHome } from '../../../simulation/meters/testnet.ts';
 import { main } from '../../main.ts';
 

@@ -10,9 +10,9 @@ import { accountName } from '../../../protocol/accounts.ts';
 import { genesisVersion, rulesOfVersion } from '../../../protocol/versions.ts';
 import { moneyText, priceText, timeText } from '../../../reports/format.ts';
 import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { founderRoles } from '../../../services/setup/founding/accept.ts';
-import type { Founding } from '../../../services/setup/founding/genesis.ts';
-import { localTimeText } from '../../../services/setup/founding/schedule.ts';
+import { founderRoles } from '../../../setup/founding/accept.ts';
+import type { Founding } from '../../../setup/founding/genesis.ts';
+import { localTimeText } from '../../../setup/founding/schedule.ts';
 import { unalignedBands } from '../../../tariffs/alignment.ts';
 import { describeTariff, perKwhText } from '../../../tariffs/describe.ts';
 

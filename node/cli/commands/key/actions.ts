@@ -12,9 +12,9 @@ import {
   readKeysFile,
   readKeystoreOfKey,
   writeKeysFile,
-} from '../../../services/keys/keys-file.ts';
-import { advanceRotation, type KeyName, storeKey, writeNewKeyFile } from '../../../services/keys/manage.ts';
-import { findPassword } from '../../../services/keys/password.ts';
+} from '../../../setup/keys/keys-file.ts';
+import { advanceRotation, type KeyName, storeKey, writeNewKeyFile } from '../../../setup/keys/manage.ts';
+import { findPassword } from '../../../setup/keys/password.ts';
 import { toHex } from '../../../util/bytes.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { printResult } from '../../output.ts';

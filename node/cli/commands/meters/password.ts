@@ -1,9 +1,9 @@
 /** Derives a meter's password from a node's keys. */
 
 import { readNodeConfig } from '../../../config/layers.ts';
-import { brokerPassword, READER, SHORT_PASSWORD_CHARS } from '../../../metering/mqtt/credentials.ts';
-import { METER_ID } from '../../../metering/mqtt/reading.ts';
-import { meteringSecret, meterSources } from '../../../services/metering/metering.ts';
+import { brokerPassword, READER, SHORT_PASSWORD_CHARS } from '../../../metering/credentials.ts';
+import { METER_ID } from '../../../metering/reading.ts';
+import { meteringSecret, meterSources } from '../../../roles/metering/metering.ts';
 import { listOf } from '../../../tables/table.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';

@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { METERS_CONNECTED_FILE } from '../../../community/folder.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import { brokerPassword } from '../../../metering/mqtt/credentials.ts';
-import { writePayload } from '../../../metering/mqtt/payload.ts';
+import { brokerPassword } from '../../../metering/credentials.ts';
+import { writePayload } from '../../../metering/payload.ts';
 import type {
   ConnectedHome,
   MeterPort,
@@ -69,7 +69,7 @@ async function createSender(
   home: ConnectedHome,
 ): Promise<MeterPort> {
   const { meterId, bound, follow } = home;
-  const { createMeterPublisher } = await import('../../../metering/mqtt/publisher.ts');
+  const { createMeterPublisher } = await import('../../../metering/publisher.ts');
   const { username, state, confirm } = args;
   const { url, signer = null } = home.broker ?? { url: args.broker };
   const password = home.broker?.password ?? passwordOf(username ?? meterId);

@@ -7,7 +7,7 @@ import { writeDataFolders } from '../../../../testnet/setup/folders.ts';
 import { METERS, processFolder } from '../../../community/folder.ts';
 import { homesPath, readHomes } from '../../../community/home-flows.ts';
 import { createManifest } from '../../../community/manifest.ts';
-import type { MeterFigures } from '../../../metering/mqtt/publisher.ts';
+import type { MeterFigures } from '../../../metering/publisher.ts';
 import type { SimulateMetersArguments } from '../../../simulation/meters/interface.ts';
 import { createStepNotes, MOST_STEPS } from '../../../simulation/meters/steps.ts';
 import { testnetHomes } from '../../../simulation/meters/testnet.ts';

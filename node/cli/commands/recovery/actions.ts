@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
-import { checkpointText, readCheckpointFile } from '../../../services/recovery/files.ts';
+import { checkpointText, readCheckpointFile } from '../../../store/recovery/files.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';

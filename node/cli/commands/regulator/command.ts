@@ -32,7 +32,7 @@ function policyCommand(y: Argv): Argv {
       const { findNode } = await import('../../target.ts');
       const policy = await (await findNode(args)).client.call('regulator_getPolicy');
       const { policyTextFields, startText } = await import('../../../rpc/policy-text.ts');
-      const { latestPerStep } = await import('../../../services/policy/schedule.ts');
+      const { latestPerStep } = await import('../../../roles/policy/schedule.ts');
       const heading = ({ fromStep, fromMs, policy: { tariff } }: (typeof policy.pending)[number]) =>
         fromMs === undefined
           ? `from step ${fromStep}:`

@@ -27,7 +27,7 @@ function registerHomeCommand(y: Argv): Argv {
         ),
     async (args) => {
       const { readCommunityFile } = await import('../../../community/file/read.ts');
-      const { founderHome, requireMember } = await import('../../../services/setup/founding/request.ts');
+      const { founderHome, requireMember } = await import('../../../setup/founding/request.ts');
       const { file } = readCommunityFile(args.community);
       const index = requireMember(file, args.community, args.name);
       const { client } = await connectToNode(args);

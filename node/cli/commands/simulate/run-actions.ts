@@ -7,7 +7,7 @@ import { OBJECTIVES } from '../../../market/regulator.ts';
 import { accountFromName } from '../../../protocol/accounts.ts';
 import { summaryLines } from '../../../reports/chain/summary.ts';
 import { checkLine, closingLines, periodText } from '../../../reports/closing.ts';
-import { loadSimulatedStrategy } from '../../../services/member/strategy-file.ts';
+import { loadSimulatedStrategy } from '../../../roles/member/strategy-file.ts';
 import { requireChecks } from '../../../studies/community/checks.ts';
 import {
   type MemberStrategy,

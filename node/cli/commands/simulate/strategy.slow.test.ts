@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type FileStrategy, loadSimulatedStrategy } from '../../../roles/member/strategy-file.ts';
+import { bundleWorker } from '../../../roles/member/testing/worker.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
-import { type FileStrategy, loadSimulatedStrategy } from '../../../services/member/strategy-file.ts';
-import { bundleWorker } from '../../../services/member/testing/worker.ts';
 import { simulateCommunity } from '../../../studies/community/run.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../../../docs/examples/strategy-patient.mjs', import.meta.url));

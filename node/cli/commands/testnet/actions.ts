@@ -23,7 +23,7 @@ import { downLine, runTestnet } from '../../../../testnet/run/run.ts';
 import type { RunOutput } from '../../../../testnet/run/watch.ts';
 import { METERS } from '../../../community/folder.ts';
 import { colorsOf } from '../../../reports/terminal/colors.ts';
-import { readFaults } from '../../../services/testnet/faults-file.ts';
+import { readFaults } from '../../../testnet-support/faults-file.ts';
 import { WattmeshError } from '../../../util/errors.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { timeText } from '../../../reports/format.ts';
 import { fieldLines } from '../../../reports/terminal/table.ts';
 import type { Result } from '../../../rpc/schema/methods.ts';
-import { readUpgradeFile, upgradeFileText } from '../../../services/upgrade/file.ts';
+import { readUpgradeFile, upgradeFileText } from '../../../store/upgrade/file.ts';
 import { usageError } from '../../../util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';

@@ -1,12 +1,12 @@
 /** The community now: energy of the step, price, phases of the steps in progress, newest trades. */
 
 import type { Result } from '../../../rpc/schema/methods.ts';
-import { DayPanel, OutcomeFigures, OutcomeNotes } from '../../app/outcome.tsx';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
 import { EnergyFlows } from './energy-flows.tsx';
 import { NodesAtWork } from './nodes-at-work.tsx';
 import { newestSettledStep } from './settled-step.ts';

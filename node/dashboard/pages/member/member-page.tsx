@@ -3,7 +3,6 @@
 import { findHome } from '../../../protocol/home-names.ts';
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { useHomes } from '../../app/names.ts';
-import { DayPanel, OutcomeFigures, OutcomeNotes } from '../../app/outcome.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
 import { TokenField, useHasToken } from '../../app/token-field.tsx';
 import { ledgerHref, setQuery, usePageQuery } from '../../app/urls.ts';
@@ -12,6 +11,7 @@ import { messages } from '../../messages.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Fields } from '../ledger/fields.tsx';
+import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
 import { Decisions } from './decisions.tsx';
 import { LiveMeter } from './live-meter.tsx';
 import { Registration } from './registration.tsx';

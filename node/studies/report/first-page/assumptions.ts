@@ -1,6 +1,6 @@
 /** A plan's assumptions, as sentences for the page for neighbours. */
 import { getOrInsert } from '../../../util/maps.ts';
-import type { CaseBasis, FirstPageVariant, PlanBasis } from './types.ts';
+import type { CaseBasis, FirstPageVariant, PlanBasis } from '../../savings/first-page-types.ts';
 import { centsOf, type Writer } from './writer.ts';
 
 interface NamedCase {

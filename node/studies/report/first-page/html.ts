@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Language } from '../../../community/file/billing-schema.ts';
 import { escaped, row, table } from '../../../reports/statement/markup.ts';
-import type { FirstPage } from './types.ts';
+import type { FirstPage } from '../../savings/first-page-types.ts';
 import { firstPageView } from './view.ts';
 import type { TableView } from './writer.ts';
 

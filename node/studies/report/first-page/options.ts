@@ -1,5 +1,5 @@
 /** A plan's options on the page for neighbours. Paybacks are those of the members who pay. */
-import type { FirstPageVariant, Range } from './types.ts';
+import type { FirstPageVariant, Range } from '../../savings/first-page-types.ts';
 import { centsOf, scaled, type TableView, type Writer } from './writer.ts';
 
 /** More columns do not fit the page; the appendix has every member's gain. */

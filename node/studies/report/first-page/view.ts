@@ -1,8 +1,14 @@
 /** The content of the page for neighbours as plain text in one language. */
 import type { Language } from '../../../community/file/billing-schema.ts';
+import type {
+  Equipment,
+  FirstPage,
+  FirstPageMember,
+  Range,
+  SupplierPrices,
+} from '../../savings/first-page-types.ts';
 import { listAssumptions } from './assumptions.ts';
 import { describeLeadingOption, optionTables } from './options.ts';
-import type { Equipment, FirstPage, FirstPageMember, Range, SupplierPrices } from './types.ts';
 import { centsOf, createWriter, scaled, type TableView, type Writer, YEAR_DAYS } from './writer.ts';
 
 const NOTABLE_SHARE = 0.05;

@@ -1,7 +1,7 @@
 /** Words and numbers of the page for neighbours in one language. */
 import type { Language } from '../../../community/file/billing-schema.ts';
 import { createTranslator } from '../../../reports/translator.ts';
-import type { FirstPage, Range } from './types.ts';
+import type { FirstPage, Range } from '../../savings/first-page-types.ts';
 import { DE } from './words-de.ts';
 import { EN, type Words } from './words-en.ts';
 import { IT } from './words-it.ts';

@@ -1,0 +1,80 @@
+/** A member's documents, payments and orders. What the member owes is positive. */
+import { type Invoice, type Issue, sumOf } from '../model/invoice.ts';
+import type { BankEntry, Booking, OrderEvent } from './records.ts';
+
+export interface IssuedDocument {
+  readonly issue: Issue;
+  readonly invoice: Invoice;
+}
+
+/** A direct debit (positive) or payout in a SEPA file. Its execution day is the issue's due date. */
+export interface Order extends IssuedDocument {
+  readonly number: string;
+  readonly cents: number;
+  readonly events: {
+    readonly state: OrderEvent['state'];
+    readonly booking: Booking;
+    readonly entry: BankEntry | undefined;
+  }[];
+}
+
+export interface Account {
+  /** Owed before the first document, by a chain or the community file. */
+  openingCents: number;
+  readonly documents: IssuedDocument[];
+  readonly payments: Booking[];
+  /** The payments booked since the last document. */
+  unprinted: Booking[];
+  readonly orders: Order[];
+  readonly writeOffs: Booking[];
+}
+
+export const emptyAccount = (): Account => ({
+  openingCents: 0,
+  documents: [],
+  payments: [],
+  unprinted: [],
+  orders: [],
+  writeOffs: [],
+});
+
+export const sumCents = (rows: readonly { readonly cents: number }[]): number =>
+  sumOf(rows, ({ cents }) => cents);
+
+export const balanceCents = ({ openingCents, documents, payments, writeOffs }: Account): number =>
+  openingCents +
+  sumOf(documents, ({ invoice }) => invoice.totalCents) -
+  sumCents([...payments, ...writeOffs]);
+
+/** The part of `openingCents` that came from the community file. */
+export const fileOpeningCents = ({ documents }: Account): number =>
+  documents.findLast(({ invoice }) => invoice.openingCents !== undefined)?.invoice.openingCents ?? 0;
+
+export const findEvent = ({ events }: Order, state: OrderEvent['state']) =>
+  events.findLast((event) => event.state === state);
+
+/** An entry dated after the return is the member's repayment, in whichever order the statements were read. */
+export function findConfirmation(order: Order): Booking | undefined {
+  const returned = findEvent(order, 'returned')?.booking;
+
+  return order.events.findLast(
+    ({ state, booking }) =>
+      state === 'confirmed' && !(returned && booking.source === 'bank' && booking.date > returned.date),
+  )?.booking;
+}
+
+/** Whether a statement has yet to show the order's execution. That includes one of which only the return was read. */
+export const isUnconfirmed = (order: Order): boolean =>
+  findConfirmation(order) === undefined && findEvent(order, 'not-executed') === undefined;
+
+export const unconfirmedOrders = ({ orders }: Account): Order[] => orders.filter(isUnconfirmed);
+
+/** The part of the balance that no order covers. */
+export const uncoveredCents = (account: Account): number =>
+  balanceCents(account) - sumCents(unconfirmedOrders(account));
+
+export function orderState(order: Order): OrderEvent['state'] | 'ordered' {
+  if (findEvent(order, 'returned')) return 'returned';
+  if (findConfirmation(order)) return 'confirmed';
+  return isUnconfirmed(order) ? 'ordered' : 'not-executed';
+}

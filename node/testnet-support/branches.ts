@@ -1,0 +1,121 @@
+/** Divides the blocks that a testnet's nodes hold, or once held, into branches. */
+import type { LabBranch } from '../rpc/schema/lab.ts';
+
+export interface SeenBlock {
+  height: number;
+  hash: string;
+  /** An earlier ancestor if the blocks between are unknown. */
+  parent: string;
+  /** Null: every node has deleted the block, and only the record of a reorganisation names it. */
+  author: string | null;
+  /** Nodes that had this block as their tip, and left it in a reorganisation. */
+  leftBy?: Set<string>;
+  /** It was still a node's tip when others were well ahead. */
+  wasBehind?: boolean;
+}
+
+/** A branch that is this long, or is followed this far behind the highest tip, is more than a race between miners. */
+export const LONG_BRANCH = 4;
+
+export type SeenBlocks = ReadonlyMap<string, SeenBlock>;
+
+/** A block and its known ancestors, newest first. */
+export function* walkBack(blocks: SeenBlocks, hash: string): Generator<SeenBlock> {
+  for (let block = blocks.get(hash); block !== undefined; block = blocks.get(block.parent)) yield block;
+}
+
+interface Held {
+  tip: SeenBlock;
+  path: Set<string>;
+  nodes: string[];
+}
+
+/**
+ * The tips that no node has built on, each with its followers. Each group's most followed tip comes first, in the order
+ * of the groups, so that a side keeps its place and colour when the lead changes or two of its miners race.
+ */
+function findHeld(
+  blocks: SeenBlocks,
+  groups: readonly string[][],
+  tips: ReadonlyMap<string, string>,
+): Held[] {
+  const held: Held[] = [];
+  const known = [...tips.values()].flatMap((hash) => blocks.get(hash) ?? []);
+  for (const tip of known.sort((a, b) => b.height - a.height)) {
+    if (held.some(({ path }) => path.has(tip.hash))) continue;
+    held.push({ tip, path: new Set(Array.from(walkBack(blocks, tip.hash), ({ hash }) => hash)), nodes: [] });
+  }
+
+  const leading = groups.flatMap((group) => {
+    const countAtTip = ({ tip }: Held) => group.filter((name) => tips.get(name) === tip.hash).length;
+    const ranked = [...held].sort((a, b) => countAtTip(b) - countAtTip(a));
+    const followed = group.flatMap((name) => {
+      const branch = ranked.find(({ path }) => path.has(tips.get(name) ?? ''));
+      branch?.nodes.push(name);
+      return branch ?? [];
+    });
+    return ranked.find((branch) => followed.includes(branch)) ?? [];
+  });
+  return [...new Set([...leading, ...held])];
+}
+
+/**
+ * The branches that nodes follow, then the dropped ones, highest first. The first is the trunk; each other has only the
+ * blocks that no earlier one has. `tips` gives each answering node's tip.
+ */
+export function findBranches(
+  blocks: SeenBlocks,
+  groups: readonly string[][],
+  tips: ReadonlyMap<string, string>,
+): LabBranch[] {
+  const placed = new Set<string>();
+  const branches: LabBranch[] = [];
+  const addBranch = (tip: SeenBlock, followers: string[] | null): void => {
+    const own: SeenBlock[] = [];
+    for (const block of walkBack(blocks, tip.hash)) {
+      if (placed.has(block.hash)) break;
+      placed.add(block.hash);
+      own.push(block);
+    }
+
+    const fork = blocks.get(own.at(-1)?.parent ?? '');
+    // What hangs on no known block is the rest of an old branch, or a part of the chain that a node is syncing.
+    if (followers === null && fork === undefined) return;
+
+    const isBrief = tip.height - (fork?.height ?? 0) < LONG_BRANCH && !own.some(({ wasBehind }) => wasBehind);
+    branches.push({
+      fork: fork === undefined ? null : { height: fork.height, hash: fork.hash },
+      dropped: followers === null,
+      race: followers === null && isBrief,
+      nodes: followers ?? [...new Set(own.flatMap(({ leftBy = [] }) => [...leftBy]))].sort(),
+      blocks: own.map(({ height, hash, author }) => ({ height, hash, author })),
+    });
+  };
+
+  for (const { tip, nodes } of findHeld(blocks, groups, tips)) addBranch(tip, nodes);
+
+  const left = [...blocks.values()].filter(({ leftBy }) => leftBy !== undefined);
+  for (const tip of left.sort((a, b) => b.height - a.height)) addBranch(tip, null);
+  return branches;
+}
+
+/** Blocks of the trunk that are always reported, from its tip down. */
+const RECENT_BLOCKS = 24;
+
+/** Leaves out old lost races, and the parts of the trunk that have nothing beside them. */
+export function trimBranches(branches: readonly LabBranch[], finalHeight: number): LabBranch[] {
+  const [trunk, ...others] = branches;
+  if (trunk === undefined) return [];
+
+  const recentFrom = trunk.blocks[0]!.height - RECENT_BLOCKS;
+  const kept = others.filter(({ race, blocks }) => !race || blocks[0]!.height > recentFrom);
+
+  const isNeeded = (height: number): boolean =>
+    height > recentFrom ||
+    height === finalHeight ||
+    kept.some(
+      ({ dropped, fork, blocks }) =>
+        height >= (fork?.height ?? 0) && (!dropped || height <= blocks[0]!.height + 1),
+    );
+  return [{ ...trunk, blocks: trunk.blocks.filter(({ height }) => isNeeded(height)) }, ...kept];
+}
