@@ -72,17 +72,19 @@ const MAY_IMPORT: Record<string, string> = {
   cli: '*',
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
+/** Every other folder lies in a group, such as `node/chain/`. */
+const UNGROUPED = ['cli', 'library'];
 const PURE = 'util protocol market accounting consensus core forecast household agent analytics'.split(' ');
 const DAEMON_ENTRIES = [
-  'node/host/daemon.ts',
-  'node/miner/worker.ts',
-  'node/roles/member/price-worker.ts',
-  'node/roles/member/strategy-worker.ts',
+  'node/daemon/host/daemon.ts',
+  'node/platform/miner/worker.ts',
+  'node/daemon/roles/member/price-worker.ts',
+  'node/daemon/roles/member/strategy-worker.ts',
 ];
 /** Files outside a folder's rule, with the reason. */
 const EXEMPT_FROM_PURITY = new Set([
   // Polyfills for old runtimes; the first import of every entry point.
-  'node/util/polyfill.ts',
+  'node/platform/util/polyfill.ts',
 ]);
 /** Blank lines do not count. */
 const MAX_FILE_LINES = 400;
@@ -106,8 +108,9 @@ interface SourceFile {
 const isTestCode = (path: string) => /\.test\.tsx?$|\/testing\//.test(path);
 
 function folderOf(path: string): string {
-  const [top, folder] = path.split('/');
-  return top === 'node' ? folder! : `${top}/${folder}`;
+  const [top, group, folder] = path.split('/');
+  if (top !== 'node') return `${top}/${group}`;
+  return UNGROUPED.includes(group!) ? group! : folder!;
 }
 
 const files: SourceFile[] = ['node', 'testnet', 'scripts'].flatMap((top) =>
@@ -186,7 +189,7 @@ describe('tidy', () => {
 
   it('imports downwards only', () => {
     expect(importsWhere(({ folder }, target) => !mayImport(folder, folderOf(target)))).toEqual([
-      'node/util/version.ts -> package.json',
+      'node/platform/util/version.ts -> package.json',
     ]);
   });
 
@@ -216,19 +219,24 @@ describe('tidy', () => {
   it.each(DAEMON_ENTRIES)('keeps simulation, study, testnet and test code out of %s', (entry) => {
     const imported = reachable(entry);
     expect(imported).not.toEqual([]);
-    const tooling = /^(node\/(simulation|studies|cli)|testnet|scripts)\//;
+    const tooling = /^(node\/(lab|cli)|testnet|scripts)\//;
     expect(imported.filter((path) => tooling.test(path) || isTestCode(path))).toEqual([]);
   });
 
   it('loads development code on demand only', () => {
-    const eager = reachable('node/host/daemon.ts', importGraph(EAGER_IMPORT));
-    expect(eager).toEqual(expect.arrayContaining(['node/api/dev-gate.ts', 'node/p2p/network.ts']));
-    expect(eager.filter((path) => /^node\/(api\/dev\/|p2p\/faulty-transport)/.test(path))).toEqual([]);
+    const eager = reachable('node/daemon/host/daemon.ts', importGraph(EAGER_IMPORT));
+    expect(eager).toEqual(
+      expect.arrayContaining(['node/daemon/api/dev-gate.ts', 'node/platform/p2p/network.ts']),
+    );
+    expect(eager.filter((path) => /\/(api\/dev\/|p2p\/faulty-transport)/.test(path))).toEqual([]);
   });
 
   it('imports computed paths only where code is not cached', () => {
     const users = sources.filter((file) => /\bimport\(\s*[^'\s]/.test(codeOf(file))).map((file) => file.path);
-    expect(users).toEqual(['node/files/import-file.ts', 'node/roles/member/strategy-worker.ts']);
+    expect(users).toEqual([
+      'node/daemon/roles/member/strategy-worker.ts',
+      'node/platform/files/import-file.ts',
+    ]);
   });
 
   it('keeps pure folders pure', () => {
@@ -261,7 +269,7 @@ describe('tidy', () => {
     const users = sources.filter((file) => /ViewDU\b/.test(codeOf(file))).map((file) => file.path);
     // extensible.ts names the view type and creates no view of that kind.
     expect(users).toEqual(
-      ['extensible', 'state-extension', 'state-store'].map((name) => `node/protocol/${name}.ts`),
+      ['extensible', 'state-extension', 'state-store'].map((name) => `node/chain/protocol/${name}.ts`),
     );
   });
 

@@ -18,7 +18,7 @@ const { values } = readArguments(import.meta.url, {
 });
 
 await ensureBuilt();
-const gateway = await bundleSource('metering-gateway', ['node/metering/testing/gateway-child.ts']);
+const gateway = await bundleSource('metering-gateway', ['node/home/metering/testing/gateway-child.ts']);
 const { main } = await importSource('bench', ['scripts/bench/main.ts']);
 await main({
   json: values.json,

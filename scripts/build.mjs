@@ -29,17 +29,17 @@ const STAMP = join(DIST, 'build.json');
 /** For each bundle: its sources, their hash, its files and the packages in it. */
 const RECORDS = join(DIST, 'bundles.json');
 
-/** Single CommonJS files, whose compiled code node/files/cached-bundle.ts keeps between runs. */
-const CACHED_PROGRAMS = { 'cli-main': 'node/cli/main.ts', 'node-main': 'node/host/daemon.ts' };
+/** Single CommonJS files, whose compiled code node/platform/files/cached-bundle.ts keeps between runs. */
+const CACHED_PROGRAMS = { 'cli-main': 'node/cli/main.ts', 'node-main': 'node/daemon/host/daemon.ts' };
 /** Program in dist/ -> its entry point. What a program loads only when it is needed lies in parts beside it. */
 const PROGRAMS = {
   wattmesh: 'node/cli/boot.ts',
-  node: 'node/host/boot.ts',
-  'miner-worker': 'node/miner/worker.ts',
-  'strategy-worker': 'node/roles/member/strategy-worker.ts',
-  'price-worker': 'node/roles/member/price-worker.ts',
-  'exogenous-worker': 'node/studies/market/exogenous-worker.ts',
-  'holiday-program': 'node/tariffs/holiday-program.ts',
+  node: 'node/daemon/host/boot.ts',
+  'miner-worker': 'node/platform/miner/worker.ts',
+  'strategy-worker': 'node/daemon/roles/member/strategy-worker.ts',
+  'price-worker': 'node/daemon/roles/member/price-worker.ts',
+  'exogenous-worker': 'node/lab/studies/market/exogenous-worker.ts',
+  'holiday-program': 'node/inputs/tariffs/holiday-program.ts',
 };
 const BUILD_SCRIPTS = ['scripts/build.mjs', 'scripts/bundle-plugins.mjs', 'scripts/licences.mjs'];
 /** Every bundle depends on these. */
@@ -198,12 +198,14 @@ async function bundle(name, entry, options) {
 /** The dashboard: a web app of its own, whose files the daemon serves. */
 async function bundleDashboard(sources) {
   const { build } = await import('vite');
-  const root = join(ROOT, 'node/dashboard');
+  const root = join(ROOT, 'node/outputs/dashboard');
   const environment = process.env.NODE_ENV;
   // Else a build that a test sets off holds the development version of React.
   process.env.NODE_ENV = 'production';
   // Style sheets and images are not all modules, and a module may leave only an inlined constant in the output.
-  const read = sources.filter((path) => path.startsWith('node/dashboard/') || /\.(css|svg)$/.test(path));
+  const read = sources.filter(
+    (path) => path.startsWith('node/outputs/dashboard/') || /\.(css|svg)$/.test(path),
+  );
   const plugins = [
     {
       name: 'list-sources',
@@ -235,7 +237,7 @@ async function bundleReportViewer() {
   const { build } = await import('esbuild');
   const { outputFiles, metafile } = await build({
     ...bundleOptions,
-    entryPoints: ['node/charts/browser/report-viewer.ts'],
+    entryPoints: ['node/outputs/charts/browser/report-viewer.ts'],
     platform: 'browser',
     format: 'iife',
     target: 'es2022',
@@ -272,7 +274,7 @@ function listBundles(sources, complete) {
     });
   return [
     ...programs(CACHED_PROGRAMS, cachedOptions),
-    ...programs({ 'import-file': 'node/files/import-file.ts' }, commonJsOptions),
+    ...programs({ 'import-file': 'node/platform/files/import-file.ts' }, commonJsOptions),
     ...programs(PROGRAMS),
     ...programs(complete ? { 'library-main': 'node/library/index.ts' } : {}),
     { name: 'dashboard', build: () => bundleDashboard(sources) },

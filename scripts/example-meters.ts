@@ -1,7 +1,7 @@
 /** Generates docs/examples/meters, an invented week of five neighbours: `npx tsx scripts/example-meters.ts`. */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { between, createRng } from '../node/util/rng.ts';
-import { DAY_MS, HOUR_MS, QUARTER_MS } from '../node/util/time.ts';
+import { between, createRng } from '../node/platform/util/rng.ts';
+import { DAY_MS, HOUR_MS, QUARTER_MS } from '../node/platform/util/time.ts';
 
 const FOLDER = new URL('../docs/examples/meters/', import.meta.url);
 /** Wall-clock time in Europe/Rome, which is two hours ahead of UTC in that week. */

@@ -1,5 +1,5 @@
 /**
- * Fits the synthetic sky to hourly PV output in Turin and writes node/feeds/clearness-turin.json.
+ * Fits the synthetic sky to hourly PV output in Turin and writes node/inputs/feeds/clearness-turin.json.
  *
  * Usage: npx tsx scripts/fit-clearness.ts FILE && npm run fix
  *
@@ -7,13 +7,13 @@
  * (SARAH3), January 2021 to March 2023, (c) European Union.
  */
 import { writeFileSync } from 'node:fs';
-import { type ClearnessModel, createClearness } from '../node/feeds/clearness.ts';
-import { usualTemperatureAt } from '../node/feeds/climate.ts';
-import { DEFAULT_PLACE } from '../node/forecast/pv/site.ts';
-import { clearSkyPvW } from '../node/forecast/solar.ts';
-import { readPvFile } from '../node/studies/forecast/pv-file.ts';
-import { hazenQuantile, mean, meanBy } from '../node/util/statistics.ts';
-import { DAY_MS, HOUR_MS } from '../node/util/time.ts';
+import { DEFAULT_PLACE } from '../node/home/forecast/pv/site.ts';
+import { clearSkyPvW } from '../node/home/forecast/solar.ts';
+import { type ClearnessModel, createClearness } from '../node/inputs/feeds/clearness.ts';
+import { usualTemperatureAt } from '../node/inputs/feeds/climate.ts';
+import { readPvFile } from '../node/lab/studies/forecast/pv-file.ts';
+import { hazenQuantile, mean, meanBy } from '../node/platform/util/statistics.ts';
+import { DAY_MS, HOUR_MS } from '../node/platform/util/time.ts';
 
 const MIN_DAYS = 28;
 /** Below this clear-sky output, kW/kWp, the ratio mostly measures the horizon. */
@@ -112,5 +112,5 @@ for (let round = 0; round < 8; round++) {
     model[key] = key === 'hourSigma' ? next : Math.max(0.01, Math.min(0.95, next));
   }
 }
-writeFileSync(new URL('../node/feeds/clearness-turin.json', import.meta.url), JSON.stringify(model));
+writeFileSync(new URL('../node/inputs/feeds/clearness-turin.json', import.meta.url), JSON.stringify(model));
 process.stdout.write(`${JSON.stringify({ measured, simulated: momentsOf(simulate(model, days)) })}\n`);

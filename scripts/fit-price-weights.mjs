@@ -1,5 +1,5 @@
 /**
- * Fits the weights that forecast prices come with (node/forecast/prices/shipped-weights.ts) to a file of past prices.
+ * Fits the weights that forecast prices come with (node/home/forecast/prices/shipped-weights.ts) to a file of past prices.
  *
  * Usage: node scripts/fit-price-weights.mjs FILE [--to 2025-04-30] [--validate-from 2024-11-01] [--write]
  *
@@ -27,12 +27,12 @@ const { values, positionals } = readArguments(import.meta.url, {
 });
 
 const prices = await importSource('fit-price-weights', [
-  'node/feeds/wholesale/load.ts',
-  'node/forecast/matrix.ts',
-  'node/forecast/prices/features.ts',
-  'node/forecast/prices/holidays.ts',
-  'node/forecast/prices/market-days.ts',
-  'node/forecast/prices/shipped.ts',
+  'node/inputs/feeds/wholesale/load.ts',
+  'node/home/forecast/matrix.ts',
+  'node/home/forecast/prices/features.ts',
+  'node/home/forecast/prices/holidays.ts',
+  'node/home/forecast/prices/market-days.ts',
+  'node/home/forecast/prices/shipped.ts',
 ]);
 
 async function load(path) {
@@ -115,6 +115,6 @@ if (positionals[0] === undefined) {
   const weights = fitDays(table, toRow);
   const first = new Date(table.firstDay * DAY_MS).toISOString().slice(0, 10);
   const text = source(weights, first, values.to);
-  if (values.write) writeFileSync(join(ROOT, 'node/forecast/prices/shipped-weights.ts'), text);
+  if (values.write) writeFileSync(join(ROOT, 'node/home/forecast/prices/shipped-weights.ts'), text);
   else process.stdout.write(text);
 }

@@ -17,10 +17,10 @@ const { values, positionals } = readArguments(import.meta.url, {
 const [path] = positionals;
 
 const feeds = await importSource('fit-synthetic-year', [
-  'node/feeds/synthetic-year.ts',
-  'node/feeds/wholesale/load.ts',
-  'node/feeds/wholesale/series.ts',
-  'node/time/local-time.ts',
+  'node/inputs/feeds/synthetic-year.ts',
+  'node/inputs/feeds/wholesale/load.ts',
+  'node/inputs/feeds/wholesale/series.ts',
+  'node/platform/time/local-time.ts',
 ]);
 
 const mean = (list) => list.reduce((sum, value) => sum + value, 0) / list.length;
@@ -96,7 +96,9 @@ if (path === undefined) {
       );
     });
     process.stdout.write(`${fitted.hours} hours, residual ${JSON.stringify(fitted.residual)}\n`);
-    process.stdout.write(`${isShipped ? 'equal to' : 'different from'} node/feeds/synthetic-year.ts\n`);
+    process.stdout.write(
+      `${isShipped ? 'equal to' : 'different from'} node/inputs/feeds/synthetic-year.ts\n`,
+    );
   }
   process.exitCode = isShipped ? 0 : 7;
 }

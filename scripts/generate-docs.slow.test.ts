@@ -22,7 +22,7 @@ const written = documents.filter((path) => !path.startsWith('docs/reference/'));
 
 /** The import tables of the architecture page: each folder with the folders that it may import, space-separated. */
 function documentedImports(): [string, string][] {
-  const row = /^\| `(?:node\/|(?=testnet\/))([\w/-]+)` \|.*\|(.*)\|$/gm;
+  const row = /^\| `(?:node\/(?:\w+\/)?|(?=testnet\/))([\w/-]+)` \|.*\|(.*)\|$/gm;
   return [...read('docs/architecture.md').matchAll(row)].map(([, folder, cell]) => [
     folder!,
     [...cell!.matchAll(/`(.+?)`/g)].map(([, name]) => name).join(' '),

@@ -5,28 +5,28 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { accountName } from '../node/chain/protocol/accounts.ts';
 import { EXIT, exitCodeOf } from '../node/cli/exit-codes.ts';
 import { withInterrupt } from '../node/cli/interrupt.ts';
-import { dataFolder } from '../node/config/data-folder.ts';
-import { readJsonFile } from '../node/config/json-file.ts';
-import { NodeKeys } from '../node/config/node-config.ts';
-import { STORED } from '../node/metering/reading.ts';
-import { openSpool } from '../node/metering/spool.ts';
+import { calendarNow, meteringSecret } from '../node/daemon/roles/metering/metering.ts';
+import { initNode } from '../node/daemon/setup/init.ts';
+import { readGenesis } from '../node/daemon/store/chain/open-chain.ts';
+import { STORED } from '../node/home/metering/reading.ts';
+import { openSpool } from '../node/home/metering/spool.ts';
 import {
   type Audit,
   auditReadings,
   runKills,
   type Target,
   type Victim,
-} from '../node/metering/testing/kills.ts';
-import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/metering/testing/mosquitto.ts';
-import { accountName } from '../node/protocol/accounts.ts';
-import { calendarNow, meteringSecret } from '../node/roles/metering/metering.ts';
-import { initNode } from '../node/setup/init.ts';
-import { readGenesis } from '../node/store/chain/open-chain.ts';
-import { toHex } from '../node/util/bytes.ts';
-import { createRng } from '../node/util/rng.ts';
-import { freePort } from '../node/util/testing/port.ts';
+} from '../node/home/metering/testing/kills.ts';
+import { createMosquitto, MOSQUITTO, type Mosquitto } from '../node/home/metering/testing/mosquitto.ts';
+import { dataFolder } from '../node/inputs/config/data-folder.ts';
+import { readJsonFile } from '../node/inputs/config/json-file.ts';
+import { NodeKeys } from '../node/inputs/config/node-config.ts';
+import { toHex } from '../node/platform/util/bytes.ts';
+import { createRng } from '../node/platform/util/rng.ts';
+import { freePort } from '../node/platform/util/testing/port.ts';
 import { type Daemon, startDaemon, until } from '../testnet/testing/daemon.ts';
 
 interface Arguments {

@@ -1,7 +1,7 @@
 /** Measures the built-in negotiation strategies in their test market, over many seeds. */
-import { NEGOTIATION_STRATEGIES } from '../node/agent/negotiation/strategies.ts';
-import { runMarket, STANDARD } from '../node/agent/negotiation/testing/market.ts';
-import { summarise } from '../node/analytics/kpi/statistics.ts';
+import { NEGOTIATION_STRATEGIES } from '../node/home/agent/negotiation/strategies.ts';
+import { runMarket, STANDARD } from '../node/home/agent/negotiation/testing/market.ts';
+import { summarise } from '../node/home/analytics/kpi/statistics.ts';
 
 function interval(values: readonly number[]): string {
   const { mean, ci95Low, ci95High } = summarise(values);

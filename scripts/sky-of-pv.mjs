@@ -8,10 +8,10 @@ const { positionals } = readArguments(import.meta.url, { allowPositionals: true,
 const [path, roof] = positionals;
 
 const { readPvFile, DEFAULT_PLACE, clearSkyAt, clearSkyShares } = await importSource('sky-of-pv', [
-  'node/studies/forecast/pv-file.ts',
-  'node/forecast/solar.ts',
-  'node/forecast/pv/site.ts',
-  'node/forecast/pv/history.ts',
+  'node/lab/studies/forecast/pv-file.ts',
+  'node/home/forecast/solar.ts',
+  'node/home/forecast/pv/site.ts',
+  'node/home/forecast/pv/history.ts',
 ]);
 
 const { history, names } = readPvFile(path);

@@ -40,6 +40,6 @@ it('finds the node for a query without the schemas of manifests, settings and bl
   });
   const loaded = Object.keys(metafile.inputs);
 
-  expect(loaded).toContain('node/rpc/client.ts');
+  expect(loaded).toContain('node/daemon/rpc/client.ts');
   expect(loaded.filter((path) => /\/(manifest|node-config|protocol\/types)\.ts$/.test(path))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** `member register` and `member status` for a folder that awaits admission, and so has no RPC server. */
 import { resolve } from 'node:path';
-import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
-import { accountName } from '../protocol/accounts.ts';
+import { accountName } from '../chain/protocol/accounts.ts';
+import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
 import type { NodeOptions } from './options.ts';
 import { defaultDataDir } from './paths.ts';
 
@@ -10,9 +10,9 @@ export async function findApplicant(options: NodeOptions) {
   const folder = dataFolder(resolve(options['data-dir'] ?? defaultDataDir()));
   const selectsOther = options.rpc || process.env.WATTMESH_RPC || options.node || options.dir;
   if (selectsOther || !awaitsAdmission(folder)) return null;
-  const { readNodeConfig } = await import('../config/layers.ts');
-  const { publicKeyHex, readNodeKeys } = await import('../setup/keys/keys-file.ts');
-  const { applicationStatus, submitApplication } = await import('../setup/admission/applicant.ts');
+  const { readNodeConfig } = await import('../inputs/config/layers.ts');
+  const { publicKeyHex, readNodeKeys } = await import('../daemon/setup/keys/keys-file.ts');
+  const { applicationStatus, submitApplication } = await import('../daemon/setup/admission/applicant.ts');
   const { config } = readNodeConfig({ path: folder.config, env: process.env, settings: [] });
   const keys = await readNodeKeys(folder, config);
   const applicant = { folder, config, keys };

@@ -1,6 +1,6 @@
 /** `dist/wattmesh.mjs`: starts the command line's bundle, and caches the code that each top-level command needs. */
-import type { LoadedBundle } from '../files/cached-bundle.ts';
-import { VERSION } from '../util/version.ts';
+import type { LoadedBundle } from '../platform/files/cached-bundle.ts';
+import { VERSION } from '../platform/util/version.ts';
 import { commandWords } from './command-words.ts';
 
 let program: LoadedBundle<typeof import('./main.ts')> | undefined;
@@ -11,7 +11,7 @@ export async function main(argv: readonly string[]): Promise<void> {
 
   const runsCommand = !argv.some((word) => ['--help', '-h', 'help', '--version'].includes(word));
   const [name = 'help'] = runsCommand ? commandWords(argv) : [];
-  const { loadBundle } = await import('../files/cached-bundle.ts');
+  const { loadBundle } = await import('../platform/files/cached-bundle.ts');
   program ??= loadBundle(new URL('./cli-main.cjs', import.meta.url), `cli-${name}`);
 
   await program.exports.main(argv);

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 import { rememberTestnet } from '../../testnet/launcher/locate.ts';
-import { dataFolder } from '../config/data-folder.ts';
-import { NodeConfig, NodeKeys } from '../config/node-config.ts';
-import { checkGenesis } from '../consensus/genesis.ts';
-import { genesisFromJson } from '../protocol/genesis-file.ts';
+import { checkGenesis } from '../chain/consensus/genesis.ts';
+import { genesisFromJson } from '../chain/protocol/genesis-file.ts';
+import { dataFolder } from '../inputs/config/data-folder.ts';
+import { NodeConfig, NodeKeys } from '../inputs/config/node-config.ts';
 import { COMMAND_GROUPS } from './command-groups.ts';
 import { main } from './main.ts';
 

@@ -1,4 +1,4 @@
-import { editDistance } from '../util/edit-distance.ts';
+import { editDistance } from '../platform/util/edit-distance.ts';
 /** The command name: up to two leading words, before the first option or value. */
 export function commandWords(argv: readonly string[]): string[] {
   const words: string[] = [];

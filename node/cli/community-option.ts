@@ -1,6 +1,6 @@
 /** `--community FILE`, shared by the simulate and testnet commands. */
-import type { LoadedCommunity } from '../community/file/plan.ts';
-import { usageError } from '../util/usage-error.ts';
+import type { LoadedCommunity } from '../inputs/community/file/plan.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 import { printNote } from './output.ts';
 
 export const COMMUNITY_OPTION = {
@@ -23,9 +23,9 @@ export async function loadCommunityOption(
   if (args.community === undefined) return null;
   if (Array.isArray(args.community)) throw usageError('--community is given more than once', 'give one file');
   if (Array.isArray(args.variant)) throw usageError('--variant is given more than once', 'give one name');
-  const { loadVariant } = await import('../community/file/variants.ts');
+  const { loadVariant } = await import('../inputs/community/file/variants.ts');
   const community = loadVariant(args.community, args.variant, args);
-  const { unusedKeyWarnings } = await import('../community/file/unused-keys.ts');
+  const { unusedKeyWarnings } = await import('../inputs/community/file/unused-keys.ts');
   const unused = use === undefined ? [] : unusedKeyWarnings(community.plan.file, use);
   for (const warning of [...community.warnings, ...unused]) printNote(`warning: ${warning}`);
   return community;

@@ -1,7 +1,7 @@
-import type { HomeNames } from '../protocol/home-names.ts';
-import { currencyOf } from '../protocol/locale.ts';
-import type { RpcClient } from '../rpc/client.ts';
-import { WattmeshError } from '../util/errors.ts';
+import type { HomeNames } from '../chain/protocol/home-names.ts';
+import { currencyOf } from '../chain/protocol/locale.ts';
+import type { RpcClient } from '../daemon/rpc/client.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 import type { NodeOptions } from './options.ts';
 
 /** Finds the node that the options select. Loads the RPC client on demand, so that `--help` starts quickly. */

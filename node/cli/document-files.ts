@@ -1,12 +1,12 @@
 /** Reads and writes statement and proof files. */
 import { existsSync } from 'node:fs';
-import { genesisRoot } from '../consensus/genesis.ts';
-import { writeFileAtomic } from '../files/atomic-write.ts';
-import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../files/read-file.ts';
-import { genesisFromJson } from '../protocol/genesis-file.ts';
-import { fromHex } from '../util/bytes.ts';
-import { WattmeshError } from '../util/errors.ts';
-import { usageError } from '../util/usage-error.ts';
+import { genesisRoot } from '../chain/consensus/genesis.ts';
+import { genesisFromJson } from '../chain/protocol/genesis-file.ts';
+import { writeFileAtomic } from '../platform/files/atomic-write.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../platform/files/read-file.ts';
+import { fromHex } from '../platform/util/bytes.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 
 /** The text of a file. Throws FILE_NOT_FOUND, FILE_UNREADABLE. */
 export function readText(path: string, maxBytes = MAX_BYTES.records): string {

@@ -1,5 +1,5 @@
 /** CLI hints that suggest the next command after an error. */
-import { WattmeshError } from '../util/errors.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 import { commandWords } from './command-words.ts';
 
 /** For errors whose own remedy refers to the node's API or is missing. */

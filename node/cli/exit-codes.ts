@@ -1,7 +1,7 @@
 /** Maps a failure to the process exit code. */
-import { EXIT, RPC_CODES } from '../util/error-codes/categories.ts';
-import { categoryOf } from '../util/error-codes/registry.ts';
-import { WattmeshError } from '../util/errors.ts';
+import { EXIT, RPC_CODES } from '../platform/util/error-codes/categories.ts';
+import { categoryOf } from '../platform/util/error-codes/registry.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 
 export { EXIT };
 

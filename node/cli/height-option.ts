@@ -1,6 +1,6 @@
 /** Options that name a block. */
-import { type NamedHeight, parseHeight } from '../rpc/block-names.ts';
-import { usageError } from '../util/usage-error.ts';
+import { type NamedHeight, parseHeight } from '../daemon/rpc/block-names.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 
 /** An option that takes a height, `latest` or `final`. `string` keeps yargs from reading the words as NaN. */
 export function heightOption(flag: string, describe: string) {

@@ -1,4 +1,4 @@
-import { WattmeshError } from '../util/errors.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 
 /** Runs `work` with a signal that aborts on a termination signal. `work` does its own cleanup. */
 export async function withInterrupt<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {

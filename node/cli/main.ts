@@ -1,7 +1,7 @@
 /** CLI entry point: parses the arguments, runs one command and maps the outcome to an exit code. */
-import '../util/polyfill.ts';
-import { asPathError } from '../files/path-errors.ts';
-import { completeShortWrites } from '../files/redirected-output.ts';
+import '../platform/util/polyfill.ts';
+import { asPathError } from '../platform/files/path-errors.ts';
+import { completeShortWrites } from '../platform/files/redirected-output.ts';
 import { nextCommand } from './error-hints.ts';
 import { EXIT, exitCodeOf } from './exit-codes.ts';
 import { printError, printNote } from './output.ts';

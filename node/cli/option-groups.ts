@@ -1,6 +1,6 @@
 /** Headings for long option lists. */
 import type { Argv } from 'yargs';
-import { PRICE_FLAGS } from '../feeds/wholesale/options.ts';
+import { PRICE_FLAGS } from '../inputs/feeds/wholesale/options.ts';
 
 export const NODE_FLAGS = ['data-dir', 'rpc', 'node', 'dir', 'timeout'];
 export const PRICE_FORMAT_FLAGS = Object.values(PRICE_FLAGS);

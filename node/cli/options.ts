@@ -1,8 +1,8 @@
 /** Options that many commands share. */
 import type { Argv } from 'yargs';
-import { holdsUser } from '../util/addresses.ts';
-import { shellWord } from '../util/shell-word.ts';
-import { usageError } from '../util/usage-error.ts';
+import { holdsUser } from '../platform/util/addresses.ts';
+import { shellWord } from '../platform/util/shell-word.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 
 export interface NodeOptions {
   rpc: string | undefined;

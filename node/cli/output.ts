@@ -1,7 +1,7 @@
 /** Command output: results on stdout, everything else on stderr. */
 
-import { colorsOf } from '../reports/terminal/colors.ts';
-import { WattmeshError } from '../util/errors.ts';
+import { colorsOf } from '../outputs/reports/terminal/colors.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 
 export function printLine(text: string): void {
   process.stdout.write(`${text}\n`);

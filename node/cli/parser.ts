@@ -1,7 +1,7 @@
 /** Parses the command line, and turns mistakes into usage errors with a remedy. */
 import yargs, { type Argv } from 'yargs';
-import { WattmeshError } from '../util/errors.ts';
-import { VERSION } from '../util/version.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
+import { VERSION } from '../platform/util/version.ts';
 import { COMMANDS } from './command-groups.ts';
 import { groupCommands, listCommands } from './command-help.ts';
 import { commandWords, corrected } from './command-words.ts';

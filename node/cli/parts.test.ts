@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { moneyText } from '../reports/format.ts';
-import { tableLines } from '../reports/terminal/table.ts';
-import type { ErrorCode } from '../util/error-codes/registry.ts';
-import { WattmeshError } from '../util/errors.ts';
+import { moneyText } from '../outputs/reports/format.ts';
+import { tableLines } from '../outputs/reports/terminal/table.ts';
+import type { ErrorCode } from '../platform/util/error-codes/registry.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 import { proofRoot } from './commands/proof/verify.ts';
 import { exitCodeOf } from './exit-codes.ts';
 import { errorLines } from './output.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { WattmeshError } from '../util/errors.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
 
 /** Data folder of a single node: WATTMESH_DATA_DIR or, if that is not set, by the XDG base directories. */
 export function defaultDataDir(env: NodeJS.ProcessEnv = process.env): string {

@@ -1,7 +1,8 @@
 /** Validates `--policy` before a run and prints its problems afterwards. */
-import { type PolicyChoice, policyChoiceOf } from '../community/policy-choice.ts';
-import { type PolicyReport, policyWarnings } from '../reports/policy.ts';
-import { loadPolicyFile } from '../roles/policy/file.ts';
+
+import { loadPolicyFile } from '../daemon/roles/policy/file.ts';
+import { type PolicyChoice, policyChoiceOf } from '../inputs/community/policy-choice.ts';
+import { type PolicyReport, policyWarnings } from '../outputs/reports/policy.ts';
 import { printNote } from './output.ts';
 
 /** Throws USAGE, POLICY_FILE. */

@@ -1,6 +1,6 @@
 /** Command-line options shared by every command that accepts a price file. */
 import type { Argv, Options } from 'yargs';
-import { PRICE_FLAGS, PRICE_UNITS, type PriceReadOptions } from '../feeds/wholesale/options.ts';
+import { PRICE_FLAGS, PRICE_UNITS, type PriceReadOptions } from '../inputs/feeds/wholesale/options.ts';
 import { PRICE_FORMAT_FLAGS, withDetailGroups } from './option-groups.ts';
 
 export type PriceReadArguments = {

@@ -1,9 +1,9 @@
 /** Command-line options shared by the commands that read meter exports. */
 import type { Argv } from 'yargs';
-import { CHANNELS } from '../meter-exports/series.ts';
-import type { ProfileSource } from '../meter-exports/source.ts';
-import { PROFILE_UNITS } from '../meter-exports/units.ts';
-import { usageError } from '../util/usage-error.ts';
+import { CHANNELS } from '../inputs/meter-exports/series.ts';
+import type { ProfileSource } from '../inputs/meter-exports/source.ts';
+import { PROFILE_UNITS } from '../inputs/meter-exports/units.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 
 const COLUMN_KEYS = ['importColumn', 'exportColumn', 'loadColumn', 'pvColumn'] as const;
 const READ_KEYS = [

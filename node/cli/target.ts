@@ -2,14 +2,14 @@
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { locateTestnet, requireNode } from '../../testnet/launcher/locate.ts';
-import { nodeFolder } from '../community/folder.ts';
-import { awaitsAdmission, dataFolder } from '../config/data-folder.ts';
-import { readRunningFile, readToken } from '../config/running-file.ts';
-import type { RpcClient } from '../rpc/client.ts';
-import { clientOf } from '../rpc/client-pool.ts';
-import { WattmeshError } from '../util/errors.ts';
-import { shellWord } from '../util/shell-word.ts';
-import { usageError } from '../util/usage-error.ts';
+import type { RpcClient } from '../daemon/rpc/client.ts';
+import { clientOf } from '../daemon/rpc/client-pool.ts';
+import { nodeFolder } from '../inputs/community/folder.ts';
+import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
+import { readRunningFile, readToken } from '../inputs/config/running-file.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
+import { shellWord } from '../platform/util/shell-word.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { defaultDataDir } from './paths.ts';
 

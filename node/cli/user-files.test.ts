@@ -2,13 +2,13 @@
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readConfig } from '../community/configured.ts';
-import { readNodeConfig } from '../config/layers.ts';
-import { parseSeedConfig } from '../config/seed-config.ts';
-import { scratchFile } from '../files/testing/scratch.ts';
-import { isKeystoreFile } from '../setup/keys/keys-file.ts';
-import { findPassword } from '../setup/keys/password.ts';
-import { readGenesis } from '../store/chain/open-chain.ts';
+import { isKeystoreFile } from '../daemon/setup/keys/keys-file.ts';
+import { findPassword } from '../daemon/setup/keys/password.ts';
+import { readGenesis } from '../daemon/store/chain/open-chain.ts';
+import { readConfig } from '../inputs/community/configured.ts';
+import { readNodeConfig } from '../inputs/config/layers.ts';
+import { parseSeedConfig } from '../inputs/config/seed-config.ts';
+import { scratchFile } from '../platform/files/testing/scratch.ts';
 import { policyChangeOf } from './commands/regulator/policy-simulation.ts';
 import { readText } from './document-files.ts';
 

@@ -1,6 +1,6 @@
 /** A node's warnings and notices as terminal text. */
-import type { Result } from '../rpc/schema/methods.ts';
-import type { Warning } from '../rpc/schema/warnings.ts';
+import type { Result } from '../daemon/rpc/schema/methods.ts';
+import type { Warning } from '../daemon/rpc/schema/warnings.ts';
 
 /** The measured offset of a node's clock. */
 export function offsetText({

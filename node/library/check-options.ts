@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { usageError } from '../util/usage-error.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 
 /** Checks the options of a library function, which JavaScript callers pass untyped. Throws USAGE. */
 export function checkOptions(name: string, schema: z.ZodObject, options: unknown): void {

@@ -1,6 +1,6 @@
 /** The public part of the JSON-RPC client. */
-import { createRpcClient } from '../rpc/client.ts';
-import { usageError } from '../util/usage-error.ts';
+import { createRpcClient } from '../daemon/rpc/client.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 import type { RpcEvents, RpcMethods } from './rpc-types.ts';
 
 export interface ClientOptions {

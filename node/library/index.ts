@@ -8,7 +8,7 @@ export type {
   PolicyStep,
   RegulatorPolicy,
   UpcomingStep,
-} from '../roles/policy/interface.ts';
+} from '../daemon/roles/policy/interface.ts';
 export type {
   PlanCases,
   PlanComparison,
@@ -21,9 +21,14 @@ export type {
   PlanSweep,
   PlanVariant,
   SweepPoint,
-} from '../studies/plan/types.ts';
-export type { MemberSavings, SavingsReport, SavingsRow, StudyProgress } from '../studies/savings/types.ts';
-export { WattmeshError } from '../util/errors.ts';
+} from '../lab/studies/plan/types.ts';
+export type {
+  MemberSavings,
+  SavingsReport,
+  SavingsRow,
+  StudyProgress,
+} from '../lab/studies/savings/types.ts';
+export { WattmeshError } from '../platform/util/errors.ts';
 export { type Client, type ClientOptions, createClient, type Subscription } from './client.ts';
 export { plan } from './plan.ts';
 export type { PlanOptions } from './plan-options.ts';

@@ -1,4 +1,4 @@
-import type { PlanProgress } from '../studies/plan/types.ts';
+import type { PlanProgress } from '../lab/studies/plan/types.ts';
 import type { Signal } from './simulate-options.ts';
 
 export interface PlanOptions {

@@ -1,6 +1,6 @@
 /** `wattmesh community plan` as a function. Its code is loaded on the first call. */
 import * as z from 'zod';
-import type { PlanReport } from '../studies/plan/types.ts';
+import type { PlanReport } from '../lab/studies/plan/types.ts';
 import { checkOptions } from './check-options.ts';
 import type { PlanOptions } from './plan-options.ts';
 
@@ -18,6 +18,6 @@ export async function plan(options: PlanOptions): Promise<PlanReport> {
   checkOptions('plan', Options, options);
   const { signal = new AbortController().signal } = options;
   signal.throwIfAborted();
-  const { runPlan } = await import('../studies/plan/files.ts');
+  const { runPlan } = await import('../lab/studies/plan/files.ts');
   return (await runPlan(options, signal)).report;
 }

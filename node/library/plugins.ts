@@ -1,7 +1,8 @@
 /** Types of the default exports of plug-in files. */
-import type { NegotiationStrategy as NamedStrategy } from '../agent/negotiation/interface.ts';
-import type { AuctionTerms, Fill } from '../market/clearing/auction.ts';
-import type { Book } from '../market/clearing/interface.ts';
+
+import type { AuctionTerms, Fill } from '../chain/market/clearing/auction.ts';
+import type { Book } from '../chain/market/clearing/interface.ts';
+import type { NegotiationStrategy as NamedStrategy } from '../home/agent/negotiation/interface.ts';
 
 /** A file for `--strategy`: docs/guides/strategies.md. */
 export type NegotiationStrategy = Omit<NamedStrategy, 'name'> & { readonly name?: string };

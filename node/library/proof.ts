@@ -1,14 +1,14 @@
 /** Offline proof verification, with the checks of `wattmesh proof verify`. */
 
-import { genesisRoot } from '../consensus/genesis.ts';
-import { requireCertificate } from '../proofs/certificate-file.ts';
-import { invalidProof, proofRules, requireFinal, requireProof } from '../proofs/verify.ts';
-import { genesisFromJson } from '../protocol/genesis-file.ts';
-import { jsonOf } from '../rpc/codec.ts';
-import { proofTextOf } from '../rpc/proof-text.ts';
-import { fromHex } from '../util/bytes.ts';
-import { WattmeshError } from '../util/errors.ts';
-import { usageError } from '../util/usage-error.ts';
+import { genesisRoot } from '../chain/consensus/genesis.ts';
+import { genesisFromJson } from '../chain/protocol/genesis-file.ts';
+import { jsonOf } from '../daemon/rpc/codec.ts';
+import { proofTextOf } from '../daemon/rpc/proof-text.ts';
+import { requireCertificate } from '../outputs/proofs/certificate-file.ts';
+import { invalidProof, proofRules, requireFinal, requireProof } from '../outputs/proofs/verify.ts';
+import { fromHex } from '../platform/util/bytes.ts';
+import { WattmeshError } from '../platform/util/errors.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 import type { RpcMethods } from './rpc-types.ts';
 
 export interface VerifyOptions {

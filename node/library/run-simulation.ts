@@ -1,13 +1,13 @@
 /** Implements `simulate()` for validated options. */
-import { impliedPreset, presetOf } from '../community/configured.ts';
-import { loadVariant } from '../community/file/variants.ts';
-import { loadRunPrices } from '../community/prices.ts';
-import { chooseStart } from '../community/run-start.ts';
-import { requireChecks } from '../studies/community/checks.ts';
-import { makeOutFolder, writeOutFiles } from '../studies/market/files.ts';
-import { simulateMarket } from '../studies/market/simulate.ts';
-import type { SavingsReport } from '../studies/savings/types.ts';
-import { usageError } from '../util/usage-error.ts';
+import { impliedPreset, presetOf } from '../inputs/community/configured.ts';
+import { loadVariant } from '../inputs/community/file/variants.ts';
+import { loadRunPrices } from '../inputs/community/prices.ts';
+import { chooseStart } from '../inputs/community/run-start.ts';
+import { requireChecks } from '../lab/studies/community/checks.ts';
+import { makeOutFolder, writeOutFiles } from '../lab/studies/market/files.ts';
+import { simulateMarket } from '../lab/studies/market/simulate.ts';
+import type { SavingsReport } from '../lab/studies/savings/types.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 
 export async function runSimulation(options: SimulateOptions): Promise<SavingsReport> {
@@ -26,7 +26,7 @@ export async function runSimulation(options: SimulateOptions): Promise<SavingsRe
     return (await simulateMarket({ ...input, ...defaults }, signal)).summary.savings;
   }
   const folder = out === undefined ? null : makeOutFolder(out);
-  const { simulateCommunity } = await import('../studies/community/run.ts');
+  const { simulateCommunity } = await import('../lab/studies/community/run.ts');
   const { summary, files } = await simulateCommunity(input, signal);
   if (folder !== null) writeOutFiles(folder, files);
   requireChecks(summary);

@@ -1,4 +1,4 @@
-import type { StudyProgress } from '../studies/savings/types.ts';
+import type { StudyProgress } from '../lab/studies/savings/types.ts';
 
 /** `AbortSignal`, written so that it compiles without Node or DOM types. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer T } } ? T : never;

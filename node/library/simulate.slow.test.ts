@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { renderReport } from '../studies/report/page.ts';
-import { readReportInput } from '../studies/report/read.ts';
+import { renderReport } from '../lab/studies/report/page.ts';
+import { readReportInput } from '../lab/studies/report/read.ts';
 import { simulate } from './simulate.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-simulate-'));

@@ -1,6 +1,6 @@
 /** `wattmesh simulate run` as a function. The simulator is loaded on the first call. */
 import * as z from 'zod';
-import type { SavingsReport } from '../studies/savings/types.ts';
+import type { SavingsReport } from '../lab/studies/savings/types.ts';
 import { checkOptions } from './check-options.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 

@@ -2,21 +2,21 @@
  * Writes a valid chain straight to LevelDB in constant memory: real signatures, execution and work, but no network.
  * Miners take turns at the exact spacing, which keeps the difficulty at its minimum.
  */
-import { buildBody } from '../../node/consensus/apply-block.ts';
-import { NO_CONFLICTS } from '../../node/consensus/conflicts.ts';
-import { genesisRoot } from '../../node/consensus/genesis.ts';
-import { CLOCK_WINDOW, linkHeader } from '../../node/consensus/header-chain.ts';
-import type { PersistBatch } from '../../node/core/events.ts';
-import { SNAPSHOT_INTERVAL } from '../../node/core/snapshots.ts';
-import { loadVerifier } from '../../node/crypto/ed25519.ts';
-import { openSteps, stepAt } from '../../node/market/windows.ts';
-import type { GenesisDocument } from '../../node/protocol/genesis-file.ts';
-import { headerMessage } from '../../node/protocol/signing.ts';
-import type { Transaction } from '../../node/protocol/types.ts';
-import { openLevelStore } from '../../node/storage/level-store.ts';
-import { createChainStore } from '../../node/store/chain/chain-store.ts';
-import { genesisAnchorOf } from '../../node/store/chain/restore.ts';
-import { createRng } from '../../node/util/rng.ts';
+import { buildBody } from '../../node/chain/consensus/apply-block.ts';
+import { NO_CONFLICTS } from '../../node/chain/consensus/conflicts.ts';
+import { genesisRoot } from '../../node/chain/consensus/genesis.ts';
+import { CLOCK_WINDOW, linkHeader } from '../../node/chain/consensus/header-chain.ts';
+import type { PersistBatch } from '../../node/chain/core/events.ts';
+import { SNAPSHOT_INTERVAL } from '../../node/chain/core/snapshots.ts';
+import { openSteps, stepAt } from '../../node/chain/market/windows.ts';
+import type { GenesisDocument } from '../../node/chain/protocol/genesis-file.ts';
+import { headerMessage } from '../../node/chain/protocol/signing.ts';
+import type { Transaction } from '../../node/chain/protocol/types.ts';
+import { createChainStore } from '../../node/daemon/store/chain/chain-store.ts';
+import { genesisAnchorOf } from '../../node/daemon/store/chain/restore.ts';
+import { loadVerifier } from '../../node/platform/crypto/ed25519.ts';
+import { openLevelStore } from '../../node/platform/storage/level-store.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import { createTraffic, MINERS, signersOf } from './ageing-community.ts';
 import { fastWork } from './long-chain.ts';
 

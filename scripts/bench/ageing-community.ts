@@ -1,19 +1,19 @@
 /** Thirty members with a founded community's defaults, and their transactions per step. */
 
 import { createHash } from 'node:crypto';
-import { CommunityFile } from '../../node/community/file/schema.ts';
-import { signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { ask, bid, observation, reading } from '../../node/market/testing/helpers.ts';
-import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
-import type { Transaction, TransactionBody } from '../../node/protocol/types.ts';
-import { PROTOCOL_VERSION } from '../../node/protocol/types.ts';
-import { Terms } from '../../node/setup/founding/documents.ts';
-import { deriveFounding, type Founding } from '../../node/setup/founding/genesis.ts';
-import { founderHome } from '../../node/setup/founding/request.ts';
-import { signRequest } from '../../node/setup/founding/signatures.ts';
-import { fromHex } from '../../node/util/bytes.ts';
-import { createRng } from '../../node/util/rng.ts';
-import { HOUR_MS } from '../../node/util/time.ts';
+import { ask, bid, observation, reading } from '../../node/chain/market/testing/helpers.ts';
+import { type Signer, transactionMessage } from '../../node/chain/protocol/signing.ts';
+import type { Transaction, TransactionBody } from '../../node/chain/protocol/types.ts';
+import { PROTOCOL_VERSION } from '../../node/chain/protocol/types.ts';
+import { Terms } from '../../node/daemon/setup/founding/documents.ts';
+import { deriveFounding, type Founding } from '../../node/daemon/setup/founding/genesis.ts';
+import { founderHome } from '../../node/daemon/setup/founding/request.ts';
+import { signRequest } from '../../node/daemon/setup/founding/signatures.ts';
+import { CommunityFile } from '../../node/inputs/community/file/schema.ts';
+import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { fromHex } from '../../node/platform/util/bytes.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
+import { HOUR_MS } from '../../node/platform/util/time.ts';
 
 export const MINERS = 10;
 export const STEPS_PER_DAY = 96;

@@ -1,11 +1,11 @@
 /** Node processes of the ageing benchmark. They belong to members, but neither trade nor mine. */
 import { spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import { readRunningFile } from '../../node/config/running-file.ts';
-import { clientOf } from '../../node/rpc/client-pool.ts';
-import { writeNodeFolder } from '../../node/setup/node-folder.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
+import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedsOf } from './ageing-community.ts';
 
 /** The first start computes totals over the whole chain. */

@@ -2,8 +2,8 @@
 import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
+import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { writeChain } from './ageing-chain.ts';
 import { foundCommunity, STEPS_PER_DAY } from './ageing-community.ts';
 import { createFolder, type Running, type Settings, type Target, withNode } from './ageing-node.ts';

@@ -1,12 +1,12 @@
 /** Executes a block of 500 orders over 1 000 accounts, with and without already verified signatures. */
-import { executeBody, isViolation } from '../../node/consensus/apply-block.ts';
-import { createGenesisState, genesisRoot } from '../../node/consensus/genesis.ts';
-import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { createBody, transactionId } from '../../node/protocol/codec.ts';
-import { transactionMessage } from '../../node/protocol/signing.ts';
-import { PROTOCOL_VERSION, type Transaction, Transactions } from '../../node/protocol/types.ts';
-import { createSimCommunity } from '../../node/simulation/engine/community.ts';
-import { assert } from '../../node/util/errors.ts';
+import { executeBody, isViolation } from '../../node/chain/consensus/apply-block.ts';
+import { createGenesisState, genesisRoot } from '../../node/chain/consensus/genesis.ts';
+import { createBody, transactionId } from '../../node/chain/protocol/codec.ts';
+import { transactionMessage } from '../../node/chain/protocol/signing.ts';
+import { PROTOCOL_VERSION, type Transaction, Transactions } from '../../node/chain/protocol/types.ts';
+import { createSimCommunity } from '../../node/lab/simulation/engine/community.ts';
+import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { assert } from '../../node/platform/util/errors.ts';
 import { type Benchmark, collectGarbage, cpuTimeMs, median, round } from './interface.ts';
 
 const ACCOUNTS = 1000;

@@ -2,9 +2,9 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ProfileReader } from '../../node/meter-exports/reader.ts';
-import { assert } from '../../node/util/errors.ts';
-import { QUARTER_MS } from '../../node/util/time.ts';
+import { ProfileReader } from '../../node/inputs/meter-exports/reader.ts';
+import { assert } from '../../node/platform/util/errors.ts';
+import { QUARTER_MS } from '../../node/platform/util/time.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { usageOf } from './usage.ts';
 

@@ -4,12 +4,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import { readRunningFile } from '../../node/config/running-file.ts';
-import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { clientOf } from '../../node/rpc/client-pool.ts';
-import { writeNodeFolder } from '../../node/setup/node-folder.ts';
-import { toHex } from '../../node/util/bytes.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
+import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { longChain } from './long-chain.ts';
 import { type Peers, startPeers } from './peers.ts';

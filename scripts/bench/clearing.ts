@@ -1,7 +1,7 @@
-import { limitKey } from '../../node/market/clearing/curves.ts';
-import type { Book, ZoneTariff } from '../../node/market/clearing/interface.ts';
-import { clearKda } from '../../node/market/clearing/kda.ts';
-import { createRng } from '../../node/util/rng.ts';
+import { limitKey } from '../../node/chain/market/clearing/curves.ts';
+import type { Book, ZoneTariff } from '../../node/chain/market/clearing/interface.ts';
+import { clearKda } from '../../node/chain/market/clearing/kda.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import type { Benchmark } from './interface.ts';
 
 const ORDERS = 100_000;

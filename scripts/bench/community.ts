@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { clientOf } from '../../node/rpc/client-pool.ts';
-import { nearestRankQuantile } from '../../node/util/statistics.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
 import { createLineReader, parseLogLine } from '../../testnet/launcher/log-lines.ts';
 import { type Benchmark, round } from './interface.ts';
 import { load } from './load.ts';

@@ -1,16 +1,16 @@
 /** Monitors a long study: debts, list lengths and ledger consistency. */
 
 import { ArrayType, ContainerType, ListBasicType, ListCompositeType, type Type } from '@chainsafe/ssz';
-import { centsOf } from '../../node/billing/cents.ts';
-import { totalBalanceNanoEur } from '../../node/market/ledger.ts';
-import { stepsPerDay } from '../../node/market/windows.ts';
-import { accountName, TREASURY } from '../../node/protocol/accounts.ts';
-import { ACTION_KINDS } from '../../node/protocol/action-kinds.ts';
-import { STATUS } from '../../node/protocol/membership.ts';
-import { Receipts } from '../../node/protocol/receipts.ts';
-import { State } from '../../node/protocol/state.ts';
-import type { StateStore } from '../../node/protocol/state-interface.ts';
-import type { Genesis } from '../../node/protocol/types.ts';
+import { totalBalanceNanoEur } from '../../node/chain/market/ledger.ts';
+import { stepsPerDay } from '../../node/chain/market/windows.ts';
+import { accountName, TREASURY } from '../../node/chain/protocol/accounts.ts';
+import { ACTION_KINDS } from '../../node/chain/protocol/action-kinds.ts';
+import { STATUS } from '../../node/chain/protocol/membership.ts';
+import { Receipts } from '../../node/chain/protocol/receipts.ts';
+import { State } from '../../node/chain/protocol/state.ts';
+import type { StateStore } from '../../node/chain/protocol/state-interface.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { centsOf } from '../../node/outputs/billing/cents.ts';
 import { accountsOf, balanceOf } from './five-years-operator.ts';
 
 /** The greatest length of each list, by path. */

@@ -1,19 +1,19 @@
 /** Transactions of a community's operator and its moving households: monthly payments, departures and admissions. */
 
-import { centsOf, NANO_PER_CENT } from '../../node/billing/cents.ts';
-import { deriveKeySeed, publicKeyOf } from '../../node/community/keys.ts';
-import { referenceOf } from '../../node/market/postings.ts';
-import { registrantOf } from '../../node/market/rules/joining.ts';
-import { openSteps } from '../../node/market/windows.ts';
-import { AGGREGATOR, isSystemAccount, NETWORK_OPERATOR } from '../../node/protocol/accounts.ts';
-import { AUTHORITY_ROLES } from '../../node/protocol/authority-types.ts';
-import { bodyRoot, createBody } from '../../node/protocol/codec.ts';
-import { localeOf } from '../../node/protocol/locale.ts';
-import { amendmentOf, POSTING_KINDS, STATUS } from '../../node/protocol/membership.ts';
-import type { StateStore } from '../../node/protocol/state-interface.ts';
-import type { Genesis, TransactionBody } from '../../node/protocol/types.ts';
-import { localDateAt, localDayStartUtcMs } from '../../node/time/local-time.ts';
-import { addMonths } from '../../node/util/time.ts';
+import { referenceOf } from '../../node/chain/market/postings.ts';
+import { registrantOf } from '../../node/chain/market/rules/joining.ts';
+import { openSteps } from '../../node/chain/market/windows.ts';
+import { AGGREGATOR, isSystemAccount, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
+import { AUTHORITY_ROLES } from '../../node/chain/protocol/authority-types.ts';
+import { bodyRoot, createBody } from '../../node/chain/protocol/codec.ts';
+import { localeOf } from '../../node/chain/protocol/locale.ts';
+import { amendmentOf, POSTING_KINDS, STATUS } from '../../node/chain/protocol/membership.ts';
+import type { StateStore } from '../../node/chain/protocol/state-interface.ts';
+import type { Genesis, TransactionBody } from '../../node/chain/protocol/types.ts';
+import { deriveKeySeed, publicKeyOf } from '../../node/inputs/community/keys.ts';
+import { centsOf, NANO_PER_CENT } from '../../node/outputs/billing/cents.ts';
+import { localDateAt, localDayStartUtcMs } from '../../node/platform/time/local-time.ts';
+import { addMonths } from '../../node/platform/util/time.ts';
 
 /** Days of the month. Bills are paid in the month after theirs, and a joiner takes a home left on the 1st. */
 const DAYS = { close: 1, join: 3, pay: 15, notice: 20 };

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { readCommunityFile } from '../../node/community/file/read.ts';
-import { StateExtension } from '../../node/protocol/state.ts';
+import { StateExtension } from '../../node/chain/protocol/state.ts';
+import { readCommunityFile } from '../../node/inputs/community/file/read.ts';
 import { emptyPeriod, noteLists } from './five-years-ledger.ts';
 import { loadVariant, problemsOf, runYears } from './five-years-study.ts';
 

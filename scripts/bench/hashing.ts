@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
-import { loadBatchHasher } from '../../node/miner/native-hash.ts';
-import { createSearcher } from '../../node/miner/search.ts';
-import { upperRankQuantile } from '../../node/util/statistics.ts';
+import { loadBatchHasher } from '../../node/platform/miner/native-hash.ts';
+import { createSearcher } from '../../node/platform/miner/search.ts';
+import { upperRankQuantile } from '../../node/platform/util/statistics.ts';
 
 export interface HashRateBenchmark {
   readonly name: 'miner-hash-rate';

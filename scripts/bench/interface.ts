@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { nearestRankQuantile } from '../../node/util/statistics.ts';
+import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
 
 /** A measurement and its baseline from the same run. */
 export interface Benchmark {

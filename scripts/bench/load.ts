@@ -1,6 +1,6 @@
 /** RPC load generator on raw sockets: a client library would cost as much as the server under test. */
 import { connect, type Socket } from 'node:net';
-import { nearestRankQuantile } from '../../node/util/statistics.ts';
+import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
 
 export interface LoadResult {
   /** Responses per second. */

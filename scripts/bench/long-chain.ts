@@ -1,19 +1,19 @@
 /** A long chain in a real LevelDB: ten miners in virtual time, with real keys and real work. Kept for later runs. */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { loadBatchHasher } from '../../node/miner/native-hash.ts';
-import { createSearcher } from '../../node/miner/search.ts';
-import { genesisToJson } from '../../node/protocol/genesis-file.ts';
-import { HeaderBody, PROTOCOL_VERSION } from '../../node/protocol/types.ts';
-import { createSimCommunity, type SimCommunity } from '../../node/simulation/engine/community.ts';
-import { memoisedVerifier } from '../../node/simulation/engine/keys.ts';
-import { GOOD_LINKS } from '../../node/simulation/engine/network.ts';
-import { createSimulation } from '../../node/simulation/engine/simulation.ts';
-import type { WorkPort } from '../../node/simulation/engine/work.ts';
-import type { Store, StoreOp } from '../../node/storage/interface.ts';
-import { openLevelStore } from '../../node/storage/level-store.ts';
-import { bytesFromBigint } from '../../node/util/bytes.ts';
+import { genesisToJson } from '../../node/chain/protocol/genesis-file.ts';
+import { HeaderBody, PROTOCOL_VERSION } from '../../node/chain/protocol/types.ts';
+import { createSimCommunity, type SimCommunity } from '../../node/lab/simulation/engine/community.ts';
+import { memoisedVerifier } from '../../node/lab/simulation/engine/keys.ts';
+import { GOOD_LINKS } from '../../node/lab/simulation/engine/network.ts';
+import { createSimulation } from '../../node/lab/simulation/engine/simulation.ts';
+import type { WorkPort } from '../../node/lab/simulation/engine/work.ts';
+import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { loadBatchHasher } from '../../node/platform/miner/native-hash.ts';
+import { createSearcher } from '../../node/platform/miner/search.ts';
+import type { Store, StoreOp } from '../../node/platform/storage/interface.ts';
+import { openLevelStore } from '../../node/platform/storage/level-store.ts';
+import { bytesFromBigint } from '../../node/platform/util/bytes.ts';
 
 const MINERS = 10;
 const HASHES_PER_SECOND = 2250;

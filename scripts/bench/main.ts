@@ -1,7 +1,7 @@
 /** Runs the benchmarks, each with a baseline from the same run. */
 
 import { cpus } from 'node:os';
-import { installHasher } from '../../node/crypto/hasher.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
 import { benchAgeing } from './ageing.ts';
 import { benchApplyBlock } from './apply-block.ts';
 import { benchBilling } from './billing.ts';

@@ -8,16 +8,16 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Level } from 'level';
-import { meterEvent } from '../../node/api/meters.ts';
-import { startBroker } from '../../node/metering/broker.ts';
-import { brokerPassword } from '../../node/metering/credentials.ts';
-import { createGateway } from '../../node/metering/gateway.ts';
-import { createMeterPublisher } from '../../node/metering/publisher.ts';
-import { CHILD_SECRET, openStore, silentLog, sourceOf } from '../../node/metering/testing/helpers.ts';
-import { createRpcClient } from '../../node/rpc/client.ts';
-import type { RpcHandlers } from '../../node/rpc/schema/methods.ts';
-import { createRpcServer } from '../../node/rpc/server.ts';
-import { nearestRankQuantile } from '../../node/util/statistics.ts';
+import { meterEvent } from '../../node/daemon/api/meters.ts';
+import { createRpcClient } from '../../node/daemon/rpc/client.ts';
+import type { RpcHandlers } from '../../node/daemon/rpc/schema/methods.ts';
+import { createRpcServer } from '../../node/daemon/rpc/server.ts';
+import { startBroker } from '../../node/home/metering/broker.ts';
+import { brokerPassword } from '../../node/home/metering/credentials.ts';
+import { createGateway } from '../../node/home/metering/gateway.ts';
+import { createMeterPublisher } from '../../node/home/metering/publisher.ts';
+import { CHILD_SECRET, openStore, silentLog, sourceOf } from '../../node/home/metering/testing/helpers.ts';
+import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
 import { type Benchmark, round } from './interface.ts';
 
 const LOAD_METERS = 8;
@@ -230,7 +230,7 @@ async function benchLatency(): Promise<Benchmark> {
   }
 }
 
-/** `gateway`: the bundle of node/metering/testing/gateway-child.ts. */
+/** `gateway`: the bundle of node/home/metering/testing/gateway-child.ts. */
 export async function benchMetering(gateway: string, wants: (name: string) => boolean): Promise<Benchmark[]> {
   const found: Benchmark[] = [];
   if (wants('metering-throughput')) found.push(await benchThroughput(gateway));

@@ -3,18 +3,24 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { genesisRoot } from '../../node/consensus/genesis.ts';
-import { loadVerifier } from '../../node/crypto/ed25519.ts';
-import { createRuntime, MAX_RESPONSE_BYTES, type Runtime } from '../../node/host/runtime.ts';
-import { identityFromSeed } from '../../node/p2p/identity.ts';
-import type { Network } from '../../node/p2p/interface.ts';
-import { createNetwork } from '../../node/p2p/network.ts';
-import { decode, encode } from '../../node/protocol/codec.ts';
-import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
-import { BlocksAnswer, BlocksRequest, PROTOCOLS, type Protocol, TOPICS } from '../../node/protocol/wire.ts';
-import { openLevelStore } from '../../node/storage/level-store.ts';
-import { readChain } from '../../node/store/chain/open-chain.ts';
-import { genesisAnchorOf } from '../../node/store/chain/restore.ts';
+import { genesisRoot } from '../../node/chain/consensus/genesis.ts';
+import { decode, encode } from '../../node/chain/protocol/codec.ts';
+import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
+import {
+  BlocksAnswer,
+  BlocksRequest,
+  PROTOCOLS,
+  type Protocol,
+  TOPICS,
+} from '../../node/chain/protocol/wire.ts';
+import { createRuntime, MAX_RESPONSE_BYTES, type Runtime } from '../../node/daemon/host/runtime.ts';
+import { readChain } from '../../node/daemon/store/chain/open-chain.ts';
+import { genesisAnchorOf } from '../../node/daemon/store/chain/restore.ts';
+import { loadVerifier } from '../../node/platform/crypto/ed25519.ts';
+import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
+import type { Network } from '../../node/platform/p2p/interface.ts';
+import { createNetwork } from '../../node/platform/p2p/network.ts';
+import { openLevelStore } from '../../node/platform/storage/level-store.ts';
 import type { LongChain } from './long-chain.ts';
 
 const PEERS = 10;

@@ -1,13 +1,14 @@
 /** Members' savings and the delivery of their trades, from receipts and the homes' load and PV. */
-import type { SettledStep } from '../../node/analytics/kpi/settled-step.ts';
+
 import {
   netFlowCostNanoEur,
   sharedEnergyWh,
   sharingCostNanoEur,
   tradeCostNanoEur,
-} from '../../node/market/sharing/savings.ts';
-import { AGGREGATOR } from '../../node/protocol/accounts.ts';
-import { METERINGS } from '../../node/protocol/receipts.ts';
+} from '../../node/chain/market/sharing/savings.ts';
+import { AGGREGATOR } from '../../node/chain/protocol/accounts.ts';
+import { METERINGS } from '../../node/chain/protocol/receipts.ts';
+import type { SettledStep } from '../../node/home/analytics/kpi/settled-step.ts';
 
 export const sumBy = <T>(items: readonly T[], value: (item: T) => number): number =>
   items.reduce((sum, item) => sum + value(item), 0);

@@ -1,22 +1,27 @@
 /** Whether members save money: one day of the full simulation and 30 days of the market alone, per preset and seed. */
 
-import { createGenesisState } from '../../node/consensus/genesis.ts';
-import { installHasher } from '../../node/crypto/hasher.ts';
-import { ASK, BID } from '../../node/market/clearing/interface.ts';
-import { sharingCostNanoEur, tradeCostNanoEur } from '../../node/market/sharing/savings.ts';
-import { stepsPerDay } from '../../node/market/windows.ts';
-import { collectFrom } from '../../node/reports/chain/collect.ts';
-import { pricedSteps } from '../../node/reports/chain/kpis.ts';
-import { createObjectiveRegulator } from '../../node/roles/policy/objective-regulator.ts';
-import { createHouseholdRun } from '../../node/simulation/engine/household-run.ts';
-import { runRegulated } from '../../node/studies/community/regulated-run.ts';
-import { floorHashesPerSecond, homesOf } from '../../node/studies/community/run.ts';
-import { communityOf } from '../../node/studies/community/simulated-community.ts';
-import { genesisUnder, knowledgeOf, pricingOf, studyCommunity } from '../../node/studies/market/community.ts';
-import { runStudy } from '../../node/studies/market/run.ts';
-import { flowOf, runBlocks } from '../../node/studies/market/runner.ts';
-import { assert } from '../../node/util/errors.ts';
-import { deriveSeed } from '../../node/util/rng.ts';
+import { createGenesisState } from '../../node/chain/consensus/genesis.ts';
+import { ASK, BID } from '../../node/chain/market/clearing/interface.ts';
+import { sharingCostNanoEur, tradeCostNanoEur } from '../../node/chain/market/sharing/savings.ts';
+import { stepsPerDay } from '../../node/chain/market/windows.ts';
+import { createObjectiveRegulator } from '../../node/daemon/roles/policy/objective-regulator.ts';
+import { createHouseholdRun } from '../../node/lab/simulation/engine/household-run.ts';
+import { runRegulated } from '../../node/lab/studies/community/regulated-run.ts';
+import { floorHashesPerSecond, homesOf } from '../../node/lab/studies/community/run.ts';
+import { communityOf } from '../../node/lab/studies/community/simulated-community.ts';
+import {
+  genesisUnder,
+  knowledgeOf,
+  pricingOf,
+  studyCommunity,
+} from '../../node/lab/studies/market/community.ts';
+import { runStudy } from '../../node/lab/studies/market/run.ts';
+import { flowOf, runBlocks } from '../../node/lab/studies/market/runner.ts';
+import { collectFrom } from '../../node/outputs/reports/chain/collect.ts';
+import { pricedSteps } from '../../node/outputs/reports/chain/kpis.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
+import { assert } from '../../node/platform/util/errors.ts';
+import { deriveSeed } from '../../node/platform/util/rng.ts';
 import { createTally, sumBy, type Tally } from './savings-tally.ts';
 
 const DAYS = 30;

@@ -4,20 +4,25 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import { readRunningFile, readToken } from '../../node/config/running-file.ts';
-import { genesisRoot } from '../../node/consensus/genesis.ts';
-import { signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { openSteps } from '../../node/market/windows.ts';
-import { createBody, encode } from '../../node/protocol/codec.ts';
-import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
-import { type Genesis, MAX_TRANSACTIONS, PROTOCOL_VERSION, Transaction } from '../../node/protocol/types.ts';
-import type { RpcClient } from '../../node/rpc/client.ts';
-import { clientOf } from '../../node/rpc/client-pool.ts';
-import type { Result } from '../../node/rpc/schema/methods.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
-import { createSimCommunity } from '../../node/simulation/engine/community.ts';
-import { toHex } from '../../node/util/bytes.ts';
+import { genesisRoot } from '../../node/chain/consensus/genesis.ts';
+import { openSteps } from '../../node/chain/market/windows.ts';
+import { createBody, encode } from '../../node/chain/protocol/codec.ts';
+import { type Signer, transactionMessage } from '../../node/chain/protocol/signing.ts';
+import {
+  type Genesis,
+  MAX_TRANSACTIONS,
+  PROTOCOL_VERSION,
+  Transaction,
+} from '../../node/chain/protocol/types.ts';
+import type { RpcClient } from '../../node/daemon/rpc/client.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { createSimCommunity } from '../../node/lab/simulation/engine/community.ts';
+import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
 import { type Benchmark, round } from './interface.ts';
 import { cpuMsOf } from './process.ts';
 

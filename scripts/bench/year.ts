@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadVerifier, signerFromSeed } from '../../node/crypto/ed25519.ts';
+import { loadVerifier, signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { usageOf } from './usage.ts';
 

@@ -1,7 +1,7 @@
 /** Writes out the types of node/library/rpc-types.ts from the RPC schemas, with their descriptions. */
 import * as z from 'zod';
-import { METHODS } from '../../node/rpc/schema/methods.ts';
-import { TOPIC_DATA } from '../../node/rpc/schema/rpc.ts';
+import { METHODS } from '../../node/daemon/rpc/schema/methods.ts';
+import { TOPIC_DATA } from '../../node/daemon/rpc/schema/rpc.ts';
 
 type Schema = z.core.JSONSchema.JSONSchema;
 

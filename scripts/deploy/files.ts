@@ -1,7 +1,7 @@
 /**
  * The Compose files of a testnet: nodes, simulated meters, broker, Prometheus, Grafana and, with steps, the report.
  */
-import { type ManifestNode, processesOf } from '../../node/community/manifest.ts';
+import { type ManifestNode, processesOf } from '../../node/inputs/community/manifest.ts';
 import { dashboardFile } from './dashboard.ts';
 import { type ComposeFolders, type ComposeTestnet, readComposeTestnet } from './testnet.ts';
 import { type Yaml, yamlText } from './yaml.ts';

@@ -3,9 +3,9 @@ import { basename, dirname, relative, resolve, sep } from 'node:path';
 import yargs from 'yargs';
 import { readDescription } from '../../node/cli/commands/testnet/description.ts';
 import { withDescriptionOptions } from '../../node/cli/commands/testnet/description-options.ts';
-import type { Manifest } from '../../node/community/manifest.ts';
-import { shellWord } from '../../node/util/shell-word.ts';
-import { usageError } from '../../node/util/usage-error.ts';
+import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { shellWord } from '../../node/platform/util/shell-word.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
 import { planTestnet } from '../../testnet/setup/description.ts';
 
 export interface ComposeFolders {

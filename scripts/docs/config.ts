@@ -1,6 +1,6 @@
 /** `config.md`: the settings of a node. */
 import * as z from 'zod';
-import { NodeConfig } from '../../node/config/node-config.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { cell, code, page, table } from './markdown.ts';
 import { rangeText, type Schema, typeName } from './schema.ts';
 

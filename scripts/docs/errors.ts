@@ -1,5 +1,5 @@
 /** Generates `errors.md` from the error registry. */
-import { categoryOf, ERRORS } from '../../node/util/error-codes/registry.ts';
+import { categoryOf, ERRORS } from '../../node/platform/util/error-codes/registry.ts';
 import { code, page, table } from './markdown.ts';
 
 export function errorsPage(): string {

@@ -1,6 +1,6 @@
 /** Generates the reference pages in docs/reference from the code. */
-import { communityJsonSchema } from '../../node/community/file/schema.ts';
-import '../../node/util/polyfill.ts';
+import { communityJsonSchema } from '../../node/inputs/community/file/schema.ts';
+import '../../node/platform/util/polyfill.ts';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';

@@ -1,5 +1,5 @@
 /** `metrics.md`: the metrics served at `/metrics`. */
-import { METRICS } from '../../node/metrics/registry.ts';
+import { METRICS } from '../../node/platform/metrics/registry.ts';
 import { cell, code, page, table } from './markdown.ts';
 
 export function metricsPage(): string {

@@ -1,9 +1,9 @@
 /** `rpc.md` and `openrpc.json`: the interface of a running node. */
 
-import { RPC_CODES } from '../../node/rpc/errors.ts';
-import { DEFAULT_LIMITS } from '../../node/rpc/limits.ts';
-import { type OpenRpcMethod, openRpcDocument } from '../../node/rpc/open-rpc.ts';
-import { TOPICS } from '../../node/rpc/schema/rpc.ts';
+import { RPC_CODES } from '../../node/daemon/rpc/errors.ts';
+import { DEFAULT_LIMITS } from '../../node/daemon/rpc/limits.ts';
+import { type OpenRpcMethod, openRpcDocument } from '../../node/daemon/rpc/open-rpc.ts';
+import { TOPICS } from '../../node/daemon/rpc/schema/rpc.ts';
 import { cell, code, fenced, page, table } from './markdown.ts';
 import { rangeText, type Schema, typeName } from './schema.ts';
 

@@ -1,16 +1,16 @@
 /** An in-process node for the RPC handlers: a core on the trunk and an in-memory store. */
 
-import type { NodeAccess } from '../../node/access/node-access.ts';
-import type { CoreEvent } from '../../node/core/events.ts';
-import { createCore } from '../../node/core/node.ts';
-import { accountSigner } from '../../node/market/testing/helpers.ts';
-import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts';
-import { encode } from '../../node/protocol/codec.ts';
-import { createMemoryStore } from '../../node/storage/testing/memory-store.ts';
-import { createChainStore } from '../../node/store/chain/chain-store.ts';
-import { createHistory } from '../../node/store/chain/history.ts';
-import { verifyChain } from '../../node/store/chain/verify-chain.ts';
-import { createRng } from '../../node/util/rng.ts';
+import type { CoreEvent } from '../../node/chain/core/events.ts';
+import { createCore } from '../../node/chain/core/node.ts';
+import { accountSigner } from '../../node/chain/market/testing/helpers.ts';
+import { announce, BlockAnnouncement } from '../../node/chain/protocol/announcement.ts';
+import { encode } from '../../node/chain/protocol/codec.ts';
+import type { NodeAccess } from '../../node/daemon/access/node-access.ts';
+import { createChainStore } from '../../node/daemon/store/chain/chain-store.ts';
+import { createHistory } from '../../node/daemon/store/chain/history.ts';
+import { verifyChain } from '../../node/daemon/store/chain/verify-chain.ts';
+import { createMemoryStore } from '../../node/platform/storage/testing/memory-store.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import type { World } from './world.ts';
 
 const MEMBER = 0;

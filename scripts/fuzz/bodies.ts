@@ -1,16 +1,16 @@
 /** Builds transactions of every kind from fuzz input, near the rules' boundaries, with or without valid signatures. */
 
-import type { ChainRules } from '../../node/consensus/header.ts';
+import type { ChainRules } from '../../node/chain/consensus/header.ts';
 import {
   accountSigner,
   meterSigner,
   oracleSigner,
   regulatorSigner,
   TEST_POLICY,
-} from '../../node/market/testing/helpers.ts';
-import { deliveryStartMs, readingWindow, stepAt } from '../../node/market/windows.ts';
-import { createBody, kindOf } from '../../node/protocol/codec.ts';
-import { type Signer, transactionMessage } from '../../node/protocol/signing.ts';
+} from '../../node/chain/market/testing/helpers.ts';
+import { deliveryStartMs, readingWindow, stepAt } from '../../node/chain/market/windows.ts';
+import { createBody, kindOf } from '../../node/chain/protocol/codec.ts';
+import { type Signer, transactionMessage } from '../../node/chain/protocol/signing.ts';
 import {
   type Payloads,
   SignedHeader,
@@ -18,8 +18,8 @@ import {
   type Transaction,
   type TransactionBody,
   type TransactionKind,
-} from '../../node/protocol/types.ts';
-import { getOrInsert } from '../../node/util/maps.ts';
+} from '../../node/chain/protocol/types.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { membershipPayload } from './membership.ts';
 import type { Reader } from './reader.ts';
 

@@ -1,12 +1,17 @@
 /** A core under test, with its clock and the invariants checked after every event. */
-import type { CoreEvent, Effect } from '../../node/core/events.ts';
-import { type Core, createCore } from '../../node/core/node.ts';
-import { accountSigner } from '../../node/market/testing/helpers.ts';
-import { BlockAnnouncement } from '../../node/protocol/announcement.ts';
-import { decode } from '../../node/protocol/codec.ts';
-import { MAX_ANSWER_BYTES, MAX_HEADERS, PROTOCOLS, TransactionBatch } from '../../node/protocol/wire.ts';
-import { toHex } from '../../node/util/bytes.ts';
-import { createRng } from '../../node/util/rng.ts';
+import type { CoreEvent, Effect } from '../../node/chain/core/events.ts';
+import { type Core, createCore } from '../../node/chain/core/node.ts';
+import { accountSigner } from '../../node/chain/market/testing/helpers.ts';
+import { BlockAnnouncement } from '../../node/chain/protocol/announcement.ts';
+import { decode } from '../../node/chain/protocol/codec.ts';
+import {
+  MAX_ANSWER_BYTES,
+  MAX_HEADERS,
+  PROTOCOLS,
+  TransactionBatch,
+} from '../../node/chain/protocol/wire.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import { invariant } from './interface.ts';
 import type { World } from './world.ts';
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fromHex, toHex } from '../../node/util/bytes.ts';
+import { fromHex, toHex } from '../../node/platform/util/bytes.ts';
 
 export interface StoredInput {
   /** File name without the extension. */

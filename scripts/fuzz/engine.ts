@@ -1,6 +1,6 @@
 /** Fuzzes one target: runs stored inputs, seeds and their mutations, and keeps inputs with new outcomes. */
-import { equalBytes } from '../../node/util/bytes.ts';
-import { createRng, deriveSeed } from '../../node/util/rng.ts';
+import { equalBytes } from '../../node/platform/util/bytes.ts';
+import { createRng, deriveSeed } from '../../node/platform/util/rng.ts';
 import type { StoredInput } from './corpus.ts';
 import { type Finding, type FindingKind, MAX_INPUT_MS, type OpenTarget, type Target } from './interface.ts';
 import { minimise } from './minimise.ts';

@@ -1,5 +1,5 @@
 /** Runs fuzz targets in a supervised thread. Hangs, out-of-memory errors and crashes also count as findings. */
-import '../../node/util/polyfill.ts';
+import '../../node/platform/util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { readCorpus, readInput } from './corpus.ts';

@@ -1,6 +1,6 @@
 /** Payloads of the member life cycle and of postings. */
-import { FUND } from '../../node/protocol/accounts.ts';
-import type { membershipPayloads } from '../../node/protocol/membership.ts';
+import { FUND } from '../../node/chain/protocol/accounts.ts';
+import type { membershipPayloads } from '../../node/chain/protocol/membership.ts';
 import type { Reader } from './reader.ts';
 
 export function membershipPayload(reader: Reader, kind: keyof typeof membershipPayloads) {

@@ -1,5 +1,5 @@
 /** Shrinks and simplifies an input while it still fails in the same way. */
-import { concatBytes } from '../../node/util/bytes.ts';
+import { concatBytes } from '../../node/platform/util/bytes.ts';
 
 const MAX_TRIES = 3000;
 /** Time limit, for inputs that are slow to fail. */

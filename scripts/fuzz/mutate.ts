@@ -1,6 +1,6 @@
 /** Seeded input mutations: the same seed gives the same bytes. */
-import { concatBytes } from '../../node/util/bytes.ts';
-import type { Rng } from '../../node/util/rng.ts';
+import { concatBytes } from '../../node/platform/util/bytes.ts';
+import type { Rng } from '../../node/platform/util/rng.ts';
 
 /** Boundary values for lengths, counts and times. */
 const EDGES = [

@@ -1,4 +1,4 @@
-import { createRng } from '../../node/util/rng.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 
 /** Reads choices from the bytes of an input, for targets that build structured values. */
 export interface Reader {

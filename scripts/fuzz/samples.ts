@@ -1,11 +1,11 @@
 /** Encodings of valid values, used as seeds for the SSZ targets. */
 import { ByteListType, ContainerType } from '@chainsafe/ssz';
-import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts';
-import { encode } from '../../node/protocol/codec.ts';
-import { DEFAULT_SHARING } from '../../node/protocol/presets/seed-policy.ts';
-import { Receipts, SettlementLine } from '../../node/protocol/receipts.ts';
-import { State } from '../../node/protocol/state.ts';
-import { Block, Genesis, SignedHeader, Transaction } from '../../node/protocol/types.ts';
+import { announce, BlockAnnouncement } from '../../node/chain/protocol/announcement.ts';
+import { encode } from '../../node/chain/protocol/codec.ts';
+import { DEFAULT_SHARING } from '../../node/chain/protocol/presets/seed-policy.ts';
+import { Receipts, SettlementLine } from '../../node/chain/protocol/receipts.ts';
+import { State } from '../../node/chain/protocol/state.ts';
+import { Block, Genesis, SignedHeader, Transaction } from '../../node/chain/protocol/types.ts';
 import {
   BlocksAnswer,
   BlocksRequest,
@@ -15,8 +15,8 @@ import {
   SnapshotRequest,
   Status,
   TransactionBatch,
-} from '../../node/protocol/wire.ts';
-import { concatBytes } from '../../node/util/bytes.ts';
+} from '../../node/chain/protocol/wire.ts';
+import { concatBytes } from '../../node/platform/util/bytes.ts';
 import type { World } from './world.ts';
 
 /** A transaction of each kind that is on the trunk. */

@@ -1,22 +1,27 @@
 /** The targets' deterministic fixture: a small community and a chain with trades. */
 
-import { createGenesisBlock } from '../../node/consensus/genesis.ts';
-import { type ChainRules, earliestTimestampMs } from '../../node/consensus/header.ts';
-import { type HeaderNode, marketClockMs } from '../../node/consensus/header-chain.ts';
-import { createTestChain, mineBlock, signTransaction } from '../../node/consensus/testing/helpers.ts';
-import type { ChainStart } from '../../node/core/block-tree.ts';
-import { loadVerifier } from '../../node/crypto/ed25519.ts';
-import { installHasher } from '../../node/crypto/hasher.ts';
-import { emptyReceipts } from '../../node/market/context.ts';
-import { ask, bid, observation, reading } from '../../node/market/testing/helpers.ts';
-import { upgradeFileBody } from '../../node/market/upgrade.ts';
-import { openSteps } from '../../node/market/windows.ts';
-import { loadBatchHasher } from '../../node/miner/native-hash.ts';
-import { createSearcher } from '../../node/miner/search.ts';
-import { slotKey } from '../../node/protocol/codec.ts';
-import { type Block, HeaderBody, type Transaction, type TransactionBody } from '../../node/protocol/types.ts';
-import { bytesFromBigint } from '../../node/util/bytes.ts';
-import { getOrInsert } from '../../node/util/maps.ts';
+import { createGenesisBlock } from '../../node/chain/consensus/genesis.ts';
+import { type ChainRules, earliestTimestampMs } from '../../node/chain/consensus/header.ts';
+import { type HeaderNode, marketClockMs } from '../../node/chain/consensus/header-chain.ts';
+import { createTestChain, mineBlock, signTransaction } from '../../node/chain/consensus/testing/helpers.ts';
+import type { ChainStart } from '../../node/chain/core/block-tree.ts';
+import { emptyReceipts } from '../../node/chain/market/context.ts';
+import { ask, bid, observation, reading } from '../../node/chain/market/testing/helpers.ts';
+import { upgradeFileBody } from '../../node/chain/market/upgrade.ts';
+import { openSteps } from '../../node/chain/market/windows.ts';
+import { slotKey } from '../../node/chain/protocol/codec.ts';
+import {
+  type Block,
+  HeaderBody,
+  type Transaction,
+  type TransactionBody,
+} from '../../node/chain/protocol/types.ts';
+import { loadVerifier } from '../../node/platform/crypto/ed25519.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
+import { loadBatchHasher } from '../../node/platform/miner/native-hash.ts';
+import { createSearcher } from '../../node/platform/miner/search.ts';
+import { bytesFromBigint } from '../../node/platform/util/bytes.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import type { OpenTarget } from './interface.ts';
 
 export type Mined = ReturnType<typeof mineBlock>;

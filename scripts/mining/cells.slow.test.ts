@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { latestTimestampMs } from '../../node/consensus/header.ts';
-import { FLOOR_TARGET } from '../../node/consensus/target.ts';
+import { latestTimestampMs } from '../../node/chain/consensus/header.ts';
+import { FLOOR_TARGET } from '../../node/chain/consensus/target.ts';
 import { blocksAfterSleep, equilibriumTarget, meanSpacing, spacingUnderLies } from './difficulty-cells.ts';
 import { searchConflicts } from './finality-cells.ts';
 import { oneQuorum, twoQuorums } from './finality-rules.ts';

@@ -1,8 +1,8 @@
 /** Measures the retarget under hash rate shocks, pauses, false timestamps and on-off mining. */
-import type { HeaderNode } from '../../node/consensus/header-chain.ts';
-import { FLOOR_TARGET, workOf } from '../../node/consensus/target.ts';
-import { upperRankQuantile } from '../../node/util/statistics.ts';
-import { HOUR_MS } from '../../node/util/time.ts';
+import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
+import { FLOOR_TARGET, workOf } from '../../node/chain/consensus/target.ts';
+import { upperRankQuantile } from '../../node/platform/util/statistics.ts';
+import { HOUR_MS } from '../../node/platform/util/time.ts';
 import { type Retarget, WTEMA } from './retargets.ts';
 import { overSeeds, type Summary, summarise } from './statistics.ts';
 import { createWorld, type MinerOptions, type MiningWorld, type Stamp } from './world.ts';

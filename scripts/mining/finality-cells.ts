@@ -1,6 +1,6 @@
 /** Attacks on finality: shifting partitions, miners that go offline and return, and equivocating miners. */
-import { ancestorAt, type HeaderNode } from '../../node/consensus/header-chain.ts';
-import { mean } from '../../node/util/statistics.ts';
+import { ancestorAt, type HeaderNode } from '../../node/chain/consensus/header-chain.ts';
+import { mean } from '../../node/platform/util/statistics.ts';
 import { communityRate, equilibriumTarget } from './difficulty-cells.ts';
 import type { FinalityGiven, FinalityRule } from './finality-rules.ts';
 import { overSeeds, rngOf, type Summary, summarise } from './statistics.ts';

@@ -1,7 +1,7 @@
 /** The finality rule in use, and simpler ones that it is measured against. */
-import { votesFor } from '../../node/consensus/conflicts.ts';
-import { fixedFinality, newestByAuthor, quorumOf } from '../../node/consensus/finality.ts';
-import type { HeaderNode } from '../../node/consensus/header-chain.ts';
+import { votesFor } from '../../node/chain/consensus/conflicts.ts';
+import { fixedFinality, newestByAuthor, quorumOf } from '../../node/chain/consensus/finality.ts';
+import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 
 export interface FinalityRule {
   readonly name: string;

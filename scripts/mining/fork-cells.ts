@@ -1,7 +1,7 @@
 /** Stale blocks, selfish mining and catch-up attacks, each compared with its closed form. */
-import { earliestTimestampMs, targetAfter } from '../../node/consensus/header.ts';
-import type { HeaderNode } from '../../node/consensus/header-chain.ts';
-import { workOf } from '../../node/consensus/target.ts';
+import { earliestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
+import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
+import { workOf } from '../../node/chain/consensus/target.ts';
 import { communityRate, equilibriumTarget, IN_USE } from './difficulty-cells.ts';
 import { overSeeds, rngOf, type Summary, summarise } from './statistics.ts';
 import { type AuthorRule, createWorld, linkSerial, type SimMiner } from './world.ts';

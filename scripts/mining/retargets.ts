@@ -1,7 +1,7 @@
 /** The retarget in use and the published ones it is compared with, on the same block tree and under the same floor. */
-import { targetAfter } from '../../node/consensus/header.ts';
-import type { HeaderNode } from '../../node/consensus/header-chain.ts';
-import { FLOOR_TARGET, minSpacingMs } from '../../node/consensus/target.ts';
+import { targetAfter } from '../../node/chain/consensus/header.ts';
+import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
+import { FLOOR_TARGET, minSpacingMs } from '../../node/chain/consensus/target.ts';
 
 export interface Retarget {
   readonly name: string;

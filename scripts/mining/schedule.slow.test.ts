@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ancestorAt } from '../../node/consensus/header-chain.ts';
+import { ancestorAt } from '../../node/chain/consensus/header-chain.ts';
 import { equilibriumTarget } from './difficulty-cells.ts';
 import { type FinalityRule, oneQuorum, oneQuorumWithConflicts, twoQuorums } from './finality-rules.ts';
 import { createWorld } from './world.ts';

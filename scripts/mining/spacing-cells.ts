@@ -1,9 +1,9 @@
 /** Measures author spacing against an insider with nearly all hash power, failed miners, and forged waivers. */
-import { admittedSpacing, mayAuthor } from '../../node/consensus/author-spacing.ts';
-import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/consensus/header.ts';
-import type { HeaderNode } from '../../node/consensus/header-chain.ts';
-import { workOf } from '../../node/consensus/target.ts';
-import { meanBy } from '../../node/util/statistics.ts';
+import { admittedSpacing, mayAuthor } from '../../node/chain/consensus/author-spacing.ts';
+import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
+import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
+import { workOf } from '../../node/chain/consensus/target.ts';
+import { meanBy } from '../../node/platform/util/statistics.ts';
 import { communityRate, equilibriumTarget } from './difficulty-cells.ts';
 import { twoQuorums } from './finality-rules.ts';
 import { overSeeds, type Summary, summarise } from './statistics.ts';

@@ -1,6 +1,6 @@
 /** Statistics over many seeds. */
-import { createRng, deriveSeed } from '../../node/util/rng.ts';
-import { mean, upperRankQuantile } from '../../node/util/statistics.ts';
+import { createRng, deriveSeed } from '../../node/platform/util/rng.ts';
+import { mean, upperRankQuantile } from '../../node/platform/util/statistics.ts';
 
 export interface Summary {
   mean: number;

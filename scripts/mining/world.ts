@@ -7,19 +7,19 @@ import {
   NO_CONFLICTS,
   type SignedAgainst,
   VOTE_WINDOW,
-} from '../../node/consensus/conflicts.ts';
-import { earliestTimestampMs, latestTimestampMs } from '../../node/consensus/header.ts';
+} from '../../node/chain/consensus/conflicts.ts';
+import { earliestTimestampMs, latestTimestampMs } from '../../node/chain/consensus/header.ts';
 import {
   ancestorAt,
   commonAncestor,
   type HeaderNode,
   linkHeader,
-} from '../../node/consensus/header-chain.ts';
-import { workOf } from '../../node/consensus/target.ts';
-import type { SignedHeader } from '../../node/protocol/types.ts';
-import { BASE_VERSION } from '../../node/protocol/versions.ts';
-import { createRng, type Rng } from '../../node/util/rng.ts';
-import { createScheduler, type Scheduler } from '../../node/util/scheduler.ts';
+} from '../../node/chain/consensus/header-chain.ts';
+import { workOf } from '../../node/chain/consensus/target.ts';
+import type { SignedHeader } from '../../node/chain/protocol/types.ts';
+import { BASE_VERSION } from '../../node/chain/protocol/versions.ts';
+import { createRng, type Rng } from '../../node/platform/util/rng.ts';
+import { createScheduler, type Scheduler } from '../../node/platform/util/scheduler.ts';
 import type { FinalityRule } from './finality-rules.ts';
 import { type Retarget, WTEMA } from './retargets.ts';
 

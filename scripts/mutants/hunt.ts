@@ -1,7 +1,7 @@
 /** Runs one bundle over a range of seeds in a child process, until it finds a violation. */
 
 import { spawn } from 'node:child_process';
-import type { Protocol } from '../../node/simulation/swarm/draw-plan.ts';
+import type { Protocol } from '../../node/lab/simulation/swarm/draw-plan.ts';
 import type { SeedResult } from './interface.ts';
 
 export interface HuntOptions {

@@ -1,5 +1,5 @@
 /** Shared types for mutation testing. */
-import type { Protocol } from '../../node/simulation/swarm/draw-plan.ts';
+import type { Protocol } from '../../node/lab/simulation/swarm/draw-plan.ts';
 
 export type MutantClass = 'consensus' | 'market' | 'storage' | 'sync';
 

@@ -4,7 +4,7 @@ import type { Mutant } from './interface.ts';
 export const LEAK: Mutant = {
   name: 'string-retained-per-block',
   class: 'storage',
-  file: 'node/core/machine.ts',
+  file: 'node/chain/core/machine.ts',
   find: '  updatePool(machine, connected, disconnected);\n',
   replace: `  updatePool(machine, connected, disconnected);
   for (const { idHex } of connected) (globalThis.leaked ??= []).push(Buffer.alloc(10_000, idHex).toString());

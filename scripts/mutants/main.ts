@@ -3,7 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuildOptions } from 'esbuild';
-import type { Protocol } from '../../node/simulation/swarm/draw-plan.ts';
+import type { Protocol } from '../../node/lab/simulation/swarm/draw-plan.ts';
 import { hunt } from './hunt.ts';
 import type { Mutant, MutantResult, SeedResult } from './interface.ts';
 import { MUTANTS } from './mutants.ts';

@@ -21,7 +21,7 @@ const vitest = await startVitest(
     root,
     config: false,
     watch: false,
-    include: ['node/store/chain/archive/retention.isolated.slow.test.ts'],
+    include: ['node/daemon/store/chain/archive/retention.isolated.slow.test.ts'],
     testNamePattern: 'advances',
     setupFiles: ['scripts/testing/setup.ts'],
     testTimeout: 600_000,

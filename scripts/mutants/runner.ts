@@ -1,7 +1,8 @@
 /** The program that a mutant is bundled into. Runs seeds in order and prints one JSON line for each. */
-import { installHasher } from '../../node/crypto/hasher.ts';
-import { drawPlan, type Protocol } from '../../node/simulation/swarm/draw-plan.ts';
-import { runPlan } from '../../node/simulation/swarm/run-plan.ts';
+
+import { drawPlan, type Protocol } from '../../node/lab/simulation/swarm/draw-plan.ts';
+import { runPlan } from '../../node/lab/simulation/swarm/run-plan.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
 import type { SeedResult } from './interface.ts';
 
 /** Arguments: first seed, last seed, nodes (0: random), 'all' to continue after a violation, and the protocol. */

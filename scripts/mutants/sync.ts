@@ -6,42 +6,42 @@ type Entry = Omit<Mutant, 'class'>;
 const ASKING: readonly Entry[] = [
   {
     name: 'requests-kept',
-    file: 'node/core/sync.ts',
+    file: 'node/chain/core/sync.ts',
     find: '  sync.pending.delete(requestId);\n  const peer',
     replace: '  const peer',
     why: 'answered requests are remembered for ever',
   },
   {
     name: 'status-asked-once',
-    file: 'node/core/sync-requests.ts',
+    file: 'node/chain/core/sync-requests.ts',
     find: 'peer.statusAskedMs = monoMs;',
     replace: 'peer.statusAskedMs = Number.POSITIVE_INFINITY;',
     why: 'a peer is asked for its status once only',
   },
   {
     name: 'wrong-bodies-asked',
-    file: 'node/core/sync-requests.ts',
+    file: 'node/chain/core/sync-requests.ts',
     find: 'const ids = batch.map((node) => node.id);',
     replace: 'const ids = batch.map((node) => node.parent!.id);',
     why: 'the bodies that come are not those that are expected',
   },
   {
     name: 'body-not-noticed',
-    file: 'node/core/block-tree.ts',
+    file: 'node/chain/core/block-tree.ts',
     find: 'tree.bodilessHeight = -1;\n  tree.version++;',
     replace: 'tree.bodilessHeight = -1;',
     why: 'a branch is not weighed again when its last body comes',
   },
   {
     name: 'foreign-signature-kept',
-    file: 'node/core/block-tree.ts',
+    file: 'node/chain/core/block-tree.ts',
     find: 'return isSame ? block :',
     replace: 'return isSame || !isSame ? block :',
     why: 'the signature that comes with a body is kept without a check, and the next start refuses it',
   },
   {
     name: 'one-missing-body-left',
-    file: 'node/core/fork-choice.ts',
+    file: 'node/chain/core/fork-choice.ts',
     find: 'missing.reverse().slice(0, limit);',
     replace: 'missing.reverse().slice(0, Math.min(limit, missing.length - 1));',
     why: 'the uppermost body is never asked for',
@@ -51,21 +51,21 @@ const ASKING: readonly Entry[] = [
 const SERVING: readonly Entry[] = [
   {
     name: 'headers-from-side-branch',
-    file: 'node/core/server.ts',
+    file: 'node/chain/core/server.ts',
     find: 'if (node !== undefined && ancestorAt(top, node.height) === node) return',
     replace: 'if (node !== undefined && top) return',
     why: 'the headers that are sent do not follow what the locator names',
   },
   {
     name: 'headers-one-too-high',
-    file: 'node/core/server.ts',
+    file: 'node/chain/core/server.ts',
     find: 'for (let height = from + 1; headers.length',
     replace: 'for (let height = from + 2; headers.length',
     why: 'the header after the common one is left out',
   },
   {
     name: 'orphans-punished',
-    file: 'node/core/blocks.ts',
+    file: 'node/chain/core/blocks.ts',
     find: '      sync.askHeaders(from);\n',
     replace:
       "      sync.askHeaders(from);\n      penalise(machine, from, 20, violation('BLOCK_ORPHAN', 'its parent is unknown'));\n",
@@ -73,7 +73,7 @@ const SERVING: readonly Entry[] = [
   },
   {
     name: 'orphan-headers-punished',
-    file: 'node/core/blocks.ts',
+    file: 'node/chain/core/blocks.ts',
     find: "if (result.outcome === 'orphan' && !asked.includes(toHex(signed.header.body.parent))) {",
     replace: "if (result.outcome === 'orphan' || result.outcome === 'known') {",
     why: 'an honest peer is punished for headers that are known already',
@@ -83,14 +83,14 @@ const SERVING: readonly Entry[] = [
 const BOUNDS: readonly Entry[] = [
   {
     name: 'mempool-unbounded',
-    file: 'node/core/mempool.ts',
+    file: 'node/chain/core/mempool.ts',
     find: 'const isFull = entries.size >= limits.mempoolCount || bytes + size > limits.mempoolBytes;',
     replace: 'const isFull = bytes + size > 1024 * limits.mempoolBytes;',
     why: 'the mempool grows without bound',
   },
   {
     name: 'unpublished-kept',
-    file: 'node/core/mining.ts',
+    file: 'node/chain/core/mining.ts',
     find: 'machine.unpublished.delete(batch);',
     replace: '',
     why: 'every own block is remembered for ever',

@@ -1,7 +1,7 @@
 /** Bugs in local calendars and indexed tariffs. */
 import type { Mutant } from './interface.ts';
 
-const file = 'node/market/tariff.ts';
+const file = 'node/chain/market/tariff.ts';
 
 const ENTRIES: readonly Omit<Mutant, 'class' | 'protocol'>[] = [
   {
@@ -13,7 +13,7 @@ const ENTRIES: readonly Omit<Mutant, 'class' | 'protocol'>[] = [
   },
   {
     name: 'clock-change-late',
-    file: 'node/protocol/locale.ts',
+    file: 'node/chain/protocol/locale.ts',
     find: '.fromMs <= utcMs',
     replace: '.fromMs < utcMs',
     why: 'the step that starts at a clock change keeps the old offset',

@@ -1,8 +1,8 @@
 /** Setup that runs before every test file. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import '../../node/util/polyfill.ts';
-import { installHasher } from '../../node/crypto/hasher.ts';
+import '../../node/platform/util/polyfill.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
 
 /**
  * Property tests use a fixed seed, so results are the same everywhere. Set `WATTMESH_TEST_SEED` (an integer) for other

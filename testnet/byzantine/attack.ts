@@ -1,6 +1,6 @@
 /** Types of an attack, its environment and its report. */
-import type { Names } from '../../node/p2p/names.ts';
-import type { Rng } from '../../node/util/rng.ts';
+import type { Names } from '../../node/platform/p2p/names.ts';
+import type { Rng } from '../../node/platform/util/rng.ts';
 import type { Forge } from './forge.ts';
 import type { HostilePeer, PeerOptions } from './peer.ts';
 import type { TargetView } from './view.ts';

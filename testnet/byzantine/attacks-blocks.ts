@@ -1,9 +1,9 @@
 /** Block attacks: each breaks one header or body rule. */
 
-import { signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { blockId, transactionsRoot } from '../../node/protocol/codec.ts';
-import type { HeaderBody, SignedHeader, Transaction } from '../../node/protocol/types.ts';
-import { toHex } from '../../node/util/bytes.ts';
+import { blockId, transactionsRoot } from '../../node/chain/protocol/codec.ts';
+import type { HeaderBody, SignedHeader, Transaction } from '../../node/chain/protocol/types.ts';
+import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { encodeBlock, gossipUntilOut, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';

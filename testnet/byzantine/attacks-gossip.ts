@@ -1,10 +1,10 @@
 /** Gossip attacks: control messages, size and rate limits, and invalid transactions. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { encode, transactionId } from '../../node/protocol/codec.ts';
-import type { Transaction } from '../../node/protocol/types.ts';
-import { TransactionBatch } from '../../node/protocol/wire.ts';
-import { toHex } from '../../node/util/bytes.ts';
+import { encode, transactionId } from '../../node/chain/protocol/codec.ts';
+import type { Transaction } from '../../node/chain/protocol/types.ts';
+import { TransactionBatch } from '../../node/chain/protocol/wire.ts';
+import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';
 import { gossipUntilOut, randomBytes, sendUntilOut } from './tools.ts';

@@ -1,8 +1,8 @@
 /** Identity attacks: Sybils, peers of another chain and forged addresses. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from '../../node/p2p/address-frame.ts';
-import { identityFromSeed } from '../../node/p2p/identity.ts';
-import { createNames } from '../../node/p2p/names.ts';
+import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from '../../node/platform/p2p/address-frame.ts';
+import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
+import { createNames } from '../../node/platform/p2p/names.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { NOTHING, statusBytes } from './attacks-sync.ts';
 import type { Answer, HostilePeer } from './peer.ts';

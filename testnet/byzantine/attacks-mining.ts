@@ -1,7 +1,7 @@
 /** Attacks that withhold valid blocks, to waste other miners' work or revert final blocks. */
-import { decode, encode } from '../../node/protocol/codec.ts';
-import { BlocksAnswer, BlocksRequest, HeadersAnswer } from '../../node/protocol/wire.ts';
-import { toHex } from '../../node/util/bytes.ts';
+import { decode, encode } from '../../node/chain/protocol/codec.ts';
+import { BlocksAnswer, BlocksRequest, HeadersAnswer } from '../../node/chain/protocol/wire.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { NOTHING, play, statusBytes } from './attacks-sync.ts';
 import type { Tip } from './forge.ts';

@@ -1,9 +1,9 @@
 /** Sync attacks: a peer claims a better chain, then sends no response or a wrong one. */
 
-import { type HeaderNode, linkHeader } from '../../node/consensus/header-chain.ts';
-import { encode } from '../../node/protocol/codec.ts';
-import type { SignedHeader } from '../../node/protocol/types.ts';
-import { BlocksAnswer, HeadersAnswer, Status } from '../../node/protocol/wire.ts';
+import { type HeaderNode, linkHeader } from '../../node/chain/consensus/header-chain.ts';
+import { encode } from '../../node/chain/protocol/codec.ts';
+import type { SignedHeader } from '../../node/chain/protocol/types.ts';
+import { BlocksAnswer, HeadersAnswer, Status } from '../../node/chain/protocol/wire.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { requestFrame } from './frames.ts';
 import type { Answer } from './peer.ts';

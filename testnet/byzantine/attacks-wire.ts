@@ -1,9 +1,9 @@
 /** Transport attacks: unframed bytes, frames with false lengths and streams that never end. */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { encode } from '../../node/protocol/codec.ts';
-import { BlocksRequest } from '../../node/protocol/wire.ts';
-import { concatBytes } from '../../node/util/bytes.ts';
+import { encode } from '../../node/chain/protocol/codec.ts';
+import { BlocksRequest } from '../../node/chain/protocol/wire.ts';
+import { concatBytes } from '../../node/platform/util/bytes.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { multistreamLine, prefixed, requestFrame, rpcBytes, varint } from './frames.ts';
 import { randomBytes, sendUntilOut, writeStream } from './tools.ts';

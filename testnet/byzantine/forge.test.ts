@@ -1,13 +1,13 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { deriveKeySeed, publicKeyOf } from '../../node/community/keys.ts';
-import { checkExecution, executeBody, isViolation } from '../../node/consensus/apply-block.ts';
-import { createGenesisBlock, createGenesisState } from '../../node/consensus/genesis.ts';
-import { checkHeader } from '../../node/consensus/header.ts';
-import { linkHeader, marketClockMs } from '../../node/consensus/header-chain.ts';
-import { signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { createTestGenesis, testVerifier } from '../../node/market/testing/helpers.ts';
-import { toHex } from '../../node/util/bytes.ts';
-import { createRng } from '../../node/util/rng.ts';
+import { checkExecution, executeBody, isViolation } from '../../node/chain/consensus/apply-block.ts';
+import { createGenesisBlock, createGenesisState } from '../../node/chain/consensus/genesis.ts';
+import { checkHeader } from '../../node/chain/consensus/header.ts';
+import { linkHeader, marketClockMs } from '../../node/chain/consensus/header-chain.ts';
+import { createTestGenesis, testVerifier } from '../../node/chain/market/testing/helpers.ts';
+import { deriveKeySeed, publicKeyOf } from '../../node/inputs/community/keys.ts';
+import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import { createForge, type Forge } from './forge.ts';
 
 const MINER = 3;

@@ -1,23 +1,27 @@
 /** The attacker's copy of the chain, and builders of blocks and transactions with a single defect. */
 import { setImmediate } from 'node:timers/promises';
 import { digest64 } from '@chainsafe/as-sha256';
-import { buildBody, type Execution, executeBody, isViolation } from '../../node/consensus/apply-block.ts';
-import { createGenesisBlock, createGenesisState, genesisRoot } from '../../node/consensus/genesis.ts';
-import { type ChainRules, earliestTimestampMs, targetAfter } from '../../node/consensus/header.ts';
-import { type HeaderNode, linkHeader, marketClockMs } from '../../node/consensus/header-chain.ts';
-import { signerFromSeed } from '../../node/crypto/ed25519.ts';
-import { openSteps } from '../../node/market/windows.ts';
-import { createBody, decode, encode } from '../../node/protocol/codec.ts';
-import type { GenesisDocument } from '../../node/protocol/genesis-file.ts';
-import { headerMessage, type Signer, transactionMessage } from '../../node/protocol/signing.ts';
-import type { StateStore } from '../../node/protocol/state-store.ts';
+import {
+  buildBody,
+  type Execution,
+  executeBody,
+  isViolation,
+} from '../../node/chain/consensus/apply-block.ts';
+import { createGenesisBlock, createGenesisState, genesisRoot } from '../../node/chain/consensus/genesis.ts';
+import { type ChainRules, earliestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
+import { type HeaderNode, linkHeader, marketClockMs } from '../../node/chain/consensus/header-chain.ts';
+import { openSteps } from '../../node/chain/market/windows.ts';
+import { createBody, decode, encode } from '../../node/chain/protocol/codec.ts';
+import type { GenesisDocument } from '../../node/chain/protocol/genesis-file.ts';
+import { headerMessage, type Signer, transactionMessage } from '../../node/chain/protocol/signing.ts';
+import type { StateStore } from '../../node/chain/protocol/state-store.ts';
 import {
   type Block,
   HeaderBody,
   type SignedHeader,
   type Transaction,
   type TransactionBody,
-} from '../../node/protocol/types.ts';
+} from '../../node/chain/protocol/types.ts';
 import {
   BlocksAnswer,
   BlocksRequest,
@@ -26,10 +30,11 @@ import {
   MAX_BLOCKS,
   MAX_HEADERS,
   MAX_LOCATOR,
-} from '../../node/protocol/wire.ts';
-import { bytesFromBigint, compareBytes, concatBytes, equalBytes } from '../../node/util/bytes.ts';
-import { assert } from '../../node/util/errors.ts';
-import type { Rng } from '../../node/util/rng.ts';
+} from '../../node/chain/protocol/wire.ts';
+import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { bytesFromBigint, compareBytes, concatBytes, equalBytes } from '../../node/platform/util/bytes.ts';
+import { assert } from '../../node/platform/util/errors.ts';
+import type { Rng } from '../../node/platform/util/rng.ts';
 
 /** A few milliseconds of work. */
 const HASHES_AT_ONCE = 4096;

@@ -1,5 +1,5 @@
 /** Encoders for the underlying protocols, needed because the libraries cannot produce invalid bytes. */
-import { concatBytes } from '../../node/util/bytes.ts';
+import { concatBytes } from '../../node/platform/util/bytes.ts';
 
 const utf8 = new TextEncoder();
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createTestGenesis } from '../../node/market/testing/helpers.ts';
+import { createTestGenesis } from '../../node/chain/market/testing/helpers.ts';
 import { ATTACKS, runByzantinePeer } from './index.ts';
 
 const options = {

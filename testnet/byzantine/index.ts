@@ -1,15 +1,15 @@
 /** A hostile peer that runs attacks in sequence and evaluates each over RPC. */
-import '../../node/util/polyfill.ts';
+import '../../node/platform/util/polyfill.ts';
 import { isIPv4 } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { setHasher } from '@chainsafe/persistent-merkle-tree';
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
-import { createNames } from '../../node/p2p/names.ts';
-import { blockId } from '../../node/protocol/codec.ts';
-import type { GenesisDocument } from '../../node/protocol/genesis-file.ts';
-import { toHex } from '../../node/util/bytes.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
-import { createRng, deriveSeed } from '../../node/util/rng.ts';
+import { blockId } from '../../node/chain/protocol/codec.ts';
+import type { GenesisDocument } from '../../node/chain/protocol/genesis-file.ts';
+import { createNames } from '../../node/platform/p2p/names.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { createRng, deriveSeed } from '../../node/platform/util/rng.ts';
 import type { Arena, Attack, AttackReport, AttackResult } from './attack.ts';
 import { BLOCK_ATTACKS } from './attacks-blocks.ts';
 import { GOSSIP_ATTACKS } from './attacks-gossip.ts';

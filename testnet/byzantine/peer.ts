@@ -1,5 +1,5 @@
 /** A scripted libp2p peer that bypasses the library's gossip implementation. */
-import '../../node/util/polyfill.ts';
+import '../../node/platform/util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import { identify } from '@libp2p/identify';
 import type { Connection, Libp2p, Stream } from '@libp2p/interface';
@@ -7,11 +7,11 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { asError, frameStream } from '../../node/p2p/frames.ts';
-import { decodePrivateKey, identityFromSeed } from '../../node/p2p/identity.ts';
-import type { Names } from '../../node/p2p/names.ts';
-import { sendRequest } from '../../node/p2p/streams.ts';
-import { PROTOCOLS } from '../../node/protocol/wire.ts';
+import { PROTOCOLS } from '../../node/chain/protocol/wire.ts';
+import { asError, frameStream } from '../../node/platform/p2p/frames.ts';
+import { decodePrivateKey, identityFromSeed } from '../../node/platform/p2p/identity.ts';
+import type { Names } from '../../node/platform/p2p/names.ts';
+import { sendRequest } from '../../node/platform/p2p/streams.ts';
 
 const GOSSIP_PROTOCOLS = ['/meshsub/1.2.0', '/meshsub/1.1.0'];
 const MAX_REQUEST_BYTES = 65_536;

@@ -1,10 +1,10 @@
 /** Helpers shared by the attacks. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts';
-import { encode } from '../../node/protocol/codec.ts';
-import type { SignedHeader, Transaction } from '../../node/protocol/types.ts';
-import type { Topic } from '../../node/protocol/wire.ts';
-import type { Rng } from '../../node/util/rng.ts';
+import { announce, BlockAnnouncement } from '../../node/chain/protocol/announcement.ts';
+import { encode } from '../../node/chain/protocol/codec.ts';
+import type { SignedHeader, Transaction } from '../../node/chain/protocol/types.ts';
+import type { Topic } from '../../node/chain/protocol/wire.ts';
+import type { Rng } from '../../node/platform/util/rng.ts';
 import type { Arena, AttackResult } from './attack.ts';
 import { gossipFrame } from './frames.ts';
 import type { HostilePeer } from './peer.ts';

@@ -1,7 +1,7 @@
 /** RPC view of the target and the honest nodes: the only evidence for the verdict. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
-import type { Result } from '../../node/rpc/schema/methods.ts';
+import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 
 const ANSWER_LIMIT_MS = 15_000;
 /** Several keep-alive connections in a row may be stale; only repeated failure means that a node is down. */

@@ -1,7 +1,7 @@
 /** Applies scenario faults to real processes and counts them. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { readFaults } from '../../node/testnet-support/faults-file.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { adminCall, killNode, startDownNode } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';

@@ -3,7 +3,7 @@ import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { nearestRankQuantile } from '../../node/util/statistics.ts';
+import { nearestRankQuantile } from '../../node/platform/util/statistics.ts';
 
 export interface Calibration {
   /** Measured over 50 synced 4 KiB writes in the testnet's folder. */

@@ -1,10 +1,10 @@
 /** Corrupts the database of a stopped node. */
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
-import { createRng } from '../../node/util/rng.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import type { Testnet } from '../launcher/state.ts';
 
 export interface Flip {

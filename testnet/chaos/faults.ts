@@ -1,14 +1,14 @@
 /** Fault injection for a running testnet. Active faults are stored in `faults.json` to survive a restart. */
 import { rmSync } from 'node:fs';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { keySeedsOf } from '../../node/community/genesis.ts';
-import type { Manifest } from '../../node/community/manifest.ts';
-import { readRunningFile } from '../../node/config/running-file.ts';
-import { writeFileAtomic } from '../../node/files/atomic-write.ts';
-import { identityFromSeed } from '../../node/p2p/identity.ts';
-import type { LinkRule } from '../../node/p2p/link-rules.ts';
-import { type Faults, faultsPath, readFaults } from '../../node/testnet-support/faults-file.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { type Faults, faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { keySeedsOf } from '../../node/inputs/community/genesis.ts';
+import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
+import type { LinkRule } from '../../node/platform/p2p/link-rules.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { adminCall, notRunning, sharersOf } from '../launcher/control.ts';
 import { requireNode } from '../launcher/locate.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';

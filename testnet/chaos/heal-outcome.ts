@@ -1,6 +1,6 @@
 /** The outcome of healing a split, as data and as text. */
-import type { LabBranch, LabNetwork } from '../../node/rpc/schema/lab.ts';
-import { listNames } from '../../node/util/list-names.ts';
+import type { LabBranch, LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
 
 /** Blocks keep coming, so a node this far below the tip has caught up. */
 const MAX_LAG = 2;

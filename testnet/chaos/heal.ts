@@ -1,9 +1,9 @@
 /** Heals a testnet, waits for one chain, and finds out what became of the losing sides' blocks and transactions. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { callOf } from '../../node/rpc/client-pool.ts';
-import type { LabNetwork } from '../../node/rpc/schema/lab.ts';
-import { createSurvey } from '../../node/testnet-support/survey.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
+import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { healLinks } from './faults.ts';
 import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } from './heal-outcome.ts';

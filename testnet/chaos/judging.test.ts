@@ -1,7 +1,7 @@
 /** The pure parts of the verdict: tips, transaction accounting, targets, quantiles and owners. */
 import { describe, expect, it } from 'vitest';
-import { createManifest } from '../../node/community/manifest.ts';
-import { createRng } from '../../node/util/rng.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import { quantile } from './calibrate.ts';
 import type { Accounts } from './ledger.ts';
 import { ownerOf } from './outcomes.ts';

@@ -1,5 +1,5 @@
 /** Records the nodes' reports and detects invariant violations. Pure: the observer supplies all input. */
-import { getOrInsert } from '../../node/util/maps.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 
 export interface BlockRef {
   height: number;

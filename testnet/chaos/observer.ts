@@ -1,7 +1,7 @@
 /** Polls every node over RPC and updates the ledger; skips nodes while they do not respond. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
+import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { BlockRef, Ledger } from './ledger.ts';
 
 const PERIOD_MS = 600;

@@ -1,9 +1,9 @@
 /** Queries the status of transactions that are not in the chain. */
 
-import type { ManifestNode } from '../../node/community/manifest.ts';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { SeenTransaction } from './ledger.ts';
 
 /** `expired`: dropped, with a reason from the node; `silent`: unknown to every queried node. */

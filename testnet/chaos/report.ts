@@ -1,5 +1,5 @@
 /** The report of a scenario, as data and as text. */
-import type { Check } from '../../node/reports/chain/verdict.ts';
+import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import { type Calibration, quantile } from './calibrate.ts';
 import type { Violation } from './ledger.ts';
 import type { Figures, TimingTarget } from './scenario.ts';

@@ -1,7 +1,7 @@
 /** Types of a chaos scenario and its actions. */
 
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import type { Rng } from '../../node/util/rng.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { Rng } from '../../node/platform/util/rng.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Violation } from './ledger.ts';
 

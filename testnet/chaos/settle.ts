@@ -1,7 +1,7 @@
 /** After the faults: waits for the network to settle, then checks the invariants. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ManifestNode } from '../../node/community/manifest.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
 import type { Accounts, Held, Ledger, TransactionOutside, Violation } from './ledger.ts';
 import type { Observer } from './observer.ts';
 import { type Outcome, outcomeOf, ownerOf } from './outcomes.ts';

@@ -1,7 +1,7 @@
 /** Checks over RPC whether nodes share one tip. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { BlockRef } from './ledger.ts';
 
 /** A node this far behind the highest counts as synced, because blocks propagate during polling. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { createManifest } from '../../node/community/manifest.ts';
-import type { ChainData, Settlement } from '../../node/reports/chain/collect.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
+import type { ChainData, Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { feederCheck } from './feeder.ts';
 
 const manifest = createManifest({ preset: 'demo', seed: '1', timeMs: 0, portBase: 1 });

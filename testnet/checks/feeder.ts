@@ -1,8 +1,8 @@
 /** Run check: in steps with a reading from every home, the feeder meter must mostly agree with them. */
 
-import { isMinerOnly, type Manifest } from '../../node/community/manifest.ts';
-import type { ChainData } from '../../node/reports/chain/collect.ts';
-import type { Check } from '../../node/reports/chain/verdict.ts';
+import { isMinerOnly, type Manifest } from '../../node/inputs/community/manifest.ts';
+import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
+import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 
 /**
  * Checks only steps in which every testnet home has a reading, as in the previous step, so there is no catch-up. The

@@ -1,14 +1,14 @@
 /** Checks the figures in docs/benchmarks.md that follow from the encoding. */
 import { describe, expect, it } from 'vitest';
-import { buildGenesis } from '../../node/community/genesis.ts';
-import { createManifest } from '../../node/community/manifest.ts';
-import { createGenesisState } from '../../node/consensus/genesis.ts';
-import { createBody, encode } from '../../node/protocol/codec.ts';
-import { StateFacts } from '../../node/protocol/follow-wire.ts';
-import { SettlementLine, Trade } from '../../node/protocol/receipts.ts';
-import { State } from '../../node/protocol/state.ts';
-import { exportStateParts, readState } from '../../node/protocol/state-parts.ts';
-import { SignedHeader, Transactions } from '../../node/protocol/types.ts';
+import { createGenesisState } from '../../node/chain/consensus/genesis.ts';
+import { createBody, encode } from '../../node/chain/protocol/codec.ts';
+import { StateFacts } from '../../node/chain/protocol/follow-wire.ts';
+import { SettlementLine, Trade } from '../../node/chain/protocol/receipts.ts';
+import { State } from '../../node/chain/protocol/state.ts';
+import { exportStateParts, readState } from '../../node/chain/protocol/state-parts.ts';
+import { SignedHeader, Transactions } from '../../node/chain/protocol/types.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
 
 const SCOPE = { account: 3, steps: { first: 0, end: 3 } };
 

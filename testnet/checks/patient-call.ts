@@ -1,7 +1,7 @@
 /** RPC calls for the checks of a run, during which nodes may be slow or restarting. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 export interface Patience {
   signal: AbortSignal;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { buildGenesis } from '../../node/community/genesis.ts';
-import { createManifest } from '../../node/community/manifest.ts';
-import type { BlockSeen } from '../../node/reports/chain/collect.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
+import type { BlockSeen } from '../../node/outputs/reports/chain/collect.ts';
 import { readingsLine } from './readings.ts';
 
 // The readings of step 0 are due from 36 s to 48 s, those of step 1 from 48 s to 60 s.

@@ -1,7 +1,7 @@
 /** States how many of a run's readings were estimated, and why. */
-import type { Genesis } from '../../node/protocol/types.ts';
-import type { BlockSeen } from '../../node/reports/chain/collect.ts';
-import { type Expired, lostCheck } from '../../node/reports/chain/lost.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import type { BlockSeen } from '../../node/outputs/reports/chain/collect.ts';
+import { type Expired, lostCheck } from '../../node/outputs/reports/chain/lost.ts';
 
 interface Settled {
   blocks: readonly BlockSeen[];

@@ -1,20 +1,21 @@
 /** Reads over RPC what a run's results need beyond the chain: homes, settings, block arrivals and expired transactions. */
-import { combineHomeLines, type HomesLine, initialChargeWh } from '../../node/community/home-flows.ts';
-import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
-import { StoredModel } from '../../node/community/model-file.ts';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import type { HomeModel } from '../../node/household/model.ts';
-import { accountName } from '../../node/protocol/accounts.ts';
-import type { ChainData, NodeAddress } from '../../node/reports/chain/collect.ts';
-import type { Expired } from '../../node/reports/chain/lost.ts';
-import type { FlowsOf } from '../../node/reports/chain/steps.ts';
-import type { Check } from '../../node/reports/chain/verdict.ts';
-import type { RpcCall } from '../../node/rpc/client-pool.ts';
-import { mapPool } from '../../node/rpc/concurrency.ts';
-import type { Result } from '../../node/rpc/schema/methods.ts';
-import { MOST_STEPS } from '../../node/simulation/meters/steps.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
-import { getOrInsert } from '../../node/util/maps.ts';
+
+import { accountName } from '../../node/chain/protocol/accounts.ts';
+import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import type { HomeModel } from '../../node/home/household/model.ts';
+import { combineHomeLines, type HomesLine, initialChargeWh } from '../../node/inputs/community/home-flows.ts';
+import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { StoredModel } from '../../node/inputs/community/model-file.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { MOST_STEPS } from '../../node/lab/simulation/meters/steps.ts';
+import type { ChainData, NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { Expired } from '../../node/outputs/reports/chain/lost.ts';
+import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
+import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { configOf } from '../setup/folders.ts';
 import { listSome, PARALLEL_NODES } from './patient-call.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { staleRateAt } from '../../node/reports/chain/stale-rate.ts';
-import { createRng } from '../../node/util/rng.ts';
+import { staleRateAt } from '../../node/outputs/reports/chain/stale-rate.ts';
+import { createRng } from '../../node/platform/util/rng.ts';
 import { staleCheck } from './stale.ts';
 
 const MAX = 0.08;

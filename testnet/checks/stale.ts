@@ -1,7 +1,7 @@
 /** Compares a run's stale block rate with the rate that its propagation delay predicts. */
 
-import { staleRateAt } from '../../node/reports/chain/stale-rate.ts';
-import type { Check } from '../../node/reports/chain/verdict.ts';
+import { staleRateAt } from '../../node/outputs/reports/chain/stale-rate.ts';
+import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 
 /** Allowed deviation from the rate that the delay predicts. */
 const TOLERANCE = 0.03;

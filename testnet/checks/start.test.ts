@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { buildGenesis } from '../../node/community/genesis.ts';
-import { createManifest } from '../../node/community/manifest.ts';
-import type { ChainData } from '../../node/reports/chain/collect.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
+import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { startCheck } from './start.ts';
 
 const manifest = createManifest({ preset: 'demo', seed: '42', timeMs: 1_000_000, portBase: 1 });

@@ -1,9 +1,9 @@
 /** Run check: the testnet was up in time for its first step. */
-import { sendWindow } from '../../node/market/windows.ts';
-import type { Genesis } from '../../node/protocol/types.ts';
-import type { ChainData } from '../../node/reports/chain/collect.ts';
-import { lostCheck } from '../../node/reports/chain/lost.ts';
-import type { Check } from '../../node/reports/chain/verdict.ts';
+import { sendWindow } from '../../node/chain/market/windows.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
+import { lostCheck } from '../../node/outputs/reports/chain/lost.ts';
+import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import { listSome } from './patient-call.ts';
 import { listSimulatedHomes, type NodeRecord } from './records.ts';
 

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { verifyTestnet } from './verify.ts';
 
 const { signal } = new AbortController();

@@ -1,10 +1,10 @@
 /** Verifies a testnet over RPC: every node verifies its whole chain, and all must agree. */
 import { once } from 'node:events';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import type { Check, NodeVerdict, Verdict } from '../../node/reports/chain/verdict.ts';
-import type { RpcCall } from '../../node/rpc/client-pool.ts';
-import { mapPool } from '../../node/rpc/concurrency.ts';
-import { getOrInsert } from '../../node/util/maps.ts';
+import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { Check, NodeVerdict, Verdict } from '../../node/outputs/reports/chain/verdict.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { createPatientCalls, listSome, PARALLEL_NODES, type Patience } from './patient-call.ts';
 
 /** Re-executing a long chain is slow. */

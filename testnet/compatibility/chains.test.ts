@@ -2,17 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, expect, it } from 'vitest';
-import { checkExecution, executeBody, isViolation } from '../../node/consensus/apply-block.ts';
-import { genesisRoot } from '../../node/consensus/genesis.ts';
-import { checkHeader } from '../../node/consensus/header.ts';
-import { linkHeader, marketClockMs } from '../../node/consensus/header-chain.ts';
-import { loadVerifier } from '../../node/crypto/ed25519.ts';
-import { installHasher } from '../../node/crypto/hasher.ts';
-import { decode } from '../../node/protocol/codec.ts';
-import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
-import { Block } from '../../node/protocol/types.ts';
-import { genesisAnchorOf } from '../../node/store/chain/restore.ts';
-import { fromHex } from '../../node/util/bytes.ts';
+import { checkExecution, executeBody, isViolation } from '../../node/chain/consensus/apply-block.ts';
+import { genesisRoot } from '../../node/chain/consensus/genesis.ts';
+import { checkHeader } from '../../node/chain/consensus/header.ts';
+import { linkHeader, marketClockMs } from '../../node/chain/consensus/header-chain.ts';
+import { decode } from '../../node/chain/protocol/codec.ts';
+import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
+import { Block } from '../../node/chain/protocol/types.ts';
+import { genesisAnchorOf } from '../../node/daemon/store/chain/restore.ts';
+import { loadVerifier } from '../../node/platform/crypto/ed25519.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
+import { fromHex } from '../../node/platform/util/bytes.ts';
 
 /** Tips as the Python verifier reports them. They are pinned, so that regenerating a chain cannot hide a rule change. */
 const TIPS = {

@@ -4,7 +4,7 @@ import { unzipSync } from 'fflate';
 import { expect, it } from 'vitest';
 import { provenLines } from '../../node/cli/commands/proof/verify.ts';
 import { verifyProof } from '../../node/library/index.ts';
-import { requireProof } from '../../node/proofs/verify.ts';
+import { requireProof } from '../../node/outputs/proofs/verify.ts';
 
 const genesis = 'fa47301033453f09bfd3787feed04c3d8290fde158efa360b2f7dfd4c6017bcf';
 const proof = unzipSync(readFileSync(new URL('./testing/earlier-proof.zip', import.meta.url)))['proof.json'];

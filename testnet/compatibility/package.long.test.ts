@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Result } from '../../node/rpc/schema/methods.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { GENESIS, MINER, type Release, readRecorded, unpackFixture } from './testing/fixture.ts';
 import { createProgram } from './testing/program.ts';
 

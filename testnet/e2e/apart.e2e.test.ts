@@ -4,9 +4,9 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { clientOf } from '../../node/rpc/client-pool.ts';
-import { freePort } from '../../node/util/testing/port.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { freePort } from '../../node/platform/util/testing/port.ts';
 import { build, type Daemon, launchWattmesh, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;

@@ -5,13 +5,9 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { generateIdentity } from '../../node/p2p/identity.ts';
-import type { Network } from '../../node/p2p/interface.ts';
-import { createNetwork } from '../../node/p2p/network.ts';
-import { announce, BlockAnnouncement } from '../../node/protocol/announcement.ts';
-import { createBody, decode, encode } from '../../node/protocol/codec.ts';
-import type { Transaction } from '../../node/protocol/types.ts';
+import { announce, BlockAnnouncement } from '../../node/chain/protocol/announcement.ts';
+import { createBody, decode, encode } from '../../node/chain/protocol/codec.ts';
+import type { Transaction } from '../../node/chain/protocol/types.ts';
 import {
   BlocksAnswer,
   HeadersAnswer,
@@ -19,7 +15,11 @@ import {
   Status,
   TOPICS,
   TransactionBatch,
-} from '../../node/protocol/wire.ts';
+} from '../../node/chain/protocol/wire.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { generateIdentity } from '../../node/platform/p2p/identity.ts';
+import type { Network } from '../../node/platform/p2p/interface.ts';
+import { createNetwork } from '../../node/platform/p2p/network.ts';
 import { type MadeChain, makeChain, writeChainFolder } from '../testing/chain-folder.ts';
 import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 

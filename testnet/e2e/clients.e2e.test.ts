@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findProgram } from '../../node/cli/commands/doctor/checks.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { METHOD_NAMES } from '../../node/rpc/schema/methods.ts';
-import { initNode } from '../../node/setup/init.ts';
+import { METHOD_NAMES } from '../../node/daemon/rpc/schema/methods.ts';
+import { initNode } from '../../node/daemon/setup/init.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 // @ts-expect-error A script without types.
 import { CLIENTS, openRpcErrors } from '../../scripts/clients/clients.mjs';
 import { build, type Daemon, startDaemon } from '../testing/daemon.ts';

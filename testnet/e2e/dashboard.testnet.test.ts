@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { readRunningFile, readToken } from '../../node/config/running-file.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
-import { PAGE_NAMES, type PageName } from '../../node/rpc/page-names.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { PAGE_NAMES, type PageName } from '../../node/daemon/rpc/page-names.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import type { HealOutcome } from '../chaos/heal-outcome.ts';
 import {
   findBrowser,

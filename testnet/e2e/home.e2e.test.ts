@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { documentOf, homeChain, INVOICED } from '../../node/api/testing/home-chain.ts';
-import { createPassword } from '../../node/rpc/home/login.ts';
-import { startHomeServer } from '../../node/rpc/home/server.ts';
-import { PAGE_NAMES } from '../../node/rpc/page-names.ts';
+import { documentOf, homeChain, INVOICED } from '../../node/daemon/api/testing/home-chain.ts';
+import { createPassword } from '../../node/daemon/rpc/home/login.ts';
+import { startHomeServer } from '../../node/daemon/rpc/home/server.ts';
+import { PAGE_NAMES } from '../../node/daemon/rpc/page-names.ts';
 import { findBrowser, launchBrowser, screenshot, seriousFindings, watch } from '../testing/browser.ts';
 import { build, startDaemon, wattmesh } from '../testing/daemon.ts';
 

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findPreset } from '../../node/protocol/presets/presets.ts';
-import { clientOf } from '../../node/rpc/client-pool.ts';
+import { findPreset } from '../../node/chain/protocol/presets/presets.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { build, until, wattmesh } from '../testing/daemon.ts';
 
 const LIMIT_MS = 600_000;

@@ -3,11 +3,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import { readRunningFile } from '../../node/config/running-file.ts';
-import type { Result } from '../../node/rpc/schema/methods.ts';
-import type { Joined } from '../../node/setup/join.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import type { Joined } from '../../node/daemon/setup/join.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
 import { untilChain } from '../testing/until-chain.ts';

@@ -3,9 +3,9 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { NodeKeys } from '../../node/config/node-config.ts';
-import { initNode } from '../../node/setup/init.ts';
+import { initNode } from '../../node/daemon/setup/init.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;

@@ -1,8 +1,8 @@
 /** Kills nodes of a running testnet, and checks its recovery and the output of each command. */
 import { availableParallelism } from 'node:os';
 import { expect, it } from 'vitest';
-import { clientOf } from '../../node/rpc/client-pool.ts';
-import { mapPool } from '../../node/rpc/concurrency.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import type { TestnetStatus } from '../launcher/status.ts';
 import { wattmesh } from '../testing/daemon.ts';
 import { ask, sharedTestnet } from '../testing/testnet.ts';

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { initNode } from '../../node/setup/init.ts';
+import { initNode } from '../../node/daemon/setup/init.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { build, type Daemon, startDaemon } from '../testing/daemon.ts';
 
 const LIMIT_MS = 300_000;

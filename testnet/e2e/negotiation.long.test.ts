@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildGenesis, keySeedsOf } from '../../node/community/genesis.ts';
-import { createManifest, type Manifest } from '../../node/community/manifest.ts';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import type { Result } from '../../node/rpc/schema/methods.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
-import { toHex } from '../../node/util/bytes.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
+import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
+import { createManifest, type Manifest } from '../../node/inputs/community/manifest.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { untilChain } from '../testing/until-chain.ts';
 

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { expect, it, onTestFinished } from 'vitest';
-import { createMosquitto, MOSQUITTO } from '../../node/metering/testing/mosquitto.ts';
-import type { Summary } from '../../node/reports/chain/summary.ts';
-import { freePort } from '../../node/util/testing/port.ts';
+import { createMosquitto, MOSQUITTO } from '../../node/home/metering/testing/mosquitto.ts';
+import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
+import { freePort } from '../../node/platform/util/testing/port.ts';
 import { build, launchWattmesh, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 import { ask } from '../testing/testnet.ts';
 

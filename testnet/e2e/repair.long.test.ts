@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { encode } from '../../node/protocol/codec.ts';
-import { Receipts } from '../../node/protocol/receipts.ts';
-import { Block, SignedHeader } from '../../node/protocol/types.ts';
-import type { Result } from '../../node/rpc/schema/methods.ts';
-import { encodeCommit } from '../../node/storage/commit.ts';
-import { blockKey, headerKey, receiptsKey, snapshotKey, tipKey } from '../../node/storage/layout.ts';
+import { encode } from '../../node/chain/protocol/codec.ts';
+import { Receipts } from '../../node/chain/protocol/receipts.ts';
+import { Block, SignedHeader } from '../../node/chain/protocol/types.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { encodeCommit } from '../../node/platform/storage/commit.ts';
+import { blockKey, headerKey, receiptsKey, snapshotKey, tipKey } from '../../node/platform/storage/layout.ts';
 import {
   flipByte,
   flipRecord,

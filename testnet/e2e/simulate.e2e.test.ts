@@ -12,9 +12,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BLOCKCHAIN_COLUMNS } from '../../node/reports/chain/blockchain-csv.ts';
-import { PROSUMER_COLUMNS } from '../../node/reports/chain/csv.ts';
-import type { SimulationSummary } from '../../node/studies/community/run.ts';
+import type { SimulationSummary } from '../../node/lab/studies/community/run.ts';
+import { BLOCKCHAIN_COLUMNS } from '../../node/outputs/reports/chain/blockchain-csv.ts';
+import { PROSUMER_COLUMNS } from '../../node/outputs/reports/chain/csv.ts';
 
 const COMMAND = fileURLToPath(new URL('../../scripts/wattmesh.mjs', import.meta.url));
 const LIMIT_MS = 300_000;

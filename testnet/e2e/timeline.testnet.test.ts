@@ -1,9 +1,9 @@
 /** Follows an order from the dashboard's form to its line on the bill, in a real browser on the shared testnet. */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { readRunningFile, readToken } from '../../node/config/running-file.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { findBrowser, launchBrowser, openPage, screenshot, seriousFindings } from '../testing/browser.ts';
 import { sharedTestnet } from '../testing/testnet.ts';
 import { untilChain } from '../testing/until-chain.ts';

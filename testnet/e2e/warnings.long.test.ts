@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connectAsync } from 'mqtt';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { dataFolder } from '../../node/config/data-folder.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { ask, makeTestnetHome } from '../testing/testnet.ts';
 import { untilChain } from '../testing/until-chain.ts';

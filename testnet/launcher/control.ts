@@ -2,12 +2,12 @@
 
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { METERS, nodeFolder, processFolder } from '../../node/community/folder.ts';
-import { portsOf } from '../../node/community/manifest.ts';
-import { readRunningFile, readToken } from '../../node/config/running-file.ts';
-import { callOf, type RpcCall } from '../../node/rpc/client-pool.ts';
-import { mapPool } from '../../node/rpc/concurrency.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
+import { portsOf } from '../../node/inputs/community/manifest.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
 import { type StartOptions, startNode } from './launcher.ts';
 import { stopLegacyNodes } from './legacy-stop.ts';

@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { createManifest } from '../../node/community/manifest.ts';
-import { readManifest } from '../../node/community/manifest-file.ts';
-import { readGenesis } from '../../node/store/chain/open-chain.ts';
+import { readGenesis } from '../../node/daemon/store/chain/open-chain.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
+import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { writeDataFolders } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { writeFakeNode } from '../testing/fake-node.ts';

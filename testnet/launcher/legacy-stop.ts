@@ -3,7 +3,7 @@
  * verified, so no signal is sent: each node is shut down over JSON-RPC with its own token.
  */
 
-import { METERS, nodeFolder } from '../../node/community/folder.ts';
+import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { type ProcessRecord, type StopResult, waitForExit } from './processes.ts';
 import { readNodeProcess, type Testnet } from './state.ts';
 import { requestShutdown } from './stop-nodes.ts';

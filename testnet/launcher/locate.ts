@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { ZodType } from 'zod';
-import { nodeFolder, readManifestAs } from '../../node/community/folder.ts';
-import { deriveNames } from '../../node/community/node-names.ts';
-import { readRunningFile } from '../../node/config/running-file.ts';
-import { writeFileAtomic } from '../../node/files/atomic-write.ts';
-import { findHome, type HomeNames } from '../../node/protocol/home-names.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { findHome, type HomeNames } from '../../node/chain/protocol/home-names.ts';
+import { nodeFolder, readManifestAs } from '../../node/inputs/community/folder.ts';
+import { deriveNames } from '../../node/inputs/community/node-names.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 /** The directory for state kept between commands (XDG base directories). */
 export function stateHome(env: NodeJS.ProcessEnv = process.env): string {

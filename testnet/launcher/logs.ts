@@ -1,8 +1,8 @@
 /** The logs of a testnet's nodes, merged by time. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { outputPath } from './launcher.ts';
 import {
   createLineReader,

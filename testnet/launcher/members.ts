@@ -1,14 +1,14 @@
 /** Nodes that join a testnet after its genesis, and nodes that leave it. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
-import { nodeFolder } from '../../node/community/folder.ts';
-import type { Manifest, ManifestNode } from '../../node/community/manifest.ts';
-import { readManifest, writeManifest } from '../../node/community/manifest-file.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
-import { writeNodeFolder } from '../../node/setup/node-folder.ts';
-import { toHex } from '../../node/util/bytes.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import type { Manifest, ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedAddresses } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { requireNode } from './locate.ts';

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/community/folder.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { StartOptions } from './launcher.ts';
 import { isRunning, type ProcessRecord, spawnProcess } from './processes.ts';
 import { readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';

@@ -1,10 +1,10 @@
 /** The state of a testnet, as observed over RPC. */
 
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import type { Outcome } from '../../node/rpc/client-errors.ts';
-import { callOf, clientOf, type RpcCall } from '../../node/rpc/client-pool.ts';
-import type { Result } from '../../node/rpc/schema/methods.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import type { Outcome } from '../../node/daemon/rpc/client-errors.ts';
+import { callOf, clientOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 export interface NodeView {
   name: string;

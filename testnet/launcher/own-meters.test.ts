@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createManifest } from '../../node/community/manifest.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { configOf } from '../setup/folders.ts';
 import { withOwnMeters } from './own-meters.ts';
 

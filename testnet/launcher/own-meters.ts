@@ -1,12 +1,12 @@
 /** `testnet up --meter`: members that read the user's own device instead of a simulated home. */
 
-import { nodeFolder } from '../../node/community/folder.ts';
-import type { Manifest } from '../../node/community/manifest.ts';
-import { MeterConfig } from '../../node/config/metering-config.ts';
-import { accountName } from '../../node/protocol/accounts.ts';
-import type { WattmeshError } from '../../node/util/errors.ts';
-import { shellWord } from '../../node/util/shell-word.ts';
-import { usageError } from '../../node/util/usage-error.ts';
+import { accountName } from '../../node/chain/protocol/accounts.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { MeterConfig } from '../../node/inputs/config/metering-config.ts';
+import type { WattmeshError } from '../../node/platform/util/errors.ts';
+import { shellWord } from '../../node/platform/util/shell-word.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
 import type { Testnet } from './state.ts';
 
 function invalid(option: string, cause: string): WattmeshError {

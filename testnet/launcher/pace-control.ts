@@ -1,6 +1,6 @@
 /** Chooses the rate of a paced clock, so that the real delays which its processes report stay short in chain time. */
-import type { PaceReport } from '../../node/time/launcher-link.ts';
-import { createLru } from '../../node/util/lru.ts';
+import type { PaceReport } from '../../node/platform/time/launcher-link.ts';
+import { createLru } from '../../node/platform/util/lru.ts';
 
 /** Tolerated delays in chain ms. An agent waits 1,500 ms for a partner, and blocks are at least 2,000 ms apart. */
 const BUDGET_MS = { response: 1000, block: 320, negotiation: 700 };

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { requireRealTime } from '../../node/roles/real-home.ts';
-import { chainMsAt, createClock } from '../../node/time/clock.ts';
+import { requireRealTime } from '../../node/daemon/roles/real-home.ts';
+import { chainMsAt, createClock } from '../../node/platform/time/clock.ts';
 import { createPaceControl } from './pace-control.ts';
 import { continuePace, startPacer } from './pacer.ts';
 
@@ -89,7 +89,7 @@ describe('the pacer', () => {
   });
 
   it('gives its clock to a process, which continues at real speed without it', async () => {
-    const time = new URL('../../node/time/', import.meta.url);
+    const time = new URL('../../node/platform/time/', import.meta.url);
     const program = `
       import { chainClock } from '${time}clock.ts';
       import { followLauncher, pacedSteps } from '${time}launcher-link.ts';

@@ -4,8 +4,8 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { chainMsAt, type Pace, readMachineMs } from '../../node/time/clock.ts';
-import type { PaceMessage, PaceReport } from '../../node/time/launcher-link.ts';
+import { chainMsAt, type Pace, readMachineMs } from '../../node/platform/time/clock.ts';
+import type { PaceMessage, PaceReport } from '../../node/platform/time/launcher-link.ts';
 import { createPaceControl } from './pace-control.ts';
 
 /** Real ms: the shortest round, how far ahead a pace is published, and how long it lasts. */

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { closeSync, constants, openSync, readdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 // Node.js passes these flags to the system but does not export them: <fcntl.h> of macOS and the BSDs, libuv's win.h.
 const O_SHLOCK = 0x10;

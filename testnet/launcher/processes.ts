@@ -4,8 +4,8 @@ import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'no
 import { setPriority } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { PACED_VARIABLE } from '../../node/time/launcher-link.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { PACED_VARIABLE } from '../../node/platform/time/launcher-link.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Pacer } from './pacer.ts';
 import { acquireLock, isLockHeld } from './process-lock.ts';
 

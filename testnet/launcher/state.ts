@@ -2,13 +2,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
-import { processFolder } from '../../node/community/folder.ts';
-import { Manifest } from '../../node/community/manifest.ts';
-import { writeFileAtomic } from '../../node/files/atomic-write.ts';
+import { processFolder } from '../../node/inputs/community/folder.ts';
+import { Manifest } from '../../node/inputs/community/manifest.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { locateTestnet } from './locate.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
 
-export { faultsPath } from '../../node/testnet-support/faults-file.ts';
+export { faultsPath } from '../../node/daemon/testnet-support/faults-file.ts';
 
 const Process = z.object({ pid: z.int().min(1), birth: z.string() });
 

@@ -1,11 +1,11 @@
 /** `testnet status`: the running processes and the state that the nodes report. */
 
-import { nodeFolder } from '../../node/community/folder.ts';
-import { readRunningFile } from '../../node/config/running-file.ts';
-import { tableLines } from '../../node/reports/terminal/table.ts';
-import { readFaults } from '../../node/testnet-support/faults-file.ts';
-import { readProcessState } from '../../node/testnet-support/survey.ts';
-import { describeFaults, findGroups } from '../../node/testnet-support/topology.ts';
+import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
+import { describeFaults, findGroups } from '../../node/daemon/testnet-support/topology.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
 import { livingSupervisor, runningNodes, type Testnet } from './state.ts';
 import { type Colors, noSummaryText } from './view.ts';

@@ -1,8 +1,9 @@
 /** Stops node processes cleanly on every platform. */
-import { nodeFolder } from '../../node/community/folder.ts';
-import { readRunningFile, readToken } from '../../node/config/running-file.ts';
-import { callOf } from '../../node/rpc/client-pool.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { type ProcessRecord, type StopResult, stopProcesses, waitForExit } from './processes.ts';
 
 /** False if the node of this data folder is not running. */

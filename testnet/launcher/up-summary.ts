@@ -1,9 +1,10 @@
 /** The closing lines of `testnet up`: the nodes, and how to reach them. */
-import type { Manifest } from '../../node/community/manifest.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { readToken } from '../../node/config/running-file.ts';
-import { accountName } from '../../node/protocol/accounts.ts';
-import { tableLines } from '../../node/reports/terminal/table.ts';
+
+import { accountName } from '../../node/chain/protocol/accounts.ts';
+import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { readToken } from '../../node/inputs/config/running-file.ts';
+import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
 import { chooseFrontNode, dashboardLine, type UpNode } from './up.ts';
 
 /** A longer table would scroll out of sight; the full nodes come first. */

@@ -3,12 +3,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { requirePreset } from '../../node/community/configured.ts';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { type Manifest, portsOf } from '../../node/community/manifest.ts';
-import { readManifest } from '../../node/community/manifest-file.ts';
-import { readRunningFile } from '../../node/config/running-file.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { requirePreset } from '../../node/inputs/community/configured.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { type Manifest, portsOf } from '../../node/inputs/community/manifest.ts';
+import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import {
   describeChanges,
   listGivenSettings,

@@ -1,10 +1,10 @@
 /** Resource usage of a testnet while its members trade (Linux only). */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import type { Traffic } from '../../node/p2p/interface.ts';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import type { RoleUsage, Usage } from '../../node/reports/chain/summary.ts';
-import { mapPool } from '../../node/rpc/concurrency.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { RoleUsage, Usage } from '../../node/outputs/reports/chain/summary.ts';
+import type { Traffic } from '../../node/platform/p2p/interface.ts';
 import { runningMeters } from './meters.ts';
 import { nodeCall } from './observe.ts';
 import { birthOf } from './processes.ts';

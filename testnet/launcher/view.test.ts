@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { describe, expect, it } from 'vitest';
-import { expectedMs } from '../../node/community/configured.ts';
-import { findPreset } from '../../node/protocol/presets/presets.ts';
+import { findPreset } from '../../node/chain/protocol/presets/presets.ts';
+import { expectedMs } from '../../node/inputs/community/configured.ts';
 import {
   createScreen,
   createStepLines,

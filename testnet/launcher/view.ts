@@ -1,7 +1,7 @@
 /** The live view of a testnet: pure text rendering of observations, and in-place terminal output. */
 import type pc from 'picocolors';
-import { currencyOf } from '../../node/protocol/locale.ts';
-import { kwhText, priceText } from '../../node/reports/format.ts';
+import { currencyOf } from '../../node/chain/protocol/locale.ts';
+import { kwhText, priceText } from '../../node/outputs/reports/format.ts';
 import type { CommunityView, NodeView, TestnetView } from './observe.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RpcCall } from '../../node/rpc/client-pool.ts';
+import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { startMining } from './warm-up.ts';
 
 /** Ten miners on one chain. Each look at it finds one more block, if a miner other than `idle` is mining. */

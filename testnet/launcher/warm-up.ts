@@ -3,7 +3,7 @@
  * would find each of them at once. They take turns until the difficulty has risen, and then all mine.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RpcCall } from '../../node/rpc/client-pool.ts';
+import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 
 /** These blocks raise the difficulty about fivefold, which avoids most stale blocks of a start. */
 const WARM_UP_BLOCKS = 8;

@@ -1,13 +1,13 @@
 /** Asks the regulator's node for the results of its policy file. */
 
-import type { PolicyResult } from '../../node/analytics/kpi/policy.ts';
-import { presetOf } from '../../node/community/configured.ts';
-import type { Manifest } from '../../node/community/manifest.ts';
-import { localeOf } from '../../node/protocol/locale.ts';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import { type PolicyReport, policyReportOf } from '../../node/reports/policy.ts';
-import type { RpcCall } from '../../node/rpc/client-pool.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { localeOf } from '../../node/chain/protocol/locale.ts';
+import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import type { PolicyResult } from '../../node/home/analytics/kpi/policy.ts';
+import { presetOf } from '../../node/inputs/community/configured.ts';
+import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { type PolicyReport, policyReportOf } from '../../node/outputs/reports/policy.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { nodeCall } from '../launcher/observe.ts';
 
 interface Regulated {

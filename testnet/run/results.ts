@@ -1,20 +1,28 @@
 /** Checks a finished testnet run and writes its result files. It reads everything over RPC. */
 
-import { tallyFlows } from '../../node/analytics/kpi/regulation.ts';
-import { memberNames } from '../../node/community/file/plan.ts';
-import { buildGenesis } from '../../node/community/genesis.ts';
-import { localeOf } from '../../node/protocol/locale.ts';
-import type { Genesis } from '../../node/protocol/types.ts';
-import { BPS_ONE } from '../../node/protocol/units.ts';
-import { blockchainCsv, listPowers, type MinerPower } from '../../node/reports/chain/blockchain-csv.ts';
-import { type ChainData, collectFrom, type NodeAddress } from '../../node/reports/chain/collect.ts';
-import { prosumerCsv, type StepCalendar } from '../../node/reports/chain/csv.ts';
-import { askCalendar } from '../../node/reports/chain/export.ts';
-import { homesCheck } from '../../node/reports/chain/homes.ts';
-import { kpisCsv, pricedSteps, type RunKpis, runKpis } from '../../node/reports/chain/kpis.ts';
-import { auditProofs, type ProofAudit, proofCheck } from '../../node/reports/chain/kpis-proofs.ts';
-import { askReferences } from '../../node/reports/chain/kpis-queries.ts';
-import { type Expired, findMissing, lostCheck } from '../../node/reports/chain/lost.ts';
+import { localeOf } from '../../node/chain/protocol/locale.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { BPS_ONE } from '../../node/chain/protocol/units.ts';
+import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
+import { memberNames } from '../../node/inputs/community/file/plan.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
+import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-baseline.ts';
+import {
+  blockchainCsv,
+  listPowers,
+  type MinerPower,
+} from '../../node/outputs/reports/chain/blockchain-csv.ts';
+import { type ChainData, collectFrom, type NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { prosumerCsv, type StepCalendar } from '../../node/outputs/reports/chain/csv.ts';
+import { askCalendar } from '../../node/outputs/reports/chain/export.ts';
+import { homesCheck } from '../../node/outputs/reports/chain/homes.ts';
+import { kpisCsv, pricedSteps, type RunKpis, runKpis } from '../../node/outputs/reports/chain/kpis.ts';
+import { auditProofs, type ProofAudit, proofCheck } from '../../node/outputs/reports/chain/kpis-proofs.ts';
+import { askReferences } from '../../node/outputs/reports/chain/kpis-queries.ts';
+import { type Expired, findMissing, lostCheck } from '../../node/outputs/reports/chain/lost.ts';
 import {
   meanBlockMsOf,
   type Summary,
@@ -22,15 +30,16 @@ import {
   summarise,
   summaryLines,
   type Usage,
-} from '../../node/reports/chain/summary.ts';
-import { type Check, settlementCheck, type Verdict } from '../../node/reports/chain/verdict.ts';
-import { checkLine, closingLines } from '../../node/reports/closing.ts';
-import { memberEnds, outcomeOf, postponedCharging, withUnusedEnergy } from '../../node/reports/outcome.ts';
-import { objectiveChanges, regulatorReportOf, sumPayments } from '../../node/reports/regulator.ts';
-import type { RpcCall } from '../../node/rpc/client-pool.ts';
-import { mapPool } from '../../node/rpc/concurrency.ts';
-import { writeOutFiles } from '../../node/studies/market/files.ts';
-import { modelsOf, withBaseline } from '../../node/studies/savings/chain-baseline.ts';
+} from '../../node/outputs/reports/chain/summary.ts';
+import { type Check, settlementCheck, type Verdict } from '../../node/outputs/reports/chain/verdict.ts';
+import { checkLine, closingLines } from '../../node/outputs/reports/closing.ts';
+import {
+  memberEnds,
+  outcomeOf,
+  postponedCharging,
+  withUnusedEnergy,
+} from '../../node/outputs/reports/outcome.ts';
+import { objectiveChanges, regulatorReportOf, sumPayments } from '../../node/outputs/reports/regulator.ts';
 import { feederCheck } from '../checks/feeder.ts';
 import { createPatientCalls, PARALLEL_NODES } from '../checks/patient-call.ts';
 import { readingsLine } from '../checks/readings.ts';

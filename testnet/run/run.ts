@@ -1,9 +1,9 @@
 /** `testnet run`: trades a number of steps, verifies the chain on every node and writes the result files. */
 
 import { existsSync } from 'node:fs';
-import { presetOf } from '../../node/community/configured.ts';
-import type { Preset } from '../../node/protocol/presets/interface.ts';
-import type { Summary } from '../../node/reports/chain/summary.ts';
+import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
+import { presetOf } from '../../node/inputs/community/configured.ts';
+import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import { type DownResult, stopTestnet } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { type Pacer, startPacer } from '../launcher/pacer.ts';

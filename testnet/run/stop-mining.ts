@@ -1,5 +1,5 @@
 /** Halts a finished run's chain, so that further trading does not compete with its verification for the CPU. */
-import { WattmeshError } from '../../node/util/errors.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { adminCall } from '../launcher/control.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 

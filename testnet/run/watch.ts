@@ -1,13 +1,13 @@
 /** Follows a running testnet until its last step is final. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { expectedMs } from '../../node/community/configured.ts';
-import { METERS } from '../../node/community/folder.ts';
-import type { Manifest } from '../../node/community/manifest.ts';
-import { readManifest } from '../../node/community/manifest-file.ts';
-import type { Preset } from '../../node/protocol/presets/interface.ts';
-import type { NodeAddress } from '../../node/reports/chain/collect.ts';
-import type { Check } from '../../node/reports/chain/verdict.ts';
-import type { PolicyEffect } from '../../node/reports/effect.ts';
+import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
+import { expectedMs } from '../../node/inputs/community/configured.ts';
+import { METERS } from '../../node/inputs/community/folder.ts';
+import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
+import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import { type StartOptions, startNode } from '../launcher/launcher.ts';
 import { startMeters } from '../launcher/meters.ts';
 import { type NodeView, observe, settledHeight, type TestnetView } from '../launcher/observe.ts';

@@ -1,13 +1,13 @@
 /** The description of a testnet. The same description gives the same homes and the same day wherever the nodes run. */
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { impliedPreset, presetOf } from '../../node/community/configured.ts';
-import { CommunityPlan, type LoadedCommunity } from '../../node/community/file/plan.ts';
-import { createManifest, lightOf, type Manifest } from '../../node/community/manifest.ts';
-import { type PolicyChoice, requirePolicySupport } from '../../node/community/policy-choice.ts';
-import { loadRunPrices } from '../../node/community/prices.ts';
-import { chooseStart, type RunStart } from '../../node/community/run-start.ts';
-import type { PriceReadOptions } from '../../node/feeds/wholesale/options.ts';
+import { impliedPreset, presetOf } from '../../node/inputs/community/configured.ts';
+import { CommunityPlan, type LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
+import { createManifest, lightOf, type Manifest } from '../../node/inputs/community/manifest.ts';
+import { type PolicyChoice, requirePolicySupport } from '../../node/inputs/community/policy-choice.ts';
+import { loadRunPrices } from '../../node/inputs/community/prices.ts';
+import { chooseStart, type RunStart } from '../../node/inputs/community/run-start.ts';
+import type { PriceReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
 
 export interface TestnetDescription extends PolicyChoice, RunStart {
   /** Default: the existing testnet's preset, or `demo`; `polito-2025` if a configuration is given. */

@@ -1,22 +1,22 @@
 /** Writes one data folder per testnet node, with its genesis, configuration and keys. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { presetOf } from '../../node/community/configured.ts';
-import { CommunityPlan, type LoadedCommunity } from '../../node/community/file/plan.ts';
-import { manifestPath, nodeFolder } from '../../node/community/folder.ts';
-import { buildGenesis, keySeedsOf } from '../../node/community/genesis.ts';
-import { householdSeed, nodeModel, startsWarm } from '../../node/community/home-models.ts';
-import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/community/manifest.ts';
-import { writeManifest } from '../../node/community/manifest-file.ts';
-import { HOME_MODEL_FILE, writeHomeModel } from '../../node/community/model-file.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { NodeConfig, NodeKeys } from '../../node/config/node-config.ts';
-import { pickReadOptions } from '../../node/feeds/wholesale/options.ts';
-import { writeFileAtomic } from '../../node/files/atomic-write.ts';
-import { identityFromSeed } from '../../node/p2p/identity.ts';
-import { genesisFileText, writeNodeFolder } from '../../node/setup/node-folder.ts';
-import { toHex } from '../../node/util/bytes.ts';
-import { deriveSeed } from '../../node/util/rng.ts';
+import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
+import { presetOf } from '../../node/inputs/community/configured.ts';
+import { CommunityPlan, type LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
+import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
+import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
+import { householdSeed, nodeModel, startsWarm } from '../../node/inputs/community/home-models.ts';
+import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
+import { HOME_MODEL_FILE, writeHomeModel } from '../../node/inputs/community/model-file.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
+import { pickReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
+import { toHex } from '../../node/platform/util/bytes.ts';
+import { deriveSeed } from '../../node/platform/util/rng.ts';
 
 /** Number of seed nodes; the other peers are discovered through them. */
 const SEED_NODES = 3;

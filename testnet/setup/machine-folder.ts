@@ -2,25 +2,25 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { presetOf } from '../../node/community/configured.ts';
-import { nodeFolder } from '../../node/community/folder.ts';
-import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/community/genesis.ts';
-import { nodeModel, startsWarm } from '../../node/community/home-models.ts';
-import { type Manifest, type ManifestNode, processesOf } from '../../node/community/manifest.ts';
-import { readManifest, writeManifest } from '../../node/community/manifest-file.ts';
-import { HOME_MODEL_FILE, writeHomeModel } from '../../node/community/model-file.ts';
-import { writeTestnetFile } from '../../node/community/testnet-file.ts';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { readNodeConfig, withSettings } from '../../node/config/layers.ts';
-import { NodeConfig } from '../../node/config/node-config.ts';
-import { writeFileAtomic } from '../../node/files/atomic-write.ts';
-import { identityFromSeed } from '../../node/p2p/identity.ts';
-import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
-import type { Genesis } from '../../node/protocol/types.ts';
-import { genesisVersion } from '../../node/protocol/versions.ts';
-import { genesisFileText } from '../../node/setup/node-folder.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
-import { usageError } from '../../node/util/usage-error.ts';
+import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { genesisVersion } from '../../node/chain/protocol/versions.ts';
+import { genesisFileText } from '../../node/daemon/setup/node-folder.ts';
+import { presetOf } from '../../node/inputs/community/configured.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/inputs/community/genesis.ts';
+import { nodeModel, startsWarm } from '../../node/inputs/community/home-models.ts';
+import { type Manifest, type ManifestNode, processesOf } from '../../node/inputs/community/manifest.ts';
+import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
+import { HOME_MODEL_FILE, writeHomeModel } from '../../node/inputs/community/model-file.ts';
+import { writeTestnetFile } from '../../node/inputs/community/testnet-file.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { readNodeConfig, withSettings } from '../../node/inputs/config/layers.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
 import {
   choosePreset,
   describeChanges,

@@ -1,9 +1,9 @@
 /** Where each node of a testnet across machines listens, and the settings that follow from that. */
 import { isIP } from 'node:net';
-import { keySeedsOf } from '../../node/community/genesis.ts';
-import { type Manifest, type ManifestNode, processesOf } from '../../node/community/manifest.ts';
-import { identityFromSeed } from '../../node/p2p/identity.ts';
-import { usageError } from '../../node/util/usage-error.ts';
+import { keySeedsOf } from '../../node/inputs/community/genesis.ts';
+import { type Manifest, type ManifestNode, processesOf } from '../../node/inputs/community/manifest.ts';
+import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
 import { seedsOf } from './folders.ts';
 
 export interface Placement {

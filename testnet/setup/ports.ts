@@ -1,7 +1,7 @@
 /** A contiguous range of TCP ports, held by real listeners until the nodes take them over. */
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 const HOST = '127.0.0.1';
 /** Below the ephemeral port range. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createManifest } from '../../node/community/manifest.ts';
+import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { seedsOf } from './folders.ts';
 import { chooseNodesPerProcess, requireRoom } from './resources.ts';
 

@@ -1,9 +1,9 @@
 /** What a testnet needs of one machine. The figures are rounded from the runs in docs/benchmarks.md. */
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
-import { expectedMs, presetOf } from '../../node/community/configured.ts';
-import type { Manifest } from '../../node/community/manifest.ts';
-import { WattmeshError } from '../../node/util/errors.ts';
+import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
+import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 const MEMORY_MB = { launcher: 500, fullNode: 170, lightProcess: 150, lightNode: 12 };
 /** The launcher holds three ports for each node, and connections to it. */

@@ -4,9 +4,9 @@ import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { readRunningFile, readToken } from '../../node/config/running-file.ts';
-import type { RpcClient } from '../../node/rpc/client.ts';
-import { clientOf } from '../../node/rpc/client-pool.ts';
+import type { RpcClient } from '../../node/daemon/rpc/client.ts';
+import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
+import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 
 const fromRoot = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const COMMAND = fromRoot('scripts/wattmesh.mjs');

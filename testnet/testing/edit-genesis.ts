@@ -1,9 +1,9 @@
 /** For tests only: changes the genesis of a development node before its first start. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { dataFolder } from '../../node/config/data-folder.ts';
-import { genesisFromJson } from '../../node/protocol/genesis-file.ts';
-import type { Genesis } from '../../node/protocol/types.ts';
-import { genesisFileText } from '../../node/setup/node-folder.ts';
+import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { genesisFileText } from '../../node/daemon/setup/node-folder.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 
 export function editGenesis(dataDir: string, edit: (genesis: Genesis) => Genesis): void {
   const path = dataFolder(dataDir).genesis;

@@ -2,8 +2,8 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { vi } from 'vitest';
-import type { Fixture } from '../../api/testing/access.ts';
-import type { HandlerName } from '../../rpc/schema/methods.ts';
+import type { Fixture } from '../../daemon/api/testing/access.ts';
+import type { HandlerName } from '../../daemon/rpc/schema/methods.ts';
 import { main } from '../main.ts';
 
 export async function serve(node: Pick<Fixture, 'call' | 'fail'>) {

@@ -1,6 +1,6 @@
 /** The JSON messages between applicants and a members-only chain. */
-import { ApplicantRequest, decodeMessage, Refusal } from '../../../node/setup/admission/messages.ts';
-import { fromHex } from '../../../node/util/bytes.ts';
+import { ApplicantRequest, decodeMessage, Refusal } from '../../../node/daemon/setup/admission/messages.ts';
+import { fromHex } from '../../../node/platform/util/bytes.ts';
 import { bytesOfTexts, invariant, type Target } from '../interface.ts';
 
 function run(input: Uint8Array): string {

@@ -1,18 +1,19 @@
 /** The register of names, lists of payments, bank statements and a member's check file. */
-import { parseCamt } from '../../../node/billing/bank/camt.ts';
-import { parseCsvStatement } from '../../../node/billing/bank/csv-statement.ts';
-import type { BankStatement } from '../../../node/billing/bank/transaction.ts';
+
+import { csvGrid } from '../../../node/inputs/tables/csv.ts';
+import { TableError } from '../../../node/inputs/tables/table.ts';
+import { parseCamt } from '../../../node/outputs/billing/bank/camt.ts';
+import { parseCsvStatement } from '../../../node/outputs/billing/bank/csv-statement.ts';
+import type { BankStatement } from '../../../node/outputs/billing/bank/transaction.ts';
 import {
   checkShares,
   type MemberCheck,
   matchesRoot,
   parseCheck,
   savingOf,
-} from '../../../node/billing/final/member-check.ts';
-import { parsePayments, parseRegister } from '../../../node/billing/lists.ts';
-import { csvGrid } from '../../../node/tables/csv.ts';
-import { TableError } from '../../../node/tables/table.ts';
-import { WattmeshError } from '../../../node/util/errors.ts';
+} from '../../../node/outputs/billing/final/member-check.ts';
+import { parsePayments, parseRegister } from '../../../node/outputs/billing/lists.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, invariant, type Target, textOf } from '../interface.ts';
 
 const TEXTS = [

@@ -1,14 +1,14 @@
 /** Fuzzes the block validator with mutated blocks, mined and signed so that they reach the rule under test. */
 
-import { buildBody } from '../../../node/consensus/apply-block.ts';
-import { type ChainRules, earliestTimestampMs, targetAfter } from '../../../node/consensus/header.ts';
-import { type HeaderNode, marketClockMs } from '../../../node/consensus/header-chain.ts';
-import { signHeader } from '../../../node/consensus/testing/helpers.ts';
-import { type Chain, createChain } from '../../../node/core/chain.ts';
-import { decode, encode, transactionsRoot } from '../../../node/protocol/codec.ts';
-import { Block, type HeaderBody, type Transaction } from '../../../node/protocol/types.ts';
-import { stateVersion } from '../../../node/protocol/versions.ts';
-import { equalBytes } from '../../../node/util/bytes.ts';
+import { buildBody } from '../../../node/chain/consensus/apply-block.ts';
+import { type ChainRules, earliestTimestampMs, targetAfter } from '../../../node/chain/consensus/header.ts';
+import { type HeaderNode, marketClockMs } from '../../../node/chain/consensus/header-chain.ts';
+import { signHeader } from '../../../node/chain/consensus/testing/helpers.ts';
+import { type Chain, createChain } from '../../../node/chain/core/chain.ts';
+import { decode, encode, transactionsRoot } from '../../../node/chain/protocol/codec.ts';
+import { Block, type HeaderBody, type Transaction } from '../../../node/chain/protocol/types.ts';
+import { stateVersion } from '../../../node/chain/protocol/versions.ts';
+import { equalBytes } from '../../../node/platform/util/bytes.ts';
 import { transactionFrom } from '../bodies.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';

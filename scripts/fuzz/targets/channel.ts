@@ -1,6 +1,6 @@
 /** The frames of a request channel, split anywhere, against a parser that sees all bytes at once. */
-import { createFrameReader, encodeFrame, FRAME_KINDS } from '../../../node/p2p/channel-frames.ts';
-import { concatBytes, toHex } from '../../../node/util/bytes.ts';
+import { createFrameReader, encodeFrame, FRAME_KINDS } from '../../../node/platform/p2p/channel-frames.ts';
+import { concatBytes, toHex } from '../../../node/platform/util/bytes.ts';
 import { invariant, type Target } from '../interface.ts';
 
 const MAX_PAYLOAD_BYTES = 100;

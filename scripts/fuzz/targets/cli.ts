@@ -3,7 +3,7 @@ import yargs, { type Argv } from 'yargs';
 import { exitCodeOf } from '../../../node/cli/exit-codes.ts';
 import { errorLines } from '../../../node/cli/output.ts';
 import { createParser } from '../../../node/cli/parser.ts';
-import { WattmeshError } from '../../../node/util/errors.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
 
 /** Arguments are separated by newlines. */

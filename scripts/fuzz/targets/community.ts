@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { registeredHome } from '../../../node/community/file/homes.ts';
-import { readCommunityFile } from '../../../node/community/file/read.ts';
-import { drawCommunity } from '../../../node/studies/market/drawn-community.ts';
-import { WattmeshError } from '../../../node/util/errors.ts';
+import { registeredHome } from '../../../node/inputs/community/file/homes.ts';
+import { readCommunityFile } from '../../../node/inputs/community/file/read.ts';
+import { drawCommunity } from '../../../node/lab/studies/market/drawn-community.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
 
 const SEED = `{name: 'c', timeZone: 'UTC', stepMinutes: 30, location: {latitude: 45, longitude: 7}, grant: 5,

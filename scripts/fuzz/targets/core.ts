@@ -1,11 +1,11 @@
 /** Fuzzes the core with arbitrary events: anything from peers, but only legal events from the host. */
 
-import { targetAfter } from '../../../node/consensus/header.ts';
-import { signHeader } from '../../../node/consensus/testing/helpers.ts';
-import type { CoreEvent } from '../../../node/core/events.ts';
-import { announce, BlockAnnouncement } from '../../../node/protocol/announcement.ts';
-import { decode, encode, transactionsRoot } from '../../../node/protocol/codec.ts';
-import type { Block, SignedHeader, Transaction } from '../../../node/protocol/types.ts';
+import { targetAfter } from '../../../node/chain/consensus/header.ts';
+import { signHeader } from '../../../node/chain/consensus/testing/helpers.ts';
+import type { CoreEvent } from '../../../node/chain/core/events.ts';
+import { announce, BlockAnnouncement } from '../../../node/chain/protocol/announcement.ts';
+import { decode, encode, transactionsRoot } from '../../../node/chain/protocol/codec.ts';
+import type { Block, SignedHeader, Transaction } from '../../../node/chain/protocol/types.ts';
 import {
   BlocksAnswer,
   BlocksRequest,
@@ -15,9 +15,9 @@ import {
   type Protocol,
   SnapshotAnswer,
   TransactionBatch,
-} from '../../../node/protocol/wire.ts';
-import { toHex } from '../../../node/util/bytes.ts';
-import { createRng } from '../../../node/util/rng.ts';
+} from '../../../node/chain/protocol/wire.ts';
+import { toHex } from '../../../node/platform/util/bytes.ts';
+import { createRng } from '../../../node/platform/util/rng.ts';
 import { transactionFrom } from '../bodies.ts';
 import { createSubject, type Subject, step } from '../core-subject.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';

@@ -1,9 +1,14 @@
 /** The files that regulators pass to each other for signing. */
-import { decodeDecreeFile, encodeDecreeFile, NO_BASIS } from '../../../node/api/regulator/decree-file.ts';
-import { createTestGenesis } from '../../../node/market/testing/helpers.ts';
-import { createBody } from '../../../node/protocol/codec.ts';
-import { fromHex, toHex } from '../../../node/util/bytes.ts';
-import { WattmeshError } from '../../../node/util/errors.ts';
+
+import { createTestGenesis } from '../../../node/chain/market/testing/helpers.ts';
+import { createBody } from '../../../node/chain/protocol/codec.ts';
+import {
+  decodeDecreeFile,
+  encodeDecreeFile,
+  NO_BASIS,
+} from '../../../node/daemon/api/regulator/decree-file.ts';
+import { fromHex, toHex } from '../../../node/platform/util/bytes.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { invariant, type Target } from '../interface.ts';
 
 function seeds(): Uint8Array[] {

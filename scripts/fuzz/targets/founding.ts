@@ -1,15 +1,15 @@
 /** Founding requests, which reach the builder from other people. */
 import assert from 'node:assert/strict';
-import { CommunityFile } from '../../../node/community/file/schema.ts';
 import {
   documentText,
   FoundingRequest,
   parseDocument,
   Terms,
-} from '../../../node/setup/founding/documents.ts';
-import { founderHome } from '../../../node/setup/founding/request.ts';
-import { requireSignatures, signRequest } from '../../../node/setup/founding/signatures.ts';
-import { WattmeshError } from '../../../node/util/errors.ts';
+} from '../../../node/daemon/setup/founding/documents.ts';
+import { founderHome } from '../../../node/daemon/setup/founding/request.ts';
+import { requireSignatures, signRequest } from '../../../node/daemon/setup/founding/signatures.ts';
+import { CommunityFile } from '../../../node/inputs/community/file/schema.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, type OpenTarget, type Target, textOf } from '../interface.ts';
 
 function open(): OpenTarget {

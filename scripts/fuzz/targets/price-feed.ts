@@ -1,6 +1,6 @@
 /** Replies of the Energy-Charts price service. */
-import { energyChartsPrices } from '../../../node/feeds/wholesale/energy-charts.ts';
-import { TableError } from '../../../node/tables/table.ts';
+import { energyChartsPrices } from '../../../node/inputs/feeds/wholesale/energy-charts.ts';
+import { TableError } from '../../../node/inputs/tables/table.ts';
 import { bytesOfTexts, invariant, type Target } from '../interface.ts';
 
 const TEXTS = [

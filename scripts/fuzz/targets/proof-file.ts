@@ -1,6 +1,7 @@
 /** Proof files with a proof of finality across a miner change, as a forger might edit them. */
-import { createSignedChain, span } from '../../../node/proofs/testing/signed-chain.ts';
-import { checkProofText } from '../../../node/protocol/proof-check.ts';
+
+import { checkProofText } from '../../../node/chain/protocol/proof-check.ts';
+import { createSignedChain, span } from '../../../node/outputs/proofs/testing/signed-chain.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 
 function openProofFile(): OpenTarget {

@@ -1,21 +1,22 @@
 /** Merkle proofs, as a light client receives them from an untrusted peer. */
-import { proofRoot } from '../../../node/cli/commands/proof/verify.ts';
-import { emptyReceipts } from '../../../node/market/context.ts';
+
+import { emptyReceipts } from '../../../node/chain/market/context.ts';
 import {
   type BranchProof,
   proveTrade,
   proveTransaction,
   subjectAt,
   verifyBranch,
-} from '../../../node/protocol/proof.ts';
-import type { ProofSubject } from '../../../node/protocol/proof-subjects.ts';
+} from '../../../node/chain/protocol/proof.ts';
+import type { ProofSubject } from '../../../node/chain/protocol/proof-subjects.ts';
+import { proofRoot } from '../../../node/cli/commands/proof/verify.ts';
 import {
   bigintFromBytes,
   bytesFromBigint,
   concatBytes,
   equalBytes,
   toHex,
-} from '../../../node/util/bytes.ts';
+} from '../../../node/platform/util/bytes.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { theWorld } from '../world.ts';
 

@@ -1,12 +1,12 @@
 /** Fuzzes the decoders of all SSZ data on the wire and on disk. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Type } from '@chainsafe/ssz';
-import { BlockAnnouncement } from '../../../node/protocol/announcement.ts';
-import { decode as decodeValue, encode as encodeValue } from '../../../node/protocol/codec.ts';
-import { Receipts } from '../../../node/protocol/receipts.ts';
-import { State } from '../../../node/protocol/state.ts';
-import { deserializeState } from '../../../node/protocol/state-store.ts';
-import { Block, Genesis, SignedHeader, Transaction } from '../../../node/protocol/types.ts';
+import { BlockAnnouncement } from '../../../node/chain/protocol/announcement.ts';
+import { decode as decodeValue, encode as encodeValue } from '../../../node/chain/protocol/codec.ts';
+import { Receipts } from '../../../node/chain/protocol/receipts.ts';
+import { State } from '../../../node/chain/protocol/state.ts';
+import { deserializeState } from '../../../node/chain/protocol/state-store.ts';
+import { Block, Genesis, SignedHeader, Transaction } from '../../../node/chain/protocol/types.ts';
 import {
   BlocksAnswer,
   BlocksRequest,
@@ -17,8 +17,8 @@ import {
   SnapshotRequest,
   Status,
   TransactionBatch,
-} from '../../../node/protocol/wire.ts';
-import { equalBytes } from '../../../node/util/bytes.ts';
+} from '../../../node/chain/protocol/wire.ts';
+import { equalBytes } from '../../../node/platform/util/bytes.ts';
 import { arbitraryOf, propertyOf } from '../arbitraries.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { type Flaw, flawIn, hasOffsets, type Shape } from '../plain-ssz.ts';

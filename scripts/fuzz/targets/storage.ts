@@ -1,6 +1,6 @@
 /** On-disk formats around the SSZ values: record frames, the commit record and keys. */
 import fc from 'fast-check';
-import { decodeCommit, encodeCommit } from '../../../node/storage/commit.ts';
+import { decodeCommit, encodeCommit } from '../../../node/platform/storage/commit.ts';
 import {
   abandonedKey,
   addressesKey,
@@ -18,11 +18,11 @@ import {
   snapshotKey,
   tipKey,
   totalsKey,
-} from '../../../node/storage/layout.ts';
-import { currentLogNumber } from '../../../node/storage/level-manifest.ts';
-import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from '../../../node/storage/record.ts';
-import { decompressSnappy } from '../../../node/storage/snappy.ts';
-import { concatBytes, equalBytes } from '../../../node/util/bytes.ts';
+} from '../../../node/platform/storage/layout.ts';
+import { currentLogNumber } from '../../../node/platform/storage/level-manifest.ts';
+import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from '../../../node/platform/storage/record.ts';
+import { decompressSnappy } from '../../../node/platform/storage/snappy.ts';
+import { concatBytes, equalBytes } from '../../../node/platform/util/bytes.ts';
 import { propertyOf } from '../arbitraries.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
 

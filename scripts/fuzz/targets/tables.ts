@@ -2,17 +2,17 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readPriceFile } from '../../../node/feeds/wholesale/load.ts';
-import { fileChoiceSchema } from '../../../node/meter-exports/choices.ts';
-import { checkPlausibility } from '../../../node/meter-exports/plausibility.ts';
-import { ProfileReader } from '../../../node/meter-exports/reader.ts';
-import { ReadingLog } from '../../../node/meter-exports/reading-log.ts';
-import { intervalsOf } from '../../../node/meter-exports/series.ts';
-import { EXPORT_VARIANTS } from '../../../node/meter-exports/testing/export-variants.ts';
-import { MSCONS, NEM12, PORTALS, SDAT } from '../../../node/meter-exports/testing/portals.ts';
-import { readPvFile } from '../../../node/studies/forecast/pv-file.ts';
-import { workbook } from '../../../node/tables/testing/workbook.ts';
-import { WattmeshError } from '../../../node/util/errors.ts';
+import { readPriceFile } from '../../../node/inputs/feeds/wholesale/load.ts';
+import { fileChoiceSchema } from '../../../node/inputs/meter-exports/choices.ts';
+import { checkPlausibility } from '../../../node/inputs/meter-exports/plausibility.ts';
+import { ProfileReader } from '../../../node/inputs/meter-exports/reader.ts';
+import { ReadingLog } from '../../../node/inputs/meter-exports/reading-log.ts';
+import { intervalsOf } from '../../../node/inputs/meter-exports/series.ts';
+import { EXPORT_VARIANTS } from '../../../node/inputs/meter-exports/testing/export-variants.ts';
+import { MSCONS, NEM12, PORTALS, SDAT } from '../../../node/inputs/meter-exports/testing/portals.ts';
+import { workbook } from '../../../node/inputs/tables/testing/workbook.ts';
+import { readPvFile } from '../../../node/lab/studies/forecast/pv-file.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target } from '../interface.ts';
 
 const TEXTS = [

@@ -1,9 +1,10 @@
 /** Written tariffs: the chain must accept every tariff that the schema accepts. */
-import { JsonTextError, readJsonText } from '../../../node/config/json-text.ts';
-import { isValidTariff } from '../../../node/market/tariff.ts';
-import { toChainTariff } from '../../../node/tariffs/convert.ts';
-import { placeOfRule } from '../../../node/tariffs/holidays.ts';
-import { currencyProblemOf, tariffSchema } from '../../../node/tariffs/schema.ts';
+
+import { isValidTariff } from '../../../node/chain/market/tariff.ts';
+import { JsonTextError, readJsonText } from '../../../node/inputs/config/json-text.ts';
+import { toChainTariff } from '../../../node/inputs/tariffs/convert.ts';
+import { placeOfRule } from '../../../node/inputs/tariffs/holidays.ts';
+import { currencyProblemOf, tariffSchema } from '../../../node/inputs/tariffs/schema.ts';
 import { bytesOfTexts, invariant, type Target } from '../interface.ts';
 
 const TEXTS = [

@@ -1,12 +1,12 @@
 /** Captured MQTT messages, through every built-in mapping and the counters. */
 import assert from 'node:assert/strict';
-import { type CapturedMessage, parseCapture } from '../../../node/metering/capture.ts';
-import { DEFAULT_MAX_POWER_W } from '../../../node/metering/counter.ts';
-import { PAYLOAD_MAPS, type PayloadMap } from '../../../node/metering/devices.ts';
-import { isPower, mappingOf, readMessage } from '../../../node/metering/mappings.ts';
-import { openRegisters, updateRegisters } from '../../../node/metering/registers.ts';
-import { WattmeshError } from '../../../node/util/errors.ts';
-import { COMMUNITY_TIME_ZONE } from '../../../node/util/time.ts';
+import { type CapturedMessage, parseCapture } from '../../../node/home/metering/capture.ts';
+import { DEFAULT_MAX_POWER_W } from '../../../node/home/metering/counter.ts';
+import { PAYLOAD_MAPS, type PayloadMap } from '../../../node/home/metering/devices.ts';
+import { isPower, mappingOf, readMessage } from '../../../node/home/metering/mappings.ts';
+import { openRegisters, updateRegisters } from '../../../node/home/metering/registers.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { COMMUNITY_TIME_ZONE } from '../../../node/platform/util/time.ts';
 import type { Target } from '../interface.ts';
 
 const ZONE = COMMUNITY_TIME_ZONE;

@@ -6,17 +6,17 @@ import {
   type ExecutionInput,
   executeBody,
   isViolation,
-} from '../../../node/consensus/apply-block.ts';
-import type { ChainRules } from '../../../node/consensus/header.ts';
-import { marketClockMs } from '../../../node/consensus/header-chain.ts';
-import { DEFAULT_LIMITS } from '../../../node/core/limits.ts';
-import { createMempool, type Mempool } from '../../../node/core/mempool.ts';
-import { totalBalanceNanoEur } from '../../../node/market/ledger.ts';
-import { checkSupported } from '../../../node/market/upgrade.ts';
-import { decode, encode, slotKey, transactionId } from '../../../node/protocol/codec.ts';
-import type { StateStore } from '../../../node/protocol/state-store.ts';
-import { Transaction } from '../../../node/protocol/types.ts';
-import { equalBytes, toHex } from '../../../node/util/bytes.ts';
+} from '../../../node/chain/consensus/apply-block.ts';
+import type { ChainRules } from '../../../node/chain/consensus/header.ts';
+import { marketClockMs } from '../../../node/chain/consensus/header-chain.ts';
+import { DEFAULT_LIMITS } from '../../../node/chain/core/limits.ts';
+import { createMempool, type Mempool } from '../../../node/chain/core/mempool.ts';
+import { totalBalanceNanoEur } from '../../../node/chain/market/ledger.ts';
+import { checkSupported } from '../../../node/chain/market/upgrade.ts';
+import { decode, encode, slotKey, transactionId } from '../../../node/chain/protocol/codec.ts';
+import type { StateStore } from '../../../node/chain/protocol/state-store.ts';
+import { Transaction } from '../../../node/chain/protocol/types.ts';
+import { equalBytes, toHex } from '../../../node/platform/util/bytes.ts';
 import { edgesAfter, transactionFrom } from '../bodies.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';

@@ -1,9 +1,9 @@
 /** A hostile peer attacks one node while the community keeps trading. */
 import { readFileSync } from 'node:fs';
-import { nodeFolder } from '../../../node/community/folder.ts';
-import { keySeedsOf } from '../../../node/community/genesis.ts';
-import { dataFolder } from '../../../node/config/data-folder.ts';
-import { genesisFromJson } from '../../../node/protocol/genesis-file.ts';
+import { genesisFromJson } from '../../../node/chain/protocol/genesis-file.ts';
+import { nodeFolder } from '../../../node/inputs/community/folder.ts';
+import { keySeedsOf } from '../../../node/inputs/community/genesis.ts';
+import { dataFolder } from '../../../node/inputs/config/data-folder.ts';
 import { peerAddress } from '../../setup/folders.ts';
 import { type ChaosContext, count, draw, type Scenario } from '../scenario.ts';
 

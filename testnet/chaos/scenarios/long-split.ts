@@ -1,10 +1,10 @@
 /** A partition that outlasts the reorganisation depth, which is shortened for it. */
 import { readFileSync } from 'node:fs';
-import { nodeFolder } from '../../../node/community/folder.ts';
-import { dataFolder } from '../../../node/config/data-folder.ts';
-import { writeFileAtomic } from '../../../node/files/atomic-write.ts';
-import { callOf } from '../../../node/rpc/client-pool.ts';
-import { readSummaries } from '../../../node/store/chain/deep-fork/summary.ts';
+import { callOf } from '../../../node/daemon/rpc/client-pool.ts';
+import { readSummaries } from '../../../node/daemon/store/chain/deep-fork/summary.ts';
+import { nodeFolder } from '../../../node/inputs/community/folder.ts';
+import { dataFolder } from '../../../node/inputs/config/data-folder.ts';
+import { writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 
 const REORG_DEPTH = 8;

@@ -1,5 +1,5 @@
 /** The scenarios of `testnet chaos`. */
-import { WattmeshError } from '../../../node/util/errors.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import type { Scenario } from '../scenario.ts';
 import { byzantinePeer } from './byzantine.ts';
 import { corruptAndHeal, killMinority, killNineOfTen, rollingRestart } from './kills.ts';

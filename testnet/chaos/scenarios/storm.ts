@@ -1,6 +1,6 @@
 /** Random, overlapping faults, one every few seconds. */
 
-import { between } from '../../../node/util/rng.ts';
+import { between } from '../../../node/platform/util/rng.ts';
 import { halves } from '../faults.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 import { healToOneTip } from './links.ts';

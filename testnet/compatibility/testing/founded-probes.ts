@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readToken } from '../../../node/config/running-file.ts';
-import { clientOf } from '../../../node/rpc/client-pool.ts';
+import { clientOf } from '../../../node/daemon/rpc/client-pool.ts';
+import { readToken } from '../../../node/inputs/config/running-file.ts';
 import { fieldPaths, type Names } from './compare.ts';
 import { BOOKKEEPER, CLOSED_MONTH, NEWCOMER } from './fixture.ts';
 import { type Answers, csvColumns, memberValues, presetOutputs } from './probes.ts';

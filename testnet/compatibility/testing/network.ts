@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { identityFromSeed } from '../../../node/p2p/identity.ts';
+import { identityFromSeed } from '../../../node/platform/p2p/identity.ts';
 import { type Daemon, startDaemon } from '../../testing/daemon.ts';
 import type { Program } from './program.ts';
 

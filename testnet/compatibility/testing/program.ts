@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { identityFromSeed } from '../../../node/p2p/identity.ts';
+import { identityFromSeed } from '../../../node/platform/p2p/identity.ts';
 import { type Daemon, startDaemon } from '../../testing/daemon.ts';
 
 export interface Program {

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { MOSQUITTO } from '../../../node/metering/testing/mosquitto.ts';
+import { MOSQUITTO } from '../../../node/home/metering/testing/mosquitto.ts';
 import { openGuideShell } from '../../operations/testing/guide-shell.ts';
 import { reservePorts } from '../../setup/ports.ts';
 import { BOOKKEEPER, CLOSED_MONTH } from './fixture.ts';

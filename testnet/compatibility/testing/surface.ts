@@ -19,15 +19,15 @@ type Schema = z.core.JSONSchema.JSONSchema;
 interface Modules {
   'node/cli/parser.ts': typeof import('../../../node/cli/parser.ts');
   'node/cli/exit-codes.ts': typeof import('../../../node/cli/exit-codes.ts');
-  'node/community/file/schema.ts': typeof import('../../../node/community/file/schema.ts');
-  'node/config/node-config.ts': typeof import('../../../node/config/node-config.ts');
-  'node/metering/home-link.ts': typeof import('../../../node/metering/home-link.ts');
-  'node/metering/reading.ts': typeof import('../../../node/metering/reading.ts');
-  'node/metrics/registry.ts': typeof import('../../../node/metrics/registry.ts');
-  'node/rpc/errors.ts': typeof import('../../../node/rpc/errors.ts');
-  'node/rpc/schema/methods.ts': typeof import('../../../node/rpc/schema/methods.ts');
-  'node/rpc/schema/rpc.ts': typeof import('../../../node/rpc/schema/rpc.ts');
-  'node/util/errors.ts': typeof import('../../../node/util/errors.ts');
+  'node/inputs/community/file/schema.ts': typeof import('../../../node/inputs/community/file/schema.ts');
+  'node/inputs/config/node-config.ts': typeof import('../../../node/inputs/config/node-config.ts');
+  'node/home/metering/home-link.ts': typeof import('../../../node/home/metering/home-link.ts');
+  'node/home/metering/reading.ts': typeof import('../../../node/home/metering/reading.ts');
+  'node/platform/metrics/registry.ts': typeof import('../../../node/platform/metrics/registry.ts');
+  'node/daemon/rpc/errors.ts': typeof import('../../../node/daemon/rpc/errors.ts');
+  'node/daemon/rpc/schema/methods.ts': typeof import('../../../node/daemon/rpc/schema/methods.ts');
+  'node/daemon/rpc/schema/rpc.ts': typeof import('../../../node/daemon/rpc/schema/rpc.ts');
+  'node/platform/util/errors.ts': typeof import('../../../node/platform/util/errors.ts');
 }
 
 function load<P extends keyof Modules>(checkout: string, path: P): Promise<Modules[P]> {
@@ -95,8 +95,8 @@ async function commandNames(checkout: string, words: string[], required: Names):
 /** Each documented code with its JSON-RPC number, and its exit codes when raised locally and when a node returns it. */
 async function errorNames(checkout: string): Promise<Names> {
   const { exitCodeOf } = await load(checkout, 'node/cli/exit-codes.ts');
-  const { rpcCodeOf } = await load(checkout, 'node/rpc/errors.ts');
-  const { WattmeshError } = await load(checkout, 'node/util/errors.ts');
+  const { rpcCodeOf } = await load(checkout, 'node/daemon/rpc/errors.ts');
+  const { WattmeshError } = await load(checkout, 'node/platform/util/errors.ts');
   const page = readFileSync(join(checkout, 'docs/reference/errors.md'), 'utf8');
   const names: Names = {};
   for (const match of page.matchAll(/^\| `([A-Z][A-Z0-9_]*)` \|/gm)) {
@@ -123,7 +123,7 @@ function exportNames(checkout: string): Names {
 
 /** The input and output types of plug-ins, by source file. */
 const PLUGIN_INTERFACES: Names = {
-  'node/agent/negotiation/interface.ts': [
+  'node/home/agent/negotiation/interface.ts': [
     'NegotiationStrategy',
     'NegotiationView',
     'Partner',
@@ -131,8 +131,13 @@ const PLUGIN_INTERFACES: Names = {
     'RankedPartner',
     'OfferChoice',
   ],
-  'node/market/clearing/interface.ts': ['Book'],
-  'node/roles/policy/interface.ts': ['RegulatorPolicy', 'PolicyStep', 'PolicyMember', 'PolicyDecision'],
+  'node/chain/market/clearing/interface.ts': ['Book'],
+  'node/daemon/roles/policy/interface.ts': [
+    'RegulatorPolicy',
+    'PolicyStep',
+    'PolicyMember',
+    'PolicyDecision',
+  ],
 };
 
 function interfaceFields(checkout: string): Names {
@@ -148,13 +153,13 @@ function interfaceFields(checkout: string): Names {
 }
 
 export async function readSurface(checkout: string): Promise<Surface> {
-  const { METHODS } = await load(checkout, 'node/rpc/schema/methods.ts');
-  const { TOPIC_DATA } = await load(checkout, 'node/rpc/schema/rpc.ts');
-  const { NodeConfig } = await load(checkout, 'node/config/node-config.ts');
-  const { CommunityFile } = await load(checkout, 'node/community/file/schema.ts');
-  const { METRICS } = await load(checkout, 'node/metrics/registry.ts');
-  const { readingTopic, storedTopic } = await load(checkout, 'node/metering/reading.ts');
-  const { homeTopic, batteryTopic } = await load(checkout, 'node/metering/home-link.ts');
+  const { METHODS } = await load(checkout, 'node/daemon/rpc/schema/methods.ts');
+  const { TOPIC_DATA } = await load(checkout, 'node/daemon/rpc/schema/rpc.ts');
+  const { NodeConfig } = await load(checkout, 'node/inputs/config/node-config.ts');
+  const { CommunityFile } = await load(checkout, 'node/inputs/community/file/schema.ts');
+  const { METRICS } = await load(checkout, 'node/platform/metrics/registry.ts');
+  const { readingTopic, storedTopic } = await load(checkout, 'node/home/metering/reading.ts');
+  const { homeTopic, batteryTopic } = await load(checkout, 'node/home/metering/home-link.ts');
   const topics = { reading: readingTopic, stored: storedTopic, home: homeTopic, battery: batteryTopic };
   const required: Names = {};
   const names = {

@@ -8,9 +8,9 @@ import { text } from 'node:stream/consumers';
 import mqtt from 'mqtt';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { readRunningFile } from '../../../node/config/running-file.ts';
-import { scratchFile } from '../../../node/files/testing/scratch.ts';
-import { freePort } from '../../../node/util/testing/port.ts';
+import { readRunningFile } from '../../../node/inputs/config/running-file.ts';
+import { scratchFile } from '../../../node/platform/files/testing/scratch.ts';
+import { freePort } from '../../../node/platform/util/testing/port.ts';
 import { BUILT_COMMAND, build, until } from '../../testing/daemon.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');

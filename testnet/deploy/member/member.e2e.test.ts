@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
-import { SETTINGS, variableOf } from '../../../node/config/layers.ts';
-import { readRunningFile, readToken } from '../../../node/config/running-file.ts';
-import { clientOf } from '../../../node/rpc/client-pool.ts';
-import { buildFounding } from '../../../node/setup/founding/build.ts';
-import { createFounders } from '../../../node/setup/founding/testing/founders.ts';
-import { freePort } from '../../../node/util/testing/port.ts';
+import { clientOf } from '../../../node/daemon/rpc/client-pool.ts';
+import { buildFounding } from '../../../node/daemon/setup/founding/build.ts';
+import { createFounders } from '../../../node/daemon/setup/founding/testing/founders.ts';
+import { SETTINGS, variableOf } from '../../../node/inputs/config/layers.ts';
+import { readRunningFile, readToken } from '../../../node/inputs/config/running-file.ts';
+import { freePort } from '../../../node/platform/util/testing/port.ts';
 import { pathWithWattmesh } from '../../operations/testing/guide-shell.ts';
 import { build, until, wattmesh } from '../../testing/daemon.ts';
 

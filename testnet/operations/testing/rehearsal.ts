@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { readRunningFile, readToken } from '../../../node/config/running-file.ts';
-import type { RpcClient } from '../../../node/rpc/client.ts';
-import { clientOf } from '../../../node/rpc/client-pool.ts';
-import type { Result } from '../../../node/rpc/schema/methods.ts';
+import type { RpcClient } from '../../../node/daemon/rpc/client.ts';
+import { clientOf } from '../../../node/daemon/rpc/client-pool.ts';
+import type { Result } from '../../../node/daemon/rpc/schema/methods.ts';
+import { readRunningFile, readToken } from '../../../node/inputs/config/running-file.ts';
 import { until, wattmesh } from '../../testing/daemon.ts';
 import { type Energy, stepStartMs } from './expected-bills.ts';
 

@@ -1,8 +1,8 @@
 /** `wattmesh audit list|verify|export`. */
 import type { Argv } from 'yargs';
-import { priceText, timeText } from '../../../reports/format.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { priceText, timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';

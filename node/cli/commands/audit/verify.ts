@@ -1,12 +1,17 @@
 /** Verifies a bundle file for `wattmesh audit verify` and formats its failures. */
-import { installHasher } from '../../../crypto/hasher.ts';
-import { type BundleFailure, type CheckedBundle, checkBundle } from '../../../market/prediction/bundle.ts';
-import { finalityLines } from '../../../proofs/finality-notes.ts';
-import { proofRules } from '../../../proofs/verify.ts';
-import { accountName, NOBODY } from '../../../protocol/accounts.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import { toHex } from '../../../util/bytes.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+
+import {
+  type BundleFailure,
+  type CheckedBundle,
+  checkBundle,
+} from '../../../chain/market/prediction/bundle.ts';
+import { accountName, NOBODY } from '../../../chain/protocol/accounts.ts';
+import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
+import { proofRules } from '../../../outputs/proofs/verify.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
 

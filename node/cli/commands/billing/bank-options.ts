@@ -1,6 +1,6 @@
 /** The options of `billing pay` for bank tables and returned orders. */
 import type { Argv } from 'yargs';
-import { BANK_COLUMNS, BANK_ROLES, BANK_TEXTS } from '../../../community/file/bank-columns.ts';
+import { BANK_COLUMNS, BANK_ROLES, BANK_TEXTS } from '../../../inputs/community/file/bank-columns.ts';
 import { profileFlag } from '../../profile-options.ts';
 
 const TEXTS = [

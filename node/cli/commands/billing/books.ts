@@ -1,11 +1,11 @@
 /** Helpers for the commands that take `--community`: locating the books and printing. */
 import { dirname, join } from 'node:path';
-import { checkBookmark, locateBookmark } from '../../../billing/books/bookmark.ts';
-import { readBooks } from '../../../billing/books/journal.ts';
-import { checkOwner } from '../../../billing/invoices/close.ts';
-import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { readCommunityFile } from '../../../community/file/read.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import { checkBookmark, locateBookmark } from '../../../outputs/billing/books/bookmark.ts';
+import { readBooks } from '../../../outputs/billing/books/journal.ts';
+import { checkOwner } from '../../../outputs/billing/invoices/close.ts';
+import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 
 export interface BooksOptions {

@@ -6,12 +6,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { tipState } from '../../../access/node-access.ts';
-import { correction } from '../../../accounting/corrections.ts';
-import { callersOf } from '../../../api/testing/access.ts';
-import { plannedChain } from '../../../api/testing/planned-chain.ts';
-import { flatTariff } from '../../../market/sharing/testing/community.ts';
-import { balanceOf, regulatorSigner } from '../../../market/testing/helpers.ts';
+import { correction } from '../../../chain/accounting/corrections.ts';
+import { flatTariff } from '../../../chain/market/sharing/testing/community.ts';
+import { balanceOf, regulatorSigner } from '../../../chain/market/testing/helpers.ts';
+import { tipState } from '../../../daemon/access/node-access.ts';
+import { callersOf } from '../../../daemon/api/testing/access.ts';
+import { plannedChain } from '../../../daemon/api/testing/planned-chain.ts';
 import { run, serve } from '../../testing/served-chain.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'wattmesh-chain-invoices-'));

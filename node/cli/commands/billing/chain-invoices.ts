@@ -1,20 +1,20 @@
 /** `wattmesh billing preview|close --community FILE` at a node: invoices from the chain's final settlement. */
 import { join } from 'node:path';
-import { MAX_POSTINGS_AT_ONCE } from '../../../accounting/corrections.ts';
-import type { Books } from '../../../billing/books/journal.ts';
-import { keepRecord, requireNoPendingPostings } from '../../../billing/final/booking.ts';
-import type { ChainSource } from '../../../billing/final/chain-month.ts';
-import { isCorrection, upgradeWarnings } from '../../../billing/final/cosign.ts';
+import { MAX_POSTINGS_AT_ONCE } from '../../../chain/accounting/corrections.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import type { Books } from '../../../outputs/billing/books/journal.ts';
+import { keepRecord, requireNoPendingPostings } from '../../../outputs/billing/final/booking.ts';
+import type { ChainSource } from '../../../outputs/billing/final/chain-month.ts';
+import { isCorrection, upgradeWarnings } from '../../../outputs/billing/final/cosign.ts';
 import {
   type InvoiceMonth,
   readInvoiceMonth,
   requireClosable,
-} from '../../../billing/final/invoice-month.ts';
-import { readLedgerPostings } from '../../../billing/final/ledger-postings.ts';
-import { latestInvoices } from '../../../billing/invoices/issue.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { usageError } from '../../../util/usage-error.ts';
+} from '../../../outputs/billing/final/invoice-month.ts';
+import { readLedgerPostings } from '../../../outputs/billing/final/ledger-postings.ts';
+import { latestInvoices } from '../../../outputs/billing/invoices/issue.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';

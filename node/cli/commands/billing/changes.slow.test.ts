@@ -2,8 +2,8 @@
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { linesOf } from '../../../billing/invoices/lines.ts';
-import { billingTermsOf } from '../../../billing/model/terms.ts';
+import { linesOf } from '../../../outputs/billing/invoices/lines.ts';
+import { billingTermsOf } from '../../../outputs/billing/model/terms.ts';
 import { edaLane, hourlyLane } from './testing/meter-cases.ts';
 
 function column({ bills, err }, field) {

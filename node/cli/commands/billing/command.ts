@@ -1,6 +1,6 @@
 /** `wattmesh billing preview|close|pay|reconcile`. */
 import type { Argv } from 'yargs';
-import { usageError } from '../../../util/usage-error.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { nodeLocale } from '../../connect.ts';
 import { NODE_FLAGS, withGroups } from '../../option-groups.ts';
 import { withNodeOptions } from '../../options.ts';
@@ -153,7 +153,7 @@ function payCommand(y: Argv): Argv {
       }
 
       if (args.file !== undefined) {
-        const { parsePayments, readList } = await import('../../../billing/lists.ts');
+        const { parsePayments, readList } = await import('../../../outputs/billing/lists.ts');
         const { currency } = await nodeLocale((await findBillingNode(args)).client);
         const entries = readList(args.file, (grid) => parsePayments(grid, currency));
         return propose(args, { kind: 'post', entries });

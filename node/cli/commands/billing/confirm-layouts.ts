@@ -1,9 +1,9 @@
 /** Shows how files of an unknown layout are read, before money follows from them. */
 import { isDeepStrictEqual } from 'node:util';
-import { type ChoiceList, saveChoice, writeChoice } from '../../../community/file/save-choice.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import type { GuessedLayout } from '../../../tables/layout-name.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { type ChoiceList, saveChoice, writeChoice } from '../../../inputs/community/file/save-choice.ts';
+import type { GuessedLayout } from '../../../inputs/tables/layout-name.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
 import { printNote } from '../../output.ts';
 

@@ -1,7 +1,12 @@
 /** `wattmesh billing cosign`: signs postings only if this node computes the same ones. */
-import type { Posting } from '../../../accounting/corrections.ts';
-import { centsOf, centsText } from '../../../billing/cents.ts';
-import { keepRecord, requireBookable, requireNoPendingPostings } from '../../../billing/final/booking.ts';
+import type { Posting } from '../../../chain/accounting/corrections.ts';
+import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
+import {
+  keepRecord,
+  requireBookable,
+  requireNoPendingPostings,
+} from '../../../outputs/billing/final/booking.ts';
 import {
   clearedPeriod,
   isCorrection,
@@ -9,12 +14,11 @@ import {
   matchSettlement,
   postingsIn,
   readClearedMonth,
-} from '../../../billing/final/cosign.ts';
-import { History } from '../../../billing/final/history.ts';
-import { readPricing, writePricing } from '../../../billing/final/records.ts';
-import type { Period } from '../../../billing/period.ts';
-import { readCommunityFile } from '../../../community/file/read.ts';
-import { usageError } from '../../../util/usage-error.ts';
+} from '../../../outputs/billing/final/cosign.ts';
+import { History } from '../../../outputs/billing/final/history.ts';
+import { readPricing, writePricing } from '../../../outputs/billing/final/records.ts';
+import type { Period } from '../../../outputs/billing/period.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printLine, printNote } from '../../output.ts';
 import type { Target } from '../../target.ts';

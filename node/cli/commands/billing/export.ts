@@ -1,18 +1,18 @@
 /** `wattmesh billing export`. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { isInSuspense } from '../../../billing/books/ledger.ts';
-import { centsText } from '../../../billing/cents.ts';
-import { changedYearWarnings, rememberExport } from '../../../billing/export/exported-years.ts';
-import { hledgerJournal } from '../../../billing/export/hledger.ts';
-import { balancesCsv, documentsCsv, paymentsCsv, vatCsv } from '../../../billing/export/tables.ts';
-import { collectYear, sumAmounts, type Year } from '../../../billing/export/year.ts';
-import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { sumOf } from '../../../billing/model/invoice.ts';
-import { writeFileAtomic } from '../../../files/atomic-write.ts';
-import { localDateAt } from '../../../time/local-time.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { isInSuspense } from '../../../outputs/billing/books/ledger.ts';
+import { centsText } from '../../../outputs/billing/cents.ts';
+import { changedYearWarnings, rememberExport } from '../../../outputs/billing/export/exported-years.ts';
+import { hledgerJournal } from '../../../outputs/billing/export/hledger.ts';
+import { balancesCsv, documentsCsv, paymentsCsv, vatCsv } from '../../../outputs/billing/export/tables.ts';
+import { collectYear, sumAmounts, type Year } from '../../../outputs/billing/export/year.ts';
+import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
+import { sumOf } from '../../../outputs/billing/model/invoice.ts';
+import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printResult } from '../../output.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 

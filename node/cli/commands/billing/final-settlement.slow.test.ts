@@ -6,13 +6,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { tipState } from '../../../access/node-access.ts';
-import { queriesOf } from '../../../api/queries.ts';
-import { billingHandlers } from '../../../api/statements/billing.ts';
-import { callersOf } from '../../../api/testing/access.ts';
-import { plannedChain } from '../../../api/testing/planned-chain.ts';
-import { type Client, readChainMonth } from '../../../billing/final/chain-month.ts';
-import { balanceOf, regulatorSigner } from '../../../market/testing/helpers.ts';
+import { balanceOf, regulatorSigner } from '../../../chain/market/testing/helpers.ts';
+import { tipState } from '../../../daemon/access/node-access.ts';
+import { queriesOf } from '../../../daemon/api/queries.ts';
+import { billingHandlers } from '../../../daemon/api/statements/billing.ts';
+import { callersOf } from '../../../daemon/api/testing/access.ts';
+import { plannedChain } from '../../../daemon/api/testing/planned-chain.ts';
+import { type Client, readChainMonth } from '../../../outputs/billing/final/chain-month.ts';
 import { run, serve } from '../../testing/served-chain.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'wattmesh-final-'));

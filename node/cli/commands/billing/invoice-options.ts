@@ -1,6 +1,6 @@
 /** The options of billing with a community file, and `wattmesh billing send`. */
 import type { Argv } from 'yargs';
-import { DATE_ORDERS } from '../../../tables/timestamps.ts';
+import { DATE_ORDERS } from '../../../inputs/tables/timestamps.ts';
 import { CONFIRM_LAYOUT, withBankOptions } from './bank-options.ts';
 
 const BOOKS = {

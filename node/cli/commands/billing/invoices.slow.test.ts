@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { appendEntry } from '../../../billing/books/journal.ts';
+import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { run } from '../../testing/served-chain.ts';
 import { openBooks } from './books.ts';
 import { street } from './testing/street.ts';

@@ -1,30 +1,35 @@
 /** `wattmesh billing preview|close --community FILE`. */
 
-import { appendEntry, type Books, issuesOf } from '../../../billing/books/journal.ts';
-import { buildLedger } from '../../../billing/books/ledger.ts';
-import { centsText } from '../../../billing/cents.ts';
-import { checkIssue, requireNoStops } from '../../../billing/checks/check-issue.ts';
-import { findingText } from '../../../billing/checks/finding.ts';
-import { updateBankFiles } from '../../../billing/invoices/bank-files.ts';
-import { checkComplete, checkOrder, commitIssue, restoreDocuments } from '../../../billing/invoices/close.ts';
+import { checkMonth } from '../../../inputs/tariffs/periods.ts';
+import { appendEntry, type Books, issuesOf } from '../../../outputs/billing/books/journal.ts';
+import { buildLedger } from '../../../outputs/billing/books/ledger.ts';
+import { centsText } from '../../../outputs/billing/cents.ts';
+import { checkIssue, requireNoStops } from '../../../outputs/billing/checks/check-issue.ts';
+import { findingText } from '../../../outputs/billing/checks/finding.ts';
+import { updateBankFiles } from '../../../outputs/billing/invoices/bank-files.ts';
+import {
+  checkComplete,
+  checkOrder,
+  commitIssue,
+  restoreDocuments,
+} from '../../../outputs/billing/invoices/close.ts';
 import {
   issueFolder,
   removeDrafts,
   scriptWarnings,
   writeDraftDocuments,
-} from '../../../billing/invoices/documents.ts';
-import { type IssueRequest, prepareIssue } from '../../../billing/invoices/issue.ts';
-import { moneyWarnings } from '../../../billing/invoices/notices.ts';
-import { summaryOf } from '../../../billing/invoices/summary.ts';
-import { describeOrder, withdrawOrders } from '../../../billing/invoices/wrong-orders.ts';
-import { type Invoice, type Issue, sumOf } from '../../../billing/model/invoice.ts';
-import type { MonthData } from '../../../billing/model/totals.ts';
-import { viewOf } from '../../../billing/print/view.ts';
-import { kwhText } from '../../../reports/format.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { checkMonth } from '../../../tariffs/periods.ts';
-import { addMonths } from '../../../util/time.ts';
-import { usageError } from '../../../util/usage-error.ts';
+} from '../../../outputs/billing/invoices/documents.ts';
+import { type IssueRequest, prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
+import { moneyWarnings } from '../../../outputs/billing/invoices/notices.ts';
+import { summaryOf } from '../../../outputs/billing/invoices/summary.ts';
+import { describeOrder, withdrawOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
+import { type Invoice, type Issue, sumOf } from '../../../outputs/billing/model/invoice.ts';
+import type { MonthData } from '../../../outputs/billing/model/totals.ts';
+import { viewOf } from '../../../outputs/billing/print/view.ts';
+import { kwhText } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { addMonths } from '../../../platform/util/time.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
 import { printNote, printResult } from '../../output.ts';
 import { reduceInlining } from '../simulate/engine-flags.ts';

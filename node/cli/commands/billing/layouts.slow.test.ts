@@ -1,7 +1,7 @@
 /** Meter files of unknown layout on invoices, and plans at the billing terms. See testing/test-lane.ts for the energy. */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { planCommunity } from '../../../studies/plan/plan.ts';
+import { planCommunity } from '../../../lab/studies/plan/plan.ts';
 import { testLane } from './testing/test-lane.ts';
 
 /** Rewrites the flat's download, which has 1 kWh in each hour. */

@@ -1,7 +1,8 @@
 /** The steps that `billing send` and `billing remind` share: a dry run, a confirmation, and the result. */
-import { type Mail, mailSettings, sendMails } from '../../../billing/mail.ts';
-import type { CommunitySource } from '../../../community/file/read.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import { type Mail, mailSettings, sendMails } from '../../../outputs/billing/mail.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
 import { printLine, printResult } from '../../output.ts';
 

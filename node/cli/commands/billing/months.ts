@@ -1,14 +1,30 @@
 /** `wattmesh billing preview|close`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { centsText } from '../../../billing/cents.ts';
-import { finalSteps, spanText } from '../../../billing/period.ts';
-import { checkClosable, readClosed, writeClosed, writeDrafts } from '../../../billing/statements/archive.ts';
-import { type Bill, type BilledMonth, groupCents, readBills } from '../../../billing/statements/bills.ts';
-import { billFacts, billNotices, billRows, billTitle, dueText } from '../../../billing/statements/wording.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { centsText } from '../../../outputs/billing/cents.ts';
+import { finalSteps, spanText } from '../../../outputs/billing/period.ts';
+import {
+  checkClosable,
+  readClosed,
+  writeClosed,
+  writeDrafts,
+} from '../../../outputs/billing/statements/archive.ts';
+import {
+  type Bill,
+  type BilledMonth,
+  groupCents,
+  readBills,
+} from '../../../outputs/billing/statements/bills.ts';
+import {
+  billFacts,
+  billNotices,
+  billRows,
+  billTitle,
+  dueText,
+} from '../../../outputs/billing/statements/wording.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';

@@ -1,7 +1,8 @@
 /** Reads a node's months with a progress line, through the cache in its data folder. */
-import { type ChainSource, readChainMonth } from '../../../billing/final/chain-month.ts';
-import { withPageCache } from '../../../billing/final/page-cache.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
+
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { type ChainSource, readChainMonth } from '../../../outputs/billing/final/chain-month.ts';
+import { withPageCache } from '../../../outputs/billing/final/page-cache.ts';
 import { printNote } from '../../output.ts';
 import type { Target } from '../../target.ts';
 import { withProgress } from '../simulate/progress.ts';

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { sepaFile } from '../../../billing/bank/sepa.ts';
-import { viewOf } from '../../../billing/print/view.ts';
+import { sepaFile } from '../../../outputs/billing/bank/sepa.ts';
+import { viewOf } from '../../../outputs/billing/print/view.ts';
 import { camt } from './testing/street.ts';
 import { setDay, startLane, testLane } from './testing/test-lane.ts';
 

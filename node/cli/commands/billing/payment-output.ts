@@ -1,7 +1,7 @@
 /** Prints payments, the suspense list and the bank files to upload. */
 import { join } from 'node:path';
-import { returnText } from '../../../billing/bank/return-reasons.ts';
-import { balanceCents, isUnconfirmed, orderState } from '../../../billing/books/account.ts';
+import { returnText } from '../../../outputs/billing/bank/return-reasons.ts';
+import { balanceCents, isUnconfirmed, orderState } from '../../../outputs/billing/books/account.ts';
 import {
   buildLedger,
   type EntryState,
@@ -10,18 +10,18 @@ import {
   type Ledger,
   listBookings,
   suspenseList,
-} from '../../../billing/books/ledger.ts';
-import type { Booking } from '../../../billing/books/records.ts';
-import { centsText } from '../../../billing/cents.ts';
-import { issueFolder, SEPA_FILES } from '../../../billing/invoices/documents.ts';
-import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { lastNoticeDay, listUploads } from '../../../billing/invoices/notices.ts';
-import type { Issue } from '../../../billing/model/invoice.ts';
-import type { Draft } from '../../../billing/payments/draft.ts';
-import { listOpenItems } from '../../../billing/payments/open-items.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { localDateAt } from '../../../time/local-time.ts';
-import { shellWord } from '../../../util/shell-word.ts';
+} from '../../../outputs/billing/books/ledger.ts';
+import type { Booking } from '../../../outputs/billing/books/records.ts';
+import { centsText } from '../../../outputs/billing/cents.ts';
+import { issueFolder, SEPA_FILES } from '../../../outputs/billing/invoices/documents.ts';
+import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
+import { lastNoticeDay, listUploads } from '../../../outputs/billing/invoices/notices.ts';
+import type { Issue } from '../../../outputs/billing/model/invoice.ts';
+import type { Draft } from '../../../outputs/billing/payments/draft.ts';
+import { listOpenItems } from '../../../outputs/billing/payments/open-items.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { printResult } from '../../output.ts';
 import type { BooksOptions } from './books.ts';
 

@@ -1,11 +1,13 @@
 /** `wattmesh billing pay --community FILE`. */
-import { readPaymentFile } from '../../../billing/bank/read.ts';
-import { appendEntry } from '../../../billing/books/journal.ts';
-import type { EntryState } from '../../../billing/books/ledger.ts';
-import { centsOf } from '../../../billing/cents.ts';
-import { changedYearWarnings } from '../../../billing/export/exported-years.ts';
-import { outdatedOrderWarnings } from '../../../billing/invoices/notices.ts';
-import { bookByHand } from '../../../billing/payments/by-hand.ts';
+
+import { type BankOptions, bankChoiceSchema } from '../../../inputs/community/file/bank-choices.ts';
+import { readPaymentFile } from '../../../outputs/billing/bank/read.ts';
+import { appendEntry } from '../../../outputs/billing/books/journal.ts';
+import type { EntryState } from '../../../outputs/billing/books/ledger.ts';
+import { centsOf } from '../../../outputs/billing/cents.ts';
+import { changedYearWarnings } from '../../../outputs/billing/export/exported-years.ts';
+import { outdatedOrderWarnings } from '../../../outputs/billing/invoices/notices.ts';
+import { bookByHand } from '../../../outputs/billing/payments/by-hand.ts';
 import {
   assignToBooking,
   assignToMember,
@@ -14,13 +16,12 @@ import {
   ignoreEntry,
   markNotExecuted,
   undo,
-} from '../../../billing/payments/decisions.ts';
-import { type Draft, journalEntry, openDraft } from '../../../billing/payments/draft.ts';
-import { bookStatement } from '../../../billing/payments/statement.ts';
-import { liftStops } from '../../../billing/payments/stops.ts';
-import { type BankOptions, bankChoiceSchema } from '../../../community/file/bank-choices.ts';
-import { nextDate } from '../../../time/local-time.ts';
-import { usageError } from '../../../util/usage-error.ts';
+} from '../../../outputs/billing/payments/decisions.ts';
+import { type Draft, journalEntry, openDraft } from '../../../outputs/billing/payments/draft.ts';
+import { bookStatement } from '../../../outputs/billing/payments/statement.ts';
+import { liftStops } from '../../../outputs/billing/payments/stops.ts';
+import { nextDate } from '../../../platform/time/local-time.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 import { type ConfirmOptions, confirmLayouts } from './confirm-layouts.ts';

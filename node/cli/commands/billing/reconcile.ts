@@ -1,6 +1,7 @@
 /** `wattmesh billing reconcile`. */
-import { creditOf, MAX_POSTINGS_AT_ONCE } from '../../../accounting/corrections.ts';
-import { centsOf, centsText } from '../../../billing/cents.ts';
+import { creditOf, MAX_POSTINGS_AT_ONCE } from '../../../chain/accounting/corrections.ts';
+import { writeFinalSavings } from '../../../daemon/store/chain/final-savings.ts';
+import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
 import {
   entriesOf,
   keepRecord,
@@ -9,17 +10,21 @@ import {
   type Settlement,
   unknownBookingText,
   writeCheckFiles,
-} from '../../../billing/final/booking.ts';
-import { upgradeWarnings } from '../../../billing/final/cosign.ts';
-import { finalFolder } from '../../../billing/final/records.ts';
-import { listMemberRows, type MemberRow, monthRow, noticesOf } from '../../../billing/final/report.ts';
-import { bookedRecord, type SettledMonth } from '../../../billing/final/settle-month.ts';
-import type { Invoice } from '../../../billing/model/invoice.ts';
-import { finalSteps, spanText } from '../../../billing/period.ts';
-import { kwhText } from '../../../reports/format.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { writeFinalSavings } from '../../../store/chain/final-savings.ts';
-import { usageError } from '../../../util/usage-error.ts';
+} from '../../../outputs/billing/final/booking.ts';
+import { upgradeWarnings } from '../../../outputs/billing/final/cosign.ts';
+import { finalFolder } from '../../../outputs/billing/final/records.ts';
+import {
+  listMemberRows,
+  type MemberRow,
+  monthRow,
+  noticesOf,
+} from '../../../outputs/billing/final/report.ts';
+import { bookedRecord, type SettledMonth } from '../../../outputs/billing/final/settle-month.ts';
+import type { Invoice } from '../../../outputs/billing/model/invoice.ts';
+import { finalSteps, spanText } from '../../../outputs/billing/period.ts';
+import { kwhText } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';

@@ -1,8 +1,8 @@
 /** Finds the local register and puts its names on bills. */
 import { existsSync } from 'node:fs';
-import { parseRegister, type Register, readList } from '../../../billing/lists.ts';
-import type { BilledMonth } from '../../../billing/statements/bills.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { parseRegister, type Register, readList } from '../../../outputs/billing/lists.ts';
+import type { BilledMonth } from '../../../outputs/billing/statements/bills.ts';
 import { printNote } from '../../output.ts';
 
 /** Empty if no file is given and the node has none. Throws BILLING_FILE. */

@@ -1,10 +1,10 @@
 /** Decides what a revision does with the direct debits and payouts that it makes wrong. */
 import { join } from 'node:path';
-import type { Order } from '../../../billing/books/account.ts';
-import { issueFolder, SEPA_FILES } from '../../../billing/invoices/documents.ts';
-import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { describeOrder, findWrongOrders } from '../../../billing/invoices/wrong-orders.ts';
-import type { Issue } from '../../../billing/model/invoice.ts';
+import type { Order } from '../../../outputs/billing/books/account.ts';
+import { issueFolder, SEPA_FILES } from '../../../outputs/billing/invoices/documents.ts';
+import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
+import { describeOrder, findWrongOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
+import type { Issue } from '../../../outputs/billing/model/invoice.ts';
 import { askYesNo } from '../../ask.ts';
 import { printLine } from '../../output.ts';
 

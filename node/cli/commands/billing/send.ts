@@ -1,13 +1,13 @@
 /** `wattmesh billing send`. */
-import { centsText } from '../../../billing/cents.ts';
-import { restoreDocuments } from '../../../billing/invoices/close.ts';
-import type { IssueRequest } from '../../../billing/invoices/issue.ts';
-import { lateNoticeWarnings } from '../../../billing/invoices/notices.ts';
-import { describeOrder, findWrongOrders } from '../../../billing/invoices/wrong-orders.ts';
-import { type InvoiceMail, mailsOf } from '../../../billing/mail.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { localDateAt } from '../../../time/local-time.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { centsText } from '../../../outputs/billing/cents.ts';
+import { restoreDocuments } from '../../../outputs/billing/invoices/close.ts';
+import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
+import { lateNoticeWarnings } from '../../../outputs/billing/invoices/notices.ts';
+import { describeOrder, findWrongOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
+import { type InvoiceMail, mailsOf } from '../../../outputs/billing/mail.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 import { runMailing, statusText } from './mailing.ts';
 import { noteFiles } from './source.ts';

@@ -1,9 +1,9 @@
 /** A bookkeeper's ordinary mistakes, in the test lane. One day costs Flat 1.00, Shop 2.00 and Loft 0.50. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { checkSecondBooks } from '../../../billing/checks/books.ts';
-import { readOrders } from '../../../billing/payments/testing/bank.ts';
-import { PLACEHOLDER_COMMENT } from '../../../community/file/placeholder.ts';
+import { PLACEHOLDER_COMMENT } from '../../../inputs/community/file/placeholder.ts';
+import { checkSecondBooks } from '../../../outputs/billing/checks/books.ts';
+import { readOrders } from '../../../outputs/billing/payments/testing/bank.ts';
 import { openBooks } from './books.ts';
 import { setDay, startLane, testLane } from './testing/test-lane.ts';
 

@@ -1,23 +1,24 @@
 /** `wattmesh billing verify`. */
-import { readActivity } from '../../../billing/activity.ts';
-import { centsOf, centsText } from '../../../billing/cents.ts';
-import { readLedger } from '../../../billing/final/chain-month.ts';
+
+import { sum } from '../../../chain/market/sharing/keys.ts';
+import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import { writeFinalSavings } from '../../../daemon/store/chain/final-savings.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readActivity } from '../../../outputs/billing/activity.ts';
+import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
+import { readLedger } from '../../../outputs/billing/final/chain-month.ts';
 import {
   checkShares,
   type MemberCheck,
   matchesRoot,
   parseCheck,
   savingOf,
-} from '../../../billing/final/member-check.ts';
-import { bookedFor } from '../../../billing/statements/outcome.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { MAX_BYTES } from '../../../files/read-file.ts';
-import { sum } from '../../../market/sharing/keys.ts';
-import { valueNanoEur } from '../../../protocol/units.ts';
-import { withKwh } from '../../../reports/format.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import { writeFinalSavings } from '../../../store/chain/final-savings.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+} from '../../../outputs/billing/final/member-check.ts';
+import { bookedFor } from '../../../outputs/billing/statements/outcome.ts';
+import { withKwh } from '../../../outputs/reports/format.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { MAX_BYTES } from '../../../platform/files/read-file.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { readText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

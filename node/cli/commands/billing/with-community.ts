@@ -1,7 +1,8 @@
 /** `wattmesh billing preview|close --community FILE`: selects the source of the month's totals. */
-import { type FileOptions, monthFromFiles } from '../../../billing/from-files/month.ts';
-import { ReadingLog } from '../../../meter-exports/reading-log.ts';
-import { usageError } from '../../../util/usage-error.ts';
+
+import { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
+import { type FileOptions, monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import type { ChainOptions } from './chain-invoices.ts';
 import { type ConfirmOptions, confirmLayouts } from './confirm-layouts.ts';

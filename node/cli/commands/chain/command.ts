@@ -1,10 +1,10 @@
 /** `wattmesh chain info|block|tx|pending|verify|proof|checkpoint`. */
 import type { Argv } from 'yargs';
-import { displayName } from '../../../protocol/home-names.ts';
-import { kwhText, priceText, timeText } from '../../../reports/format.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { parseBlockName } from '../../../rpc/block-names.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import { parseBlockName } from '../../../daemon/rpc/block-names.ts';
+import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { withNodeOptions } from '../../options.ts';

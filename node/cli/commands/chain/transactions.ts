@@ -1,17 +1,17 @@
 /** `wattmesh chain tx|pending`. */
 import type { Argv } from 'yargs';
-import { displayName } from '../../../protocol/home-names.ts';
-import { priceText, timeText, withCurrency, withKwh } from '../../../reports/format.ts';
-import { kindText } from '../../../reports/statement/rows.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import type { RpcClient } from '../../../rpc/client.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import {
   describeSource,
   describeTimeline,
   describeTransaction,
   type TimelineFormats,
-} from '../../../rpc/timeline-text.ts';
+} from '../../../daemon/rpc/timeline-text.ts';
+import { priceText, timeText, withCurrency, withKwh } from '../../../outputs/reports/format.ts';
+import { kindText } from '../../../outputs/reports/statement/rows.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

@@ -1,9 +1,9 @@
 /** `wattmesh community init`, `plan` and `kpis`. */
 
 import type { Argv } from 'yargs';
-import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
-import { outcomeFields } from '../../../reports/statement/outcome.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
+import { kwhText, moneyText, priceText } from '../../../outputs/reports/format.ts';
+import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { nodeLocale } from '../../connect.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';

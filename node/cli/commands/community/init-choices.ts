@@ -1,9 +1,9 @@
 /** The `--choose` option of `community init`. */
 import { existsSync, readFileSync } from 'node:fs';
-import { readCommunityFile } from '../../../community/file/read.ts';
-import { type FileChoice, fileChoiceSchema, matchesFiles } from '../../../meter-exports/choices.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import { type FileChoice, fileChoiceSchema, matchesFiles } from '../../../inputs/meter-exports/choices.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { profileFlag } from '../../profile-options.ts';
 

@@ -1,9 +1,9 @@
 /** The members, step and period of a new community file. */
-import type { FoundMeter } from '../../../meter-exports/folder.ts';
-import { commonPeriod, countFilledSteps, FILL_RULE } from '../../../meter-exports/resample.ts';
-import { type Period, periodOf, periodText, resolutionsOf } from '../../../meter-exports/series.ts';
-import { listOf } from '../../../tables/table.ts';
-import { DAY_MS, MINUTE_MS } from '../../../util/time.ts';
+import type { FoundMeter } from '../../../inputs/meter-exports/folder.ts';
+import { commonPeriod, countFilledSteps, FILL_RULE } from '../../../inputs/meter-exports/resample.ts';
+import { type Period, periodOf, periodText, resolutionsOf } from '../../../inputs/meter-exports/series.ts';
+import { listOf } from '../../../inputs/tables/table.ts';
+import { DAY_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 import type { DraftMember } from './init-template.ts';
 
 /** Members are named after their meters' holders. Equal names get the end of the meter's number. */

@@ -1,9 +1,9 @@
 /** The text of a new community file. */
-import { PLACEHOLDER_COMMENT } from '../../../community/file/placeholder.ts';
-import type { FileChoice } from '../../../meter-exports/choices.ts';
-import type { FoundMeter, LeftOutFile } from '../../../meter-exports/folder.ts';
-import { gapsOf, periodOf, periodText, totalWh } from '../../../meter-exports/series.ts';
-import { kwhText } from '../../../reports/format.ts';
+import { PLACEHOLDER_COMMENT } from '../../../inputs/community/file/placeholder.ts';
+import type { FileChoice } from '../../../inputs/meter-exports/choices.ts';
+import type { FoundMeter, LeftOutFile } from '../../../inputs/meter-exports/folder.ts';
+import { gapsOf, periodOf, periodText, totalWh } from '../../../inputs/meter-exports/series.ts';
+import { kwhText } from '../../../outputs/reports/format.ts';
 import type { Terms } from './init-terms.ts';
 
 export interface DraftMember extends Pick<FoundMeter, 'name' | 'layout' | 'flows'> {

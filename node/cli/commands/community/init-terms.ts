@@ -1,10 +1,10 @@
 /** What `community init` asks for besides meter files: prices, charges, the location and yearly bills. */
 import type * as z from 'zod';
-import { Location } from '../../../community/file/fields.ts';
-import { MemberSection } from '../../../community/file/member-schema.ts';
-import { PLACEHOLDER_TARIFF } from '../../../community/file/placeholder.ts';
-import { currencyProblemOf, tariffSchema } from '../../../tariffs/schema.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { Location } from '../../../inputs/community/file/fields.ts';
+import { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import { PLACEHOLDER_TARIFF } from '../../../inputs/community/file/placeholder.ts';
+import { currencyProblemOf, tariffSchema } from '../../../inputs/tariffs/schema.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 
 export interface TermsArguments {
   readonly currency: string;

@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 import JSON5 from 'json5';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import yargs from 'yargs';
-import { loadCommunity } from '../../../community/file/load.ts';
-import { readMeasurements } from '../../../community/file/measurements.ts';
-import { hasPlaceholderTariff } from '../../../community/file/placeholder.ts';
-import { readCommunityFile } from '../../../community/file/read.ts';
-import { table } from '../../../meter-exports/testing/export-variants.ts';
+import { loadCommunity } from '../../../inputs/community/file/load.ts';
+import { readMeasurements } from '../../../inputs/community/file/measurements.ts';
+import { hasPlaceholderTariff } from '../../../inputs/community/file/placeholder.ts';
+import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import { table } from '../../../inputs/meter-exports/testing/export-variants.ts';
 import { communityCommand } from './command.ts';
 import { initCommunity } from './init.ts';
 
@@ -205,7 +205,7 @@ describe('wattmesh community init', () => {
   });
 
   it('turns one file of each kind into one member per meter', () => {
-    const from = fileURLToPath(new URL('../../../meter-exports/testing/fixtures', import.meta.url));
+    const from = fileURLToPath(new URL('../../../inputs/meter-exports/testing/fixtures', import.meta.url));
     initCommunity({ from, out, timeZone: 'Europe/Rome', currency: 'EUR', force: false, json: true });
     const { members, leftOut } = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]);
     expect(leftOut.map(({ file }) => file)).toEqual(['fluvius-gas.csv', 'register-year-mistyped.csv']);

@@ -1,8 +1,8 @@
 /** Implements `wattmesh community plan`. */
-import type { Language } from '../../../community/file/billing-schema.ts';
-import { runPlan } from '../../../studies/plan/files.ts';
-import { planLines } from '../../../studies/plan/text.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import type { Language } from '../../../inputs/community/file/billing-schema.ts';
+import { runPlan } from '../../../lab/studies/plan/files.ts';
+import { planLines } from '../../../lab/studies/plan/text.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { reduceInlining } from '../simulate/engine-flags.ts';

@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { currentTestnet } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 
 /** Words that are followed by a testnet node name. */
 const WANTS_NODE = /^(?:--node|kill|start|pause|resume|slow|skew|corrupt|rm|logs)$/;

@@ -1,6 +1,6 @@
 /** Implements `wattmesh config`; loaded on demand. */
 import { resolve } from 'node:path';
-import { dataFolder } from '../../../config/data-folder.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import {
   type Origin,
   originOf,
@@ -8,8 +8,8 @@ import {
   readNodeConfig,
   SETTINGS,
   variableOf,
-} from '../../../config/layers.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
+} from '../../../inputs/config/layers.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 

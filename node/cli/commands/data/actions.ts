@@ -1,15 +1,15 @@
 /** Implements `wattmesh data`; loaded on demand. */
 import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type DataFolder, dataFolder } from '../../../config/data-folder.ts';
-import { removeTemporaryFiles } from '../../../files/atomic-write.ts';
-import { deleteReadings } from '../../../metering/delete-readings.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { type BackupContents, restoreBackup, writeBackup } from '../../../setup/backup.ts';
-import { exportHousehold, folderContents } from '../../../setup/folder-data.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { shellWord } from '../../../util/shell-word.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { type BackupContents, restoreBackup, writeBackup } from '../../../daemon/setup/backup.ts';
+import { exportHousehold, folderContents } from '../../../daemon/setup/folder-data.ts';
+import { deleteReadings } from '../../../home/metering/delete-readings.ts';
+import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { removeTemporaryFiles } from '../../../platform/files/atomic-write.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { stoppedFolder } from '../lesson/folder.ts';

@@ -1,7 +1,7 @@
 /** Reminds the bookkeeper to back up what a billing command has written. */
 import { resolve } from 'node:path';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { backupWarnings } from '../../../setup/backup-record.ts';
+import { backupWarnings } from '../../../daemon/setup/backup-record.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { printNote } from '../../output.ts';
 
 /** `used`: the folder of closed months and any `--register`. Prints nothing without a data folder. */

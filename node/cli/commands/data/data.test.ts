@@ -12,11 +12,11 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { NodeConfig } from '../../../config/node-config.ts';
-import { ARRIVAL, openStore, readingOf } from '../../../metering/testing/helpers.ts';
-import { writeBackup } from '../../../setup/backup.ts';
-import { backupWarnings } from '../../../setup/backup-record.ts';
+import { writeBackup } from '../../../daemon/setup/backup.ts';
+import { backupWarnings } from '../../../daemon/setup/backup-record.ts';
+import { ARRIVAL, openStore, readingOf } from '../../../home/metering/testing/helpers.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { main } from '../../main.ts';
 
 let home: string;

@@ -1,9 +1,9 @@
 /** Implements `wattmesh doctor`; loaded on demand. */
 
 import { resolve } from 'node:path';
-import { readRunningFile } from '../../../config/running-file.ts';
-import { colorsOf } from '../../../reports/terminal/colors.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { readRunningFile } from '../../../inputs/config/running-file.ts';
+import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printJson, printLine } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import {

@@ -16,14 +16,14 @@ import { freemem } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { readNodeConfig } from '../../../config/layers.ts';
-import { loadVerifier } from '../../../crypto/ed25519.ts';
-import { installHasher } from '../../../crypto/hasher.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { bindHost, hostAndPort } from '../../../util/hosts.ts';
-import { shellWord } from '../../../util/shell-word.ts';
-import { nearestRankQuantile } from '../../../util/statistics.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readNodeConfig } from '../../../inputs/config/layers.ts';
+import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { bindHost, hostAndPort } from '../../../platform/util/hosts.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
 
 /** ok: no problem; note: works with limitations; bad: a node will not work. */
 export type State = 'ok' | 'note' | 'bad';

@@ -1,6 +1,6 @@
 /** The clock finding of `wattmesh doctor`. */
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { clockWarnings, SET_CLOCK } from '../../../warnings/clock.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { clockWarnings, SET_CLOCK } from '../../../daemon/warnings/clock.ts';
 import { offsetText } from '../../warning-lines.ts';
 import type { Finding } from './checks.ts';
 

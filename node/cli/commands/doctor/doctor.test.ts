@@ -3,10 +3,10 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { estimateClockOffset } from '../../../roles/clock/offset.ts';
-import { initNode } from '../../../setup/init.ts';
-import { IS_WINDOWS } from '../../../util/testing/platform.ts';
+import { estimateClockOffset } from '../../../daemon/roles/clock/offset.ts';
+import { initNode } from '../../../daemon/setup/init.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { IS_WINDOWS } from '../../../platform/util/testing/platform.ts';
 import {
   checkConfig,
   checkDisk,

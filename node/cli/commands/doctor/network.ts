@@ -1,6 +1,6 @@
 /** The findings of `wattmesh doctor` about a running node's peers and seeds. */
-import type { NetworkHealth } from '../../../rpc/schema/node.ts';
-import { explainNoPeers, withoutPeerId } from '../../../warnings/network.ts';
+import type { NetworkHealth } from '../../../daemon/rpc/schema/node.ts';
+import { explainNoPeers, withoutPeerId } from '../../../daemon/warnings/network.ts';
 import type { Finding } from './checks.ts';
 
 function checkPeers(network: NetworkHealth): Finding {

@@ -1,11 +1,11 @@
 /** The findings of `wattmesh doctor` that come from the node's warnings. */
 import { existsSync } from 'node:fs';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { clientOf } from '../../../rpc/client-pool.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import type { Warning } from '../../../rpc/schema/warnings.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { folderReport } from '../../../warnings/folder.ts';
+import { clientOf } from '../../../daemon/rpc/client-pool.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import type { Warning } from '../../../daemon/rpc/schema/warnings.ts';
+import { folderReport } from '../../../daemon/warnings/folder.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { Finding, Place } from './checks.ts';
 import { checkClock } from './clock.ts';
 import { checkNetwork } from './network.ts';

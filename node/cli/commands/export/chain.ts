@@ -1,18 +1,18 @@
 /** Exports a node's main chain for verifiers in other languages: the genesis, then each block with its receipts. */
 
 import { resolve } from 'node:path';
-import { resolveHeight } from '../../../api/queries.ts';
-import { requireKept } from '../../../api/retention.ts';
-import { openAtomicFile } from '../../../files/atomic-write.ts';
-import { encode } from '../../../protocol/codec.ts';
-import { genesisToJson } from '../../../protocol/genesis-file.ts';
-import { Receipts } from '../../../protocol/receipts.ts';
-import { Block } from '../../../protocol/types.ts';
-import type { NamedHeight } from '../../../rpc/block-names.ts';
-import { withChainCopy } from '../../../store/chain/chain-copy.ts';
-import type { ChainStore } from '../../../store/chain/chain-store.ts';
-import { toHex } from '../../../util/bytes.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { encode } from '../../../chain/protocol/codec.ts';
+import { genesisToJson } from '../../../chain/protocol/genesis-file.ts';
+import { Receipts } from '../../../chain/protocol/receipts.ts';
+import { Block } from '../../../chain/protocol/types.ts';
+import { resolveHeight } from '../../../daemon/api/queries.ts';
+import { requireKept } from '../../../daemon/api/retention.ts';
+import type { NamedHeight } from '../../../daemon/rpc/block-names.ts';
+import { withChainCopy } from '../../../daemon/store/chain/chain-copy.ts';
+import type { ChainStore } from '../../../daemon/store/chain/chain-store.ts';
+import { openAtomicFile } from '../../../platform/files/atomic-write.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 
 export interface ChainExport {
   file: string;

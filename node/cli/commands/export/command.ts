@@ -16,7 +16,7 @@ function csvCommand(y: Argv): Argv {
         .option('steps', { type: 'number', describe: 'Export only steps below this number' })
         .example('$0 export csv --out results', 'Write to the results directory'),
     async (args) => {
-      const { exportCsv } = await import('../../../reports/chain/export.ts');
+      const { exportCsv } = await import('../../../outputs/reports/chain/export.ts');
       const { url } = await connectToNode(args);
       const result = await exportCsv(url, { folder: args.out, steps: args.steps ?? null });
       if (result.fromStep > 0)

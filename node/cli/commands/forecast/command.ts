@@ -1,7 +1,7 @@
 /** Options and output of `wattmesh forecast evaluate`; implemented in studies/forecast. */
 import type { Argv } from 'yargs';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { printNote, printResult } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
@@ -49,7 +49,7 @@ async function evaluateMarket(args: EvaluateArguments): Promise<Report> {
   const { market, from, to, horizon } = args;
   if (market === 'pv') {
     const { weather, latitude, longitude } = args;
-    const { evaluatePv } = await import('../../../studies/forecast/pv.ts');
+    const { evaluatePv } = await import('../../../lab/studies/forecast/pv.ts');
     return evaluatePv({
       pv: fileOf(args.pv, 'pv', market),
       timeFormat: args.timeFormat,
@@ -62,7 +62,7 @@ async function evaluateMarket(args: EvaluateArguments): Promise<Report> {
     });
   }
   const prices = fileOf(args.prices, 'prices', market);
-  const { evaluatePrices } = await import('../../../studies/forecast/prices.ts');
+  const { evaluatePrices } = await import('../../../lab/studies/forecast/prices.ts');
   return evaluatePrices({ market, prices, from, to, horizon, ...priceReadOptions(args) });
 }
 

@@ -1,18 +1,18 @@
 /** Runs the founding commands and prints their results. */
 
 import { resolve } from 'node:path';
-import { readCommunityFile } from '../../../community/file/read.ts';
-import { unusedKeyWarnings } from '../../../community/file/unused-keys.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { MIN_MINERS } from '../../../consensus/genesis.ts';
-import { isPrivateAddress } from '../../../p2p/private-address.ts';
-import { accountName } from '../../../protocol/accounts.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import { type AcceptOptions, acceptFounding } from '../../../setup/founding/accept.ts';
-import { type BuildOptions, buildFounding } from '../../../setup/founding/build.ts';
-import { createRequest } from '../../../setup/founding/request.ts';
-import { findFolderPassword } from '../../../setup/keys/keys-file.ts';
-import { shellWord } from '../../../util/shell-word.ts';
+import { MIN_MINERS } from '../../../chain/consensus/genesis.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { type AcceptOptions, acceptFounding } from '../../../daemon/setup/founding/accept.ts';
+import { type BuildOptions, buildFounding } from '../../../daemon/setup/founding/build.ts';
+import { createRequest } from '../../../daemon/setup/founding/request.ts';
+import { findFolderPassword } from '../../../daemon/setup/keys/keys-file.ts';
+import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import { unusedKeyWarnings } from '../../../inputs/community/file/unused-keys.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { isPrivateAddress } from '../../../platform/p2p/private-address.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { homeText, summaryLines, summaryOf } from './summary.ts';

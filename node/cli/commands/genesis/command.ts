@@ -1,6 +1,6 @@
 /** `wattmesh genesis request|build|accept`. */
 import type { Argv } from 'yargs';
-import { usageError } from '../../../util/usage-error.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withDetailGroups } from '../../option-groups.ts';
 import { defaultDataDir } from '../../paths.ts';
 

@@ -2,15 +2,15 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { NodeConfig } from '../../../config/node-config.ts';
-import { checkGenesis } from '../../../consensus/genesis.ts';
-import { deliveryStartMs } from '../../../market/windows.ts';
-import { genesisFromJson } from '../../../protocol/genesis-file.ts';
-import { Genesis } from '../../../protocol/types.ts';
-import { openObservations } from '../../../roles/oracle/source.ts';
-import { requireRealMeter } from '../../../roles/real-home.ts';
-import { createFounders, NAMES, writeCommunity } from '../../../setup/founding/testing/founders.ts';
-import { nodeHome } from '../../../simulation/meters/testnet.ts';
+import { checkGenesis } from '../../../chain/consensus/genesis.ts';
+import { deliveryStartMs } from '../../../chain/market/windows.ts';
+import { genesisFromJson } from '../../../chain/protocol/genesis-file.ts';
+import { Genesis } from '../../../chain/protocol/types.ts';
+import { openObservations } from '../../../daemon/roles/oracle/source.ts';
+import { requireRealMeter } from '../../../daemon/roles/real-home.ts';
+import { createFounders, NAMES, writeCommunity } from '../../../daemon/setup/founding/testing/founders.ts';
+import { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { nodeHome } from '../../../lab/simulation/meters/testnet.ts';
 import { main } from '../../main.ts';
 
 let dir: string;

@@ -1,20 +1,20 @@
 /** Summarises the genesis terms for founders to review before they start. */
 
-import type { HomeConfig } from '../../../config/node-config.ts';
-import { quorumOf } from '../../../consensus/finality.ts';
-import { countMemberLimit } from '../../../market/limits.ts';
-import { MIN_REPORTS } from '../../../market/observations.ts';
-import { followsWholesale, uncutPrices } from '../../../market/tariff.ts';
-import { deliveryStartMs } from '../../../market/windows.ts';
-import { accountName } from '../../../protocol/accounts.ts';
-import { genesisVersion, rulesOfVersion } from '../../../protocol/versions.ts';
-import { moneyText, priceText, timeText } from '../../../reports/format.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { founderRoles } from '../../../setup/founding/accept.ts';
-import type { Founding } from '../../../setup/founding/genesis.ts';
-import { localTimeText } from '../../../setup/founding/schedule.ts';
-import { unalignedBands } from '../../../tariffs/alignment.ts';
-import { describeTariff, perKwhText } from '../../../tariffs/describe.ts';
+import { quorumOf } from '../../../chain/consensus/finality.ts';
+import { countMemberLimit } from '../../../chain/market/limits.ts';
+import { MIN_REPORTS } from '../../../chain/market/observations.ts';
+import { followsWholesale, uncutPrices } from '../../../chain/market/tariff.ts';
+import { deliveryStartMs } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { genesisVersion, rulesOfVersion } from '../../../chain/protocol/versions.ts';
+import { founderRoles } from '../../../daemon/setup/founding/accept.ts';
+import type { Founding } from '../../../daemon/setup/founding/genesis.ts';
+import { localTimeText } from '../../../daemon/setup/founding/schedule.ts';
+import type { HomeConfig } from '../../../inputs/config/node-config.ts';
+import { unalignedBands } from '../../../inputs/tariffs/alignment.ts';
+import { describeTariff, perKwhText } from '../../../inputs/tariffs/describe.ts';
+import { moneyText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 
 export const homeText = ({ connectionW, pvWp, batteryWh }: HomeConfig): string =>
   [

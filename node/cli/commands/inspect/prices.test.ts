@@ -1,13 +1,13 @@
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import yargs from 'yargs';
-import expected from '../../../feeds/wholesale/testing/fixtures/expected.json' with { type: 'json' };
-import { tempFiles } from '../../../tables/testing/temp-files.ts';
+import expected from '../../../inputs/feeds/wholesale/testing/fixtures/expected.json' with { type: 'json' };
+import { tempFiles } from '../../../inputs/tables/testing/temp-files.ts';
 import { inspectCommand } from './command.ts';
 
 const fileWith = tempFiles();
 const fixture = (name: string) =>
-  fileURLToPath(new URL(`../../../feeds/wholesale/testing/fixtures/${name}`, import.meta.url));
+  fileURLToPath(new URL(`../../../inputs/feeds/wholesale/testing/fixtures/${name}`, import.meta.url));
 afterEach(() => void vi.restoreAllMocks());
 
 async function inspect(...args: string[]): Promise<string> {

@@ -1,8 +1,8 @@
 /** `wattmesh inspect prices`: shows how the oracle's loader parses a price file. */
-import type { WholesalePrice } from '../../../feeds/wholesale/interface.ts';
-import { readPriceFile } from '../../../feeds/wholesale/load.ts';
-import type { PriceReadOptions } from '../../../feeds/wholesale/options.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
+import type { WholesalePrice } from '../../../inputs/feeds/wholesale/interface.ts';
+import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
+import type { PriceReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { printResult } from '../../output.ts';
 
 const MAX_GAPS_SHOWN = 10;

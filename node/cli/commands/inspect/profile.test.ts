@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import yargs from 'yargs';
-import { table } from '../../../meter-exports/testing/export-variants.ts';
-import expected from '../../../meter-exports/testing/fixtures/expected.json' with { type: 'json' };
-import { tempFiles } from '../../../tables/testing/temp-files.ts';
+import { table } from '../../../inputs/meter-exports/testing/export-variants.ts';
+import expected from '../../../inputs/meter-exports/testing/fixtures/expected.json' with { type: 'json' };
+import { tempFiles } from '../../../inputs/tables/testing/temp-files.ts';
 import { inspectCommand } from './command.ts';
 
 const fileWith = tempFiles();
@@ -17,7 +17,9 @@ async function inspect(...args: string[]): Promise<string> {
 
 describe('wattmesh inspect profile', () => {
   it.each(Object.entries(expected))('gives the expected result for %s', async (name, result) => {
-    const path = fileURLToPath(new URL(`../../../meter-exports/testing/fixtures/${name}`, import.meta.url));
+    const path = fileURLToPath(
+      new URL(`../../../inputs/meter-exports/testing/fixtures/${name}`, import.meta.url),
+    );
     const read = inspect(path, '--time-zone', result.timeZone, '--json');
     if ('refuse' in result) return expect(read).rejects.toThrow(new RegExp(`: .*${result.refuse}`));
     const summary = JSON.parse(await read);

@@ -1,16 +1,16 @@
 /** `wattmesh inspect profile`: shows how a study parses a meter export. */
 import { basename } from 'node:path';
-import { patternFor } from '../../../meter-exports/choices.ts';
-import { columnLines, stampText } from '../../../meter-exports/column-uses.ts';
-import { checkPlausibility, findingText } from '../../../meter-exports/plausibility.ts';
-import { ProfileReader } from '../../../meter-exports/reader.ts';
-import { FILL_RULE } from '../../../meter-exports/resample.ts';
-import type { ProfileSource } from '../../../meter-exports/source.ts';
-import { summarizeMeters } from '../../../meter-exports/summary.ts';
-import { isPerKwp } from '../../../meter-exports/units.ts';
-import { kwhText } from '../../../reports/format.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import { listOf } from '../../../tables/table.ts';
+import { patternFor } from '../../../inputs/meter-exports/choices.ts';
+import { columnLines, stampText } from '../../../inputs/meter-exports/column-uses.ts';
+import { checkPlausibility, findingText } from '../../../inputs/meter-exports/plausibility.ts';
+import { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
+import { FILL_RULE } from '../../../inputs/meter-exports/resample.ts';
+import type { ProfileSource } from '../../../inputs/meter-exports/source.ts';
+import { summarizeMeters } from '../../../inputs/meter-exports/summary.ts';
+import { isPerKwp } from '../../../inputs/meter-exports/units.ts';
+import { listOf } from '../../../inputs/tables/table.ts';
+import { kwhText } from '../../../outputs/reports/format.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { printResult } from '../../output.ts';
 import { profileFlag } from '../../profile-options.ts';
 
@@ -83,7 +83,7 @@ export async function inspectProfile(source: ProfileSource, options: InspectOpti
   const community =
     options.community === undefined
       ? undefined
-      : (await import('../../../community/file/read.ts')).readCommunityFile(options.community).file;
+      : (await import('../../../inputs/community/file/read.ts')).readCommunityFile(options.community).file;
   const givenZone = options.timeZone ?? community?.timeZone;
   const reader = new ProfileReader({
     timeZone: givenZone,

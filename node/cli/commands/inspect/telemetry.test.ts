@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CAPTURES } from '../../../metering/testing/captures.ts';
-import { withFolder } from '../../../metering/testing/helpers.ts';
+import { CAPTURES } from '../../../home/metering/testing/captures.ts';
+import { withFolder } from '../../../home/metering/testing/helpers.ts';
 import { telemetryReport } from './telemetry.ts';
 
 function write(dir: string, name: string, lines: readonly unknown[]): string {

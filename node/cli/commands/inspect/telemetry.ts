@@ -1,17 +1,18 @@
 /** `wattmesh inspect telemetry`: shows how the gateway interprets captured MQTT messages. */
-import { readJsonText } from '../../../config/json-text.ts';
-import { MeterConfig } from '../../../config/metering-config.ts';
-import { MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import { captureError, parseCapture } from '../../../metering/capture.ts';
-import { isPower, mappingOf } from '../../../metering/mappings.ts';
-import type { MeterSource } from '../../../metering/meter-source.ts';
-import { OUTCOME_CAUSES } from '../../../metering/outcome-causes.ts';
-import type { Outcome, StoredReading } from '../../../metering/reading.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { replayTelemetry } from '../../../roles/member/replay-telemetry.ts';
-import { meterSources } from '../../../roles/metering/metering.ts';
-import type { WattmeshError } from '../../../util/errors.ts';
-import { usageError } from '../../../util/usage-error.ts';
+
+import { replayTelemetry } from '../../../daemon/roles/member/replay-telemetry.ts';
+import { meterSources } from '../../../daemon/roles/metering/metering.ts';
+import { captureError, parseCapture } from '../../../home/metering/capture.ts';
+import { isPower, mappingOf } from '../../../home/metering/mappings.ts';
+import type { MeterSource } from '../../../home/metering/meter-source.ts';
+import { OUTCOME_CAUSES } from '../../../home/metering/outcome-causes.ts';
+import type { Outcome, StoredReading } from '../../../home/metering/reading.ts';
+import { readJsonText } from '../../../inputs/config/json-text.ts';
+import { MeterConfig } from '../../../inputs/config/metering-config.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote, printResult } from '../../output.ts';
 
 export interface TelemetryOptions {

@@ -1,9 +1,6 @@
 /** Implements `wattmesh key`; loaded on demand. */
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import { type DataFolder, dataFolder } from '../../../config/data-folder.ts';
-import type { Kdf } from '../../../config/keystore.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
 import {
   findFolderPassword,
   type KeysFile,
@@ -12,11 +9,19 @@ import {
   readKeysFile,
   readKeystoreOfKey,
   writeKeysFile,
-} from '../../../setup/keys/keys-file.ts';
-import { advanceRotation, type KeyName, storeKey, writeNewKeyFile } from '../../../setup/keys/manage.ts';
-import { findPassword } from '../../../setup/keys/password.ts';
-import { toHex } from '../../../util/bytes.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+} from '../../../daemon/setup/keys/keys-file.ts';
+import {
+  advanceRotation,
+  type KeyName,
+  storeKey,
+  writeNewKeyFile,
+} from '../../../daemon/setup/keys/manage.ts';
+import { findPassword } from '../../../daemon/setup/keys/password.ts';
+import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.ts';
+import type { Kdf } from '../../../inputs/config/keystore.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 

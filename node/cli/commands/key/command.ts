@@ -1,6 +1,6 @@
 /** `wattmesh key`: the keys of a data folder. Passwords come from files, descriptors or the terminal, never from arguments. */
 import type { Argv } from 'yargs';
-import { KDFS } from '../../../config/keystore.ts';
+import { KDFS } from '../../../inputs/config/keystore.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 const NAMES = ['peer', 'account', 'meter', 'oracle', 'regulator', 'feeder'] as const;

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { encryptSecret, Keystore } from '../../../config/keystore.ts';
-import { NodeKeys } from '../../../config/node-config.ts';
+import { encryptSecret, Keystore } from '../../../inputs/config/keystore.ts';
+import { NodeKeys } from '../../../inputs/config/node-config.ts';
 import { main } from '../../main.ts';
 
 let folder: string;

@@ -1,8 +1,9 @@
 /** Implements `wattmesh lesson list|start|check`; loaded on demand. */
-import { installHasher } from '../../../crypto/hasher.ts';
-import { colorsOf } from '../../../reports/terminal/colors.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+
+import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

@@ -1,7 +1,7 @@
 /** `wattmesh lesson list|start|check|tamper`. */
 import type { Argv } from 'yargs';
-import { priceText } from '../../../reports/format.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { priceText } from '../../../outputs/reports/format.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -33,7 +33,7 @@ async function runTamper(args: LessonOptions): Promise<void> {
     import('./folder.ts'),
     import('./tamper.ts'),
     import('../audit/verify.ts'),
-    import('../../../protocol/accounts.ts'),
+    import('../../../chain/protocol/accounts.ts'),
   ]);
   const lesson = await tamperLesson(stoppedFolder(args));
   const { edit, node, bundle, seed, soundBefore } = lesson;

@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
-import { nodeFolder } from '../../../community/folder.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { readRunningFile } from '../../../config/running-file.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { nodeFolder } from '../../../inputs/community/folder.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readRunningFile } from '../../../inputs/config/running-file.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 function isAlive(pid: number): boolean {

@@ -2,20 +2,20 @@
  * The tampering lesson. Modifies one stored prediction in a copy of a node's data folder and in an exported bundle;
  * both edits are detected. Then applies the same edit to a ledger that does not hash its contents.
  */
-import { genesisRoot } from '../../../consensus/genesis.ts';
-import type { HeaderNode } from '../../../consensus/header-chain.ts';
-import { type BundleFailure, checkBundle } from '../../../market/prediction/bundle.ts';
-import { proofRules } from '../../../proofs/verify.ts';
-import { accountName, NOBODY } from '../../../protocol/accounts.ts';
-import { encode } from '../../../protocol/codec.ts';
-import { Prediction, type Receipts } from '../../../protocol/receipts.ts';
-import type { Genesis } from '../../../protocol/types.ts';
-import { exportPredictions } from '../../../store/chain/audit-bundle.ts';
-import { withChainCopy } from '../../../store/chain/chain-copy.ts';
-import type { ChainStore } from '../../../store/chain/chain-store.ts';
-import { type PredictionFailure, verifyPredictions } from '../../../store/chain/verify-predictions.ts';
-import { toHex } from '../../../util/bytes.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { genesisRoot } from '../../../chain/consensus/genesis.ts';
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { type BundleFailure, checkBundle } from '../../../chain/market/prediction/bundle.ts';
+import { accountName, NOBODY } from '../../../chain/protocol/accounts.ts';
+import { encode } from '../../../chain/protocol/codec.ts';
+import { Prediction, type Receipts } from '../../../chain/protocol/receipts.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import { exportPredictions } from '../../../daemon/store/chain/audit-bundle.ts';
+import { withChainCopy } from '../../../daemon/store/chain/chain-copy.ts';
+import type { ChainStore } from '../../../daemon/store/chain/chain-store.ts';
+import { type PredictionFailure, verifyPredictions } from '../../../daemon/store/chain/verify-predictions.ts';
+import { proofRules } from '../../../outputs/proofs/verify.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { brokenSeedBlock, type SeedPrediction, seedLedger } from './seed-ledger.ts';
 
 /** The modification: one price of one prediction in a block's receipts. */

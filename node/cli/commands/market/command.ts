@@ -1,14 +1,14 @@
 /** `wattmesh market step|book|order|trades|replay`. */
 
 import type { Argv } from 'yargs';
-import { displayName } from '../../../protocol/home-names.ts';
-import { kwhText, priceText, timeText } from '../../../reports/format.ts';
-import { outcomeFields } from '../../../reports/statement/outcome.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import { warnOfLimit } from '../../../rpc/limit-warning.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { TRADE_KIND_NAMES } from '../../../rpc/schema/shared.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import { warnOfLimit } from '../../../daemon/rpc/limit-warning.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { TRADE_KIND_NAMES } from '../../../daemon/rpc/schema/shared.ts';
+import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
 import { repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';

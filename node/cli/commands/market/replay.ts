@@ -1,12 +1,12 @@
 /** `wattmesh market replay`: re-executes a published run of the Prosumers project. */
 import type { Argv } from 'yargs';
-import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import { kwhText } from '../../../reports/format.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import type { ReplayHour } from '../../../studies/replay/interface.ts';
-import { replayHours } from '../../../studies/replay/replay.ts';
-import { parseHours } from '../../../studies/replay/run-file.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import type { ReplayHour } from '../../../lab/studies/replay/interface.ts';
+import { replayHours } from '../../../lab/studies/replay/replay.ts';
+import { parseHours } from '../../../lab/studies/replay/run-file.ts';
+import { kwhText } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printLine, printResult } from '../../output.ts';
 
 const SHAPE = `FILE is JSON: {"hours": [HOUR, ...]}, consecutive hours starting at any hour of the day.

@@ -1,6 +1,6 @@
 /** `wattmesh member update|leave`. */
 import type { Argv } from 'yargs';
-import { usageError } from '../../../util/usage-error.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

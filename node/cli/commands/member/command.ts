@@ -1,9 +1,9 @@
 /** `wattmesh member register|status|appeal`. */
 
 import type { Argv } from 'yargs';
-import { moneyText } from '../../../reports/format.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { moneyText } from '../../../outputs/reports/format.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { findApplicant } from '../../applicant.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';

@@ -1,8 +1,8 @@
 /** Puts a replacement meter into `node.json`. */
-import { dataFolder } from '../../../config/data-folder.ts';
-import { readNodeConfig } from '../../../config/layers.ts';
-import { MeteringConfig } from '../../../config/metering-config.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readNodeConfig } from '../../../inputs/config/layers.ts';
+import { MeteringConfig } from '../../../inputs/config/metering-config.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { readText, writeText } from '../../document-files.ts';
 
 /** Validates the change and returns the function that writes it; null: nothing changes. Throws USAGE, CONFIG_*. */

@@ -1,6 +1,6 @@
 /** `wattmesh member open-meter|replace-meter`. */
 import type { Argv } from 'yargs';
-import { withKwh } from '../../../reports/format.ts';
+import { withKwh } from '../../../outputs/reports/format.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

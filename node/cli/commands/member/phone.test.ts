@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createLogin } from '../../../rpc/home/login.ts';
+import { createLogin } from '../../../daemon/rpc/home/login.ts';
 import { setUpPhone } from './phone.ts';
 
 const CONFIG = {

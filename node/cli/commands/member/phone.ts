@@ -1,14 +1,14 @@
 /** `wattmesh member phone`: turns the page "My home" on or off for the home network. */
 import { rmSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { readJsonText } from '../../../config/json-text.ts';
-import { readNodeConfig } from '../../../config/layers.ts';
-import { HomePageConfig } from '../../../config/node-config.ts';
-import { createPassword } from '../../../rpc/home/login.ts';
-import { isLocalAddress } from '../../../rpc/home/server.ts';
-import { hostAndPort } from '../../../util/hosts.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { createPassword } from '../../../daemon/rpc/home/login.ts';
+import { isLocalAddress } from '../../../daemon/rpc/home/server.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readJsonText } from '../../../inputs/config/json-text.ts';
+import { readNodeConfig } from '../../../inputs/config/layers.ts';
+import { HomePageConfig } from '../../../inputs/config/node-config.ts';
+import { hostAndPort } from '../../../platform/util/hosts.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { readText, writeText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
 

@@ -1,17 +1,17 @@
 /** The public terms that an applicant holds, as text. */
 
 import { existsSync } from 'node:fs';
-import { policyRow } from '../../../api/policy-json.ts';
-import { dataFolder } from '../../../config/data-folder.ts';
-import { readJsonFile } from '../../../config/json-file.ts';
-import { localeOf } from '../../../protocol/locale.ts';
-import { moneyText } from '../../../reports/format.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import { policyChangeLines, policyTextFields, startText } from '../../../rpc/policy-text.ts';
-import { PublicTerms } from '../../../setup/admission/messages.ts';
-import { policyOfTerms } from '../../../setup/admission/terms.ts';
-import { shellWord } from '../../../util/shell-word.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
+import { policyRow } from '../../../daemon/api/policy-json.ts';
+import { policyChangeLines, policyTextFields, startText } from '../../../daemon/rpc/policy-text.ts';
+import { PublicTerms } from '../../../daemon/setup/admission/messages.ts';
+import { policyOfTerms } from '../../../daemon/setup/admission/terms.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readJsonFile } from '../../../inputs/config/json-file.ts';
+import { moneyText } from '../../../outputs/reports/format.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printResult } from '../../output.ts';
 
 export const readTerms = (path: string): PublicTerms => readJsonFile(path, PublicTerms);

@@ -1,10 +1,10 @@
 /** `wattmesh meters list|watch|password|simulate`. */
 
 import type { Argv } from 'yargs';
-import { timeText } from '../../../reports/format.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { SAMPLE_READING } from '../../../rpc/schema/meters.ts';
-import { METHODS } from '../../../rpc/schema/methods.ts';
-import { startTestServer, type TestServer } from '../../../rpc/testing/server.ts';
+import { SAMPLE_READING } from '../../../daemon/rpc/schema/meters.ts';
+import { METHODS } from '../../../daemon/rpc/schema/methods.ts';
+import { startTestServer, type TestServer } from '../../../daemon/rpc/testing/server.ts';
 import { main } from '../../main.ts';
 import { meterPassword } from './password.ts';
 

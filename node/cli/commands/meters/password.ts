@@ -1,12 +1,12 @@
 /** Derives a meter's password from a node's keys. */
 
-import { readNodeConfig } from '../../../config/layers.ts';
-import { brokerPassword, READER, SHORT_PASSWORD_CHARS } from '../../../metering/credentials.ts';
-import { METER_ID } from '../../../metering/reading.ts';
-import { meteringSecret, meterSources } from '../../../roles/metering/metering.ts';
-import { listOf } from '../../../tables/table.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { meteringSecret, meterSources } from '../../../daemon/roles/metering/metering.ts';
+import { brokerPassword, READER, SHORT_PASSWORD_CHARS } from '../../../home/metering/credentials.ts';
+import { METER_ID } from '../../../home/metering/reading.ts';
+import { readNodeConfig } from '../../../inputs/config/layers.ts';
+import { listOf } from '../../../inputs/tables/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 import { openKeys } from '../key/actions.ts';
 

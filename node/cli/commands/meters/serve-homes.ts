@@ -1,9 +1,9 @@
 /** `meters simulate --listen`: serves the simulated homes' counters to a testnet's nodes on other machines. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import { readHomesText } from '../../../community/home-flows.ts';
-import type { SimulateMetersArguments } from '../../../simulation/meters/interface.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { readHomesText } from '../../../inputs/community/home-flows.ts';
+import type { SimulateMetersArguments } from '../../../lab/simulation/meters/interface.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 
 /** Answers `GET /homes?fromStep=N&steps=N` until the process ends. Throws USAGE. */
 export async function serveHomes(

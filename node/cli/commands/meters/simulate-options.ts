@@ -1,6 +1,6 @@
 /** Options of `wattmesh meters simulate`, kept separate so that declaring the command does not load its code. */
 import type { Argv } from 'yargs';
-import type { SimulateMetersArguments } from '../../../simulation/meters/interface.ts';
+import type { SimulateMetersArguments } from '../../../lab/simulation/meters/interface.ts';
 import { checkSeed } from '../../options.ts';
 
 export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMetersArguments> {

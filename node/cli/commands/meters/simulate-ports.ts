@@ -1,19 +1,19 @@
 /** I/O for simulated meters: a clock, and a broker or stdout for their readings. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { METERS_CONNECTED_FILE } from '../../../community/folder.ts';
-import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import { brokerPassword } from '../../../metering/credentials.ts';
-import { writePayload } from '../../../metering/payload.ts';
+import { brokerPassword } from '../../../home/metering/credentials.ts';
+import { writePayload } from '../../../home/metering/payload.ts';
+import { METERS_CONNECTED_FILE } from '../../../inputs/community/folder.ts';
 import type {
   ConnectedHome,
   MeterPort,
   SimulateMetersArguments,
   SimulateMetersPorts,
-} from '../../../simulation/meters/interface.ts';
-import { chainClock, sleepOnChain } from '../../../time/clock.ts';
-import { fromHex } from '../../../util/bytes.ts';
-import { usageError } from '../../../util/usage-error.ts';
+} from '../../../lab/simulation/meters/interface.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
+import { chainClock, sleepOnChain } from '../../../platform/time/clock.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printNote } from '../../output.ts';
 
 /** Throws USAGE. */
@@ -69,7 +69,7 @@ async function createSender(
   home: ConnectedHome,
 ): Promise<MeterPort> {
   const { meterId, bound, follow } = home;
-  const { createMeterPublisher } = await import('../../../metering/publisher.ts');
+  const { createMeterPublisher } = await import('../../../home/metering/publisher.ts');
   const { username, state, confirm } = args;
   const { url, signer = null } = home.broker ?? { url: args.broker };
   const password = home.broker?.password ?? passwordOf(username ?? meterId);

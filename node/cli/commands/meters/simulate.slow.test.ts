@@ -3,15 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { writeDataFolders } from '../../../../testnet/setup/folders.ts';
-import { createManifest } from '../../../community/manifest.ts';
-import type { BatteryBounds } from '../../../household/battery.ts';
-import { startBroker } from '../../../metering/broker.ts';
-import { brokerPassword } from '../../../metering/credentials.ts';
-import { readPayload } from '../../../metering/payload.ts';
-import type { MeterFigures } from '../../../metering/publisher.ts';
-import type { SimulateMetersArguments, SimulateMetersPorts } from '../../../simulation/meters/interface.ts';
-import { durationMs } from '../../../simulation/meters/prepare.ts';
-import { HOUR_MS } from '../../../util/time.ts';
+import type { BatteryBounds } from '../../../home/household/battery.ts';
+import { startBroker } from '../../../home/metering/broker.ts';
+import { brokerPassword } from '../../../home/metering/credentials.ts';
+import { readPayload } from '../../../home/metering/payload.ts';
+import type { MeterFigures } from '../../../home/metering/publisher.ts';
+import { createManifest } from '../../../inputs/community/manifest.ts';
+import type {
+  SimulateMetersArguments,
+  SimulateMetersPorts,
+} from '../../../lab/simulation/meters/interface.ts';
+import { durationMs } from '../../../lab/simulation/meters/prepare.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
 import { simulateMeters } from './simulate.ts';
 
 const START = '2025-08-15T07:00:00Z';

@@ -1,8 +1,11 @@
 /** Implements `meters simulate`; loaded on demand. */
 import type { Socket } from 'node:net';
-import type { SimulateMetersArguments, SimulateMetersPorts } from '../../../simulation/meters/interface.ts';
-import { type MetersSummary, runMeters } from '../../../simulation/meters/run.ts';
-import { followLauncher, pacedSteps } from '../../../time/launcher-link.ts';
+import type {
+  SimulateMetersArguments,
+  SimulateMetersPorts,
+} from '../../../lab/simulation/meters/interface.ts';
+import { type MetersSummary, runMeters } from '../../../lab/simulation/meters/run.ts';
+import { followLauncher, pacedSteps } from '../../../platform/time/launcher-link.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress } from '../../options.ts';
 import { serveHomes } from './serve-homes.ts';

@@ -1,6 +1,6 @@
 /** `wattmesh mine start|stop|info|omissions`. */
 import type { Argv } from 'yargs';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

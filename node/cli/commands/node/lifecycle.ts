@@ -2,11 +2,11 @@
 
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { importFile } from '../../../files/import-file.ts';
-import { HEATING_TYPES } from '../../../protocol/households.ts';
-import type { Joined } from '../../../setup/join.ts';
-import { shellWord } from '../../../util/shell-word.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
+import type { Joined } from '../../../daemon/setup/join.ts';
+import { importFile } from '../../../platform/files/import-file.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withDetailGroups } from '../../option-groups.ts';
 import { checkAddress } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -88,7 +88,7 @@ async function joinedLines({ dataDir, chainName, genesisHash, home, termsFile }:
 
 /** Prints the result with the warnings that the new folder's settings imply. */
 async function printCreated(json: boolean, result: { dataDir: string }, lines: string[]): Promise<void> {
-  const { folderReport } = await import('../../../warnings/folder.ts');
+  const { folderReport } = await import('../../../daemon/warnings/folder.ts');
   const report = folderReport(result.dataDir, {});
   printResult(json, { ...result, ...report }, () => [...lines, ...warningLines(report)]);
 }
@@ -104,7 +104,7 @@ export function initCommand(y: Argv): Argv {
       const place = { dataDir, ...ports, p2pHost: args.p2pHost };
       if (args.join !== undefined) {
         checkAddress(args.join, 'use /dns4/HOST/tcp/PORT; peer addresses take no credentials');
-        const { joinCommunity } = await import('../../../setup/join.ts');
+        const { joinCommunity } = await import('../../../daemon/setup/join.ts');
         const { neighbourhood, latitude, longitude, connectionW, pvWp, batteryWh } = args;
         const { heating, residents, areaM2, yearBuilt } = args;
         const joined = await joinCommunity({
@@ -127,7 +127,7 @@ export function initCommand(y: Argv): Argv {
         await printCreated(args.json, joined, await joinedLines(joined));
         return;
       }
-      const { initNode } = await import('../../../setup/init.ts');
+      const { initNode } = await import('../../../daemon/setup/init.ts');
       const preset = args.preset ?? 'demo';
       const result = await initNode({ preset, ...place });
       await printCreated(args.json, result, [

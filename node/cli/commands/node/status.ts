@@ -1,10 +1,10 @@
 /** `wattmesh status` and `wattmesh peers`. */
 
 import type { Argv } from 'yargs';
-import { displayName, type HomeNames } from '../../../protocol/home-names.ts';
-import { timeText } from '../../../reports/format.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
+import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { offsetText, warningLines } from '../../warning-lines.ts';

@@ -1,7 +1,7 @@
 /** `wattmesh price now|cheapest|history|accuracy`. */
 import type { Argv } from 'yargs';
-import { kwhText, priceText, timeText } from '../../../reports/format.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
+import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

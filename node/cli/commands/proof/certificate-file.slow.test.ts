@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { createFixture, type Fixture } from '../../../api/testing/access.ts';
-import { proofRulesWith } from '../../../consensus/finality-proof.ts';
-import { loadVerifier } from '../../../crypto/ed25519.ts';
-import { checkStepCertificate } from '../../../market/certified-step.ts';
-import { certificateText, evidenceOf, requireCertificate } from '../../../proofs/certificate-file.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { proofRulesWith } from '../../../chain/consensus/finality-proof.ts';
+import { checkStepCertificate } from '../../../chain/market/certified-step.ts';
+import { createFixture, type Fixture } from '../../../daemon/api/testing/access.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { certificateText, evidenceOf, requireCertificate } from '../../../outputs/proofs/certificate-file.ts';
+import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { certificateLines } from './verify.ts';
 
 /** The simulation's blocks are found by its clock, not by hashing. */

@@ -1,9 +1,9 @@
 /** `wattmesh proof trade|transaction|settlement|balance|action|policy|clearing|verify`. */
 
 import type { Argv } from 'yargs';
-import { completeFinality } from '../../../proofs/finality-pages.ts';
-import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
-import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
+import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
+import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
+import { completeFinality } from '../../../outputs/proofs/finality-pages.ts';
 import { nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
@@ -33,7 +33,7 @@ function withExportOptions<T>(y: Argv<T>): Argv<T & ExportOptions> {
 
 /** Reports what an exported file proves and, if the node could not prove finality, why. */
 async function reportExport(lines: string[], rows: Result<'chain_getProof'>[], out?: string): Promise<void> {
-  const { missingFinalityLines } = await import('../../../proofs/finality-notes.ts');
+  const { missingFinalityLines } = await import('../../../outputs/proofs/finality-notes.ts');
   for (const line of [...lines, ...missingFinalityLines(rows)]) printNote(line);
   if (out !== undefined) printNote(`written to ${out}; check it with: wattmesh proof verify ${out}`);
 }
@@ -44,8 +44,8 @@ async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getPro
     [
       import('../../target.ts'),
       import('./verify.ts'),
-      import('../../../proofs/verify.ts'),
-      import('../../../rpc/proof-text.ts'),
+      import('../../../outputs/proofs/verify.ts'),
+      import('../../../daemon/rpc/proof-text.ts'),
       import('../../document-files.ts'),
     ],
   );
@@ -183,7 +183,7 @@ function clearingCommand(y: Argv): Argv {
         await Promise.all([
           import('../../target.ts'),
           import('./verify.ts'),
-          import('../../../proofs/certificate-file.ts'),
+          import('../../../outputs/proofs/certificate-file.ts'),
           import('../../document-files.ts'),
         ]);
       const { client } = await findNode(args);

@@ -1,8 +1,9 @@
 /** `wattmesh proof verify`. */
-import { installHasher } from '../../../crypto/hasher.ts';
-import { requireCertificate } from '../../../proofs/certificate-file.ts';
-import { proofRules, requireFinal, requireProof } from '../../../proofs/verify.ts';
-import { jsonOf } from '../../../rpc/codec.ts';
+
+import { jsonOf } from '../../../daemon/rpc/codec.ts';
+import { requireCertificate } from '../../../outputs/proofs/certificate-file.ts';
+import { proofRules, requireFinal, requireProof } from '../../../outputs/proofs/verify.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
 import { certificateLines, provenLines } from './verify.ts';

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
-import type { CheckedCertificate } from '../../../proofs/certificate-file.ts';
-import { finalityLines } from '../../../proofs/finality-notes.ts';
-import { accountName, NOBODY } from '../../../protocol/accounts.ts';
-import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
-import { kindOf } from '../../../protocol/codec.ts';
-import type { SettledIncentives } from '../../../protocol/incentives.ts';
-import type { ProvenFact, ProvenFile } from '../../../protocol/proof-check.ts';
-import { type Sharing, TRADE_KINDS } from '../../../protocol/receipts.ts';
-import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../reports/format.ts';
-import { toHex } from '../../../util/bytes.ts';
+import { accountName, NOBODY } from '../../../chain/protocol/accounts.ts';
+import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
+import { kindOf } from '../../../chain/protocol/codec.ts';
+import type { SettledIncentives } from '../../../chain/protocol/incentives.ts';
+import type { ProvenFact, ProvenFile } from '../../../chain/protocol/proof-check.ts';
+import { type Sharing, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
+import type { CheckedCertificate } from '../../../outputs/proofs/certificate-file.ts';
+import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
+import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../outputs/reports/format.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
 
 /** A Merkle branch as returned by `chain_getProof`, in hex. */
 export interface Branch {

@@ -1,9 +1,9 @@
 /** `wattmesh prosumer statement|decisions`. */
 import type { Argv } from 'yargs';
-import type { RpcClient } from '../../../rpc/client.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { decisionsCommand } from './decisions.ts';
@@ -24,7 +24,7 @@ async function ownMember(client: RpcClient): Promise<string> {
 }
 
 async function monthStatement(client: RpcClient, member: string, month: string): Promise<Statement> {
-  const { itemisedStatement } = await import('../../../billing/activity.ts');
+  const { itemisedStatement } = await import('../../../outputs/billing/activity.ts');
   const period = await client.call('billing_getPeriod', { month });
   const statement = await itemisedStatement(client, period, member);
   if (period.finalUntilStep < period.untilStep)
@@ -34,8 +34,9 @@ async function monthStatement(client: RpcClient, member: string, month: string):
 
 async function textOf(statement: Statement, format: (typeof FORMATS)[number]): Promise<string> {
   if (format === 'json') return `${JSON.stringify(statement, null, 2)}\n`;
-  if (format === 'html') return (await import('../../../reports/statement/html.ts')).statementHtml(statement);
-  const { statementCsv, statementLines } = await import('../../../reports/statement/text.ts');
+  if (format === 'html')
+    return (await import('../../../outputs/reports/statement/html.ts')).statementHtml(statement);
+  const { statementCsv, statementLines } = await import('../../../outputs/reports/statement/text.ts');
   return format === 'csv' ? statementCsv(statement) : `${statementLines(statement).join('\n')}\n`;
 }
 
@@ -77,7 +78,7 @@ function statementCommand(y: Argv): Argv {
           ? await client.call('prosumer_getStatement', { id, fromStep, toStep })
           : await monthStatement(client, id, month);
       if (args.proofs !== undefined) {
-        const { statementProofs } = await import('../../../reports/statement/proofs.ts');
+        const { statementProofs } = await import('../../../outputs/reports/statement/proofs.ts');
         const { text, count, notes } = await statementProofs(client, statement);
         writeText(args.proofs, text);
         printNote(`${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${args.proofs}`);

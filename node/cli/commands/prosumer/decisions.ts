@@ -1,8 +1,8 @@
 /** `wattmesh prosumer decisions`: the decisions of a node's household agent, with reasons. */
 import type { Argv } from 'yargs';
-import { kwhText, priceText, timeText } from '../../../reports/format.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

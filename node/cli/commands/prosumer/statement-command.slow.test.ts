@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createFixture, type Fixture } from '../../../api/testing/access.ts';
-import { genesisToJson } from '../../../protocol/genesis-file.ts';
-import { toHex } from '../../../util/bytes.ts';
+import { genesisToJson } from '../../../chain/protocol/genesis-file.ts';
+import { createFixture, type Fixture } from '../../../daemon/api/testing/access.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
 import { run, serve } from '../../testing/served-chain.ts';
 
 let fixture: Fixture;

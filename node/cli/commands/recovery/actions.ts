@@ -1,9 +1,9 @@
 /** Implements `wattmesh recovery`. */
 import { existsSync } from 'node:fs';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { checkpointText, readCheckpointFile } from '../../../store/recovery/files.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { checkpointText, readCheckpointFile } from '../../../daemon/store/recovery/files.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

@@ -1,8 +1,8 @@
 /** `wattmesh regulator authorities|miner|oracle|key`. */
 import type { Argv } from 'yargs';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import type { MinerChangeRow } from '../../../rpc/schema/authorities.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
+import type { MinerChangeRow } from '../../../daemon/rpc/schema/authorities.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { propose, withDecreeOptions } from './transactions.ts';

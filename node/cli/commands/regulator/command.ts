@@ -1,11 +1,11 @@
 /** `wattmesh regulator policy|registrations|actions|simulate-policy`; decree commands are in sibling files. */
 
 import type { Argv } from 'yargs';
-import { ACTION_KINDS } from '../../../protocol/action-kinds.ts';
-import { currencyOf, DEFAULT_LOCALE } from '../../../protocol/locale.ts';
-import { moneyText } from '../../../reports/format.ts';
-import { fieldLines, tableLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
+import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
+import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { moneyText } from '../../../outputs/reports/format.ts';
+import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
@@ -31,8 +31,8 @@ function policyCommand(y: Argv): Argv {
     async (args) => {
       const { findNode } = await import('../../target.ts');
       const policy = await (await findNode(args)).client.call('regulator_getPolicy');
-      const { policyTextFields, startText } = await import('../../../rpc/policy-text.ts');
-      const { latestPerStep } = await import('../../../roles/policy/schedule.ts');
+      const { policyTextFields, startText } = await import('../../../daemon/rpc/policy-text.ts');
+      const { latestPerStep } = await import('../../../daemon/roles/policy/schedule.ts');
       const heading = ({ fromStep, fromMs, policy: { tariff } }: (typeof policy.pending)[number]) =>
         fromMs === undefined
           ? `from step ${fromStep}:`

@@ -1,8 +1,8 @@
 /** `wattmesh regulator announce|incentives`. */
 import type { Argv } from 'yargs';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

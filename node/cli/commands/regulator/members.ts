@@ -1,6 +1,6 @@
 /** `wattmesh regulator register-home|update-member|end-membership|final-reading`. */
 import type { Argv } from 'yargs';
-import { usageError } from '../../../util/usage-error.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -26,8 +26,8 @@ function registerHomeCommand(y: Argv): Argv {
           'Then admit the registration',
         ),
     async (args) => {
-      const { readCommunityFile } = await import('../../../community/file/read.ts');
-      const { founderHome, requireMember } = await import('../../../setup/founding/request.ts');
+      const { readCommunityFile } = await import('../../../inputs/community/file/read.ts');
+      const { founderHome, requireMember } = await import('../../../daemon/setup/founding/request.ts');
       const { file } = readCommunityFile(args.community);
       const index = requireMember(file, args.community, args.name);
       const { client } = await connectToNode(args);

@@ -1,8 +1,8 @@
 /** `regulator simulate-policy` on a stopped node's data folder; loaded on demand. */
-import { simulatePolicy } from '../../../api/regulator/simulate-policy.ts';
-import { METHODS, type ParamsInput, type Result } from '../../../rpc/schema/methods.ts';
-import { withChainCopy } from '../../../store/chain/chain-copy.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { simulatePolicy } from '../../../daemon/api/regulator/simulate-policy.ts';
+import { METHODS, type ParamsInput, type Result } from '../../../daemon/rpc/schema/methods.ts';
+import { withChainCopy } from '../../../daemon/store/chain/chain-copy.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 
 /** Works on a copy, so the folder is not modified. Throws USAGE, GENESIS_MISSING and store errors. */
 export async function simulatePolicyInFolder(

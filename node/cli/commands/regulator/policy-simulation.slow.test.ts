@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { makeChain, writeChainFolder } from '../../../../testnet/testing/chain-folder.ts';
-import { METHODS } from '../../../rpc/schema/methods.ts';
+import { METHODS } from '../../../daemon/rpc/schema/methods.ts';
 import { main } from '../../main.ts';
 import { policyChangeOf } from './policy-simulation.ts';
 

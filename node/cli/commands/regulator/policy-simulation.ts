@@ -1,13 +1,13 @@
 /** Implements `regulator simulate-policy`; loaded on demand. */
 import { resolve } from 'node:path';
-import { readRunningFile } from '../../../config/running-file.ts';
-import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import { currencyOf } from '../../../protocol/locale.ts';
-import { kwhText, moneyText } from '../../../reports/format.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
-import { OBJECTIVE_NAMES } from '../../../rpc/schema/regulator.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import { currencyOf } from '../../../chain/protocol/locale.ts';
+import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
+import { OBJECTIVE_NAMES } from '../../../daemon/rpc/schema/regulator.ts';
+import { readRunningFile } from '../../../inputs/config/running-file.ts';
+import { kwhText, moneyText } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';

@@ -1,7 +1,7 @@
 /** Reads the file of `regulator set-tariff`. */
 import * as z from 'zod';
-import { readCheckedFile } from '../../../community/file/read.ts';
-import { currencySchema, tariffSchema, timeZoneSchema } from '../../../tariffs/schema.ts';
+import { readCheckedFile } from '../../../inputs/community/file/read.ts';
+import { currencySchema, tariffSchema, timeZoneSchema } from '../../../inputs/tariffs/schema.ts';
 
 const Terms = z.strictObject({
   tariff: tariffSchema,

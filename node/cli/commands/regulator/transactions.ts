@@ -1,12 +1,12 @@
 /** `wattmesh regulator admit|suspend|lift|expel|rotate-key|set-policy|cosign`. */
 import { existsSync } from 'node:fs';
 import type { Argv } from 'yargs';
-import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../files/read-file.ts';
-import { timeText } from '../../../reports/format.ts';
-import type { ParamsInput, Result } from '../../../rpc/schema/methods.ts';
-import { OBJECTIVE_NAMES } from '../../../rpc/schema/regulator.ts';
-import { WattmeshError } from '../../../util/errors.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
+import { OBJECTIVE_NAMES } from '../../../daemon/rpc/schema/regulator.ts';
+import { timeText } from '../../../outputs/reports/format.ts';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';

@@ -1,10 +1,10 @@
 /** Implements `wattmesh report`. */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { Language } from '../../../community/file/billing-schema.ts';
-import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
-import { renderReport } from '../../../studies/report/page.ts';
-import { readReportInput } from '../../../studies/report/read.ts';
+import type { Language } from '../../../inputs/community/file/billing-schema.ts';
+import { makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
+import { renderReport } from '../../../lab/studies/report/page.ts';
+import { readReportInput } from '../../../lab/studies/report/read.ts';
 import { printLine } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';
 

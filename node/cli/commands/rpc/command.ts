@@ -1,6 +1,6 @@
 /** `wattmesh rpc METHOD [k=v ...]`. */
 import type { Argv } from 'yargs';
-import { WattmeshError } from '../../../util/errors.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printJson } from '../../output.ts';

@@ -1,25 +1,29 @@
 /** Implements `simulate compare`; loaded on demand. */
 
-import type { SizingName } from '../../../agent/sizing.ts';
-import type { RunStart } from '../../../community/run-start.ts';
-import { installHasher } from '../../../crypto/hasher.ts';
-import { DEFAULT_LOCALE } from '../../../protocol/locale.ts';
-import { notebookFigures } from '../../../reports/html/figures.ts';
-import { policyWarnings } from '../../../reports/policy.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { compareFigures } from '../../../studies/compare/figures.ts';
-import { loadRuleFile } from '../../../studies/compare/rule-file.ts';
-import { type CompareChoice, runComparison, type SchemePolicyReport } from '../../../studies/compare/run.ts';
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import type { SizingName } from '../../../home/agent/sizing.ts';
+import type { RunStart } from '../../../inputs/community/run-start.ts';
+import { compareFigures } from '../../../lab/studies/compare/figures.ts';
+import { loadRuleFile } from '../../../lab/studies/compare/rule-file.ts';
+import {
+  type CompareChoice,
+  runComparison,
+  type SchemePolicyReport,
+} from '../../../lab/studies/compare/run.ts';
 import {
   type CompareDocument,
   compareCsv,
   compareDocument,
   compareMarkdown,
   summaryText,
-} from '../../../studies/compare/table.ts';
-import { type DispatcherName, type PricingName, ruleOf } from '../../../studies/market/community.ts';
-import { jsonText, makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+} from '../../../lab/studies/compare/table.ts';
+import { type DispatcherName, type PricingName, ruleOf } from '../../../lab/studies/market/community.ts';
+import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
+import { notebookFigures } from '../../../outputs/reports/html/figures.ts';
+import { policyWarnings } from '../../../outputs/reports/policy.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { loadSimulateInput } from './input.ts';

@@ -1,6 +1,7 @@
 /** Writes the before-and-after chart of a policy file. */
-import type { Summary } from '../../../reports/chain/summary.ts';
-import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
+
+import { makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
+import type { Summary } from '../../../outputs/reports/chain/summary.ts';
 
 /** Returns the paths written. The report saves the chart of any policy under figures/. */
 export async function writeEffectChart(
@@ -8,7 +9,7 @@ export async function writeEffectChart(
   { customPolicy, regulator }: Pick<Summary, 'customPolicy' | 'regulator'>,
 ): Promise<string[]> {
   if (customPolicy === undefined || regulator?.effect == null) return [];
-  const { effectFigures } = await import('../../../studies/objectives/figure.ts');
+  const { effectFigures } = await import('../../../lab/studies/objectives/figure.ts');
   const files = effectFigures(regulator).map(({ name, svg }) => [`${name}.svg`, svg]);
   return writeOutFiles(makeOutFolder(folder), Object.fromEntries(files));
 }

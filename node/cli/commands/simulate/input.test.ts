@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { drawCommunity } from '../../../studies/market/drawn-community.ts';
+import { drawCommunity } from '../../../lab/studies/market/drawn-community.ts';
 import { loadSimulateInput } from './input.ts';
 
 const load = (prosumers: number) =>

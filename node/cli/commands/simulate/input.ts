@@ -1,15 +1,16 @@
 /** Inputs shared by `simulate run` and `simulate compare`, validated before any output is written. */
-import { configWarnings, impliedPreset, presetOf, readConfig } from '../../../community/configured.ts';
-import type { Language } from '../../../community/file/billing-schema.ts';
-import type { LoadedCommunity } from '../../../community/file/plan.ts';
-import { type PolicyChoice, requirePolicySupport } from '../../../community/policy-choice.ts';
-import type { PriceReplay } from '../../../community/prices.ts';
-import { cutRunPricesNotice, loadRunPrices } from '../../../community/prices.ts';
-import { chooseStart, darknessWarnings, type RunStart } from '../../../community/run-start.ts';
-import { describeQuotas, fitQuotas } from '../../../community/size.ts';
-import { REFERENCE_PRICES } from '../../../market/observations.ts';
-import type { Preset } from '../../../protocol/presets/interface.ts';
-import { usageError } from '../../../util/usage-error.ts';
+
+import { REFERENCE_PRICES } from '../../../chain/market/observations.ts';
+import type { Preset } from '../../../chain/protocol/presets/interface.ts';
+import { configWarnings, impliedPreset, presetOf, readConfig } from '../../../inputs/community/configured.ts';
+import type { Language } from '../../../inputs/community/file/billing-schema.ts';
+import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
+import { type PolicyChoice, requirePolicySupport } from '../../../inputs/community/policy-choice.ts';
+import type { PriceReplay } from '../../../inputs/community/prices.ts';
+import { cutRunPricesNotice, loadRunPrices } from '../../../inputs/community/prices.ts';
+import { chooseStart, darknessWarnings, type RunStart } from '../../../inputs/community/run-start.ts';
+import { describeQuotas, fitQuotas } from '../../../inputs/community/size.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { loadCommunityOption } from '../../community-option.ts';
 import { checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';

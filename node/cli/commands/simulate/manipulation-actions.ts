@@ -1,9 +1,12 @@
 /** Implements `simulate manipulation`; loaded on demand. */
 
-import { priceText } from '../../../reports/format.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { type ManipulationRow, manipulationTable } from '../../../studies/manipulation/manipulation-table.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import {
+  type ManipulationRow,
+  manipulationTable,
+} from '../../../lab/studies/manipulation/manipulation-table.ts';
+import { priceText } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 
 export interface ManipulationArguments {

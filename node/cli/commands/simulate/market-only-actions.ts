@@ -1,18 +1,18 @@
 /** Implements `simulate run --market-only`; loaded on demand. */
 
 import { setFlagsFromString } from 'node:v8';
-import type { KpiTable } from '../../../analytics/kpi/kpi-table.ts';
-import { periodText, resultLines } from '../../../reports/closing.ts';
-import { priceText, withKwh } from '../../../reports/format.ts';
-import { outcomeLines } from '../../../reports/outcome.ts';
-import { policyLines } from '../../../reports/policy.ts';
-import { regulatorLines } from '../../../reports/regulator.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import { jsonText } from '../../../studies/market/files.ts';
-import type { HorizonAccuracy } from '../../../studies/market/prediction-accuracy.ts';
-import { simulateMarket } from '../../../studies/market/simulate.ts';
-import { savingsLines } from '../../../studies/savings/text.ts';
-import type { MarketOnlyOptions, MarketOnlySummary } from '../../../studies/summary.ts';
+import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
+import { jsonText } from '../../../lab/studies/market/files.ts';
+import type { HorizonAccuracy } from '../../../lab/studies/market/prediction-accuracy.ts';
+import { simulateMarket } from '../../../lab/studies/market/simulate.ts';
+import { savingsLines } from '../../../lab/studies/savings/text.ts';
+import type { MarketOnlyOptions, MarketOnlySummary } from '../../../lab/studies/summary.ts';
+import { periodText, resultLines } from '../../../outputs/reports/closing.ts';
+import { priceText, withKwh } from '../../../outputs/reports/format.ts';
+import { outcomeLines } from '../../../outputs/reports/outcome.ts';
+import { policyLines } from '../../../outputs/reports/policy.ts';
+import { regulatorLines } from '../../../outputs/reports/regulator.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';

@@ -1,10 +1,10 @@
 /** Implements `simulate objectives`; loaded on demand. */
 
-import { readConfig } from '../../../community/configured.ts';
-import { installHasher } from '../../../crypto/hasher.ts';
-import { tableLines } from '../../../reports/terminal/table.ts';
-import { compareObjectives, type ObjectivesDocument } from '../../../studies/objectives/compare.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { readConfig } from '../../../inputs/community/configured.ts';
+import { compareObjectives, type ObjectivesDocument } from '../../../lab/studies/objectives/compare.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';

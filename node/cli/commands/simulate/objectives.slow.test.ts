@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { installHasher } from '../../../crypto/hasher.ts';
-import { studyCommunity } from '../../../studies/market/community.ts';
-import { rowOf } from '../../../studies/objectives/compare.ts';
-import { type ObjectiveRun, runObjective } from '../../../studies/objectives/run.ts';
+import { studyCommunity } from '../../../lab/studies/market/community.ts';
+import { rowOf } from '../../../lab/studies/objectives/compare.ts';
+import { type ObjectiveRun, runObjective } from '../../../lab/studies/objectives/run.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { objectivesDocument } from './objectives-actions.ts';
 
 const RUN: ObjectiveRun = {

@@ -1,5 +1,5 @@
 /** Progress of a long simulation on stderr: one updating line on a terminal, an occasional line in a log. */
-import type { StudyProgress } from '../../../studies/savings/types.ts';
+import type { StudyProgress } from '../../../lab/studies/savings/types.ts';
 
 const CLEAR_LINE = '\r\u001b[K';
 

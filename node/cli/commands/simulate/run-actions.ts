@@ -1,14 +1,12 @@
 /** Implements `simulate run`; loaded on demand. */
 
 import { setFlagsFromString } from 'node:v8';
-import type { CommunityFlows } from '../../../analytics/kpi/regulation.ts';
-import { presetOf } from '../../../community/configured.ts';
-import { OBJECTIVES } from '../../../market/regulator.ts';
-import { accountFromName } from '../../../protocol/accounts.ts';
-import { summaryLines } from '../../../reports/chain/summary.ts';
-import { checkLine, closingLines, periodText } from '../../../reports/closing.ts';
-import { loadSimulatedStrategy } from '../../../roles/member/strategy-file.ts';
-import { requireChecks } from '../../../studies/community/checks.ts';
+import { OBJECTIVES } from '../../../chain/market/regulator.ts';
+import { accountFromName } from '../../../chain/protocol/accounts.ts';
+import { loadSimulatedStrategy } from '../../../daemon/roles/member/strategy-file.ts';
+import type { CommunityFlows } from '../../../home/analytics/kpi/regulation.ts';
+import { presetOf } from '../../../inputs/community/configured.ts';
+import { requireChecks } from '../../../lab/studies/community/checks.ts';
 import {
   type MemberStrategy,
   noMember,
@@ -16,10 +14,12 @@ import {
   type SimulationOptions,
   type SimulationSummary,
   simulateCommunity,
-} from '../../../studies/community/run.ts';
-import { makeOutFolder, writeOutFiles } from '../../../studies/market/files.ts';
-import { savingsLines } from '../../../studies/savings/text.ts';
-import { usageError } from '../../../util/usage-error.ts';
+} from '../../../lab/studies/community/run.ts';
+import { makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
+import { savingsLines } from '../../../lab/studies/savings/text.ts';
+import { summaryLines } from '../../../outputs/reports/chain/summary.ts';
+import { checkLine, closingLines, periodText } from '../../../outputs/reports/closing.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';

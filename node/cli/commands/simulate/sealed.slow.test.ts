@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { createGenesisBlock, createGenesisState, requireGenesis } from '../../../consensus/genesis.ts';
-import { installHasher } from '../../../crypto/hasher.ts';
-import { deliveryStartMs } from '../../../market/windows.ts';
-import { collectFrom } from '../../../reports/chain/collect.ts';
-import { createHouseholdRun } from '../../../simulation/engine/household-run.ts';
-import { communityOf } from '../../../studies/community/simulated-community.ts';
-import { HOUR_MS } from '../../../util/time.ts';
+import { createGenesisBlock, createGenesisState, requireGenesis } from '../../../chain/consensus/genesis.ts';
+import { deliveryStartMs } from '../../../chain/market/windows.ts';
+import { createHouseholdRun } from '../../../lab/simulation/engine/household-run.ts';
+import { communityOf } from '../../../lab/studies/community/simulated-community.ts';
+import { collectFrom } from '../../../outputs/reports/chain/collect.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
 
 const STEPS = 8;
 const LIMIT_MS = 300_000;

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type FileStrategy, loadSimulatedStrategy } from '../../../roles/member/strategy-file.ts';
-import { bundleWorker } from '../../../roles/member/testing/worker.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { simulateCommunity } from '../../../studies/community/run.ts';
+import { type FileStrategy, loadSimulatedStrategy } from '../../../daemon/roles/member/strategy-file.ts';
+import { bundleWorker } from '../../../daemon/roles/member/testing/worker.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { simulateCommunity } from '../../../lab/studies/community/run.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../../../docs/examples/strategy-patient.mjs', import.meta.url));
 /** A home whose limit lets it negotiate in the first steps. */

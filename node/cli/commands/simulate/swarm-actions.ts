@@ -1,13 +1,13 @@
 /** Implements `simulate swarm` and `simulate replay`; loaded on demand. */
 import { setFlagsFromString } from 'node:v8';
-import { installHasher } from '../../../crypto/hasher.ts';
-import type { Violation } from '../../../simulation/swarm/checker-types.ts';
-import { drawPlan, type Pace, type Protocol } from '../../../simulation/swarm/draw-plan.ts';
-import { minimise } from '../../../simulation/swarm/minimise.ts';
-import { keepPlan, readPlan } from '../../../simulation/swarm/plan-file.ts';
-import { type RunResult, runPlan } from '../../../simulation/swarm/run-plan.ts';
-import { runSwarm, type SeedResult, type SwarmReport } from '../../../simulation/swarm/swarm.ts';
-import { WattmeshError } from '../../../util/errors.ts';
+import type { Violation } from '../../../lab/simulation/swarm/checker-types.ts';
+import { drawPlan, type Pace, type Protocol } from '../../../lab/simulation/swarm/draw-plan.ts';
+import { minimise } from '../../../lab/simulation/swarm/minimise.ts';
+import { keepPlan, readPlan } from '../../../lab/simulation/swarm/plan-file.ts';
+import { type RunResult, runPlan } from '../../../lab/simulation/swarm/run-plan.ts';
+import { runSwarm, type SeedResult, type SwarmReport } from '../../../lab/simulation/swarm/swarm.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 
@@ -91,7 +91,7 @@ export function failureOf(
   return new WattmeshError({
     code: 'CHECK_FAILED',
     message: `planned faults were never triggered: ${overdue.join(', ')}`,
-    remedy: 'check the fault injection in node/simulation/swarm/faults.ts',
+    remedy: 'check the fault injection in node/lab/simulation/swarm/faults.ts',
   });
 }
 

@@ -1,6 +1,6 @@
 /** Declares `wattmesh simulate swarm|replay`; implemented in swarm-actions.ts. */
 import type { Argv } from 'yargs';
-import { WattmeshError } from '../../../util/errors.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
 
 /** Parses an inclusive range `A..B` or a single seed. */
 export function parseSeeds(text: string): { from: bigint; to: bigint } {

@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ChaosReport, figureRows } from '../../../../testnet/chaos/report.ts';
 import type { Timeline } from '../../../../testnet/chaos/run.ts';
-import { writeFileAtomic } from '../../../files/atomic-write.ts';
-import { colourAt, figure } from '../../../reports/html/figures.ts';
-import { figureHtml, tableHtml } from '../../../studies/report/elements.ts';
-import { paragraphs, reportDocument } from '../../../studies/report/first-page/html.ts';
+import { figureHtml, tableHtml } from '../../../lab/studies/report/elements.ts';
+import { paragraphs, reportDocument } from '../../../lab/studies/report/first-page/html.ts';
+import { colourAt, figure } from '../../../outputs/reports/html/figures.ts';
+import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { bundledViewer } from '../report/actions.ts';
 
 /** More lines would hide the curves; the table has every event. */

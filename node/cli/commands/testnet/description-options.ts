@@ -1,6 +1,6 @@
 /** The options that describe a testnet: the same for `run`, `up`, `folder` and the Compose generator. */
 import type { Argv } from 'yargs';
-import type { RunStart } from '../../../community/run-start.ts';
+import type { RunStart } from '../../../inputs/community/run-start.ts';
 import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { withDetailGroups } from '../../option-groups.ts';
 import { checkSeed } from '../../options.ts';

@@ -1,10 +1,10 @@
 /** Reads a testnet's description from the command line; loaded on demand. */
 import type { TestnetDescription } from '../../../../testnet/setup/description.ts';
-import { configWarnings, presetOf, readConfig } from '../../../community/configured.ts';
-import type { Manifest } from '../../../community/manifest.ts';
-import { darknessWarnings } from '../../../community/run-start.ts';
-import { describeQuotas } from '../../../community/size.ts';
-import type { CompanionStudy } from '../../../studies/objectives/companion.ts';
+import { configWarnings, presetOf, readConfig } from '../../../inputs/community/configured.ts';
+import type { Manifest } from '../../../inputs/community/manifest.ts';
+import { darknessWarnings } from '../../../inputs/community/run-start.ts';
+import { describeQuotas } from '../../../inputs/community/size.ts';
+import type { CompanionStudy } from '../../../lab/studies/objectives/companion.ts';
 import { loadCommunityOption } from '../../community-option.ts';
 import { checkCount, checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { requirePreset } from '../../../community/configured.ts';
-import { createManifest, lightOf } from '../../../community/manifest.ts';
+import { requirePreset } from '../../../inputs/community/configured.ts';
+import { createManifest, lightOf } from '../../../inputs/community/manifest.ts';
 import { studyTestnet } from './effect.ts';
 
 /** The flows of a testnet's first step, without its policy. */

@@ -1,10 +1,10 @@
 /** A testnet's warm-up and the effect of its policy, from market-only studies of its homes. */
 import type { TestnetDescription } from '../../../../testnet/setup/description.ts';
-import { presetOf } from '../../../community/configured.ts';
-import { lightOf, type Manifest } from '../../../community/manifest.ts';
-import { loadRunPrices } from '../../../community/prices.ts';
-import { installHasher } from '../../../crypto/hasher.ts';
-import { type CompanionStudy, startCompanionStudy } from '../../../studies/objectives/companion.ts';
+import { presetOf } from '../../../inputs/community/configured.ts';
+import { lightOf, type Manifest } from '../../../inputs/community/manifest.ts';
+import { loadRunPrices } from '../../../inputs/community/prices.ts';
+import { type CompanionStudy, startCompanionStudy } from '../../../lab/studies/objectives/companion.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
 
 export async function studyTestnet(
   manifest: Manifest,

@@ -1,8 +1,8 @@
 /** `wattmesh testnet folder`: creates one node of a testnet that spans several machines. */
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { shellWord } from '../../../util/shell-word.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress, checkCount } from '../../options.ts';
 import { printResult } from '../../output.ts';

@@ -1,8 +1,8 @@
 /** `wattmesh top`: polls a node and redraws the community's status in place. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { createScreen } from '../../../../testnet/launcher/view.ts';
-import { colorsOf } from '../../../reports/terminal/colors.ts';
-import type { RpcClient } from '../../../rpc/client.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
+import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { listHomeNames, nodeLocale } from '../../connect.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine } from '../../output.ts';

@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { describe, expect, it } from 'vitest';
-import { findMethod, type MethodName, type Result } from '../../../rpc/schema/methods.ts';
+import { findMethod, type MethodName, type Result } from '../../../daemon/rpc/schema/methods.ts';
 import { flowLines, type TopData, topLines } from './view.ts';
 
 const plain = pc.createColors(false);

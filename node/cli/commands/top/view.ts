@@ -1,9 +1,9 @@
 /** Renders the dashboard's live view as text lines; a pure function of a node's responses. */
 import type pc from 'picocolors';
-import { displayName, findHome, type HomeNames } from '../../../protocol/home-names.ts';
-import { currencyOf } from '../../../protocol/locale.ts';
-import { kwhText, moneyText, priceText } from '../../../reports/format.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
+import { displayName, findHome, type HomeNames } from '../../../chain/protocol/home-names.ts';
+import { currencyOf } from '../../../chain/protocol/locale.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { kwhText, moneyText, priceText } from '../../../outputs/reports/format.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
 

@@ -1,10 +1,10 @@
 /** The file commands of `wattmesh upgrade`. */
 import { existsSync } from 'node:fs';
-import { timeText } from '../../../reports/format.ts';
-import { fieldLines } from '../../../reports/terminal/table.ts';
-import type { Result } from '../../../rpc/schema/methods.ts';
-import { readUpgradeFile, upgradeFileText } from '../../../store/upgrade/file.ts';
-import { usageError } from '../../../util/usage-error.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { readUpgradeFile, upgradeFileText } from '../../../daemon/store/upgrade/file.ts';
+import { timeText } from '../../../outputs/reports/format.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';

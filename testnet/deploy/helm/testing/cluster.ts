@@ -5,7 +5,7 @@ import { mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { freePort } from '../../../../node/util/testing/port.ts';
+import { freePort } from '../../../../node/platform/util/testing/port.ts';
 
 const LIMIT_MS = 300_000;
 const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm'];

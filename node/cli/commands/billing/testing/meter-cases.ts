@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { vi } from 'vitest';
-import type { CommunityFile } from '../../../../community/file/schema.ts';
+import type { CommunityFile } from '../../../../inputs/community/file/schema.ts';
 import { street } from './street.ts';
 
 type Change = (file: CommunityFile) => void;

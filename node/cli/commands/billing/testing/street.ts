@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import JSON5 from 'json5';
 import { onTestFinished, vi } from 'vitest';
-import type { CommunityFile } from '../../../../community/file/schema.ts';
+import type { CommunityFile } from '../../../../inputs/community/file/schema.ts';
 import { run } from '../../../testing/served-chain.ts';
 
 export const GUIDE = readFileSync(

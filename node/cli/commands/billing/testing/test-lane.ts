@@ -10,16 +10,16 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import JSON5 from 'json5';
 import { onTestFinished, vi } from 'vitest';
-import { appendEntry } from '../../../../billing/books/journal.ts';
-import { monthFromFiles } from '../../../../billing/from-files/month.ts';
-import { prepareIssue } from '../../../../billing/invoices/issue.ts';
-import { moneyWarnings } from '../../../../billing/invoices/notices.ts';
-import type { Payment } from '../../../../billing/model/totals.ts';
-import type { CommunityFile } from '../../../../community/file/schema.ts';
+import type { CommunityFile } from '../../../../inputs/community/file/schema.ts';
+import { appendEntry } from '../../../../outputs/billing/books/journal.ts';
+import { monthFromFiles } from '../../../../outputs/billing/from-files/month.ts';
+import { prepareIssue } from '../../../../outputs/billing/invoices/issue.ts';
+import { moneyWarnings } from '../../../../outputs/billing/invoices/notices.ts';
+import type { Payment } from '../../../../outputs/billing/model/totals.ts';
 import { run } from '../../../testing/served-chain.ts';
 import { openBooks } from '../books.ts';
 
-export const FIXTURES = join(import.meta.dirname, '../../../../billing/payments/testing');
+export const FIXTURES = join(import.meta.dirname, '../../../../outputs/billing/payments/testing');
 
 function meterFile(meter: string, kwh: number): string {
   const rows = Array.from({ length: 92 * 24 }, (_, hour) => {

@@ -5,10 +5,10 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { callersOf } from '../../../../api/testing/access.ts';
-import { plannedChain } from '../../../../api/testing/planned-chain.ts';
-import { flatTariff } from '../../../../market/sharing/testing/community.ts';
-import { regulatorSigner } from '../../../../market/testing/helpers.ts';
+import { flatTariff } from '../../../../chain/market/sharing/testing/community.ts';
+import { regulatorSigner } from '../../../../chain/market/testing/helpers.ts';
+import { callersOf } from '../../../../daemon/api/testing/access.ts';
+import { plannedChain } from '../../../../daemon/api/testing/planned-chain.ts';
 import { serve } from '../../../testing/served-chain.ts';
 
 const GRANT_NANO_EUR = 500_000_000n;

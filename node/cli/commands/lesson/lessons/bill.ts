@@ -1,7 +1,7 @@
 /** The billing lab: each line derives from a receipt, whose Merkle branch leads to a block with proof of work. */
 
-import { requireProof } from '../../../../proofs/verify.ts';
-import { toHex } from '../../../../util/bytes.ts';
+import { requireProof } from '../../../../outputs/proofs/verify.ts';
+import { toHex } from '../../../../platform/util/bytes.ts';
 import { readText } from '../../../document-files.ts';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 

@@ -1,13 +1,13 @@
 /** The lab on tampering with a block. */
-import { createGenesisBlock, createGenesisState, genesisRoot } from '../../../../consensus/genesis.ts';
-import { type ChainRules, checkHeader } from '../../../../consensus/header.ts';
-import { type HeaderNode, linkHeader } from '../../../../consensus/header-chain.ts';
-import { loadVerifier } from '../../../../crypto/ed25519.ts';
-import { decode, transactionsRoot } from '../../../../protocol/codec.ts';
-import { genesisFromJson } from '../../../../protocol/genesis-file.ts';
-import { Block } from '../../../../protocol/types.ts';
-import { equalBytes, fromHex } from '../../../../util/bytes.ts';
-import { WattmeshError } from '../../../../util/errors.ts';
+import { createGenesisBlock, createGenesisState, genesisRoot } from '../../../../chain/consensus/genesis.ts';
+import { type ChainRules, checkHeader } from '../../../../chain/consensus/header.ts';
+import { type HeaderNode, linkHeader } from '../../../../chain/consensus/header-chain.ts';
+import { decode, transactionsRoot } from '../../../../chain/protocol/codec.ts';
+import { genesisFromJson } from '../../../../chain/protocol/genesis-file.ts';
+import { Block } from '../../../../chain/protocol/types.ts';
+import { loadVerifier } from '../../../../platform/crypto/ed25519.ts';
+import { equalBytes, fromHex } from '../../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../../platform/util/errors.ts';
 import { readText } from '../../../document-files.ts';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 

@@ -1,6 +1,6 @@
 /** The lab on selling the same energy twice. */
 import { setTimeout } from 'node:timers/promises';
-import { WattmeshError } from '../../../../util/errors.ts';
+import { WattmeshError } from '../../../../platform/util/errors.ts';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 
 const POLL_MS = 500;

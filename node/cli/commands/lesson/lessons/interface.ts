@@ -1,5 +1,5 @@
 /** A lab: a question, steps to run on a testnet, and a check that queries nodes and files instead of an answer key. */
-import type { RpcClient } from '../../../../rpc/client.ts';
+import type { RpcClient } from '../../../../daemon/rpc/client.ts';
 
 export interface Attempt {
   /** Authenticated client of a testnet node. */

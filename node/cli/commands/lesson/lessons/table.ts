@@ -1,5 +1,5 @@
 /** All self-grading labs, in teaching order. */
-import { WattmeshError } from '../../../../util/errors.ts';
+import { WattmeshError } from '../../../../platform/util/errors.ts';
 import { billLesson } from './bill.ts';
 import { blockLesson } from './block.ts';
 import { doubleSellLesson } from './double-sell.ts';

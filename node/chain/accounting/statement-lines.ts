@@ -1,0 +1,341 @@
+/** A member's statement lines for one block: each change to the member's account, with its reason. */
+
+import { toHex } from '../../platform/util/bytes.ts';
+import { POSTING_FLOWS, postedNanoEur, referenceHex } from '../market/postings.ts';
+import { calendarMs } from '../market/windows.ts';
+import { AGGREGATOR, FUND, NETWORK_OPERATOR, NOBODY } from '../protocol/accounts.ts';
+import { ACTION_KINDS } from '../protocol/action-kinds.ts';
+import { kindOf, transactionIdHex } from '../protocol/codec.ts';
+import {
+  type Receipts,
+  RegulatorAction,
+  SettlementLine,
+  TRADE_KINDS,
+  type Trade,
+} from '../protocol/receipts.ts';
+import type { Genesis, Policy, Transaction } from '../protocol/types.ts';
+import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
+import { levyParts } from './levy-parts.ts';
+import { isPostedKind, type LINE_KINDS } from './statement-kinds.ts';
+import { feedInParts, refundParts, retailParts, type TariffParts } from './statement-tariff.ts';
+
+/** Amounts in nanoEUR from the member's side: received is positive, paid is negative. */
+export interface Line {
+  step: number;
+  calendarMs: number;
+  kind: (typeof LINE_KINDS)[number];
+  counterparty: number;
+  energyWh: number;
+  priceMicroEurPerKwh: number | null;
+  valueNanoEur: bigint;
+  feeNanoEur: bigint;
+  bonusNanoEur: bigint;
+  penaltyNanoEur: bigint;
+  amountNanoEur: bigint;
+  tariff: TariffParts | null;
+  substituted: boolean;
+  corrected: boolean;
+  posting?: { reference: string; fromStep: number; untilStep: number; importWh: number; exportWh: number };
+  receiptId: string;
+}
+
+export interface StatementBlock {
+  author: number;
+  receipts: Receipts;
+  tradeId(index: number): string;
+}
+
+export interface StatementRules {
+  genesis: Genesis;
+  member: number;
+  /** The policy under which a step of this block cleared. */
+  policyAtClearing(step: number): Policy;
+  /** Every policy so far, newest first. */
+  policies: readonly Policy[];
+}
+
+const NOTHING = { feeNanoEur: 0n, bonusNanoEur: 0n, penaltyNanoEur: 0n };
+const UNMETERED = { tariff: null, substituted: false, corrected: false };
+
+type Draft = Omit<Line, 'calendarMs' | 'amountNanoEur'>;
+
+// Drafts and lines do not start with a spread: on Node 20, each field added after one takes microseconds.
+function finished(genesis: Genesis, draft: Draft): Line {
+  const { step, valueNanoEur: value, feeNanoEur, bonusNanoEur, penaltyNanoEur, posting } = draft;
+  return {
+    step,
+    calendarMs: calendarMs(genesis, step),
+    kind: draft.kind,
+    counterparty: draft.counterparty,
+    energyWh: draft.energyWh,
+    priceMicroEurPerKwh: draft.priceMicroEurPerKwh,
+    valueNanoEur: value,
+    feeNanoEur,
+    bonusNanoEur,
+    penaltyNanoEur,
+    amountNanoEur: value + feeNanoEur + bonusNanoEur + penaltyNanoEur,
+    tariff: draft.tariff,
+    substituted: draft.substituted,
+    corrected: draft.corrected,
+    ...(posting && { posting }),
+    receiptId: draft.receiptId,
+  };
+}
+
+/** Lines of the trades of a block, in their order; deposits are not among them. */
+export function tradeLines(block: StatementBlock, rules: StatementRules): Line[] {
+  const { receipts, tradeId } = block;
+  const lines: Line[] = [];
+  for (let index = 0; index < receipts.trades.length; index++) {
+    const trade = receipts.trades[index]!;
+    if (rules.member !== trade.buyer && rules.member !== trade.seller && rules.member !== block.author)
+      continue;
+    const id = tradeId(index);
+    const drafts = [
+      ...betweenMembers(trade, rules.member),
+      ...withAggregator(block, index, rules),
+      ...feeShare(block, trade, rules),
+    ];
+    for (const draft of drafts) lines.push(finished(rules.genesis, { receiptId: id, ...draft }));
+  }
+  return lines;
+}
+
+type DraftWithoutId = Omit<Draft, 'receiptId'>;
+
+function announcedPayments({ sharing, incentives }: SettlementLine) {
+  if (sharing === undefined || incentives === undefined) return [];
+  const levies = levyParts(incentives);
+  const levy = ({ energyWh, rateMicroEurPerKwh, amountNanoEur }: typeof levies.import) => ({
+    counterparty: FUND,
+    energyWh,
+    priceMicroEurPerKwh: rateMicroEurPerKwh,
+    penaltyNanoEur: -amountNanoEur,
+  });
+  const { rewardNanoEur, sharedRewardMicroEurPerKwh: rate } = incentives;
+  const reward = {
+    counterparty: FUND,
+    energyWh: rewardNanoEur > 0n ? sharing.sharedWh : 0,
+    // A fund that runs short pays less than the rate.
+    priceMicroEurPerKwh: rewardNanoEur === valueNanoEur(sharing.sharedWh, rate) ? rate : null,
+    bonusNanoEur: rewardNanoEur,
+  };
+  return [
+    { kind: 'import-levy', ...levy(levies.import) },
+    { kind: 'export-levy', ...levy(levies.export) },
+    { kind: 'shared-reward', ...reward },
+  ] as const;
+}
+
+/** The payments that a settlement line records and no trade does; none under version 5. */
+export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] {
+  const { step, sharing } = settled;
+  if (sharing === undefined) return [];
+  const common = {
+    energyWh: 0,
+    priceMicroEurPerKwh: null,
+    valueNanoEur: 0n,
+    ...NOTHING,
+    tariff: null,
+    substituted: (settled.flags & 1) !== 0,
+    corrected: settled.correctedWh > 0,
+    receiptId: toHex(SettlementLine.hashTreeRoot(settled)),
+  };
+  const pooled = (soldWh: number) => ({
+    counterparty: AGGREGATOR,
+    energyWh: Math.abs(soldWh),
+    priceMicroEurPerKwh: sharing.poolMicroEurPerKwh,
+    valueNanoEur: valueNanoEur(soldWh, sharing.poolMicroEurPerKwh),
+  });
+  const payments = [
+    { kind: 'netting-purchase', ...pooled(-sharing.nettedBoughtWh) },
+    { kind: 'netting-sale', ...pooled(sharing.nettedSoldWh) },
+    { kind: 'sharing-charges', counterparty: NETWORK_OPERATOR, feeNanoEur: -sharing.chargesNanoEur },
+    { kind: 'delivery-bonus', counterparty: FUND, bonusNanoEur: sharing.bonusNanoEur },
+    { kind: 'sharing-incentive', counterparty: FUND, bonusNanoEur: sharing.incentiveNanoEur },
+    { kind: 'relief-received', counterparty: NOBODY, valueNanoEur: sharing.reliefNanoEur },
+    { kind: 'relief-paid', counterparty: NOBODY, valueNanoEur: -sharing.reliefPaidNanoEur },
+    { kind: 'fund-refund', counterparty: FUND, valueNanoEur: sharing.refundNanoEur },
+  ] as const;
+  return [...payments, ...announcedPayments(settled)]
+    .map((payment) => finished(genesis, { step, ...common, ...payment }))
+    .filter(({ energyWh, amountNanoEur }) => energyWh > 0 || amountNanoEur !== 0n);
+}
+
+/** The payments, corrections, rewards and penalties among a block's actions. */
+export function postingLines(
+  { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,
+  actions: readonly RegulatorAction[],
+): Line[] {
+  return actions.flatMap((action) => {
+    const { posting, fromStep, untilStep } = action;
+    const kind = ACTION_KINDS[action.kind]!;
+    if (action.member !== member || !posting?.amountNanoEur || !isPostedKind(kind)) return [];
+    const { reference, importWh, exportWh } = posting;
+    const amount = postedNanoEur(action);
+    const { counterparty } = POSTING_FLOWS[kind];
+    return finished(genesis, {
+      step: posting.bookedStep,
+      kind,
+      counterparty,
+      energyWh: 0,
+      priceMicroEurPerKwh: null,
+      valueNanoEur: counterparty === FUND ? 0n : amount,
+      feeNanoEur: 0n,
+      bonusNanoEur: kind === 'reward' ? amount : 0n,
+      penaltyNanoEur: kind === 'penalty' ? amount : 0n,
+      ...UNMETERED,
+      posting: { reference: referenceHex(reference), fromStep, untilStep, importWh, exportWh },
+      receiptId: toHex(RegulatorAction.hashTreeRoot(action)),
+    });
+  });
+}
+
+/** A contract or a fill of the auction. */
+function betweenMembers(trade: Trade, member: number): DraftWithoutId[] {
+  const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = trade;
+  const tier = { P2P: 'contract', AUCTION: 'auction', GRID_BUY: null, GRID_SELL: null }[TRADE_KINDS[kind]!];
+  if (tier === null) return [];
+  const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
+  const common = { step, energyWh, priceMicroEurPerKwh, ...UNMETERED };
+  const lines: DraftWithoutId[] = [];
+  if (buyer === member) {
+    lines.push({
+      kind: `${tier as 'contract' | 'auction'}-purchase`,
+      ...common,
+      counterparty: seller,
+      valueNanoEur: -value,
+      feeNanoEur: -trade.feeNanoEur,
+      bonusNanoEur: trade.buyerBonusNanoEur,
+      penaltyNanoEur: -trade.penaltyNanoEur,
+    });
+  }
+  if (seller === member) {
+    lines.push({
+      kind: `${tier as 'contract' | 'auction'}-sale`,
+      ...common,
+      ...NOTHING,
+      counterparty: buyer,
+      valueNanoEur: value,
+      bonusNanoEur: trade.sellerBonusNanoEur,
+    });
+  }
+  return lines;
+}
+
+/** Lines of an aggregator trade: metered energy outside agreements, or a refunded estimate. */
+function withAggregator(
+  { receipts }: StatementBlock,
+  index: number,
+  rules: StatementRules,
+): DraftWithoutId[] {
+  const trade = receipts.trades[index]!;
+  const { genesis, member } = rules;
+  const { step, seller, buyer, energyWh, priceMicroEurPerKwh, penaltyNanoEur } = trade;
+  const kind = TRADE_KINDS[trade.kind];
+  if (kind !== 'GRID_BUY' && kind !== 'GRID_SELL') return [];
+  const settled = receipts.settlements.find((line) => line.step === step && line.member === member);
+  // Two tariffs can split the same price differently, so a version 6 step tries its own first.
+  const policies = settled?.sharing ? [rules.policyAtClearing(step), ...rules.policies] : rules.policies;
+  const corrected = (settled?.correctedWh ?? 0) > 0;
+  const common = {
+    step,
+    counterparty: AGGREGATOR,
+    energyWh,
+    priceMicroEurPerKwh,
+    ...NOTHING,
+    substituted: ((settled?.flags ?? 0) & 1) !== 0,
+    corrected,
+  };
+  const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
+  const delivery = { step, energyWh, priceMicroEurPerKwh };
+  if (kind === 'GRID_BUY' && buyer === member) {
+    const parts = retailParts(genesis, policies, { surchargeNanoEur: penaltyNanoEur, ...delivery });
+    return [
+      {
+        kind: 'aggregator-purchase',
+        ...common,
+        valueNanoEur: -value,
+        penaltyNanoEur: -penaltyNanoEur,
+        tariff: parts === null ? null : negated(parts),
+      },
+    ];
+  }
+  if (kind !== 'GRID_SELL' || seller !== member) return [];
+  // Of a step's sales to the aggregator the correction is the last.
+  const isCorrection =
+    corrected &&
+    !receipts.trades.some(
+      (later, at) =>
+        at > index && later.step === step && later.kind === trade.kind && later.seller === member,
+    );
+  const tariff = isCorrection ? refundParts(genesis, policies, delivery) : feedInParts(policies, delivery);
+  return [{ kind: isCorrection ? 'correction' : 'aggregator-sale', ...common, valueNanoEur: value, tariff }];
+}
+
+function negated(parts: TariffParts): TariffParts {
+  return {
+    energyNanoEur: -parts.energyNanoEur,
+    networkNanoEur: -parts.networkNanoEur,
+    leviesNanoEur: -parts.leviesNanoEur,
+    vatNanoEur: -parts.vatNanoEur,
+    roundingNanoEur: -parts.roundingNanoEur,
+    surchargeNanoEur: -parts.surchargeNanoEur,
+  };
+}
+
+/** The block author's share of a trade's network fee, rounded down. */
+function feeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): DraftWithoutId[] {
+  if (author !== rules.member || trade.feeNanoEur === 0n) return [];
+  const { minerFeeShareBps } = rules.policyAtClearing(trade.step);
+  const share = (trade.feeNanoEur * BigInt(minerFeeShareBps)) / BigInt(BPS_ONE);
+  if (share === 0n) return [];
+  return [
+    {
+      step: trade.step,
+      kind: 'network-fee-share',
+      counterparty: NETWORK_OPERATOR,
+      energyWh: 0,
+      priceMicroEurPerKwh: null,
+      valueNanoEur: share,
+      ...NOTHING,
+      ...UNMETERED,
+    },
+  ];
+}
+
+/**
+ * Lines for the member's unrevealed sealed orders of a step. They come from the transactions of the blocks that can
+ * contain them: those before the block that cleared the step.
+ */
+export function depositLines(
+  { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,
+  step: number,
+  transactions: Iterable<Transaction>,
+  /** Orders sealed in blocks that are not stored. Their lines are summed but never listed. */
+  earlier: readonly { account: number; sequence: number }[] = [],
+): Line[] {
+  const hidden = new Map<number, string>();
+  for (const { account, sequence } of earlier) if (account === member) hidden.set(sequence, '');
+  for (const transaction of transactions) {
+    const { body } = transaction;
+    if (body.step !== step || body.account !== member) continue;
+    const kind = kindOf(body);
+    if (kind === 'sealedOrder') hidden.set(body.sequence, transactionIdHex(transaction));
+    if (kind === 'reveal') hidden.delete(body.sequence);
+  }
+  return [...hidden.values()].map((receiptId) =>
+    finished(genesis, {
+      step,
+      kind: 'deposit',
+      counterparty: FUND,
+      energyWh: 0,
+      priceMicroEurPerKwh: null,
+      valueNanoEur: 0n,
+      ...NOTHING,
+      penaltyNanoEur: -genesis.params.depositNanoEur,
+      ...UNMETERED,
+      receiptId,
+    }),
+  );
+}

@@ -1,0 +1,207 @@
+/** Handles blocks from peers: gossiped, synced, and deferred because of a future timestamp. */
+
+import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import { violation } from '../market/violation.ts';
+import { announce, announcedBlock, BlockAnnouncement } from '../protocol/announcement.ts';
+import { blockId, decode, transactionIdHex, transactionsRoot } from '../protocol/codec.ts';
+import type { Block, SignedHeader } from '../protocol/types.ts';
+import { withVerifiedSignature } from './block-tree.ts';
+import { endsBelowDeepFork } from './deep-fork/search.ts';
+import { ifReadable } from './header-archive.ts';
+import type { HeaderResult } from './headers.ts';
+import {
+  advance,
+  emit,
+  type IncompleteAnnouncement,
+  type Machine,
+  penalise,
+  type Verdict,
+} from './machine.ts';
+
+/** Adds an announced block, and tells gossip whether to relay it. */
+export function onBlockGossip(
+  machine: Machine,
+  message: { messageId: string; from: string; bytes: Uint8Array },
+): void {
+  const { messageId, from } = message;
+  const announcement = decode(BlockAnnouncement, message.bytes);
+  const verdict = announcement === null ? 'reject' : addBlock(machine, announcement, from);
+
+  if (verdict === 'incomplete') keepIncomplete(machine, { announcement: announcement!, messageId, from });
+  else emit(machine, { type: 'verdict', messageId, from, verdict });
+  if (announcement !== null) advance(machine);
+}
+
+/**
+ * Adds a block's header and body. The verdict needs no execution, so relay is not delayed. If transactions are unknown,
+ * the verdict waits for the body, which any relaying peer has.
+ */
+function addBlock(machine: Machine, announcement: BlockAnnouncement, from: string): Verdict | 'incomplete' {
+  const { chain, sync, later } = machine;
+  const { signedHeader } = announcement;
+  const { parent: parentId, author } = signedHeader.header.body;
+  const parent = chain.node(toHex(parentId));
+  const hasSibling = parent !== undefined && chain.hasChildBy(parent, author);
+
+  const result = addHeader(machine, signedHeader);
+  switch (result.outcome) {
+    case 'orphan':
+      sync.askHeaders(from);
+      return 'ignore';
+    case 'later':
+      later.push({ announcement, from, dueWallMs: result.dueMs });
+      if (later.length > machine.limits.laterBlocks) later.shift();
+      return 'ignore';
+    case 'deep':
+    case 'stale':
+      return 'ignore';
+    case 'invalid':
+      // Blocks are relayed before execution, so the sender may not know yet that the parent is invalid.
+      if (result.violation.code === 'BLOCK_PARENT_INVALID') return 'ignore';
+      penalise(machine, from, 100, result.violation);
+      return 'reject';
+    default: {
+      // A main-chain block is already executed: its body is on disk or pruned.
+      const isOld = chain.mainChainAt(result.node.height) === result.node;
+      if (isOld || chain.block(result.node.idHex) !== undefined) return 'ignore';
+
+      // Relay one block per author and parent. Further ones are only stored, since others may build on them.
+      const shouldRelay = result.outcome === 'added' && !hasSibling;
+      const block = announcedBlock(announcement, machine.mempool.find);
+      if (block === null) {
+        sync.announced(from, result.node);
+        return shouldRelay ? 'incomplete' : 'ignore';
+      }
+
+      const refused = chain.addBody(result.node, block);
+      if (refused) {
+        penalise(machine, from, 50, refused);
+        return 'reject';
+      }
+
+      validateIncomplete(machine, result.node, block);
+      return shouldRelay ? 'accept' : 'ignore';
+    }
+  }
+}
+
+function addHeader({ chain, producer, now }: Machine, signed: SignedHeader): HeaderResult {
+  const result = chain.addHeader(signed, now.wallMs);
+  if (result.outcome === 'added') producer?.recall(result.node);
+  return result;
+}
+
+/** Holds an announcement with missing transactions until its body arrives; evicts the oldest first. */
+function keepIncomplete(machine: Machine, incomplete: IncompleteAnnouncement): void {
+  const { incompletes, limits } = machine;
+  incompletes.set(toHex(blockId(incomplete.announcement.signedHeader.header)), incomplete);
+  if (incompletes.size <= limits.incompleteBlocks) return;
+
+  const [idHex, { messageId, from }] = incompletes.entries().next().value!;
+  incompletes.delete(idHex);
+  emit(machine, { type: 'verdict', messageId, from, verdict: 'ignore' });
+}
+
+/** Validates a held announcement against the body, so that one listing other transactions is not relayed. */
+function validateIncomplete(machine: Machine, node: HeaderNode, { transactions }: Block): void {
+  const incomplete = machine.incompletes.get(node.idHex);
+  if (incomplete === undefined) return;
+  machine.incompletes.delete(node.idHex);
+
+  const { announcement, messageId, from } = incomplete;
+  const byId = new Map(transactions.map((transaction) => [transactionIdHex(transaction), transaction]));
+  const reconstructed = announcedBlock(announcement, (idHex) => byId.get(idHex));
+  const matchesBody =
+    reconstructed !== null &&
+    equalBytes(transactionsRoot(reconstructed.transactions), node.signed.header.body.transactionsRoot);
+
+  if (!matchesBody) {
+    penalise(machine, from, 50, violation('PEER_BLOCKS', 'block transactions differ from the announcement'));
+  }
+  emit(machine, { type: 'verdict', messageId, from, verdict: matchesBody ? 'accept' : 'reject' });
+}
+
+/** Adds the blocks that sync requested, and penalises a peer that sent others. */
+export function onBlocksAnswer(
+  machine: Machine,
+  answer: { peer: string; blocks: Block[]; asked: string[] },
+): void {
+  const { peer, blocks, asked } = answer;
+  if (blocks.some((block, i) => toHex(blockId(block.signedHeader.header)) !== asked[i])) {
+    machine.sync.failed(peer);
+    return penalise(machine, peer, 50, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
+  }
+
+  for (const block of blocks) if (!repair(machine, block)) addBlock(machine, announce(block), peer);
+  advance(machine);
+}
+
+/** Rewrites a damaged block from memory if possible; otherwise queues it for download from a peer. */
+export function onDamaged(machine: Machine, height: number): void {
+  const { chain, repairs } = machine;
+  const node = ifReadable(() => chain.mainChainAt(height));
+  if (!node || height <= chain.baseHeight()) return;
+
+  const block = chain.block(node.idHex);
+  if (block !== undefined) emit(machine, { type: 'repaired', node, block });
+  else repairs.set(node.idHex, node);
+}
+
+/** Passes the replacement of a damaged block to the host. Its header, and so its body root, is already verified. */
+function repair(machine: Machine, block: Block): boolean {
+  const node = machine.repairs.get(toHex(blockId(block.signedHeader.header)));
+  if (node === undefined) return false;
+  if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot))
+    return false;
+
+  machine.repairs.delete(node.idHex);
+  emit(machine, { type: 'repaired', node, block: withVerifiedSignature(node, block) });
+  return true;
+}
+
+/** Adds a peer's headers, up to the first that cannot be linked. */
+export function onHeadersAnswer(
+  machine: Machine,
+  answer: { peer: string; headers: SignedHeader[]; asked: string[] },
+): void {
+  const { peer, headers, asked } = answer;
+  let added = 0;
+  let last: HeaderNode | null = null;
+
+  for (const signed of headers) {
+    const result = addHeader(machine, signed);
+    if (result.outcome === 'added') added++;
+    // A peer answers with its main chain, which it has executed.
+    if (result.outcome === 'invalid') penalise(machine, peer, 100, result.violation);
+    if (result.outcome === 'known' && machine.chain.isInvalid(result.node.idHex)) {
+      penalise(machine, peer, 100, violation('BLOCK_PARENT_INVALID', 'peer chain contains an invalid block'));
+      break;
+    }
+    // A block named in the locator may have been pruned since the request.
+    if (result.outcome === 'orphan' && !asked.includes(toHex(signed.header.body.parent))) {
+      penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));
+    }
+    if (result.outcome === 'deep') machine.deepForks.examine(peer);
+    if (result.outcome !== 'added' && result.outcome !== 'known') break;
+    last = result.node;
+  }
+
+  if (last !== null) machine.sync.reached(peer, last, added);
+  if (endsBelowDeepFork(machine.chain, headers, last)) machine.deepForks.examine(peer);
+  if (added === 0) machine.sync.unhelpful(peer);
+  advance(machine);
+}
+
+/** Retries deferred blocks that are now due. */
+export function retryLater(machine: Machine): void {
+  if (machine.later.length === 0) return;
+
+  const { wallMs } = machine.now;
+  const due = machine.later.filter((entry) => entry.dueWallMs <= wallMs);
+  if (due.length === 0) return;
+
+  machine.later = machine.later.filter((entry) => entry.dueWallMs > wallMs);
+  for (const { announcement, from } of due) addBlock(machine, announcement, from);
+  advance(machine);
+}

@@ -1,0 +1,42 @@
+/** The recovery checkpoints that this node's operator has accepted, by block id. */
+
+import { toHex } from '../../platform/util/bytes.ts';
+import { signalOf } from '../protocol/miner-signal.ts';
+import type { SignedHeader } from '../protocol/types.ts';
+
+export interface Checkpoints {
+  /** The caller has verified the regulator's signatures. */
+  accept(id: Uint8Array): void;
+  has(id: Uint8Array): boolean;
+  /** A stored header was accepted before it was written. */
+  restore(signed: SignedHeader): void;
+  /** False for a recovery header whose checkpoint is not accepted; that checkpoint becomes `awaited`. */
+  admit(signed: SignedHeader): boolean;
+  /** Hex id of the last checkpoint that a peer built on and that is not accepted here. */
+  awaited(): string | null;
+}
+
+function checkpointOf({ header }: SignedHeader): string | null {
+  const signal = signalOf(header.body);
+  return signal?.kind === 'recovery' ? toHex(signal.checkpoint) : null;
+}
+
+export function createCheckpoints(): Checkpoints {
+  const accepted = new Set<string>();
+  let refused: string | null = null;
+  return {
+    accept: (id) => void accepted.add(toHex(id)),
+    has: (id) => accepted.has(toHex(id)),
+    restore(signed) {
+      const idHex = checkpointOf(signed);
+      if (idHex !== null) accepted.add(idHex);
+    },
+    admit(signed) {
+      const idHex = checkpointOf(signed);
+      if (idHex === null || accepted.has(idHex)) return true;
+      refused = idHex;
+      return false;
+    },
+    awaited: () => (refused === null || accepted.has(refused) ? null : refused),
+  };
+}

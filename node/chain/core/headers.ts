@@ -1,0 +1,119 @@
+/** Admission of headers to the block tree. */
+
+import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { type ChainRules, checkHeader, latestTimestampMs } from '../consensus/header.ts';
+import { ancestorAt, commonAncestor, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
+import { type Violation, violation } from '../market/violation.ts';
+import { blockId } from '../protocol/codec.ts';
+import { PROTOCOL_VERSION, type SignedHeader } from '../protocol/types.ts';
+import { rulesOfVersion } from '../protocol/versions.ts';
+import { MAX_HEADERS } from '../protocol/wire.ts';
+import { addNode, type BlockTree, heldWitness, lowestFork, mainAt, rootOf, tipOf } from './block-tree.ts';
+import type { Checkpoints } from './checkpoints.ts';
+import { lowestJustifier } from './fork-choice.ts';
+import type { CoreLimits } from './limits.ts';
+
+export type HeaderRefusal =
+  /** Unusable here: it forks below the final block, is the weakest of too many, or is an unaccepted recovery. */
+  { outcome: 'stale' } | { outcome: 'later'; dueMs: number } | { outcome: 'invalid'; violation: Violation };
+
+export type HeaderResult =
+  | { outcome: 'added' | 'known'; node: HeaderNode }
+  | { outcome: 'orphan' }
+  /** Not checked: its branch holds the final block, but is too deep or too long for memory (`deep-fork/`). */
+  | { outcome: 'deep' }
+  | HeaderRefusal;
+
+interface HeaderContext {
+  readonly tree: BlockTree;
+  readonly rules: ChainRules;
+  readonly checkpoints: Checkpoints;
+  readonly limits: CoreLimits;
+}
+
+const PARENT_INVALID = violation('BLOCK_PARENT_INVALID', 'invalid ancestor');
+
+export function addHeader(context: HeaderContext, signed: SignedHeader, nowMs: number): HeaderResult {
+  const { tree } = context;
+  const id = blockId(signed.header);
+  const { height, parent: parentId } = signed.header.body;
+  const known = find(tree, height, id);
+  if (known !== undefined) return { outcome: 'known', node: known };
+  const parent = find(tree, height - 1, parentId);
+  if (parent === undefined) return { outcome: 'orphan' };
+  if (ancestorAt(parent, tree.final.height) !== tree.final) return { outcome: 'stale' };
+  if (tree.invalid.has(parent.idHex)) return { outcome: 'invalid', violation: PARENT_INVALID };
+  if (exceedsMemory(context, parent)) return { outcome: 'deep' };
+  const refusal = checkChild(context, parent, { signed, nowMs });
+  if (refusal !== null) return refusal;
+  const node = linkHeader(parent, signed, id);
+  return addNode(tree, node) ? { outcome: 'added', node } : { outcome: 'stale' };
+}
+
+/** Returns null if the header is valid on this parent and its timestamp is not too far ahead. */
+export function checkChild(
+  { rules, checkpoints }: HeaderContext,
+  parent: HeaderNode,
+  { signed, nowMs }: { signed: SignedHeader; nowMs: number },
+): HeaderRefusal | null {
+  if (mayBeUpgrade(parent, signed)) return { outcome: 'stale' };
+  const broken = checkHeader(rules, parent, signed);
+  if (broken) return { outcome: 'invalid', violation: broken };
+  if (!checkpoints.admit(signed)) return { outcome: 'stale' };
+  const { spacingMs } = rules.genesis.params;
+  const { timestampMs } = signed.header.body;
+  if (timestampMs <= latestTimestampMs(nowMs, spacingMs)) return null;
+  return { outcome: 'later', dueMs: timestampMs - latestTimestampMs(0, spacingMs) };
+}
+
+/** Sync stops asking for a better branch before it is this long, so only a worse one reaches the second limit. */
+function exceedsMemory({ tree, limits }: HeaderContext, parent: HeaderNode): boolean {
+  const tip = tipOf(tree);
+  const fork = commonAncestor(parent, tip);
+  if (fork === tip) return false;
+  return fork.height < lowestFork(tree) || parent.height >= tip.height + limits.headersAhead + MAX_HEADERS;
+}
+
+/** See `Chain.pinWitness`. */
+export function pinWitness(tree: BlockTree, headers: readonly SignedHeader[]): void {
+  const first = headers[0]?.header.body;
+  // An obsolete witness may fork among headers that are pruned.
+  if (first === undefined || first.height <= tree.final.height) return;
+  const fork = find(tree, first.height - 1, first.parent);
+  if (fork === undefined || ancestorAt(fork, tree.final.height) !== tree.final) return;
+  const path: HeaderNode[] = [];
+  for (const signed of headers) {
+    const id = blockId(signed.header);
+    // A copy, because the node of a downloaded header is later detached from its parent.
+    path.push(
+      find(tree, signed.header.body.height, id) ?? linkHeader(path.at(-1) ?? fork, { ...signed }, id),
+    );
+  }
+  const { justifiedHeight } = tree.finality;
+  const tip = tipOf(tree);
+  const witness = lowestJustifier(tree, path.at(-1)!);
+  const justified = justifiedHeight(witness);
+  const isHeld = justified <= commonAncestor(witness, tip).height;
+  if (!isHeld || justified <= justifiedHeight(heldWitness(tree) ?? tip)) return;
+  for (const node of path) {
+    if (node.height > witness.height || find(tree, node.height, node.id) !== undefined) continue;
+    // Set first, so that a full tree does not evict the branch as it grows.
+    tree.witness = node;
+    addNode(tree, node);
+  }
+  tree.witness = witness;
+  tree.version++;
+}
+
+function find(tree: BlockTree, height: number, id: Uint8Array): HeaderNode | undefined {
+  const held = tree.nodes.get(toHex(id));
+  if (held !== undefined) return held;
+  const archived = height < rootOf(tree).height ? mainAt(tree, height) : null;
+  return archived !== null && equalBytes(archived.id, id) ? archived : undefined;
+}
+
+/** A header of the next version may be valid: its sender must stay a peer until this node has executed the schedule. */
+function mayBeUpgrade(parent: HeaderNode, { header }: SignedHeader): boolean {
+  const { schedulesUpgrades } = rulesOfVersion(parent.signed.header.body.version);
+  return schedulesUpgrades && header.body.version === PROTOCOL_VERSION + 1;
+}

@@ -1,0 +1,214 @@
+/** Follows the chain by querying one full node at a time. Two peers report each block's own transactions. */
+
+import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import type { ChainRules } from '../../consensus/header.ts';
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { violation } from '../../market/violation.ts';
+import { blockId, decode, encode, transactionIdHex } from '../../protocol/codec.ts';
+import {
+  type BlockFacts,
+  FollowAnswer,
+  FollowRequest,
+  MAX_RECHECKED,
+  type ProvenTransaction,
+  type StateFacts,
+} from '../../protocol/follow-wire.ts';
+import { readState } from '../../protocol/state-parts.ts';
+import type { SignedHeader } from '../../protocol/types.ts';
+import { endsBelowDeepFork } from '../deep-fork/search.ts';
+import { headerRequestStart, locatorOf } from '../locator.ts';
+import { checkFacts, checkOwn, executionOf } from './check.ts';
+import {
+  type FullPeer,
+  type LightBlock,
+  type LightMachine,
+  type PendingRequest,
+  penalise,
+  sendRequest,
+} from './machine.ts';
+import { ownOrders } from './own-orders.ts';
+import { notStoredError, provenState } from './proven-state.ts';
+import { isAvoided } from './rewind.ts';
+import { NO_ACCOUNT, scopeAfter } from './scope.ts';
+
+/** Long-poll timeout: how long a full node waits for a new block before responding that there is none. */
+export function followWaitMs({ genesis }: Pick<ChainRules, 'genesis'>): number {
+  return Math.min(3 * genesis.params.spacingMs, 20_000);
+}
+
+const ANSWER_LIMIT_MS = 10_000;
+const FAILURE_BACKOFF_MS = 2000;
+const IDLE_POLL_MS = 500;
+
+type PendingFollow = Extract<PendingRequest, { kind: 'follow' }>;
+
+/** Queries the next peer in round-robin order, unless a follow request is pending. */
+export function followNext(machine: LightMachine, peers: readonly FullPeer[]): void {
+  const { chain, now } = machine;
+  if ([...machine.asked.values()].some(({ kind }) => kind === 'follow')) return;
+  const able = peers.filter(({ restUntilMs }) => restUntilMs <= now.monoMs);
+  const after = able.findIndex(({ peer }) => peer > machine.lastPeer);
+  const next = able[Math.max(0, after)];
+  if (next === undefined) return;
+  machine.lastPeer = next.peer;
+  const best = chain.bestHeader();
+  const account = machine.account ?? NO_ACCOUNT;
+  const again = unconfirmed(machine, next.peer, account);
+  const bytes = encode(FollowRequest, {
+    account,
+    locator: locatorOf(chain, headerRequestStart(chain, next.reached)),
+    told: next.told,
+    wantsState: hasState(machine, best) ? 0 : 1,
+    membersRoot: machine.members.root,
+    again: again.map(({ id }) => id),
+  });
+  const timeoutMs = followWaitMs(chain.rules) + ANSWER_LIMIT_MS;
+  sendRequest(machine, { kind: 'follow', peer: next.peer, account, again }, { bytes, timeoutMs });
+}
+
+export function hasState({ blocks }: LightMachine, node: HeaderNode): boolean {
+  return blocks.get(node.idHex)?.hasState === true;
+}
+
+/** Blocks reported so far only by a different peer. */
+function unconfirmed({ blocks }: LightMachine, peer: string, account: number): HeaderNode[] {
+  return [...blocks.values()]
+    .filter(
+      ({ reportedBy }) => reportedBy !== null && reportedBy.peer !== peer && reportedBy.account === account,
+    )
+    .slice(0, MAX_RECHECKED)
+    .map(({ node }) => node);
+}
+
+/** Applies the proven contents of a response. A peer that sends an invalid proof is banned. */
+export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, bytes: Uint8Array | null): void {
+  const peer = machine.peers.get(asked.peer);
+  const { monoMs } = machine.now;
+  if (bytes === null) {
+    if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
+    return;
+  }
+  const answer = decode(FollowAnswer, bytes);
+  if (answer === null || answer.facts.length !== answer.headers.length) {
+    if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
+    return penalise(machine, asked.peer, 50, violation('PEER_MALFORMED', 'malformed follow response'));
+  }
+  const before = machine.blocks.size;
+  // Back off unless the whole response is processed, so that unusable data is not requested again at once.
+  if (peer !== undefined) peer.restUntilMs = monoMs + IDLE_POLL_MS;
+  for (const [i, signed] of answer.headers.entries()) {
+    if (!importBlock(machine, asked, { signed, facts: answer.facts[i]! })) return;
+  }
+  for (const state of answer.state) if (!importState(machine, asked, state)) return;
+  for (const [i, node] of asked.again.entries()) {
+    const recheck = answer.again[i];
+    if (recheck?.isKnown === 1 && !compare(machine, asked, { node, own: recheck.own })) return;
+  }
+  if (peer === undefined) return;
+  peer.told = answer.tip;
+  const last = answer.headers.at(-1);
+  if (last !== undefined) peer.reached = machine.chain.node(toHex(blockId(last.header))) ?? null;
+  if (endsBelowDeepFork(machine.chain, answer.headers, peer.reached)) machine.deepForks.examine(peer.peer);
+  // The peer may be behind or on another branch, so query the other peers first.
+  const isStuck = machine.blocks.size === before && !hasState(machine, machine.chain.bestHeader());
+  if (!isStuck) peer.restUntilMs = monoMs;
+}
+
+/** Adds a header with its facts; false stops processing of this response. */
+function importBlock(
+  machine: LightMachine,
+  { peer, account }: PendingFollow,
+  { signed, facts }: { signed: SignedHeader; facts: BlockFacts },
+): boolean {
+  const { chain, now } = machine;
+  const wrong = checkFacts(signed, facts, account);
+  if (wrong !== null) {
+    penalise(machine, peer, 100, wrong);
+    return false;
+  }
+  if (isAvoided(machine, signed)) return false;
+  const result = chain.addHeader(signed, now.wallMs);
+  if (result.outcome === 'known') return true;
+  if (result.outcome === 'deep') machine.deepForks.examine(peer);
+  if (result.outcome === 'invalid') penalise(machine, peer, 100, result.violation);
+  if (result.outcome === 'orphan') {
+    penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));
+  }
+  if (result.outcome !== 'added') return false;
+  const { node } = result;
+  const unknown = new Proxy({} as LightBlock['execution']['state'], {
+    get() {
+      throw notStoredError(`the state after block ${node.height}`);
+    },
+  });
+  const execution = executionOf(signed, facts, unknown);
+  chain.addExecution(node, execution);
+  const block = { signedHeader: signed, transactions: facts.own.map(({ transaction }) => transaction) };
+  machine.blocks.set(node.idHex, {
+    node,
+    facts,
+    block,
+    execution,
+    hasState: false,
+    reportedBy: { peer, account },
+  });
+  return true;
+}
+
+function importState(machine: LightMachine, { peer, account }: PendingFollow, facts: StateFacts): boolean {
+  const { chain, blocks, accountKey } = machine;
+  const { genesis, genesisRoot } = chain.rules;
+  const known = blocks.get(toHex(facts.block));
+  // The block may have a future timestamp or have been pruned.
+  if (known === undefined || known.hasState) return true;
+  const { version, stateRoot } = known.node.signed.header.body;
+  const scope = scopeAfter(genesis, known.node, account);
+  const parts = readState(facts, scope, { version, stateRoot, members: machine.members });
+  if (parts === null) {
+    penalise(machine, peer, 100, violation('PEER_PROOF', 'the state does not match the header'));
+    return false;
+  }
+  const { miners } = chain.minerSchedule(known.node).decreed;
+  const state = provenState(parts, { miners, genesisRoot, ownOrders: (step) => ownOrders(machine, step) });
+  Object.assign(known.execution, { state });
+  known.hasState = true;
+  if (parts.members !== machine.members) {
+    machine.members = parts.members;
+    const index = parts.members.members.findIndex(
+      ({ key }) => accountKey !== null && equalBytes(key, accountKey),
+    );
+    machine.account = index < 0 ? null : index;
+  }
+  return true;
+}
+
+/** Cross-checks two peers' reports of a block, and penalises a peer that omitted a transaction the other proves. */
+function compare(
+  machine: LightMachine,
+  { peer, account }: PendingFollow,
+  { node, own }: { node: HeaderNode; own: readonly ProvenTransaction[] },
+): boolean {
+  const wrong = checkOwn(node.signed.header.body, own, account);
+  if (wrong !== null) {
+    penalise(machine, peer, 100, wrong);
+    return false;
+  }
+  const known = machine.blocks.get(node.idHex);
+  if (known === undefined || known.reportedBy === null) return true;
+  const first = known.reportedBy.peer;
+  const { transactions } = known.block;
+  const held = new Set(transactions.map(transactionIdHex));
+  const missed = own.filter(({ transaction }) => !held.has(transactionIdHex(transaction)));
+  const withheld = violation('PEER_WITHHELD', `peer omitted a transaction of block ${node.height}`);
+  if (transactions.length + missed.length > own.length) {
+    penalise(machine, peer, 100, withheld);
+    return false;
+  }
+  known.reportedBy = null;
+  if (missed.length === 0) return true;
+  penalise(machine, first, 100, withheld);
+  known.facts?.own.push(...missed);
+  transactions.push(...missed.map(({ transaction }) => transaction));
+  machine.corrected.push(known);
+  return true;
+}

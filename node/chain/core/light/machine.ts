@@ -1,0 +1,109 @@
+/** State shared by the parts of the light core while an event is handled. */
+
+import type { Rng } from '../../../platform/util/rng.ts';
+import type { Execution } from '../../consensus/apply-block.ts';
+import { type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
+import type { Violation } from '../../market/violation.ts';
+import type { BlockFacts } from '../../protocol/follow-wire.ts';
+import type { KnownMembers } from '../../protocol/state-parts.ts';
+import type { Block, Transaction } from '../../protocol/types.ts';
+import type { Chain } from '../chain.ts';
+import type { DeepForks } from '../deep-fork/downloads.ts';
+import type { AbandonedBranch, Effect, Now } from '../events.ts';
+import type { CoreStats } from '../machine.ts';
+import type { Mempool } from '../mempool.ts';
+
+/** The known data of a block. `execution.state` is a placeholder until `hasState`. */
+export interface LightBlock {
+  readonly node: HeaderNode;
+  /** Null for the block that a restart begins from, whose facts are on disk. */
+  readonly facts: BlockFacts | null;
+  /** The header with this node's own transactions. */
+  readonly block: Block;
+  readonly execution: Execution;
+  hasState: boolean;
+  /** The reporting peer and the account queried; null once a second peer has confirmed the report. */
+  reportedBy: { readonly peer: string; readonly account: number } | null;
+}
+
+/** A full node that serves this light node. */
+export interface FullPeer {
+  readonly peer: string;
+  /** The tip that it last reported. */
+  told: Uint8Array;
+  /** The last header that it sent. */
+  reached: HeaderNode | null;
+  /** Monotonic time until which it is not queried, after a failure or a response without new data. */
+  restUntilMs: number;
+}
+
+/** An own transaction awaiting inclusion. */
+export interface PendingSubmission {
+  readonly transaction: Transaction;
+  /** The submit request awaiting the result; null once answered. */
+  requestId: number | null;
+  /** Peers that it has been sent to, whatever their response. */
+  readonly asked: Set<string>;
+  refusals: number;
+  /** Time at which it is resent if no block includes it. */
+  againAtMs: number;
+}
+
+export type PendingRequest =
+  | { kind: 'follow'; peer: string; account: number; again: HeaderNode[] }
+  | { kind: 'submit'; peer: string; ids: string[] };
+
+export interface LightMachine {
+  readonly chain: Chain;
+  readonly mempool: Mempool;
+  readonly deepForks: DeepForks;
+  /** Branches that this node has just left by rewinding. */
+  readonly abandoned: readonly AbandonedBranch[];
+  /** Monotonic time until which each of them is refused; set when a peer first offers it. */
+  readonly avoidedUntilMs: Map<AbandonedBranch, number>;
+  readonly rng: Rng;
+  readonly stats: CoreStats;
+  readonly accountKey: Uint8Array | null;
+  readonly peers: Map<string, FullPeer>;
+  readonly blocks: Map<string, LightBlock>;
+  readonly sending: Map<string, PendingSubmission>;
+  readonly asked: Map<number, PendingRequest>;
+  /** Blocks for which a second peer proved transactions that the first omitted. */
+  readonly corrected: LightBlock[];
+  members: KnownMembers;
+  /** This node's index among the known members; null: none yet. */
+  account: number | null;
+  /** The peer that was asked last. */
+  lastPeer: string;
+  now: Now;
+  effects: Effect[];
+  nextRequestId: number;
+  nextBatch: number;
+  /** `nextBatch` when old blocks were last dropped. */
+  trimmedAtBatch: number;
+  /** The batch that rewinds the chain to a deep fork. Once set, the tip stays. */
+  switchBatch: number | null;
+}
+
+export function emit(machine: LightMachine, effect: Effect): void {
+  machine.effects.push(effect);
+}
+
+export function penalise(machine: LightMachine, peer: string, points: number, broken: Violation): void {
+  emit(machine, { type: 'penalise', peer, points, reason: `${broken.code}: ${broken.message}` });
+}
+
+export function clockMs({ chain }: LightMachine): number {
+  return marketClockMs(chain.tip());
+}
+
+/** Sends a request and records it, so that its response can be matched. */
+export function sendRequest(
+  machine: LightMachine,
+  asked: PendingRequest,
+  request: { bytes: Uint8Array; timeoutMs: number },
+): void {
+  const requestId = machine.nextRequestId++;
+  machine.asked.set(requestId, asked);
+  emit(machine, { type: 'askFull', requestId, peer: asked.peer, protocol: asked.kind, ...request });
+}

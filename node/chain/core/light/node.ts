@@ -1,0 +1,317 @@
+/**
+ * The core of a light node. Headers, work, finality and fork choice are as on a full node, but block results come from
+ * full nodes and are verified against the headers. It uses the same events and effects.
+ */
+
+import { equalBytes } from '../../../platform/util/bytes.ts';
+import type { Rng } from '../../../platform/util/rng.ts';
+import type { ChainRules } from '../../consensus/header.ts';
+import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { emptyReceipts } from '../../market/context.ts';
+import type { BlockFacts } from '../../protocol/follow-wire.ts';
+import type { KnownMembers } from '../../protocol/state-parts.ts';
+import type { StateStore } from '../../protocol/state-store.ts';
+import type { Block, SignedHeader } from '../../protocol/types.ts';
+import { type Chain, createChain } from '../chain.ts';
+import { createDeepForks } from '../deep-fork/downloads.ts';
+import type { AbandonedBranch, CoreEvent } from '../events.ts';
+import type { HeaderArchive } from '../header-archive.ts';
+import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from '../limits.ts';
+import { noStats } from '../machine.ts';
+import { createMempool } from '../mempool.ts';
+import type { Core } from '../node.ts';
+import { createReorgedTransactions } from '../reorged-transactions.ts';
+import { followNext, hasState, onFollowAnswer } from './following.ts';
+import { clockMs, emit, type LightBlock, type LightMachine } from './machine.ts';
+import { memberState, notStoredError } from './proven-state.ts';
+import { rewindToDeepFork } from './rewind.ts';
+import { NO_ACCOUNT } from './scope.ts';
+import { expire, included, onSubmit, onSubmitAnswer, requeue, submitDue } from './submissions.ts';
+
+export interface LightCoreOptions {
+  rules: ChainRules;
+  genesis: Block;
+  genesisState: StateStore;
+  /** The members of the genesis, with their root. */
+  members: KnownMembers;
+  archive?: HeaderArchive;
+  /** No data is stored for blocks up to this height, because the node started from a checkpoint. */
+  baseHeight?: number;
+  /** The main chain as stored, after the archive's top or the genesis, oldest first. */
+  headers: SignedHeader[];
+  finalHeight: number;
+  /** Public key of the account; null: this node has no account. */
+  accountKey: Uint8Array | null;
+  rng: Rng;
+  limits?: Partial<CoreLimits>;
+  abandoned?: readonly AbandonedBranch[];
+}
+
+export interface LightCore extends Core {
+  /** The proven facts of a recently received block. */
+  facts(idHex: string): BlockFacts | undefined;
+  /** `NO_ACCOUNT` until the node's key is known to be a member's. */
+  account(): number;
+}
+
+/** Blocks below the tip that are kept in memory; the store has the facts of older ones. */
+const RECENT_BLOCKS = 128;
+
+const never = (): never => {
+  throw notStoredError('block bodies');
+};
+
+export function createLightCore(options: LightCoreOptions): LightCore {
+  const machine = createMachine(options);
+  const { mempool, sending, peers, stats } = machine;
+  return {
+    chain: lightChain(machine),
+    mempool,
+    facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
+    account: () => machine.account ?? NO_ACCOUNT,
+    sync: { peerCount: () => peers.size },
+    clockMs: () => clockMs(machine),
+    mining: () => false,
+    author: () => null,
+    repairsLeft: () => 0,
+    stats: () => stats,
+    omissions: () => ({ toleranceMs: 0, authors: [] }),
+    sizes: () => ({
+      ...machine.chain.sizes(),
+      blocks: machine.blocks.size,
+      sending: sending.size,
+      pendingRequests: machine.asked.size,
+    }),
+    step(event, now) {
+      machine.now = now;
+      machine.effects = [];
+      pruneBlocks(machine);
+      handle(machine, event);
+      if (machine.switchBatch === null) {
+        catchUp(machine);
+        advance(machine);
+        machine.deepForks.resume(machine);
+      }
+      const full = [...peers.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1));
+      submitDue(machine, full);
+      followNext(machine, full);
+      emit(machine, { type: 'wake', atMonoMs: nextWakeMs(machine) });
+      return machine.effects;
+    },
+  };
+}
+
+function createMachine(options: LightCoreOptions): LightMachine {
+  const { rules, genesis, genesisState, headers, finalHeight, members, accountKey, rng } = options;
+  const last = headers.at(-1) ?? options.archive?.top().signed ?? genesis.signedHeader;
+  const { height, transactionsRoot, receiptsRoot, stateRoot, minersRoot } = last.header.body;
+  const state = height === 0 ? genesisState : memberState(members, rules.genesisRoot);
+  const roots = { transactionsRoot, receiptsRoot, stateRoot, minersRoot };
+  const execution = { state, receipts: emptyReceipts(), ...roots };
+  const { archive, baseHeight = 0 } = options;
+  const start = { genesis, archive, headers, execution, finalHeight, baseHeight };
+  const chain = createChain(rules, start, {
+    limits: { ...DEFAULT_LIMITS, ...options.limits },
+    isLight: true,
+    execute: never,
+  });
+  const begin = chain.tip();
+  const first = {
+    node: begin,
+    facts: null,
+    block: { signedHeader: begin.signed, transactions: [] },
+    execution,
+  };
+  const index = members.members.findIndex(({ key }) => accountKey !== null && equalBytes(key, accountKey));
+  const machine: LightMachine = {
+    chain,
+    mempool: createMempool(rules, DEFAULT_LIMITS),
+    deepForks: createDeepForks(chain, (source) => rewindToDeepFork(machine, source)),
+    abandoned: options.abandoned ?? [],
+    avoidedUntilMs: new Map(),
+    rng,
+    stats: noStats(),
+    accountKey,
+    peers: new Map(),
+    blocks: new Map([[begin.idHex, { ...first, hasState: height === 0, reportedBy: null }]]),
+    sending: new Map(),
+    asked: new Map(),
+    corrected: [],
+    members,
+    account: index < 0 ? null : index,
+    lastPeer: '',
+    now: { wallMs: 0, monoMs: 0 },
+    effects: [],
+    nextRequestId: 1,
+    nextBatch: 1,
+    trimmedAtBatch: 1,
+    switchBatch: null,
+  };
+  return machine;
+}
+
+/** The chain as seen by queries: only reported data is available, and nothing is re-executed. */
+function lightChain({ chain, blocks }: LightMachine): Chain {
+  return {
+    ...chain,
+    block: (idHex) => blocks.get(idHex)?.block,
+    execution(node) {
+      const known = blocks.get(node.idHex);
+      if (known === undefined) throw notStoredError(`the state after block ${node.height}`);
+      return known.execution;
+    },
+  };
+}
+
+function handle(machine: LightMachine, event: CoreEvent): void {
+  switch (event.type) {
+    case 'peerUp': {
+      const { peer } = event;
+      machine.peers.set(peer, { peer, told: new Uint8Array(32), reached: null, restUntilMs: 0 });
+      return;
+    }
+    case 'peerDown':
+      machine.peers.delete(event.peer);
+      machine.deepForks.peerDown(event.peer);
+      return;
+    case 'answer': {
+      const asked = machine.asked.get(event.requestId);
+      machine.asked.delete(event.requestId);
+      machine.deepForks.onAnswer(event.requestId, event.bytes);
+      if (asked?.kind === 'follow') onFollowAnswer(machine, asked, event.bytes);
+      if (asked?.kind === 'submit') onSubmitAnswer(machine, asked, event.bytes);
+      return;
+    }
+    case 'persisted':
+      if (event.batch === machine.switchBatch) return emit(machine, { type: 'restart' });
+      return machine.chain.persisted(event.batch);
+    case 'submit':
+      return onSubmit(machine, event.requestId, event.transaction);
+    case 'request':
+      return emit(machine, { type: 'respond', requestId: event.requestId, bytes: null });
+    default:
+      // Wake-ups, and events that concern only full nodes.
+      return;
+  }
+}
+
+/**
+ * Full nodes prove the state of their tip only. Far behind it, blocks are stored without a state, as after a restart,
+ * and without a notice, whose listeners need one.
+ */
+function catchUp(machine: LightMachine): void {
+  const { chain } = machine;
+  const best = chain.bestHeader();
+  if (best.height - chain.tip().height < DEFAULT_LIMITS.headersAhead || hasState(machine, best)) return;
+  const blocks = chain.advance(() => true).connected.map((node) => machine.blocks.get(node.idHex)!);
+  const { execution } = machine.blocks.get(chain.tip().idHex)!;
+  Object.assign(execution, { state: memberState(machine.members, chain.rules.genesisRoot) });
+  settle(machine, blocks, []);
+  persist(machine, blocks);
+}
+
+/** Moves to the best branch once the state after its last block is known, and notifies listeners. */
+function advance(machine: LightMachine): void {
+  const { chain, stats } = machine;
+  const corrected = machine.corrected.splice(0).filter(({ node }) => chain.mainChainAt(node.height) === node);
+  const change = hasState(machine, chain.bestHeader())
+    ? chain.advance(() => true)
+    : { connected: [], disconnected: [] };
+  const { connected, disconnected } = change;
+  if (disconnected.length > 0) {
+    stats.reorganisations++;
+    stats.blocksReplaced += disconnected.length;
+    stats.deepestReorganisation = Math.max(stats.deepestReorganisation, disconnected.length);
+  }
+  if (connected.length + corrected.length > 0) {
+    const blocks = connected.map((node) => machine.blocks.get(node.idHex)!);
+    settle(machine, [...corrected, ...blocks], disconnected);
+    emitTipChange(machine, [...corrected, ...blocks], disconnected);
+  }
+  expire(machine);
+}
+
+/** Removes included transactions from the mempool, and resends those of disconnected blocks. */
+function settle(
+  machine: LightMachine,
+  connected: readonly LightBlock[],
+  disconnected: readonly HeaderNode[],
+): void {
+  const { mempool, chain, now } = machine;
+  const left = createReorgedTransactions();
+  for (const { idHex } of disconnected) {
+    for (const transaction of machine.blocks.get(idHex)?.block.transactions ?? []) {
+      mempool.release(transaction);
+      const { state } = chain.execution(chain.tip());
+      const at = { state, clockMs: clockMs(machine), nowMs: now.wallMs };
+      const admission = mempool.add(transaction, at);
+      if (admission.outcome === 'added') requeue(machine, transaction);
+      left.readmitted(transaction, admission);
+    }
+  }
+  for (const { block } of connected) {
+    for (const transaction of block.transactions) {
+      included(machine, transaction);
+      left.included(transaction);
+    }
+  }
+  for (const notice of left.notices()) emit(machine, { type: 'notify', notice });
+}
+
+function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
+  const { chain } = machine;
+  const tip = chain.tip();
+  const finalHeight = chain.final().height;
+  const commit = { tipId: tip.id, tipHeight: tip.height, finalHeight, snapshotHeight: 0 };
+  const batch = machine.nextBatch++;
+  chain.persisting(batch);
+  emit(machine, {
+    type: 'persist',
+    batch: {
+      batch,
+      // A copy: index entries are cached by block, and a second peer may add transactions to it.
+      blocks: blocks.map(({ node, block, execution }) => ({
+        node,
+        block: { signedHeader: block.signedHeader, transactions: block.transactions },
+        receipts: execution.receipts,
+      })),
+      snapshots: [],
+      dropSnapshots: [],
+      commit,
+      authored: null,
+      forgetAuthored: [],
+    },
+  });
+}
+
+function emitTipChange(
+  machine: LightMachine,
+  blocks: readonly LightBlock[],
+  disconnected: HeaderNode[],
+): void {
+  persist(machine, blocks);
+  const finalHeight = machine.chain.final().height;
+  const connected = blocks.map(({ node, block, execution }) => ({ node, block, execution }));
+  emit(machine, { type: 'notify', notice: { type: 'tip', connected, disconnected, finalHeight } });
+}
+
+/** Runs at the event after a batch, because the store reads the batch's facts from `blocks`. */
+function pruneBlocks(machine: LightMachine): void {
+  const { chain, blocks } = machine;
+  if (machine.trimmedAtBatch === machine.nextBatch) return;
+  machine.trimmedAtBatch = machine.nextBatch;
+  chain.forget();
+  const recent = chain.tip().height - RECENT_BLOCKS;
+  const lowest = Math.max(Math.min(chain.final().height, recent), recent - MAX_REORG_DEPTH);
+  for (const [idHex, { node }] of blocks) if (node.height < lowest) blocks.delete(idHex);
+}
+
+const LONGEST_SLEEP_MS = 60_000;
+
+function nextWakeMs({ now, sending, peers, asked }: LightMachine): number {
+  let next = now.monoMs + LONGEST_SLEEP_MS;
+  for (const { againAtMs } of sending.values()) next = Math.min(next, againAtMs);
+  const follows = [...asked.values()].some(({ kind }) => kind === 'follow');
+  if (!follows) for (const { restUntilMs } of peers.values()) next = Math.min(next, restUntilMs);
+  return Math.max(next, now.monoMs);
+}

@@ -1,0 +1,185 @@
+/** Headers-first synchronisation: tracks peers' statuses and responses. */
+
+import { equalBytes } from '../../platform/util/bytes.ts';
+import type { Rng } from '../../platform/util/rng.ts';
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import type { Status } from '../protocol/wire.ts';
+import type { Chain } from './chain.ts';
+import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
+import { createRefusals, REFUSED } from './refusals.ts';
+import { createSlowRequests } from './slow-requests.ts';
+import { type Answer, parseAnswer } from './sync-messages.ts';
+import {
+  NEVER_MS,
+  nextRequests,
+  nextStatusMs,
+  type OutgoingRequest,
+  type PeerState,
+  type SyncState,
+  type SyncTargets,
+} from './sync-requests.ts';
+
+export interface Sync {
+  peerUp(peer: string): void;
+  peerDown(peer: string): void;
+  peerCount(): number;
+  pendingRequests(): number;
+  /** The most work and highest justified height reported by peers; null: no status yet. */
+  bestPeerStatus(): { work: bigint; justifiedHeight: number } | null;
+  /** Whether most peers with a known status report no more work than the best local header has. */
+  hasMostHeaders(): boolean;
+  /** The requests to send now; call after every event that may change them. */
+  requests(monoMs: number, targets: SyncTargets): readonly OutgoingRequest[];
+  /** Records the status that a peer sends with its status request. */
+  onStatus(peer: string, status: Status, monoMs: number): void;
+  /** The peer's response had nothing new: skip the peer until it reports its status again. */
+  unhelpful(peer: string): void;
+  /** The peer's response was invalid: counts a failure and discards its status. */
+  failed(peer: string): void;
+  /** Records the last header of the peer's response that is in the tree, and how many were new. */
+  reached(peer: string, node: HeaderNode, added: number): void;
+  /** The peer announced a block with transactions that are unknown here. */
+  announced(peer: string, node: HeaderNode): void;
+  /** The peer announced a block with an unknown parent: request its headers. */
+  askHeaders(peer: string): void;
+  onAnswer(requestId: number, bytes: Uint8Array | null, monoMs: number): Answer;
+  /** When `requests` should be called again without an event. */
+  nextWakeMs(): number;
+}
+
+const listPeerStatuses = ({ peers }: SyncState): Status[] =>
+  [...peers.values()].flatMap(({ status }) => (status === null ? [] : [status]));
+
+function findBestStatus(statuses: readonly Status[]): ReturnType<Sync['bestPeerStatus']> {
+  if (statuses.length === 0) return null;
+  return {
+    work: statuses.reduce((most, { work }) => (work > most ? work : most), 0n),
+    justifiedHeight: Math.max(...statuses.map(({ justifiedHeight }) => justifiedHeight)),
+  };
+}
+
+function updatePeerStatus(sync: SyncState, peer: PeerState, status: Status): void {
+  if (peer.status === status) return;
+  peer.status = status;
+  sync.comparedVersion = null;
+}
+
+function clearPeerStatus({ peers }: SyncState, name: string): void {
+  const peer = peers.get(name);
+  if (peer !== undefined) Object.assign(peer, { status: null, announced: null });
+}
+
+function recordFailure(sync: SyncState, name: string): void {
+  if (sync.peers.has(name)) sync.peers.get(name)!.failures++;
+  clearPeerStatus(sync, name);
+}
+
+/** Ends a pending request, parses its response and updates the peer's record. Null bytes: the request failed. */
+function takeAnswer(sync: SyncState, requestId: number, bytes: Uint8Array | null, monoMs: number): Answer {
+  const request = sync.pending.get(requestId);
+  if (request === undefined) return { kind: 'unknown' };
+
+  sync.pending.delete(requestId);
+  const peer = sync.peers.get(request.peer);
+  peer?.pending.delete(request.protocol);
+  sync.statusDueMs = null;
+  if (request.protocol === 'headers') sync.comparedVersion = null;
+
+  const answer = parseAnswer(request, bytes);
+  if (bytes === null) sync.slow.forget(requestId);
+  else sync.slow.answered(requestId, monoMs);
+
+  if (answer.kind === 'failed') sync.refusals.note(request, 1);
+  const isEmpty = answer.kind === 'blocks' && answer.blocks.length === 0;
+  if (isEmpty) sync.refusals.note(request, REFUSED);
+  if (isEmpty || answer.kind === 'failed' || answer.kind === 'malformed') recordFailure(sync, request.peer);
+  else if (answer.kind === 'blocks' && peer !== undefined) peer.failures = 0;
+
+  if (answer.kind === 'status' && peer !== undefined) updatePeerStatus(sync, peer, answer.status);
+  return answer;
+}
+
+function removePeer(sync: SyncState, peer: string): void {
+  sync.peers.delete(peer);
+  sync.statusDueMs = null;
+  sync.comparedVersion = null;
+  sync.wantHeaders.delete(peer);
+
+  for (const [requestId, request] of sync.pending) {
+    if (request.peer !== peer) continue;
+    sync.pending.delete(requestId);
+    sync.slow.forget(requestId);
+  }
+}
+
+export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_LIMITS): Sync {
+  const sync: SyncState = {
+    chain,
+    limits,
+    rng,
+    peers: new Map(),
+    pending: new Map(),
+    wantHeaders: new Set(),
+    refusals: createRefusals(chain),
+    slow: createSlowRequests(),
+    nextRequestId: 1,
+    askedMs: NEVER_MS,
+    statusDueMs: null,
+    progress: { tip: chain.tip(), atMs: NEVER_MS },
+    comparedVersion: null,
+  };
+  const { peers, pending, wantHeaders } = sync;
+
+  return {
+    peerUp(peer) {
+      peers.set(peer, {
+        peer,
+        status: null,
+        statusAskedMs: NEVER_MS,
+        pending: new Set(),
+        failures: 0,
+        reached: null,
+        addedHeaders: 0,
+        announced: null,
+      });
+      sync.statusDueMs = null;
+    },
+    peerDown: (peer) => removePeer(sync, peer),
+    peerCount: () => peers.size,
+    pendingRequests: () => pending.size,
+    bestPeerStatus: () => findBestStatus(listPeerStatuses(sync)),
+    unhelpful: (peer) => clearPeerStatus(sync, peer),
+    failed: (peer) => recordFailure(sync, peer),
+    reached(peer, node, added) {
+      const known = peers.get(peer);
+      if (known !== undefined) Object.assign(known, { reached: node, addedHeaders: added });
+    },
+    announced(peer, node) {
+      const known = peers.get(peer);
+      if (known !== undefined) known.announced = node;
+    },
+    askHeaders(peer) {
+      if (!peers.has(peer)) return;
+      wantHeaders.add(peer);
+      sync.comparedVersion = null;
+    },
+    hasMostHeaders() {
+      const statuses = listPeerStatuses(sync);
+      const { work } = chain.bestHeader();
+      return 2 * statuses.filter((status) => status.work <= work).length > statuses.length;
+    },
+    requests: (monoMs, targets) => nextRequests(sync, monoMs, targets),
+    onAnswer: (requestId, bytes, monoMs) => takeAnswer(sync, requestId, bytes, monoMs),
+    onStatus(peer, status, monoMs) {
+      const known = peers.get(peer);
+      if (known === undefined || !equalBytes(status.genesisId, chain.genesis.id)) return;
+      updatePeerStatus(sync, known, status);
+
+      // A status request carries the sender's status, so the sender need not be queried too.
+      if (known.pending.has('status')) return;
+      known.statusAskedMs = monoMs;
+      sync.statusDueMs = null;
+    },
+    nextWakeMs: () => Math.min(nextStatusMs(sync), sync.slow.nextMs()),
+  };
+}

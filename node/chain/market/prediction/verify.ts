@@ -1,0 +1,84 @@
+/** Recomputes predictions from their inputs, the genesis and the settlement lines, and reports differences. */
+
+import { equalBytes } from '../../../platform/util/bytes.ts';
+import { NOBODY } from '../../protocol/accounts.ts';
+import { FACTOR_NAMES, type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
+import type { Genesis } from '../../protocol/types.ts';
+import { communityPrediction, householdPrediction } from './community.ts';
+import { householdFactors, OWN_FACTOR } from './factors.ts';
+import { calendarOf } from './window.ts';
+
+/** A field whose recomputed value differs. */
+export interface PredictionDifference {
+  readonly issuedStep: number;
+  /** 2^32 - 1: the community. */
+  readonly member: number;
+  /** Such as `pricesMicroEurPerKwh[3]`. */
+  readonly field: string;
+  readonly expected: number | string;
+  readonly found: number | string;
+}
+
+/** The predictions issued for one step, their inputs, and each member's import in the settled step. */
+export interface IssuedPredictions {
+  readonly inputs: PredictionInputs;
+  readonly predictions: readonly Prediction[];
+  readonly importWh: ReadonlyMap<number, number>;
+}
+
+const LISTS = ['pricesMicroEurPerKwh', 'confidencesBps', 'factorsBps'] as const;
+
+function compared(expected: Prediction, found: Prediction): PredictionDifference[] {
+  const { issuedStep, member } = found;
+  const differences: PredictionDifference[] = [];
+  const note = (field: string, of: { expected: number; found: number }) => {
+    if (of.expected !== of.found) differences.push({ issuedStep, member, field, ...of });
+  };
+  note('issuedStep', { expected: expected.issuedStep, found: found.issuedStep });
+  note('firstTargetStep', { expected: expected.firstTargetStep, found: found.firstTargetStep });
+  for (const list of LISTS) {
+    const length = Math.max(expected[list].length, found[list].length);
+    for (let i = 0; i < length; i++) {
+      const name = list === 'factorsBps' ? (FACTOR_NAMES[i] ?? i) : i;
+      note(`${list}[${name}]`, { expected: expected[list][i] ?? -1, found: found[list][i] ?? -1 });
+    }
+  }
+  return differences;
+}
+
+/**
+ * Recomputes the community's prediction from the inputs, each household's from the community's and its factors, and
+ * those factors (except its own factor) from its home and import. The own factor and the household's error are in the
+ * state, so a household's confidences are only checked against each other. Returns the differences; empty if none.
+ */
+export function checkPredictions(
+  genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
+  issued: IssuedPredictions,
+): PredictionDifference[] {
+  const { params, members } = genesis;
+  const { inputs, predictions, importWh } = issued;
+  const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
+  const calendar = calendarOf(params, genesis.policy);
+  const community = communityPrediction(inputs, { params: params.prediction, calendar, inputsRoot });
+  return predictions.flatMap((found) => {
+    const { issuedStep, member } = found;
+    const rootDiffers = equalBytes(found.inputsRoot, inputsRoot)
+      ? []
+      : [{ issuedStep, member, field: 'inputsRoot', expected: 'root of the inputs', found: 'another root' }];
+    if (member === NOBODY) return [...rootDiffers, ...compared(community, found)];
+    const home = members[member];
+    const settledWh = importWh.get(member);
+    const factorsBps = found.factorsBps.slice(0, OWN_FACTOR + 1);
+    // For a member that joined after genesis or has no settlement line here, use the factors in the receipt.
+    if (home !== undefined && settledWh !== undefined) {
+      const fixed = householdFactors(params.prediction.factors, home, {
+        importWh: settledWh,
+        stepNominalMs: params.stepNominalMs,
+      });
+      factorsBps.splice(0, OWN_FACTOR, ...fixed);
+    }
+    const errorBps = Math.max(...community.confidencesBps.map((of, i) => of - found.confidencesBps[i]!));
+    const expected = householdPrediction(community, inputs.usualShareBps, { member, factorsBps, errorBps });
+    return [...rootDiffers, ...compared(expected, found)];
+  });
+}

@@ -1,0 +1,12 @@
+import type { ErrorCode } from '../../platform/util/error-codes/registry.ts';
+
+/** A rule broken by untrusted data. This is expected, so it is a value and not an exception. */
+export interface Violation {
+  code: ErrorCode;
+  /** The actual and the expected value. */
+  message: string;
+}
+
+export function violation(code: ErrorCode, message: string): Violation {
+  return { code, message };
+}

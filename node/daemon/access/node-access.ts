@@ -1,0 +1,95 @@
+/** The interface to a running node for the daemon's RPC and metrics. */
+
+import type { Core } from '../../chain/core/node.ts';
+import type { Violation } from '../../chain/market/violation.ts';
+import type { Signer } from '../../chain/protocol/signing.ts';
+import type { StateStore } from '../../chain/protocol/state-store.ts';
+import type { Genesis, Transaction } from '../../chain/protocol/types.ts';
+import type { Agent } from '../../home/agent/interface.ts';
+import type { NodeConfig } from '../../inputs/config/node-config.ts';
+import type { Miner } from '../../platform/miner/miner.ts';
+import type { Network } from '../../platform/p2p/interface.ts';
+import type { LinkRule } from '../../platform/p2p/link-rules.ts';
+import type { ClockOffset } from '../roles/clock/offset.ts';
+import type { SealedOrders } from '../roles/member/sealed-orders.ts';
+import type { Metering } from '../roles/metering/metering.ts';
+import type { SubmittedReading } from '../roles/metering/reading-warnings.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
+import type { ChainStore } from '../store/chain/chain-store.ts';
+import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../store/chain/history.ts';
+import type { DamageRecord } from '../store/chain/stored-records.ts';
+import type { ChainVerification } from '../store/chain/verify-chain.ts';
+import type { InstalledUpgrade } from '../store/upgrade/installed.ts';
+
+/** Fault injection on a development node. */
+export interface DevControls {
+  links(): readonly LinkRule[];
+  /** Replaces all rules and closes connections that are now denied. */
+  setLinks(rules: readonly LinkRule[]): void;
+  clockSkewMs(): number;
+  /** Sets how far the core's wall clock and mined blocks' timestamps are ahead of the system clock. */
+  setClockSkew(ms: number): void;
+}
+
+export interface NodeAccess {
+  /** The file's configuration, except that `member` follows the tip's state: the node may have joined since. */
+  readonly config: NodeConfig;
+  readonly dataDir: string;
+  readonly version: string;
+  readonly startedMs: number;
+  readonly nowMs: () => number;
+  /** The system clock against the peers'; null or absent: not measured. */
+  readonly clockOffset?: () => ClockOffset | null;
+  readonly core: Core;
+  readonly store: ChainStore;
+  readonly network: Network;
+  /** Null: this node has no miner role. */
+  readonly miner: Miner | null;
+  /** Null: this node has no household, or is not admitted yet. */
+  readonly agent: Agent | null;
+  /** Null: this node has no account key. */
+  readonly signer: Signer | null;
+  /** Absent: the community takes open orders. */
+  readonly sealed?: SealedOrders | undefined;
+  /** Number of agent failures since the start. */
+  agentFailures(): number;
+  /** The member's newest reading transaction since the start. */
+  readonly lastReading?: () => SubmittedReading | null;
+  /** Current problems of the oracle's price file. */
+  readonly priceProblems?: () => readonly Warning[];
+  /** Absent: this node has no meter. */
+  readonly meterKey?: Uint8Array;
+  /** Absent: this node reads no meters by MQTT. */
+  readonly metering?: Metering;
+  /** Absent: this node has no regulator's key. */
+  readonly regulator?: Signer;
+  /** Public key for observations, if the node has one. */
+  readonly oracleKey?: Uint8Array | undefined;
+  /** Absent: this node is not a miner. */
+  readonly upgrade?: InstalledUpgrade | undefined;
+  /** Submits a transaction to the core; the violation is null if it is now pending. */
+  submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
+  transactionStatus(idHex: string): TransactionStatus;
+  setMining(on: boolean): void;
+  /** Newest first, bounded. */
+  reorgs(): readonly ReorgRecord[];
+  /** Newest first, bounded. */
+  arrivals(): readonly ArrivalRecord[];
+  damage(): readonly DamageRecord[];
+  verify(options: { to: number }): Promise<ChainVerification>;
+  /** Descriptions of the unmet readiness conditions; empty if ready. */
+  unready(): string[];
+  shutdown(): void;
+  /** Absent: this node was not configured for development. */
+  readonly dev?: DevControls;
+}
+
+export function genesisOf(access: NodeAccess): Genesis {
+  return access.core.chain.rules.genesis;
+}
+
+/** State after the current tip. */
+export function tipState(access: NodeAccess): StateStore {
+  const { chain } = access.core;
+  return chain.execution(chain.tip()).state;
+}

@@ -1,0 +1,217 @@
+/** Blocks, headers and receipts in their RPC form. */
+
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import { reasonNames } from '../../chain/market/policies/decisions.ts';
+import { postedNanoEur, referenceHex } from '../../chain/market/postings.ts';
+import { ACTION_KINDS } from '../../chain/protocol/action-kinds.ts';
+import { encode } from '../../chain/protocol/codec.ts';
+import {
+  type ClearingReceipt,
+  type FeederCheck,
+  METERINGS,
+  type Receipts,
+  type RegulatorAction,
+  type SettlementLine,
+  type Sharing,
+  TRADE_KINDS,
+  type Trade,
+} from '../../chain/protocol/receipts.ts';
+import { Block, type Block as BlockValue } from '../../chain/protocol/types.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { moneyToJson, targetToHex } from '../rpc/codec.ts';
+import { notFound } from '../rpc/errors.ts';
+import type { Result } from '../rpc/schema/methods.ts';
+import { CLEARING_RULES } from '../rpc/schema/shared.ts';
+import { type BlockSummary, nameOf, type Queries } from './queries.ts';
+import { requireKept } from './retention.ts';
+
+type HeaderRow = Result<'chain_getHeaders'>['items'][number];
+type ReceiptsRow = NonNullable<Result<'chain_getBlock'>['receipts']>;
+export type TradeReceipt = ReceiptsRow['trades'][number];
+
+/**
+ * Reads the block for a header node. Throws HISTORY_NOT_KEPT, BLOCK_NOT_FOUND, or the store's error for a corrupt
+ * record.
+ */
+export async function readBlock(access: NodeAccess, node: HeaderNode): Promise<BlockValue> {
+  if (node.height === 0) return { signedHeader: node.signed, transactions: [] };
+  const block = access.core.chain.block(node.idHex) ?? (await access.store.block(node.height, node.id));
+  if (block !== null) return block;
+  requireKept(access.core.chain, node.height);
+  throw notFound(
+    'BLOCK',
+    `block ${node.height} ${node.idHex} is not on disk`,
+    'wait until it is fetched from peers; chain_verify lists missing records',
+  );
+}
+
+/** Number of leading zeros in a hex hash. */
+export function leadingZeros(hash: string): number {
+  return hash.length - hash.replace(/^0+/, '').length;
+}
+
+export function headerOf(node: HeaderNode): HeaderRow {
+  const { body, nonce } = node.signed.header;
+  return {
+    height: node.height,
+    hash: node.idHex,
+    parent: toHex(body.parent),
+    author: nameOf(node.author),
+    timestampMs: node.timestampMs,
+    version: body.version,
+    nonce: toHex(nonce),
+    targetHex: targetToHex(body.target),
+    leadingZeros: leadingZeros(node.idHex),
+    transactionsRoot: toHex(body.transactionsRoot),
+    receiptsRoot: toHex(body.receiptsRoot),
+    stateRoot: toHex(body.stateRoot),
+    minersRoot: toHex(body.minersRoot),
+    conflicts: toHex(body.conflicts),
+    signature: toHex(node.signed.signature),
+  };
+}
+
+export function blockBytes(block: BlockValue): number {
+  return encode(Block, block).length;
+}
+
+/** Block summary for lists and the `newBlock` topic. */
+export function summaryOf(
+  node: HeaderNode,
+  block: BlockValue,
+  traded: { tradeCount: number; tradedWh: number },
+): BlockSummary {
+  return {
+    height: node.height,
+    hash: node.idHex,
+    parent: toHex(node.signed.header.body.parent),
+    author: nameOf(node.author),
+    timestampMs: node.timestampMs,
+    leadingZeros: leadingZeros(node.idHex),
+    sizeBytes: blockBytes(block),
+    transactionCount: block.transactions.length,
+    tradeCount: traded.tradeCount,
+    tradedWh: traded.tradedWh,
+  };
+}
+
+export async function readSummary(queries: Queries, node: HeaderNode): Promise<BlockSummary> {
+  const known = queries.summaries.get(node.idHex);
+  if (known !== undefined) return known;
+  const block = await readBlock(queries.access, node);
+  const summary = summaryOf(node, block, await queries.walk.digest(node));
+  queries.summaries.set(node.idHex, summary);
+  return summary;
+}
+
+export function tradeOf(trade: Trade, id: string): TradeReceipt {
+  return {
+    id,
+    step: trade.step,
+    sequence: trade.sequence,
+    kind: TRADE_KINDS[trade.kind]!,
+    seller: nameOf(trade.seller),
+    buyer: nameOf(trade.buyer),
+    energyWh: trade.energyWh,
+    priceMicroEurPerKwh: trade.priceMicroEurPerKwh,
+    feeNanoEur: moneyToJson(trade.feeNanoEur),
+    sellerBonusNanoEur: moneyToJson(trade.sellerBonusNanoEur),
+    buyerBonusNanoEur: moneyToJson(trade.buyerBonusNanoEur),
+    penaltyNanoEur: moneyToJson(trade.penaltyNanoEur),
+    marketTimeMs: trade.marketTimeMs,
+  };
+}
+
+function clearingOf(clearing: ClearingReceipt): ReceiptsRow['clearings'][number] {
+  const { staleFlags, zonePrices, rule, ...rest } = clearing;
+  return {
+    ...rest,
+    rule: CLEARING_RULES[rule] ?? 'posted-rate',
+    wholesaleStale: (staleFlags & 1) !== 0,
+    temperatureStale: (staleFlags & 2) !== 0,
+    zonePrices: zonePrices.map((price) => ({ ...price })),
+  };
+}
+
+type SettlementRow = ReceiptsRow['settlements'][number];
+
+export function sharingOf(sharing: Sharing): NonNullable<SettlementRow['sharing']> {
+  return {
+    ...sharing,
+    metering: METERINGS[sharing.metering]!,
+    chargesNanoEur: moneyToJson(sharing.chargesNanoEur),
+    bonusNanoEur: moneyToJson(sharing.bonusNanoEur),
+    incentiveNanoEur: moneyToJson(sharing.incentiveNanoEur),
+    reliefNanoEur: moneyToJson(sharing.reliefNanoEur),
+    reliefPaidNanoEur: moneyToJson(sharing.reliefPaidNanoEur),
+    refundNanoEur: moneyToJson(sharing.refundNanoEur),
+  };
+}
+
+/** Empty unless an announced rate applied. */
+export function incentivesField(incentives: SettlementLine['incentives']): Pick<SettlementRow, 'incentives'> {
+  if (incentives === undefined) return {};
+  const { levyNanoEur, rewardNanoEur } = incentives;
+  return {
+    incentives: {
+      ...incentives,
+      levyNanoEur: moneyToJson(levyNanoEur),
+      rewardNanoEur: moneyToJson(rewardNanoEur),
+    },
+  };
+}
+
+function settlementOf({
+  flags,
+  member,
+  reasons,
+  sharing,
+  incentives,
+  ...rest
+}: SettlementLine): SettlementRow {
+  return {
+    ...rest,
+    member: nameOf(member),
+    substituted: (flags & 1) !== 0,
+    reasons: reasonNames(reasons),
+    ...(sharing && { sharing: sharingOf(sharing) }),
+    ...incentivesField(incentives),
+  };
+}
+
+export function feederCheckOf({ isOutside, ...rest }: FeederCheck): ReceiptsRow['feederChecks'][number] {
+  return { ...rest, outside: isOutside === 1 };
+}
+
+/** Empty unless the action is a posting. */
+export function postingFieldOf(action: RegulatorAction) {
+  const { posting } = action;
+  if (posting === undefined) return {};
+  const amountNanoEur = moneyToJson(postedNanoEur(action));
+  return { posting: { ...posting, amountNanoEur, reference: referenceHex(posting.reference) } };
+}
+
+export function receiptsOf(receipts: Receipts, tradeId: (index: number) => string): ReceiptsRow {
+  return {
+    trades: receipts.trades.map((trade, i) => tradeOf(trade, tradeId(i))),
+    clearings: receipts.clearings.map(clearingOf),
+    settlements: receipts.settlements.map(settlementOf),
+    predictions: receipts.predictions.map((prediction) => ({
+      ...prediction,
+      member: nameOf(prediction.member),
+      inputsRoot: toHex(prediction.inputsRoot),
+    })),
+    feederChecks: receipts.feederChecks.map(feederCheckOf),
+    actions: receipts.actions.map((action) => ({
+      kind: ACTION_KINDS[action.kind] ?? String(action.kind),
+      member: nameOf(action.member),
+      fromStep: action.fromStep,
+      untilStep: action.untilStep,
+      bodyRoot: toHex(action.transaction),
+      ...postingFieldOf(action),
+    })),
+    predictionInputs: receipts.predictionInputs.length,
+    emptyRanges: receipts.emptyRanges.map(({ first, end }) => ({ firstStep: first, endStep: end })),
+  };
+}

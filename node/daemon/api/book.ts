@@ -1,0 +1,203 @@
+/** Handlers of `market_getOrders` and `market_compareRules`. */
+
+import type { Auction, AuctionRule, AuctionTerms } from '../../chain/market/clearing/auction.ts';
+import { AUCTION_RULES } from '../../chain/market/clearing/auction-rules.ts';
+import { BID, type Book } from '../../chain/market/clearing/interface.ts';
+import { type BookOrder, bookOf, callAuction, termsOf } from '../../chain/market/order-book.ts';
+import { openSteps } from '../../chain/market/windows.ts';
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { kindOf, payloadOf, transactionId } from '../../chain/protocol/codec.ts';
+import type { ClearingReceipt } from '../../chain/protocol/receipts.ts';
+import type { Policy, TransactionBody } from '../../chain/protocol/types.ts';
+import { valueNanoEur } from '../../chain/protocol/units.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
+import { moneyToJson } from '../rpc/codec.ts';
+import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { CLEARING_RULES } from '../rpc/schema/shared.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
+import { readBlock } from './blocks.ts';
+import { requireStep } from './history/base.ts';
+import { clockOf, lookUp } from './history/branch.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
+import { viewOf } from './history/view.ts';
+import { asOf, type Queries } from './queries.ts';
+
+type BookHandlers = Pick<RpcHandlers, 'market_getOrders' | 'market_compareRules'>;
+type Contract = Result<'market_getOrders'>['contracts'][number];
+type Comparison = Result<'market_compareRules'>['rules'][number];
+
+export interface StepOrder extends BookOrder {
+  readonly transaction: string;
+}
+
+/** A step's on-chain orders and its clearing. */
+export interface StepBook {
+  readonly step: number;
+  readonly orders: readonly StepOrder[];
+  readonly cancelled: readonly StepOrder[];
+  readonly contracts: readonly Contract[];
+  /** Null: not cleared yet. */
+  readonly clearing: ClearingReceipt | null;
+}
+
+function orderIn(body: TransactionBody, transaction: string): StepOrder | null {
+  const { account, sequence } = body;
+  const kind = kindOf(body);
+  if (kind === 'order') return { account, sequence, ...payloadOf(body, 'order'), transaction };
+  if (kind === 'reveal') return { account, sequence, ...payloadOf(body, 'reveal').order, transaction };
+  return null;
+}
+
+function contractIn(body: TransactionBody, transaction: string): Contract | null {
+  if (kindOf(body) !== 'contract') return null;
+  const { buyer, energyWh, priceMicroEurPerKwh } = payloadOf(body, 'contract');
+  const parties = { seller: accountName(body.account), buyer: accountName(buyer) };
+  return { ...parties, energyWh, priceMicroEurPerKwh, transaction };
+}
+
+/** Collects contracts, orders and their cancellations from the blocks of the step's window up to its clearing. */
+export async function stepBook(queries: Queries, step: number): Promise<StepBook> {
+  const { access, walk } = queries;
+  const orders = new Map<string, StepOrder>();
+  const cancelled = new Set<string>();
+  const contracts: Contract[] = [];
+  const { base, tip } = await viewOf(queries);
+  if (base.node.height > 0) {
+    requireStep({ ...base, firstStep: openSteps(genesisOf(access), clockOf(base.node)).end }, step);
+  }
+  const [cleared] = await blocksOfStep(queries, step, tip);
+  const clearing = cleared === undefined ? null : (await walk.digest(cleared)).steps.get(step)!.clearing;
+  for (const node of await lookUp(access, TERMS.transactionsOfStep(step), cleared ?? tip)) {
+    for (const { body, signatures } of (await readBlock(access, node)).transactions) {
+      if (body.step !== step) continue;
+      const id = toHex(transactionId({ body, signatures }));
+      const order = orderIn(body, id);
+      const contract = contractIn(body, id);
+      if (contract !== null) contracts.push(contract);
+      if (order !== null) orders.set(`${order.account}/${order.sequence}`, order);
+      else if (kindOf(body) === 'cancel')
+        cancelled.add(`${body.account}/${payloadOf(body, 'cancel').orderSequence}`);
+    }
+  }
+  const isCancelled = ({ account, sequence }: StepOrder) => cancelled.has(`${account}/${sequence}`);
+  const all = [...orders.values()];
+  const listed = all.filter((order) => order.energyWh > 0 && !isCancelled(order));
+  listed.sort((a, b) => a.account - b.account || a.sequence - b.sequence);
+  return { step, orders: listed, cancelled: all.filter(isCancelled), contracts, clearing };
+}
+
+async function policyOf(queries: Queries, step: number): Promise<Policy> {
+  const view = await viewOf(queries);
+  return (await view.policies(view.tip)).atClearing(step);
+}
+
+interface Auctioned {
+  readonly book: Book;
+  readonly terms: AuctionTerms;
+  run(rule: AuctionRule): Auction;
+  readonly inForce: { auction: Auction; rule: number };
+}
+
+export async function auctionOf(queries: Queries, { step, orders, clearing }: StepBook): Promise<Auctioned> {
+  const { access } = queries;
+  const genesis = genesisOf(access);
+  const state = tipState(access);
+  const zoneOf = (account: number) => state.member(account).neighbourhood;
+  let zones = 1;
+  for (let i = 0; i < state.memberCount(); i++) zones = Math.max(zones, zoneOf(i) + 1);
+  const wholesaleMicroEurPerKwh =
+    clearing?.wholesaleMicroEurPerKwh ?? genesis.params.defaultWholesaleMicroEurPerKwh;
+  const policy = clearing === null ? state.policy() : await policyOf(queries, step);
+  const terms = termsOf(genesis, policy, { step, wholesaleMicroEurPerKwh, zones, orders });
+  const book = bookOf(orders, step, zoneOf);
+  return { book, terms, run: (rule) => rule(book, terms), inForce: callAuction(genesis.params, book, terms) };
+}
+
+/** Gains are measured against the members' stated limit prices, not their true valuation of the energy. */
+function compare(
+  book: Book,
+  auction: Auction,
+  given: { rule: Comparison['rule']; inForce: boolean },
+): Comparison {
+  let buyers = 0n;
+  let sellers = 0n;
+  let fees = 0n;
+  let fund = 0n;
+  let revenue = 0n;
+  for (const fill of auction.fills) {
+    const { energyWh, buyerPriceMicroEurPerKwh: paid, sellerPriceMicroEurPerKwh: received } = fill;
+    const limit = (row: number) => book.limitMicroEurPerKwh[row]!;
+    buyers += valueNanoEur(energyWh, limit(fill.buyerIndex) - paid);
+    sellers += valueNanoEur(energyWh, received - limit(fill.sellerIndex));
+    fees += valueNanoEur(energyWh, fill.networkFeeMicroEurPerKwh);
+    fund += valueNanoEur(energyWh, paid - received - fill.networkFeeMicroEurPerKwh);
+    revenue += valueNanoEur(energyWh, received);
+  }
+  return {
+    ...given,
+    tradedWh: auction.tradedWh,
+    trades: auction.fills.length,
+    meanPriceMicroEurPerKwh: auction.tradedWh === 0 ? null : Number(revenue / BigInt(auction.tradedWh)),
+    zonePrices: auction.zonePriceMicroEurPerKwh.flatMap((price, zone) =>
+      price === null ? [] : [{ zone, priceMicroEurPerKwh: price }],
+    ),
+    surplusNanoEur: moneyToJson(buyers + sellers + fund),
+    buyersGainNanoEur: moneyToJson(buyers),
+    sellersGainNanoEur: moneyToJson(sellers),
+    networkFeesNanoEur: moneyToJson(fees),
+    fundNanoEur: moneyToJson(fund),
+  };
+}
+
+const newestCleared = ({ access }: Queries): number => Math.max(0, tipState(access).market().nextToClear - 1);
+const ruleName = (rule: number): Comparison['rule'] => CLEARING_RULES[rule] ?? 'posted-rate';
+
+async function tradedInAuction(queries: Queries, step: number): Promise<number> {
+  let tradedWh = 0;
+  for (const node of await blocksOfStep(queries, step)) {
+    tradedWh += (await queries.walk.digest(node)).steps.get(step)?.auctionWh ?? 0;
+  }
+  return tradedWh;
+}
+
+export function bookHandlers(queries: Queries): BookHandlers {
+  const { access } = queries;
+  return {
+    async market_getOrders({ step = newestCleared(queries) }) {
+      const found = await stepBook(queries, step);
+      const { clearing } = found;
+      const { auction } = (await auctionOf(queries, found)).inForce;
+      const state = tipState(access);
+      return {
+        step,
+        cleared: clearing !== null,
+        rule: clearing === null ? null : ruleName(clearing.rule),
+        orders: found.orders.map((order, row) => ({
+          account: accountName(order.account),
+          sequence: order.sequence,
+          neighbourhood: state.member(order.account).neighbourhood,
+          side: order.side === BID ? ('buy' as const) : ('sell' as const),
+          energyWh: order.energyWh,
+          limitMicroEurPerKwh: order.limitMicroEurPerKwh,
+          filledWh: clearing === null ? null : auction.filledWh[row]!,
+          transaction: order.transaction,
+        })),
+        contracts: [...found.contracts],
+        exact: clearing === null || auction.tradedWh === (await tradedInAuction(queries, step)),
+        asOf: asOf(access),
+      };
+    },
+    async market_compareRules({ step = newestCleared(queries) }) {
+      const found = await stepBook(queries, step);
+      const { book, run, inForce } = await auctionOf(queries, found);
+      const current = ruleName(found.clearing?.rule ?? inForce.rule);
+      const rules = Object.entries(AUCTION_RULES).map(([name, rule]) =>
+        compare(book, run(rule), { rule: name as Comparison['rule'], inForce: name === current }),
+      );
+      const posted = { rule: 'posted-rate' as const, inForce: true };
+      if (current === 'posted-rate') rules.push(compare(book, inForce.auction, posted));
+      return { step, rules, asOf: asOf(access) };
+    },
+  };
+}

@@ -1,0 +1,278 @@
+/** Handlers of `chain_*`. */
+
+import { quorumOf } from '../../chain/consensus/finality.ts';
+import { ancestorAt, type HeaderNode } from '../../chain/consensus/header-chain.ts';
+import type { Chain } from '../../chain/core/chain.ts';
+import { MAX_REORG_DEPTH } from '../../chain/core/limits.ts';
+import { transactionId } from '../../chain/protocol/codec.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
+import { numberToHex, targetToHex } from '../rpc/codec.ts';
+import { invalidParams, limitExceeded, notFound } from '../rpc/errors.ts';
+import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { checkpointOf } from '../store/chain/checkpoint/bundle.ts';
+import type { ReorgRecord } from '../store/chain/history.ts';
+import type { ChainVerification } from '../store/chain/verify-chain.ts';
+import { blockBytes, headerOf, leadingZeros, readBlock, readSummary, receiptsOf } from './blocks.ts';
+import { blocksFrom, clockOf } from './history/branch.ts';
+import { chainName } from './node.ts';
+import { getFinality, getProof } from './proofs.ts';
+import { asOf, confirmations, isFinal, nameOf, type Queries, resolveHeight } from './queries.ts';
+import { firstKept, requireKept } from './retention.ts';
+import { deliveringStep, phaseOf } from './steps.ts';
+import { transactionOf } from './transactions.ts';
+
+type ChainHandlers = Pick<
+  RpcHandlers,
+  | 'chain_getInfo'
+  | 'chain_getBlock'
+  | 'chain_getBlocks'
+  | 'chain_getHeaders'
+  | 'chain_getReorgs'
+  | 'chain_getCheckpoint'
+  | 'chain_verify'
+  | 'chain_getProof'
+  | 'chain_getFinality'
+>;
+type Info = Result<'chain_getInfo'>;
+
+/** Number of blocks in the mean block interval. */
+const MEAN_BLOCKS = 50;
+/** Lookback for the current quorum check, in multiples of the finality depth. */
+const QUORUM_LOOKBACK = 3;
+
+/** Distinct authors of the blocks above `floorHeight`, within the depth that a reorganisation can reach. */
+function authorsAbove(chain: Chain, floorHeight: number): number {
+  const from = Math.max(floorHeight, chain.tip().height - MAX_REORG_DEPTH) + 1;
+  return new Set(Array.from(blocksFrom(chain, from), ({ author }) => author)).size;
+}
+
+interface AuthorCounts {
+  tipHex: string;
+  finalHeight: number;
+  aboveFinal: number;
+  recent: number;
+}
+
+/** Clients poll `chain_getInfo`, and while finality is stalled a count reads hundreds of headers. */
+const lastCounts = new WeakMap<Chain, AuthorCounts>();
+
+function countAuthors(chain: Chain, finalityDepth: number): AuthorCounts {
+  const tip = chain.tip();
+  const finalHeight = chain.finalOnDisk().height;
+  const last = lastCounts.get(chain);
+  if (last?.tipHex === tip.idHex && last.finalHeight === finalHeight) return last;
+  // A healthy chain shows a quorum well within this window; a partition or dead miners do not.
+  const recent = authorsAbove(chain, Math.max(0, tip.height - QUORUM_LOOKBACK * finalityDepth));
+  const counts = { tipHex: tip.idHex, finalHeight, aboveFinal: authorsAbove(chain, finalHeight), recent };
+  lastCounts.set(chain, counts);
+  return counts;
+}
+
+function finalityOf(access: NodeAccess): Info['finality'] {
+  const { chain } = access.core;
+  const depth = genesisOf(access).params.finalityDepth;
+  const quorum = quorumOf(chain.miners(chain.tip()).length);
+  const { aboveFinal, recent } = countAuthors(chain, depth);
+  return { depth, quorum, authors: aboveFinal, reached: recent >= quorum };
+}
+
+/** Mean interval of the latest blocks. Excludes genesis, whose timestamp does not come from mining. */
+function meanBlockMs(tip: HeaderNode): number | null {
+  const from = ancestorAt(tip, Math.max(1, tip.height - MEAN_BLOCKS));
+  if (from === null || from === tip) return null;
+  return Math.round((tip.timestampMs - from.timestampMs) / (tip.height - from.height));
+}
+
+function infoOf(access: NodeAccess): Info {
+  const { chain } = access.core;
+  const tip = chain.tip();
+  const final = chain.finalOnDisk();
+  const stats = access.core.stats();
+  const step = deliveringStep(access);
+  return {
+    chainName: chainName(access),
+    genesisHash: chain.genesis.idHex,
+    height: tip.height,
+    hash: tip.idHex,
+    timestampMs: tip.timestampMs,
+    author: nameOf(tip.author),
+    stateRoot: toHex(tip.signed.header.body.stateRoot),
+    finalHeight: final.height,
+    finalHash: final.idHex,
+    finality: finalityOf(access),
+    work: numberToHex(tip.work),
+    targetHex: targetToHex(tip.target),
+    leadingZeros: leadingZeros(tip.idHex),
+    step,
+    phase: phaseOf(access, Math.max(0, step)),
+    marketClockMs: access.core.clockMs(),
+    meanBlockMs: meanBlockMs(tip),
+    reorgs: stats.reorganisations,
+    maxReorgDepth: stats.deepestReorganisation,
+    staleBlocks: stats.blocksReplaced,
+    safeMode: chain.safeMode(),
+    bestHeaderHeight: chain.bestHeader().height,
+    firstHeight: firstKept(chain),
+    asOf: asOf(access),
+  };
+}
+
+function findNode(access: NodeAccess, { height = 'latest', hash }: Params<'chain_getBlock'>): HeaderNode {
+  const { chain } = access.core;
+  const node =
+    hash === undefined ? chain.mainChainAt(resolveHeight(chain, height)) : (chain.node(hash) ?? null);
+  if (node !== null) return node;
+  throw notFound(
+    'BLOCK',
+    hash === undefined ? `no block at height ${height} yet` : `unknown block ${hash}`,
+    `the tip is at height ${chain.tip().height}; chain_getBlocks lists available blocks`,
+  );
+}
+
+async function getBlock(
+  queries: Queries,
+  params: Params<'chain_getBlock'>,
+): Promise<Result<'chain_getBlock'>> {
+  const { access, walk } = queries;
+  const node = findNode(access, params);
+  const block = await readBlock(access, node);
+  const entry = await walk.find(node);
+  return {
+    ...headerOf(node),
+    marketClockMs: clockOf(node),
+    work: numberToHex(node.work),
+    sizeBytes: blockBytes(block),
+    transactions:
+      params.transactions === 'full'
+        ? block.transactions.map(transactionOf)
+        : block.transactions.map((transaction) => toHex(transactionId(transaction))),
+    receipts: entry === null ? null : receiptsOf(entry.receipts, entry.tradeId),
+    mainChain: access.core.chain.mainChainAt(node.height) === node,
+    confirmations: confirmations(access, node),
+    final: isFinal(access, node),
+    asOf: asOf(access),
+  };
+}
+
+/** A page of the current main chain, no lower than height `lowest`. */
+function pageOf(
+  access: NodeAccess,
+  { from, limit, order }: Params<'chain_getBlocks'> & { from: number | undefined },
+  lowest: number,
+): { nodes: HeaderNode[]; nextFrom: number | null } {
+  const { chain } = access.core;
+  const tipHeight = chain.tip().height;
+  const direction = order === 'asc' ? 1 : -1;
+  const start = order === 'asc' ? (from ?? lowest) : Math.min(from ?? tipHeight, tipHeight);
+  const nodes: HeaderNode[] = [];
+  for (let height = start; nodes.length < limit; height += direction) {
+    const node = height < lowest ? null : chain.mainChainAt(height);
+    if (node === null) return { nodes, nextFrom: null };
+    nodes.push(node);
+  }
+  const next = start + direction * nodes.length;
+  return { nodes, nextFrom: next < lowest || next > tipHeight ? null : next };
+}
+
+/** A reorganisation in the form used by lists and the `reorg` topic. */
+export function reorganisationOf(record: ReorgRecord): Result<'chain_getReorgs'>[number] {
+  const { oldTip, newTip, fork, depth } = record;
+  return {
+    atMs: Math.floor(record.atMs),
+    depth,
+    forkHeight: fork.height,
+    forkHash: fork.hash,
+    oldHeight: oldTip.height,
+    oldHash: oldTip.hash,
+    newHeight: newTip.height,
+    newHash: newTip.hash,
+  };
+}
+
+/** Runs one verification at a time: it is the most expensive read-only request. */
+function createVerify(access: NodeAccess): RpcHandlers['chain_verify'] {
+  let running: { to: number; done: Promise<ChainVerification> } | null = null;
+  return async (params) => {
+    const { chain } = access.core;
+    const [from, wanted] = [resolveHeight(chain, params.from), resolveHeight(chain, params.to)];
+    const tipHeight = chain.tip().height;
+    if ((from ?? 0) > tipHeight) throw invalidParams(`from: the tip is at height ${tipHeight}`);
+    if ((from ?? 0) > (wanted ?? tipHeight)) throw invalidParams('from must not exceed to');
+    if (running !== null && wanted !== undefined && wanted !== running.to) {
+      throw limitExceeded('VERIFY_BUSY', 'another verification is running', 'retry when it has finished');
+    }
+    const startedMs = performance.now();
+    if (running === null) {
+      const to = Math.min(wanted ?? tipHeight, tipHeight);
+      running = { to, done: access.verify({ to }) };
+    }
+    const mine = running;
+    // Verification starts at the first stored block (genesis on an archive node), whatever `from` is.
+    const first = firstKept(chain);
+    try {
+      const { ok, checked, hash, stateRoot, firstFailure } = await mine.done;
+      return {
+        ok,
+        from: first,
+        to: mine.to,
+        checked: Math.max(0, checked + 1 - first),
+        durationMs: Math.round(performance.now() - startedMs),
+        hash,
+        stateRoot,
+        firstFailure,
+        damage: access.damage().map(({ what, height, hash: damaged, reason, repaired }) => ({
+          what,
+          height,
+          hash: damaged,
+          reason,
+          repaired,
+        })),
+        asOf: asOf(access),
+      };
+    } finally {
+      if (running === mine) running = null;
+    }
+  };
+}
+
+export function chainHandlers(queries: Queries): ChainHandlers {
+  const { access } = queries;
+  return {
+    chain_getInfo: () => infoOf(access),
+    chain_getBlock: (params) => getBlock(queries, params),
+    async chain_getBlocks(params) {
+      const { chain } = access.core;
+      const from = resolveHeight(chain, params.from);
+      if (from !== undefined) requireKept(chain, from);
+      const { nodes, nextFrom } = pageOf(access, { ...params, from }, firstKept(chain));
+      const at = asOf(access);
+      const items = [];
+      for (const node of nodes) items.push(await readSummary(queries, node));
+      return { items, nextFrom, asOf: at };
+    },
+    chain_getHeaders(params) {
+      const { chain } = access.core;
+      const { order, limit } = params;
+      const from = resolveHeight(chain, params.from);
+      const isGenesisOnly = from === 0 && (order === 'desc' || limit === 1);
+      const first = isGenesisOnly ? 0 : chain.firstHeader();
+      if (from !== undefined && from < first) requireKept(chain, Math.max(1, from));
+      const { nodes, nextFrom } = pageOf(access, { ...params, from }, first);
+      return { items: nodes.map(headerOf), nextFrom, asOf: asOf(access) };
+    },
+    chain_getReorgs: ({ limit }) =>
+      access
+        .reorgs()
+        .slice(0, limit)
+        .map((record) => reorganisationOf(record)),
+    chain_getCheckpoint({ height }) {
+      const { chain } = access.core;
+      return { ...checkpointOf(chain, resolveHeight(chain, height)), asOf: asOf(access) };
+    },
+    chain_verify: createVerify(access),
+    chain_getFinality: (params) => ({ ...getFinality(queries, params), asOf: asOf(access) }),
+    chain_getProof: (params) => getProof(queries, params),
+  };
+}

@@ -1,0 +1,124 @@
+/** Handlers of `community_*`. */
+
+import { residualWh, type Totals } from '../../chain/accounting/digest.ts';
+import { totalBalanceNanoEur } from '../../chain/market/ledger.ts';
+import { deliveryStartMs } from '../../chain/market/windows.ts';
+import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../../chain/protocol/accounts.ts';
+import type { StateStore } from '../../chain/protocol/state-store.ts';
+import { BPS_ONE, floorDiv } from '../../chain/protocol/units.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
+import { moneyToJson } from '../rpc/codec.ts';
+import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { firstHeightAt } from './history/branch.ts';
+import { combine, outcomeOf } from './history/sums.ts';
+import type { View } from './history/view.ts';
+import { storedRange, viewOf } from './history/view.ts';
+import { getOverview } from './overview.ts';
+import type { Queries } from './queries.ts';
+
+type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis' | 'community_getOverview'>;
+type Kpis = Result<'community_getKpis'>;
+
+/** Totals of a range of steps; the residual covers those that are settled. */
+async function totalsOf(view: View, fromStep: number, toStep: number) {
+  const start = await view.boundary(fromStep);
+  const until = async (step: number) => combine((await view.boundary(step)).sums, start.sums, -1);
+  const sums = await until(toStep + 1);
+  const { nextToSettle } = view.state.market();
+  const settled = toStep < nextToSettle ? sums : await until(Math.max(fromStep, nextToSettle));
+  return {
+    totals: sums.market,
+    netImportWh: sums.netImportWh,
+    outcome: outcomeOf(sums),
+    residualWh: residualWh(settled.market),
+  };
+}
+
+/** (P2P + auction + netting) / members' total purchases, rounded down; null without purchases. */
+function localShareBps({ p2pWh, auctionWh, nettedBoughtWh, gridBuyWh }: Totals): number | null {
+  const localWh = p2pWh + auctionWh + nettedBoughtWh;
+  const boughtWh = localWh + gridBuyWh;
+  return boughtWh === 0 ? null : Math.floor((localWh * BPS_ONE) / boughtWh);
+}
+
+/** Mean price that members paid per kWh, rounded down; null without purchases. */
+function communityPrice({ purchasedWh, paidNanoEur }: Totals): number | null {
+  return purchasedWh === 0 ? null : Number(floorDiv(paidNanoEur, BigInt(purchasedWh)));
+}
+
+function balancesOf(state: StateStore): Kpis['balances'] {
+  const system = (account: number) => {
+    const { creditNanoEur, debitNanoEur } = state.systemBalance(account);
+    return moneyToJson(creditNanoEur - debitNanoEur);
+  };
+  const members = state
+    .accounts()
+    .reduce((sum, account) => sum + account.creditNanoEur - account.debitNanoEur, 0n);
+  return {
+    membersNanoEur: moneyToJson(members),
+    aggregatorNanoEur: system(AGGREGATOR),
+    networkOperatorNanoEur: system(NETWORK_OPERATOR),
+    fundNanoEur: system(FUND),
+    treasuryNanoEur: system(TREASURY),
+    residualNanoEur: moneyToJson(totalBalanceNanoEur(state)),
+  };
+}
+
+/** Counts stored blocks by author: all of them, or those executed during the delivery of the given steps. */
+async function blocksPerMiner(
+  access: NodeAccess,
+  view: View,
+  { fromStep, toStep }: Params<'community_getKpis'>,
+): Promise<Kpis['blocksPerMiner']> {
+  const genesis = genesisOf(access);
+  const heightBefore = (step: number) =>
+    firstHeightAt(access.core.chain, deliveryStartMs(genesis, step), view.tip) - 1;
+  const start = await view.totals(fromStep === undefined ? view.base.node.height : heightBefore(fromStep));
+  const end = await view.totals(toStep === undefined ? view.tip.height : heightBefore(toStep + 1));
+  const counts = new Map(genesis.miners.map(({ member }) => [member, 0]));
+  for (const [author, total] of Object.entries(end.blocksByAuthor)) {
+    const blocks = total - (start.blocksByAuthor[Number(author)] ?? 0);
+    if (blocks > 0) counts.set(Number(author), blocks);
+  }
+  return [...counts]
+    .sort(([a], [b]) => a - b)
+    .map(([member, blocks]) => ({ member: accountName(member), blocks }));
+}
+
+export function communityHandlers(queries: Queries): CommunityHandlers {
+  const { access } = queries;
+  return {
+    community_getOverview: (params) => getOverview(queries, params),
+    async community_getKpis(params) {
+      const view = await viewOf(queries);
+      const { state } = view;
+      const { nextToSettle } = state.market();
+      const { fromStep, toStep } = storedRange(view, params);
+      const blocks = await blocksPerMiner(access, view, params);
+      const { totals, netImportWh, outcome, residualWh } = await totalsOf(view, fromStep, toStep);
+      const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
+      return {
+        fromStep,
+        toStep,
+        settledSteps: Math.max(0, Math.min(toStep + 1, nextToSettle) - fromStep),
+        outcome,
+        trades: totals.trades,
+        energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },
+        importWh: totals.importWh,
+        exportWh: totals.exportWh,
+        residualWh,
+        localShareBps: localShareBps(totals),
+        meteredLocalShareBps:
+          netImportWh === 0 ? null : Math.floor((outcome.sharedWh * BPS_ONE) / netImportWh),
+        communityPriceMicroEurPerKwh: communityPrice(totals),
+        feesNanoEur: moneyToJson(totals.feesNanoEur),
+        bonusesNanoEur: moneyToJson(totals.bonusesNanoEur),
+        penaltiesNanoEur: moneyToJson(totals.penaltiesNanoEur),
+        balances: balancesOf(state),
+        blocksPerMiner: blocks,
+        asOf: view.asOf,
+      };
+    },
+  };
+}

@@ -1,0 +1,86 @@
+/** Gate for the `dev_*` and `lab_*` methods: their code loads on first use, and only on a development or testnet node. */
+
+import { resolve } from 'node:path';
+import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { type DevControls, genesisOf, type NodeAccess } from '../access/node-access.ts';
+import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { Queries } from './queries.ts';
+
+/** Throws DEV_DISABLED. */
+function controls({ dev, config }: NodeAccess): DevControls {
+  if (dev !== undefined) return dev;
+  throw new WattmeshError({
+    code: 'DEV_DISABLED',
+    message: `node ${config.name} is not configured for development`,
+    remedy: 'set "dev": true in its node.json and restart it; never do this in production',
+  });
+}
+
+function labFolder({ config, dataDir }: NodeAccess): string {
+  if (config.dev && config.lab !== null) return resolve(dataDir, config.lab);
+  throw new WattmeshError({
+    code: 'LAB_DISABLED',
+    message: 'this node is not part of a testnet that it can control',
+    remedy: 'start a testnet, whose nodes support fault injection: wattmesh testnet up',
+  });
+}
+
+/** Throws LAB_DISABLED. */
+function requireTestnet(access: NodeAccess): NodeAccess {
+  if (isTestnetNode(access.dataDir, access.config, genesisOf(access))) return access;
+  throw new WattmeshError({
+    code: 'LAB_DISABLED',
+    message: `node ${access.config.name} is not part of a testnet`,
+    remedy: 'ask a node that wattmesh testnet up or wattmesh testnet folder created',
+  });
+}
+
+/** Across machines, only full nodes have the list of all nodes. Throws LAB_DISABLED. */
+function requireNodeList(access: NodeAccess): NodeAccess {
+  if (access.config.lab === null && !access.config.roles.includes('light')) return requireTestnet(access);
+  labFolder(access);
+  return access;
+}
+
+type GatedHandlers = Pick<RpcHandlers, Extract<keyof RpcHandlers, `dev_${string}` | `lab_${string}`>>;
+
+/** Runs `check` on every call, and `load` once after the first check that passes. */
+function lazy<Input, Loaded>(check: () => Input, load: (input: Input) => Promise<Loaded>) {
+  let loaded: Promise<Loaded> | undefined;
+  return () => {
+    const input = check();
+    loaded ??= load(input);
+    return loaded;
+  };
+}
+
+export function gatedDevHandlers(queries: Queries): GatedHandlers {
+  const dev = lazy(
+    () => controls(queries.access),
+    async (input) => (await import('./dev/dev.ts')).devHandlers(input),
+  );
+  const lab = lazy(
+    () => labFolder(queries.access),
+    async (folder) => (await import('./dev/lab.ts')).faultHandlers(folder),
+  );
+  const survey = lazy(
+    () => requireNodeList(queries.access),
+    async (access) => (await import('./dev/lab.ts')).surveyHandlers(access),
+  );
+  const records = lazy(
+    () => requireTestnet(queries.access),
+    async (access) => (await import('./dev/records.ts')).recordHandlers(access),
+  );
+  return {
+    dev_getLinks: async (...call) => (await dev()).dev_getLinks(...call),
+    dev_setLinks: async (...call) => (await dev()).dev_setLinks(...call),
+    dev_setClockSkew: async (...call) => (await dev()).dev_setClockSkew(...call),
+    lab_getNodes: async (...call) => (await survey()).lab_getNodes(...call),
+    lab_act: async (...call) => (await lab()).lab_act(...call),
+    lab_getTestnet: async (...call) => (await records()).lab_getTestnet(...call),
+    lab_getRecord: async (...call) => (await records()).lab_getRecord(...call),
+    lab_getPolicyResults: async (...call) => (await records()).lab_getPolicyResults(...call),
+    lab_getHomes: async (...call) => (await records()).lab_getHomes(...call),
+  };
+}

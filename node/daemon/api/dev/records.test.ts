@@ -1,0 +1,82 @@
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { configOf, keysOf } from '../../../../testnet/setup/folders.ts';
+import { createManifest } from '../../../inputs/community/manifest.ts';
+import { writeTestnetFile } from '../../../inputs/community/testnet-file.ts';
+import { openJournal } from '../../testnet-support/journal.ts';
+import { gatedDevHandlers } from '../dev-gate.ts';
+import type { Queries } from '../queries.ts';
+
+const manifest = createManifest({ preset: 'demo', seed: '42', timeMs: 0, portBase: 1 });
+const node = manifest.nodes[0]!;
+const log = { warn: () => expect.unreachable() };
+const context = { access: 'read' } as const;
+
+/** A node as in a container, which has mined one block since its last start. */
+function createNode({ hasFile = true, membersOnly = false, lab = null as string | null } = {}) {
+  const dataDir = mkdtempSync(join(tmpdir(), 'wattmesh-records-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const urls = manifest.nodes.map(({ name }) => `http://${name}:8645`);
+  if (hasFile) writeTestnetFile(dataDir, node, { manifest, urls, metersUrl: null });
+
+  const config = { ...configOf(manifest, node, []), feeds: { seed: '1' }, dev: false, lab };
+  const core = {
+    chain: { rules: { genesis: { membersOnly } } },
+    stats: () => ({ blocksMined: 1, blocksStale: 0 }),
+  };
+  const handlers = gatedDevHandlers({ access: { dataDir, config, core } } as unknown as Queries);
+  const getRecord = async () => handlers.lab_getRecord({ steps: 2, history: true }, context);
+  const askAll = () => [
+    getRecord(),
+    handlers.lab_getTestnet({}, context),
+    handlers.lab_getPolicyResults({ steps: 2 }, context),
+    handlers.lab_getHomes({ fromStep: 0, steps: 2 }, context),
+  ];
+  return { dataDir, handlers, getRecord, askAll };
+}
+
+it.each([
+  ['a node outside a testnet', { hasFile: false }],
+  ["a founded community's node with a testnet's file", { membersOnly: true }],
+  ["a founded community's node with a lab folder", { membersOnly: true, lab: '..' }],
+])('%s serves no records', async (_, options) => {
+  const { handlers, askAll } = createNode(options);
+  const answers = await Promise.allSettled([...askAll(), handlers.lab_getNodes({}, context)]);
+  expect(answers.map((answer) => answer.status === 'rejected' && answer.reason.code)).toEqual(
+    Array(5).fill('LAB_DISABLED'),
+  );
+});
+
+it('a testnet node serves its records without a key, and injects no faults', async () => {
+  const { handlers, askAll } = createNode();
+  const served = JSON.stringify(await Promise.all(askAll()));
+  expect(served).toContain('http://n12:8645');
+  for (const key of Object.values(keysOf(manifest, node))) if (key) expect(served).not.toContain(key);
+
+  const heal = handlers.lab_act({ verb: 'heal', oneWay: false, wait: false }, context);
+  await expect(heal).rejects.toMatchObject({ code: 'LAB_DISABLED' });
+});
+
+it('the record outlives restarts and a torn line', async () => {
+  const { dataDir, getRecord } = createNode();
+  const expired = (step: number) => ({ id: `t${step}`, kind: 'order', step }) as const;
+
+  const first = openJournal(dataDir, 100, log);
+  first.note({ event: 'tip', hash: 'a', atMs: 110, blocksMined: 2, blocksStale: 0 });
+  first.note({ event: 'tip', hash: 'b', atMs: 120, blocksMined: 4, blocksStale: 1 });
+  first.note({ event: 'expired', transaction: expired(1) });
+  appendFileSync(join(dataDir, 'journal.jsonl'), '{"event":"ti');
+  openJournal(dataDir, 200, log);
+  const third = openJournal(dataDir, 300, log);
+  third.note({ event: 'tip', hash: 'c', atMs: 310, blocksMined: 1, blocksStale: 0 });
+  third.note({ event: 'expired', transaction: expired(2) });
+
+  expect(await getRecord()).toMatchObject({
+    startsMs: [100, 200, 300],
+    blocksMined: 5,
+    blocksStale: 1,
+    expired: [expired(1)],
+  });
+});

@@ -1,0 +1,59 @@
+/** Start of a node's history: genesis, or the state after the last block that it does not store. */
+
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { openSteps } from '../../../chain/market/windows.ts';
+import { deserializeState, type StateStore } from '../../../chain/protocol/state-store.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
+import { ARCHIVE_REMEDY } from '../retention.ts';
+import { clockOf } from './branch.ts';
+
+export interface Base {
+  readonly node: HeaderNode;
+  /** Null at genesis and on a light node. */
+  readonly state: StateStore | null;
+  /** The first step whose receipts and sealed orders are all stored. */
+  readonly firstStep: number;
+}
+
+const bases = new WeakMap<NodeAccess, Base>();
+
+async function readBase(access: NodeAccess, node: HeaderNode): Promise<Base> {
+  if (node.height === 0) return { node, state: null, firstStep: 0 };
+  const genesis = genesisOf(access);
+  const unopened = Math.max(1, openSteps(genesis, clockOf(node)).end);
+  if (access.store.isLight) return { node, state: null, firstStep: unopened };
+  const bytes = await access.store.snapshot(node.height, node.id);
+  const state = bytes === null ? null : deserializeState(bytes);
+  if (state === null) {
+    const message = `the state at block ${node.height}, where this node's history begins, is not on disk`;
+    throw new WattmeshError({ code: 'HISTORY_NOT_KEPT', message, remedy: ARCHIVE_REMEDY });
+  }
+  const { nextToClear, nextToSettle } = state.market();
+  // Postings are booked to the step that settles next.
+  const firstStep = Math.max(nextToClear, nextToSettle + 1, genesis.params.sealedOrders ? unopened : 0);
+  return { node, state, firstStep };
+}
+
+/** Returns the same object until pruning moves the base. */
+export async function baseOf(access: NodeAccess): Promise<Base> {
+  const { chain } = access.core;
+  const height = chain.baseHeight();
+  const isKnown = () => bases.get(access)?.node.height === height;
+  if (!isKnown()) {
+    const base = await readBase(access, chain.mainChainAt(height)!);
+    if (!isKnown()) bases.set(access, base);
+  }
+  return bases.get(access)!;
+}
+
+/** Throws HISTORY_NOT_KEPT. */
+export function requireStep({ node, firstStep }: Base, step: number): void {
+  if (step >= firstStep) return;
+  throw new WattmeshError({
+    code: 'HISTORY_NOT_KEPT',
+    message: `step ${step} is unavailable: this node has the steps from ${firstStep}`,
+    remedy: ARCHIVE_REMEDY,
+    details: { step, firstStep, firstHeight: node.height + 1 },
+  });
+}

@@ -1,0 +1,87 @@
+/** Savings and shared energy over the settled steps of the main chain. */
+
+import { memberOutcomes, type StepOutcome } from '../../../chain/accounting/step-outcome.ts';
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
+import { stepPrices } from '../../../chain/market/tariff.ts';
+import { deliveryStartMs, readingWindow, stepAt } from '../../../chain/market/windows.ts';
+import { genesisOf } from '../../access/node-access.ts';
+import type { Outcome } from '../../rpc/schema/outcome.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
+import type { Queries } from '../queries.ts';
+import { blocksFrom, firstHeightAt, lookUp } from './branch.ts';
+import type { PolicyHistory } from './statement-policies.ts';
+import { addOutcome, outcomeOf, zeroSums } from './sums.ts';
+
+/** The block that cleared a step; the settling block itself if no stored block did. */
+async function clearingBlock(
+  { access, walk }: Queries,
+  step: number,
+  settled: HeaderNode,
+): Promise<HeaderNode> {
+  const { chain } = access.core;
+  const among = async (nodes: Iterable<HeaderNode>) => {
+    for (const node of nodes) if ((await walk.digest(node)).steps.get(step)?.clearing) return node;
+    return null;
+  };
+  const indexed = await among(await lookUp(access, TERMS.step(step), settled));
+  if (indexed !== null) return indexed;
+  // Outcomes feed the stored totals, so scan the blocks instead of trusting a missing index entry.
+  const first = firstHeightAt(chain, deliveryStartMs(genesisOf(access), step), settled);
+  return (await among(blocksFrom(chain, first, settled))) ?? settled;
+}
+
+/** The steps that a block settled, ascending. `policies` is called only for some version 5 steps. */
+export async function outcomesIn(
+  queries: Queries,
+  node: HeaderNode,
+  policies: (node: HeaderNode) => PolicyHistory | Promise<PolicyHistory>,
+): Promise<StepOutcome[]> {
+  const { walk, outcomes } = queries;
+  const genesis = genesisOf(queries.access);
+  const read = async (step: number): Promise<StepOutcome> => {
+    const cleared = await clearingBlock(queries, step, node);
+    const blocks = await Promise.all(
+      (cleared.height === node.height ? [node] : [cleared, node]).map(walk.receipts),
+    );
+    const isOfStep = (receipt: { step: number }) => receipt.step === step;
+    const lines = blocks.flatMap(({ receipts }) => receipts.settlements.filter(isOfStep));
+    const trades = blocks.flatMap(({ receipts }) => receipts.trades.filter(isOfStep));
+    const clearing = blocks[0]!.receipts.clearings.find(isOfStep);
+    let members = memberOutcomes(lines, trades);
+    if (clearing && members.some(({ standAloneNanoEur }) => standAloneNanoEur === null)) {
+      const history = await policies(node);
+      // Version 5 settles under the policy of the latest cleared step.
+      const latest = stepAt(genesis, readingWindow(genesis, step).untilMs - 1);
+      if (history.isKnown(latest)) {
+        members = memberOutcomes(lines, trades, stepPrices(genesis, history.atClearing(latest), clearing));
+      }
+    }
+    const sharedWh = sharedEnergyWh(lines.filter((_, i) => !members[i]!.isEstimated));
+    const nettedWh = lines.reduce((sum, { sharing }) => sum + (sharing?.nettedBoughtWh ?? 0), 0);
+    return { step, blockHash: node.idHex, sharedWh, nettedWh, members };
+  };
+  const steps: StepOutcome[] = [];
+  for (const [step, { settled }] of (await walk.digest(node)).steps) {
+    if (!settled) continue;
+    const key = `${node.idHex}/${step}`;
+    const outcome = outcomes.get(key) ?? (await read(step));
+    outcomes.set(key, outcome);
+    steps.push(outcome);
+  }
+  return steps.sort((a, b) => a.step - b.step);
+}
+
+/** The steps in which a member was settled, reduced to its part. */
+export function ofMember(steps: readonly StepOutcome[], member: number): StepOutcome[] {
+  return steps.flatMap((step) => {
+    const own = step.members.find((entry) => entry.member === member);
+    return own ? [{ ...step, sharedWh: own.sharedWh, nettedWh: own.nettedWh, members: [own] }] : [];
+  });
+}
+
+export function totalOutcome(steps: readonly StepOutcome[]): Outcome {
+  const sums = zeroSums();
+  for (const step of steps) addOutcome(sums, step);
+  return outcomeOf(sums);
+}

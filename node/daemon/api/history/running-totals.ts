@@ -1,0 +1,204 @@
+/** Running totals at any stored block: the nearest record below it, plus the blocks in between. */
+
+import { addTotals } from '../../../chain/accounting/digest.ts';
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { SNAPSHOT_INTERVAL } from '../../../chain/core/snapshots.ts';
+import { emptyReceipts } from '../../../chain/market/context.ts';
+import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
+import { Receipts } from '../../../chain/protocol/receipts.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
+import { createLru, type Lru } from '../../../platform/util/lru.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { concernsBilling, hasResults } from '../../store/chain/index/terms.ts';
+import { readTotals, writeTotals } from '../../store/chain/index/totals-record.ts';
+import type { Queries } from '../queries.ts';
+import type { Base } from './base.ts';
+import { blockAt, blocksFrom } from './branch.ts';
+import { outcomesIn } from './outcomes.ts';
+import { readEntries } from './statement-entries.ts';
+import { type PolicyHistory, policiesAtBase } from './statement-policies.ts';
+import { addOutcome, combine, memberSums, type Sums, zeroSums } from './sums.ts';
+
+/** Pruning stops at snapshots, so the base always has a record from which the totals continue. */
+export const TOTALS_INTERVAL = SNAPSHOT_INTERVAL;
+const MAX_CACHED = 32;
+
+/** Totals of a branch up to and including one block. Stored: a change needs a new `FORMAT` in totals-record.ts. */
+export interface RunningTotals {
+  /** The height at which summing began. Only totals with the same origin can be subtracted. */
+  readonly origin: number;
+  /** Members' amounts start from their balances at the origin. */
+  readonly sums: Sums;
+  readonly nextToSettle: number;
+  readonly blocksByAuthor: Readonly<Record<number, number>>;
+  /** Blocks with these index terms, counted without the index. */
+  readonly indexed: { readonly results: number; readonly billing: number };
+  /** Blocks that scheduled or enacted a policy. */
+  readonly policyHeights: readonly number[];
+}
+
+/** Valid for one base. Caches are by block id. */
+export interface Accumulator {
+  readonly queries: Queries;
+  readonly base: Base;
+  readonly emptyRoot: Uint8Array;
+  readonly totals: Lru<string, RunningTotals>;
+  readonly policies: Lru<string, PolicyHistory>;
+  readonly parts: Lru<string, Map<number, Sums>>;
+  atBase: RunningTotals | null;
+  /** Summing is serialised, so that concurrent queries share a long catch-up. */
+  queue: Promise<unknown>;
+}
+
+export function createAccumulator(queries: Queries, base: Base): Accumulator {
+  return {
+    queries,
+    base,
+    emptyRoot: Receipts.hashTreeRoot(emptyReceipts()),
+    totals: createLru(MAX_CACHED),
+    policies: createLru(MAX_CACHED),
+    parts: createLru(MAX_CACHED),
+    atBase: null,
+    queue: Promise.resolve(),
+  };
+}
+
+function initialTotals({ node, state }: Base): RunningTotals {
+  const sums = zeroSums();
+  for (const [member, { creditNanoEur, debitNanoEur }] of (state?.accounts() ?? []).entries()) {
+    memberSums(sums, member).amountNanoEur = creditNanoEur - debitNanoEur;
+  }
+  return {
+    origin: node.height,
+    sums,
+    nextToSettle: state?.market().nextToSettle ?? 0,
+    blocksByAuthor: {},
+    indexed: { results: 0, billing: 0 },
+    policyHeights: [],
+  };
+}
+
+/** The policy history up to a block. `policyHeights` comes from that block or a descendant. */
+export async function policiesAt(
+  { queries, base, policies }: Accumulator,
+  node: HeaderNode,
+  policyHeights: readonly number[],
+): Promise<PolicyHistory> {
+  const unread: HeaderNode[] = [];
+  let history: PolicyHistory | undefined;
+  for (const height of policyHeights.toReversed()) {
+    if (height > node.height || height <= base.node.height) continue;
+    const changed = blockAt(queries.access.core.chain, node, height);
+    history = policies.get(changed.idHex);
+    if (history !== undefined) break;
+    unread.unshift(changed);
+  }
+  history ??= policiesAtBase(queries, base);
+  for (const changed of unread) {
+    history = history.copy();
+    await history.follow(changed);
+    policies.set(changed.idHex, history);
+  }
+  return history;
+}
+
+const isEmpty = ({ emptyRoot }: Accumulator, node: HeaderNode): boolean =>
+  equalBytes(node.signed.header.body.receiptsRoot, emptyRoot);
+
+/** One block's contribution to the sums, by step. */
+export async function sumsIn(
+  accumulator: Accumulator,
+  node: HeaderNode,
+  policyHeights: readonly number[],
+): Promise<ReadonlyMap<number, Sums>> {
+  const { queries, parts } = accumulator;
+  const known = isEmpty(accumulator, node) ? new Map() : parts.get(node.idHex);
+  if (known !== undefined) return known;
+  const steps = new Map<number, Sums>();
+  const at = (step: number) => getOrInsert(steps, step, zeroSums);
+  const history = await policiesAt(accumulator, node, policyHeights);
+  const { members, linesOf } = await readEntries(queries, node, history);
+  for (const member of members()) {
+    for (const line of linesOf(member)) memberSums(at(line.step), member).amountNanoEur += line.amountNanoEur;
+  }
+  for (const [step, part] of (await queries.walk.digest(node)).steps) addTotals(at(step).market, part);
+  for (const outcome of await outcomesIn(queries, node, () => history)) addOutcome(at(outcome.step), outcome);
+  parts.set(node.idHex, steps);
+  return steps;
+}
+
+async function addBlock(
+  accumulator: Accumulator,
+  before: RunningTotals,
+  node: HeaderNode,
+): Promise<RunningTotals> {
+  const blocksByAuthor = {
+    ...before.blocksByAuthor,
+    [node.author]: (before.blocksByAuthor[node.author] ?? 0) + 1,
+  };
+  if (isEmpty(accumulator, node)) return { ...before, blocksByAuthor };
+  const { receipts } = await accumulator.queries.walk.receipts(node);
+  const { actions, settlements, emptyRanges } = receipts;
+  const changesPolicy = actions.some(({ kind }) =>
+    ['policy', 'policy-in-force'].includes(ACTION_KINDS[kind]!),
+  );
+  const policyHeights = changesPolicy ? [...before.policyHeights, node.height] : before.policyHeights;
+  const parts = await sumsIn(accumulator, node, policyHeights);
+  return {
+    origin: before.origin,
+    sums: [...parts.values()].reduce((sum, part) => combine(sum, part, 1), before.sums),
+    nextToSettle: Math.max(
+      before.nextToSettle,
+      (settlements.at(-1)?.step ?? -1) + 1,
+      emptyRanges.at(-1)?.end ?? 0,
+    ),
+    blocksByAuthor,
+    indexed: {
+      results: before.indexed.results + Number(hasResults(receipts)),
+      billing: before.indexed.billing + Number(actions.some(concernsBilling)),
+    },
+    policyHeights,
+  };
+}
+
+async function nearestTotals(accumulator: Accumulator, top: HeaderNode) {
+  const { queries, base } = accumulator;
+  const { core, store } = queries.access;
+  accumulator.atBase ??= (await readTotals<RunningTotals>(store.raw, base.node)) ?? initialTotals(base);
+  for (let height = top.height; height > base.node.height; ) {
+    const node = blockAt(core.chain, top, height);
+    const hasRecord = height % TOTALS_INTERVAL === 0;
+    const totals =
+      accumulator.totals.get(node.idHex) ??
+      (hasRecord ? await readTotals<RunningTotals>(store.raw, node) : null);
+    if (totals?.origin === accumulator.atBase.origin) return { height, totals };
+    height -= hasRecord ? TOTALS_INTERVAL : 1;
+  }
+  return { height: base.node.height, totals: accumulator.atBase };
+}
+
+async function accumulate(accumulator: Accumulator, top: HeaderNode, onRecord?: (height: number) => void) {
+  const { core, store } = accumulator.queries.access;
+  const nearest = await nearestTotals(accumulator, top);
+  let { totals } = nearest;
+  for (const node of blocksFrom(core.chain, nearest.height + 1, top)) {
+    totals = await addBlock(accumulator, totals, node);
+    if (node.height % TOTALS_INTERVAL !== 0) continue;
+    await writeTotals(store.raw, node, totals);
+    onRecord?.(node.height);
+  }
+  accumulator.totals.set(top.idHex, totals);
+  return totals;
+}
+
+/** Writes the missing records on the way. Throws if receipts are missing or corrupt. */
+export function totalsAt(
+  accumulator: Accumulator,
+  node: HeaderNode,
+  onRecord?: (height: number) => void,
+): Promise<RunningTotals> {
+  const run = () => accumulate(accumulator, node, onRecord);
+  const result = accumulator.queue.then(run, run);
+  accumulator.queue = result;
+  return result;
+}

@@ -1,0 +1,51 @@
+/** Keeps the running totals near the tip in the background, so that queries have few blocks left to sum. */
+
+import { pacedSteps } from '../../../platform/time/launcher-link.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
+import { queriesOf } from '../queries.ts';
+import { TOTALS_INTERVAL } from './running-totals.ts';
+import { viewOf } from './view.ts';
+
+type Log = Record<'info' | 'warn', (fields: object, message: string) => void>;
+
+const PROGRESS_BLOCKS = 128 * TOTALS_INTERVAL;
+
+/** Call `update` at the start and when the tip moves. It logs a failure and retries at the next record's height. */
+export function createTotalsUpdater(access: NodeAccess, log: Log) {
+  const { chain } = access.core;
+  const dueHeight = () => chain.tip().height - (chain.tip().height % TOTALS_INTERVAL);
+  // Catching up with peers has priority.
+  const isSyncing = () => chain.bestHeader().height > chain.tip().height + TOTALS_INTERVAL;
+  // A paced run is short, and few of its many light nodes are ever asked. A query sums what is missing.
+  const isOnDemand = access.store.isLight === true && pacedSteps() !== undefined;
+  let attempted = 0;
+  let isRunning = false;
+  let isStopped = false;
+
+  async function run(): Promise<void> {
+    const view = await viewOf(queriesOf(access));
+    const tipHeight = view.tip.height;
+    await view.totals(tipHeight, (height) => {
+      if (height % PROGRESS_BLOCKS === 0)
+        log.info({ height, tipHeight }, `summing receipts: ${height} of ${tipHeight} blocks`);
+    });
+  }
+
+  return {
+    async update(): Promise<void> {
+      if (isRunning || isOnDemand) return;
+      isRunning = true;
+      while (!isStopped && !isSyncing() && dueHeight() > attempted) {
+        attempted = dueHeight();
+        await run().catch((error: unknown) => {
+          // Errors are expected during shutdown, when the store closes.
+          if (!isStopped) log.warn({ err: error }, 'cannot update the running totals');
+        });
+      }
+      isRunning = false;
+    },
+    stop(): void {
+      isStopped = true;
+    },
+  };
+}

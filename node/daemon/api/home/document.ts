@@ -1,0 +1,166 @@
+/** Builds the document of the page "My home" for the node's own member. */
+
+import { isProven } from '../../../chain/core/light/proven-state.ts';
+import { openSteps, readingWindow } from '../../../chain/market/windows.ts';
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { CHANGE } from '../../../chain/protocol/membership.ts';
+import type { Agent } from '../../../home/agent/interface.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { createLru } from '../../../platform/util/lru.ts';
+import { DAY_MS, HOUR_MS, QUARTER_MS } from '../../../platform/util/time.ts';
+import { declaredLocale } from '../../access/locale.ts';
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
+import { calendarNow } from '../../roles/metering/metering.ts';
+import type { HomeDocument, HomeFigures, HomePrice, HomeTask } from '../../rpc/home/document.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+import { ownCreditWarnings } from '../../warnings/credit.ts';
+import { isSimulatedInNode, readSimulatedPeriods } from '../../warnings/simulated-home.ts';
+import { evccRates } from '../evcc.ts';
+import type { Sums } from '../history/sums.ts';
+import { viewOf } from '../history/view.ts';
+import { memberStatusOf } from '../prosumer.ts';
+import { queriesOf } from '../queries.ts';
+import { createEnergyReader } from './energy.ts';
+import { readMonths, type Subject } from './months.ts';
+
+/** Block intervals after which an unsettled step means that the node lags, and not that a block is slow. */
+const LATE_BLOCKS = 30;
+const CACHED_BOUNDARIES = 32;
+/** The power for which the best hours are priced: about that of a washing machine in its first hour. */
+const APPLIANCE_W = 1000;
+
+/** Excludes credit warnings: a regulator's node raises the same codes for other members. */
+const TASK_OF: Partial<Record<Warning['code'], HomeTask>> = {
+  METER_DISCONNECTED: 'meter',
+  READING_REFUSED: 'meter',
+  READING_SUBSTITUTED: 'meter',
+  HOME_REPORT_REFUSED: 'devices',
+  BATTERY_NOT_REPORTING: 'battery-silent',
+  BATTERY_NOT_FOLLOWING: 'battery-ignores',
+  BATTERY_NOT_STEERED: 'battery-unsteered',
+  FINALITY_STALLED: 'unconfirmed',
+  CLOCK_WRONG: 'clock',
+  PROTOCOL_UNSUPPORTED: 'update',
+};
+
+/** A development chain's only miner needs no peers. */
+function isCutOff({ network, core, config }: NodeAccess): boolean {
+  const needsPeers = core.chain.miners(core.chain.tip()).some(({ member }) => member !== config.member);
+  return needsPeers && network.peers().length === 0;
+}
+
+function tasksOf(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
+  const genesis = genesisOf(access);
+  const state = tipState(access);
+  const tasks = new Set(warnings.flatMap(({ code }) => TASK_OF[code] ?? []));
+  if (isCutOff(access)) tasks.add('offline');
+  const dueMs = readingWindow(genesis, state.market().nextToSettle).untilMs;
+  if (access.nowMs() > dueMs + LATE_BLOCKS * genesis.params.spacingMs) tasks.add('behind');
+  for (const { code } of ownCreditWarnings(state, member)) {
+    tasks.add(code === 'CREDIT_LOW' ? 'credit-low' : 'credit-exhausted');
+  }
+  const status = memberStatusOf(state.member(member), openSteps(genesis, access.core.clockMs()).first);
+  if (status !== 'active') tasks.add(status === 'suspended' ? 'suspended' : 'ended');
+  const isOrdered = state
+    .pendingChanges()
+    .some(
+      (change) =>
+        change.member === member && (change.kind === CHANGE.expulsion || change.kind === CHANGE.appealed),
+    );
+  if (isOrdered) tasks.add('expulsion');
+  return [...tasks];
+}
+
+/** The cost of running an appliance: the part that the home's own surplus covers costs what selling it would earn. */
+function withOwnSurplus(agent: Agent, stepMs: number): Pick<Agent, 'prices'> {
+  return {
+    prices(step) {
+      const prices = agent.prices(step);
+      if (prices === null) return null;
+
+      const ownShare = Math.min(1, (agent.surplusWh(step) * HOUR_MS) / (APPLIANCE_W * stepMs));
+      const cost = ownShare * prices.exportMicroEurPerKwh + (1 - ownShare) * prices.importMicroEurPerKwh;
+      return { ...prices, importMicroEurPerKwh: Math.round(cost) };
+    },
+  };
+}
+
+function pricesOf(access: NodeAccess): HomePrice[] {
+  const genesis = genesisOf(access);
+  const agent = access.agent && withOwnSurplus(access.agent, genesis.params.stepNominalMs);
+  try {
+    return evccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), { agent })
+      .slice(0, DAY_MS / QUARTER_MS)
+      .map(({ start, value }) => ({ startMs: Date.parse(start), perKwh: value }));
+  } catch (error) {
+    // A light node has only its agent's prices; the page says that there are none yet.
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return [];
+    throw error;
+  }
+}
+
+function isSimulated({ config, dataDir }: NodeAccess, fromStep: number): boolean {
+  if (config.lab !== null || isSimulatedInNode(config)) return true;
+  return readSimulatedPeriods(dataDir).some(({ untilStep }) => untilStep === null || untilStep > fromStep);
+}
+
+type Read = Pick<HomeDocument, 'isSimulated'> & { figures: HomeFigures };
+
+/** Requests at one tip share one read of the history. Reads run sequentially, so each continues from the last. */
+function createFigureReader(access: NodeAccess): (member: number, timeZone: string) => Promise<Read> {
+  const queries = queriesOf(access);
+  const readEnergy = createEnergyReader();
+  const boundaries = createLru<string, Sums>(CACHED_BOUNDARIES);
+  const read = async (member: number, timeZone: string): Promise<Read> => {
+    const view = await viewOf(queries);
+    const sumsBefore = async (step: number): Promise<Sums> => {
+      const key = `${view.base.node.height}/${step}`;
+      const known = boundaries.get(key);
+      if (known !== undefined) return known;
+      const { sums, endHeight } = await view.boundary(step);
+      if (endHeight < Math.min(view.tip.height, access.core.chain.finalOnDisk().height))
+        boundaries.set(key, sums);
+      return sums;
+    };
+    const subject: Subject = { queries, view, member, timeZone, sumsBefore };
+    const { months, latest, account } = await readMonths(subject);
+    const isRead = latest !== undefined && months[0]!.saving.basis !== 'no-readings';
+    const energy = isRead ? await readEnergy(subject, latest) : null;
+    return { figures: { months, energy, account }, isSimulated: isSimulated(access, latest?.fromStep ?? 0) };
+  };
+  let last: { tip: string; read: Promise<Read> } | null = null;
+  return (member, timeZone) => {
+    const tip = access.core.chain.tip().idHex;
+    const start = (): Promise<Read> => read(member, timeZone);
+    // An earlier read's failure is reported only to its own requests.
+    if (last?.tip !== tip) last = { tip, read: last?.read.then(start, start) ?? start() };
+    return last.read;
+  };
+}
+
+/** The returned function throws BILLING_FILE, HISTORY_NOT_KEPT, INDEX_DAMAGED. */
+export function createHomeDocument(
+  access: NodeAccess,
+  warnings: () => readonly Warning[],
+): () => Promise<HomeDocument> {
+  const readFigures = createFigureReader(access);
+  return async () => {
+    const { member } = access.config;
+    const { timeZone, currency } = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
+    const state = tipState(access);
+    if (member === null || !isProven(state) || member >= state.memberCount()) {
+      const figures = member === null ? 'applicant' : 'starting';
+      return {
+        timeZone,
+        currency,
+        figures,
+        isSimulated: false,
+        prices: [],
+        tasks: isCutOff(access) ? ['offline'] : [],
+      };
+    }
+    const tasks = tasksOf(access, member, warnings());
+    const prices = tasks.includes('behind') || tasks.includes('ended') ? [] : pricesOf(access);
+    return { timeZone, currency, prices, tasks, ...(await readFigures(member, timeZone)) };
+  };
+}

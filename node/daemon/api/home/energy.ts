@@ -1,0 +1,93 @@
+/** Sources and destinations of a member's energy in one month. */
+import { resolve } from 'node:path';
+import type { Span } from '../../../chain/accounting/corrections.ts';
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { sum } from '../../../chain/market/sharing/keys.ts';
+import { calendarMs } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { readHomes } from '../../../inputs/community/home-flows.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { genesisOf } from '../../access/node-access.ts';
+import { readSolarLog, solarWh } from '../../roles/member/solar-log.ts';
+import type { HomeEnergy } from '../../rpc/home/document.ts';
+import { firstHeightOfStep } from '../history/branch.ts';
+import { outcomesIn } from '../history/outcomes.ts';
+import type { Subject } from './months.ts';
+
+interface MeteredStep {
+  readonly step: number;
+  /** Net of refunded estimates. */
+  readonly importWh: number;
+  readonly exportWh: number;
+  readonly receivedWh: number;
+  readonly suppliedWh: number;
+}
+
+/** The steps that final blocks up to `height` settled, so that the next request reads only newer blocks. */
+interface Progress {
+  readonly key: string;
+  readonly height: number;
+  readonly steps: readonly MeteredStep[];
+}
+
+async function stepsIn({ queries, view, member }: Subject, node: HeaderNode): Promise<MeteredStep[]> {
+  const { receipts } = await queries.walk.receipts(node);
+  const lines = receipts.settlements.filter((line) => line.member === member);
+  if (lines.length === 0) return [];
+  const outcomes = await outcomesIn(queries, node, view.policies);
+  return lines.map(({ step, importWh, exportWh, correctedWh }) => {
+    const { members } = outcomes.find((outcome) => outcome.step === step)!;
+    const { sharedWh } = members.find((own) => own.member === member)!;
+    const [receivedWh, suppliedWh] = importWh > exportWh ? [sharedWh, 0] : [0, sharedWh];
+    return { step, importWh: importWh - correctedWh, exportWh, receivedWh, suppliedWh };
+  });
+}
+
+/** The panels' output in these steps, from a local testnet's record or the home's reports; null: unknown. */
+function outputWh({ queries: { access }, member }: Subject, steps: readonly MeteredStep[]): number | null {
+  const { config, dataDir } = access;
+  if (config.lab !== null) {
+    const homeOf = readHomes(resolve(dataDir, config.lab));
+    const outputs = steps.flatMap(({ step }) => homeOf(accountName(member), step)?.pvWh ?? []);
+    return outputs.length === steps.length ? sum(outputs) : null;
+  }
+  if (steps.length === 0) return null;
+  const startMs = (step: number): number => calendarMs(genesisOf(access), step);
+  const samples = readSolarLog(dataFolder(dataDir).solar);
+  return solarWh(samples, startMs(steps[0]!.step), startMs(steps.at(-1)!.step + 1));
+}
+
+function sunOf(subject: Subject, steps: readonly MeteredStep[], exportWh: number): HomeEnergy['sunWh'] {
+  if (subject.view.state.member(subject.member).pvWp === 0) return 'no-panels';
+  const pvWh = outputWh(subject, steps);
+  // More export than output: the reports are wrong, or a battery sold energy that it had bought.
+  return pvWh === null || pvWh < exportWh ? 'unmeasured' : pvWh - exportWh;
+}
+
+export function createEnergyReader(): (subject: Subject, span: Span) => Promise<HomeEnergy> {
+  let progress: Progress | null = null;
+  return async (subject, { fromStep, untilStep }) => {
+    const { queries, view, member } = subject;
+    const key = `${member}/${fromStep}`;
+    const known =
+      progress?.key === key && progress.height <= view.tip.height && progress.height >= view.base.node.height
+        ? progress
+        : { key, height: (await firstHeightOfStep(queries.access, fromStep, view.tip)) - 1, steps: [] };
+    const finalHeight = Math.min(view.tip.height, queries.access.core.chain.finalOnDisk().height);
+    const [final, recent]: [MeteredStep[], MeteredStep[]] = [[...known.steps], []];
+    for await (const node of view.blocks('results', known.height + 1, view.tip.height)) {
+      (node.height <= finalHeight ? final : recent).push(...(await stepsIn(subject, node)));
+    }
+    progress = { key, height: Math.max(known.height, finalHeight), steps: final };
+    const steps = [...final, ...recent].filter(({ step }) => step >= fromStep && step < untilStep);
+    const total = (field: keyof MeteredStep): number => sum(steps.map((step) => step[field]));
+    return {
+      fromNeighboursWh: total('receivedWh'),
+      // The refund of an earlier month's estimates can exceed this month's import.
+      fromGridWh: Math.max(0, total('importWh') - total('receivedWh')),
+      toNeighboursWh: total('suppliedWh'),
+      toGridWh: total('exportWh') - total('suppliedWh'),
+      sunWh: sunOf(subject, steps, total('exportWh')),
+    };
+  };
+}

@@ -1,0 +1,176 @@
+/** A member's monthly savings and invoiced amounts, and its outstanding balance. */
+
+import {
+  type Booked,
+  correctionsOf,
+  hasherOf,
+  overlaps,
+  partIn,
+  type Span,
+  settledIn,
+  totalOf,
+} from '../../../chain/accounting/corrections.ts';
+import { type Line, postingLines } from '../../../chain/accounting/statement-lines.ts';
+import { calendarMs } from '../../../chain/market/windows.ts';
+import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
+import { genesisOf } from '../../access/node-access.ts';
+import type { HomeAccount, HomeMonth, HomeSaving } from '../../rpc/home/document.ts';
+import type { FinalSaving } from '../../rpc/schema/billing.ts';
+import type { Outcome } from '../../rpc/schema/outcome.ts';
+import { readFinalSavings } from '../../store/chain/final-savings.ts';
+import { firstHeightOfStep } from '../history/branch.ts';
+import { amountOf, combine, outcomeOf, type Sums } from '../history/sums.ts';
+import type { View } from '../history/view.ts';
+import type { Queries } from '../queries.ts';
+
+/** The current month and the twelve before it. */
+const MAX_MONTHS = 13;
+const CENT_NANO_EUR = 10_000_000n;
+
+export interface Subject {
+  readonly queries: Queries;
+  readonly view: View;
+  readonly member: number;
+  readonly timeZone: string;
+  /** Totals of all steps before `step`. */
+  sumsBefore(step: number): Promise<Sums>;
+}
+
+/** The stored and settled steps of a month. */
+export interface MonthSpan extends Span {
+  readonly month: string;
+  readonly isWhole: boolean;
+}
+
+interface Ledger {
+  /** Payments, payouts and corrections. */
+  readonly postings: readonly Line[];
+  readonly corrections: readonly Booked[];
+}
+
+/** Newest first. */
+function recentMonths({ queries, view, timeZone }: Subject): MonthSpan[] {
+  const genesis = genesisOf(queries.access);
+  const spans: MonthSpan[] = [];
+  let untilStep = view.state.market().nextToSettle;
+  while (untilStep > view.base.firstStep && spans.length < MAX_MONTHS) {
+    const month = localDateAt(calendarMs(genesis, untilStep - 1), timeZone).slice(0, 7);
+    const whole = stepsOfMonth(genesis, month, timeZone);
+    const fromStep = Math.max(whole.fromStep, view.base.firstStep);
+    spans.push({ month, fromStep, untilStep, isWhole: fromStep === whole.fromStep });
+    untilStep = fromStep;
+  }
+  return spans;
+}
+
+async function ledgerFrom({ queries, view, member }: Subject, fromStep: number): Promise<Ledger> {
+  const { genesis, genesisRoot } = queries.access.core.chain.rules;
+  const postings: Line[] = [];
+  const from = await firstHeightOfStep(queries.access, fromStep, view.tip);
+  for await (const node of view.blocks('billing', from, view.tip.height)) {
+    const { receipts } = await queries.walk.receipts(node);
+    const lines = postingLines({ genesis, member }, receipts.actions);
+    postings.push(...lines.filter(({ counterparty }) => counterparty !== FUND));
+  }
+  const hashOf = hasherOf(toHex(genesisRoot));
+  return { postings, corrections: correctionsOf({ hashOf }, { member: accountName(member), postings }) };
+}
+
+/** The ledger's charge for a span: its own lines plus its corrections, whenever they were booked. */
+function chargedFor({ postings, corrections }: Ledger, span: Span, linesNanoEur: bigint): bigint {
+  const booked = postings.filter(({ step }) => step >= span.fromStep && step < span.untilStep);
+  const parts = corrections.filter((entry) => overlaps(entry, span)).map((entry) => partIn(entry, span));
+  return totalOf(booked) - linesNanoEur - totalOf(parts);
+}
+
+const isCleared = ({ corrections }: Ledger, span: Span): boolean =>
+  corrections.some((entry) => entry.purpose === 'clearing' && overlaps(entry, span));
+
+/** A clearing leaves whole cents. Any other amount is a revised settlement that has not been invoiced yet. */
+const isInvoiced = (ledger: Ledger, span: MonthSpan, chargedNanoEur: bigint): boolean =>
+  span.isWhole && isCleared(ledger, span) && chargedNanoEur % CENT_NANO_EUR === 0n;
+
+function savingOf(ledger: Ledger, span: MonthSpan, outcome: Outcome, final?: FinalSaving): HomeSaving {
+  const settled = settledIn(ledger.corrections, span);
+  if (span.isWhole && final?.untilStep === span.untilStep && settled.equals(final.differenceNanoEur)) {
+    return { basis: 'final', standAloneNanoEur: final.standAloneNanoEur, savingNanoEur: final.savingNanoEur };
+  }
+  if (isCleared(ledger, span) || settled.parts.some(({ purpose }) => purpose === 'settlement')) {
+    return { basis: 'settled-elsewhere' };
+  }
+  const { standAloneNanoEur, savingNanoEur } = outcome;
+  if (standAloneNanoEur === null || savingNanoEur === null) return { basis: 'no-tariff' };
+  return { basis: 'provisional', standAloneNanoEur, savingNanoEur };
+}
+
+/** Null if the member has no settled step in the span. */
+async function monthOf(subject: Subject, ledger: Ledger, span: MonthSpan): Promise<HomeMonth | null> {
+  const { queries, member, sumsBefore } = subject;
+  const genesis = genesisOf(queries.access);
+  const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
+  const outcome = outcomeOf(sums, member);
+  if (outcome.members === 0) return null;
+  const finals = readFinalSavings(dataFolder(queries.access.dataDir).billing, span.month);
+  const charged = chargedFor(ledger, span, amountOf(sums, member));
+  const saving = savingOf(ledger, span, outcome, finals[accountName(member)]);
+  // A substituted reading can be 0, which must not be shown as a measurement.
+  const { settledSteps, estimatedSteps } = sums.members[member]!;
+  const { nextMeteredStep } = subject.view.state.account(member);
+  const isUnread = estimatedSteps === settledSteps && nextMeteredStep <= span.untilStep - settledSteps;
+  return {
+    month: span.month,
+    fromMs: calendarMs(genesis, span.fromStep),
+    untilMs: calendarMs(genesis, span.untilStep),
+    saving: isUnread && saving.basis === 'provisional' ? { basis: 'no-readings' } : saving,
+    hasEstimates: outcome.estimatedReadings > 0,
+    invoicedNanoEur: isInvoiced(ledger, span, charged) ? String(charged) : null,
+  };
+}
+
+/** Charges from a month's revisions since its last clearing that are not yet invoiced. */
+async function revisedFor({ member, sumsBefore }: Subject, ledger: Ledger, span: MonthSpan): Promise<bigint> {
+  const own = ledger.corrections.filter((entry) => overlaps(entry, span));
+  const revisions = own.slice(own.findLastIndex(({ purpose }) => purpose === 'clearing') + 1);
+  if (!isCleared(ledger, span) || revisions.length === 0) return 0n;
+  const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
+  // An invoice that equals the ledger's charge books no further clearing.
+  if (isInvoiced(ledger, span, chargedFor(ledger, span, amountOf(sums, member)))) return 0n;
+  return -totalOf(revisions.map((entry) => partIn(entry, span)));
+}
+
+async function accountOf(
+  subject: Subject,
+  ledger: Ledger,
+  spans: readonly MonthSpan[],
+): Promise<HomeAccount> {
+  const { view, member, sumsBefore } = subject;
+  const { creditNanoEur, debitNanoEur } = view.state.account(member);
+  const owed = debitNanoEur - creditNanoEur;
+  const invoiced = spans.find((span) => isCleared(ledger, span));
+  if (invoiced === undefined) return { openNanoEur: null, notInvoicedNanoEur: String(owed) };
+  const later = combine((await view.totals()).sums, await sumsBefore(invoiced.untilStep), -1);
+  const since = { fromStep: invoiced.untilStep, untilStep: Number.POSITIVE_INFINITY };
+  let notInvoiced = chargedFor(ledger, since, amountOf(later, member));
+  for (const span of spans) notInvoiced += await revisedFor(subject, ledger, span);
+  return { openNanoEur: String(owed - notInvoiced), notInvoicedNanoEur: String(notInvoiced) };
+}
+
+/** `latest` is the span of the first month. Throws BILLING_FILE. */
+export async function readMonths(
+  subject: Subject,
+): Promise<{ months: HomeMonth[]; latest: MonthSpan | undefined; account: HomeAccount }> {
+  const spans = recentMonths(subject);
+  const ledger = await ledgerFrom(subject, spans.at(-1)?.fromStep ?? subject.view.base.firstStep);
+  const months: HomeMonth[] = [];
+  for (const span of spans) {
+    const month = await monthOf(subject, ledger, span);
+    // Only the first month is shown with its period, so another partly stored one would look complete.
+    if (month !== null && (span.isWhole || months.length === 0)) months.push(month);
+  }
+  const latest = spans.find(({ month }) => month === months[0]?.month);
+  return { months, latest, account: await accountOf(subject, ledger, spans) };
+}

@@ -1,0 +1,107 @@
+/** Handlers of `member_*`: status, registration and appeals of this node's household. */
+
+import { REGISTRATION_STEPS } from '../../chain/market/rules/joining.ts';
+import { departureStep } from '../../chain/market/rules/membership.ts';
+import { openSteps } from '../../chain/market/windows.ts';
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
+import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
+import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import { householdOf, registrationBody, submittedRegistration } from '../setup/admission/registration.ts';
+import { meterStatus } from './meter-changes.ts';
+import { memberStatusOf } from './prosumer.ts';
+import { asOf, type Queries } from './queries.ts';
+import { waitingRegistrations } from './regulator/regulator.ts';
+import { lastOpenStep, refusalOf, sendSigned } from './signed-transactions.ts';
+
+type MemberHandlers = Pick<RpcHandlers, 'member_status' | 'member_register' | 'member_appeal'>;
+
+async function register(access: NodeAccess): Promise<Result<'member_register'>> {
+  const duplicate = 'check its status: wattmesh member status';
+  const { member: held } = access.config;
+  if (held !== null) {
+    const message = `this node is already member ${accountName(held)}`;
+    throw refusalOf({ code: 'TX_DUPLICATE', message }, duplicate);
+  }
+  const { signer, member } = householdOf(access);
+  const body = registrationBody(member, lastOpenStep(access));
+  if (submittedRegistration(access.core, member.key) !== null) {
+    const message = 'a registration for this key is already pending';
+    throw refusalOf({ code: 'TX_DUPLICATE', message }, duplicate);
+  }
+  return { ...(await sendSigned(access, { body, signer, duplicate })), registration: toHex(bodyRoot(body)) };
+}
+
+async function appeal(
+  access: NodeAccess,
+  { action, evidence }: { action: string; evidence: string },
+): Promise<Result<'member_appeal'>> {
+  const { signer, config } = access;
+  const account = config.member;
+  if (signer === null || account === null) {
+    throw new WattmeshError({
+      code: 'MEMBER_DISABLED',
+      message: 'cannot appeal: this node is not a member',
+      remedy: "use the member's node: wattmesh member status",
+    });
+  }
+  const body = createBody({
+    kind: 'appeal',
+    step: lastOpenStep(access),
+    account,
+    sequence: 0,
+    payload: { action: fromHex(action)!, evidence: fromHex(evidence)! },
+  });
+  const duplicate = 'one appeal per step: see "wattmesh regulator actions", and try again in the next step';
+  return { ...(await sendSigned(access, { body, signer, duplicate })), member: accountName(account) };
+}
+
+function statusOf(access: NodeAccess): Result<'member_status'> {
+  const state = tipState(access);
+  const key = access.signer?.publicKey ?? null;
+  const unknown = {
+    status: 'unknown' as const,
+    key: key === null ? null : toHex(key),
+    member: null,
+    memberStatus: null,
+    suspendedUntilStep: null,
+    registration: null,
+    registrationUntilStep: null,
+    nextStep: state.market().nextToClear,
+    asOf: asOf(access),
+  };
+  const { member } = access.config;
+  if (member !== null && member < state.memberCount()) {
+    const { suspendedUntilStep, connectionW, pvWp, batteryWh, creditLimitNanoEur } = state.member(member);
+    const { first } = openSteps(genesisOf(access), access.core.clockMs());
+    return {
+      ...unknown,
+      status: 'admitted',
+      member: accountName(member),
+      memberStatus: memberStatusOf(state.member(member), first),
+      leaveStep: departureStep(state, member),
+      terms: { connectionW, pvWp, batteryWh, creditLimitNanoEur: String(creditLimitNanoEur) },
+      meter: meterStatus(access, member),
+      suspendedUntilStep,
+    };
+  }
+  if (key === null) return unknown;
+  const waits = waitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
+  if (waits !== undefined) {
+    const registrationUntilStep = waits.step + REGISTRATION_STEPS;
+    return { ...unknown, status: 'registered', registration: toHex(waits.id), registrationUntilStep };
+  }
+  const sent = submittedRegistration(access.core, key);
+  return sent === null ? unknown : { ...unknown, status: 'submitted', registration: toHex(bodyRoot(sent)) };
+}
+
+export function memberHandlers({ access }: Queries): MemberHandlers {
+  return {
+    member_status: () => statusOf(access),
+    member_register: () => register(access),
+    member_appeal: (params) => appeal(access, params),
+  };
+}

@@ -1,0 +1,97 @@
+/** Handlers of `meters_*`, and the event of the `meter` topic. */
+
+import { mappingOf } from '../../home/metering/mappings.ts';
+import type { StoredReading } from '../../home/metering/reading.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
+import type { Metering } from '../roles/metering/metering.ts';
+import { notFound } from '../rpc/errors.ts';
+import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { TopicData } from '../rpc/schema/rpc.ts';
+import type { Queries } from './queries.ts';
+
+type MeterHandlers = Pick<RpcHandlers, 'meters_list' | 'meters_latest' | 'meters_readings'>;
+
+/** A reading in its RPC and subscription form. */
+export function meterEvent({ storedIndex: _, ...reading }: StoredReading): TopicData<'meter'> {
+  return reading;
+}
+
+/** The 99th percentile, rounded up; null for an empty list. */
+export function percentile99(values: readonly number[]): number | null {
+  if (values.length === 0) return null;
+  return Math.ceil(nearestRankQuantile(values, 0.99));
+}
+
+function listed(metering: Metering) {
+  return metering.gateway.meters.map((meter) => {
+    const { meterId, map } = meter;
+    const latest = metering.store.latest(meterId);
+    const close = metering.store.lastClose(meterId);
+    return {
+      meterId,
+      payload: map,
+      filters: mappingOf(meter).filters,
+      latest: latest === null ? null : meterEvent(latest),
+      lastStep:
+        close === null
+          ? null
+          : {
+              step: close.step,
+              importWh: close.importWh,
+              exportWh: close.exportWh,
+              readings: close.readings,
+              telemetryRoot: toHex(close.telemetryRoot),
+              attested: close.attested,
+            },
+    };
+  });
+}
+
+/** The requested meter, by default the member's. Throws METER_NOT_FOUND. */
+function findMeter(metering: Metering | undefined, meterId: string | undefined) {
+  const known = metering?.gateway.meters.map((meter) => meter.meterId) ?? [];
+  const wanted = meterId ?? known[0];
+  if (metering !== undefined && wanted !== undefined && known.includes(wanted)) {
+    return { store: metering.store, wanted };
+  }
+  throw notFound(
+    'METER',
+    `this node has no meter ${wanted ?? 'configured'}`,
+    'list the meters with meters_list',
+  );
+}
+
+export function meterHandlers({ access }: Queries): MeterHandlers {
+  return {
+    meters_list() {
+      const { metering } = access;
+      if (metering === undefined) {
+        return { broker: null, isConnected: false, meters: [], outcomes: {}, syncP99Ms: null };
+      }
+      return {
+        broker: metering.url,
+        isConnected: metering.isConnected(),
+        meters: listed(metering),
+        outcomes: metering.store.counters(),
+        syncP99Ms: percentile99(metering.store.syncMs()),
+      };
+    },
+    meters_latest({ meterId }) {
+      const { store, wanted } = findMeter(access.metering, meterId);
+      const latest = store.latest(wanted);
+      return { reading: latest === null ? null : meterEvent(latest) };
+    },
+    async meters_readings({ meterId, limit }) {
+      const { store, wanted } = findMeter(access.metering, meterId);
+      const latest = store.latest(wanted);
+      const readings: TopicData<'meter'>[] = [];
+      if (latest === null) return { readings };
+      const before = await store.readingAt(wanted, latest.atMs - HOUR_MS);
+      const range = { after: before?.sequence ?? -1, through: latest.sequence };
+      for await (const reading of store.readings(wanted, range)) readings.push(meterEvent(reading));
+      return { readings: readings.slice(-limit) };
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/** Handlers of `mining_*`. */
+
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import { asOf, type Queries } from './queries.ts';
+
+type MiningHandlers = Pick<
+  RpcHandlers,
+  'mining_getInfo' | 'mining_getOmissions' | 'mining_start' | 'mining_stop'
+>;
+
+/** The member that this node mines as; null if it may not mine. */
+function author(access: NodeAccess): string | null {
+  const member = access.miner === null ? null : access.core.author();
+  return member === null ? null : accountName(member);
+}
+
+/** A node without the role is on standby until the regulator makes it a miner. */
+function minerOf(access: NodeAccess): NodeAccess['miner'] {
+  return access.config.roles.includes('miner') || author(access) !== null ? access.miner : null;
+}
+
+function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
+  if (minerOf(access) === null) {
+    throw new WattmeshError({
+      code: 'MINING_DISABLED',
+      message: 'this node has no miner',
+      remedy: 'use a node with the miner role; node_info lists the roles',
+    });
+  }
+  access.setMining(on);
+  return { enabled: access.core.mining() };
+}
+
+export function miningHandlers({ access }: Queries): MiningHandlers {
+  return {
+    mining_getInfo() {
+      const stats = minerOf(access)?.stats() ?? null;
+      const { blocksMined, blocksStale } = access.core.stats();
+      return {
+        enabled: stats !== null && access.core.mining(),
+        member: author(access),
+        hashesPerSecond: Math.round(stats?.hashesPerSecond ?? 0),
+        declaredHashesPerSecond:
+          stats === null || stats.declaredHashesPerSecond === null
+            ? null
+            : Math.round(stats.declaredHashesPerSecond),
+        hashesTotal: stats?.hashesTotal ?? 0,
+        hasher: stats?.hasher ?? null,
+        blocksMined,
+        blocksStale,
+        currentHeight: access.core.chain.tip().height + 1,
+        asOf: asOf(access),
+      };
+    },
+    mining_getOmissions() {
+      const { toleranceMs, authors } = access.core.omissions();
+      const named = authors.map((entry) => ({ ...entry, author: accountName(entry.author) }));
+      return { toleranceMs, authors: named, asOf: asOf(access) };
+    },
+    mining_start: () => switchMining(access, true),
+    mining_stop: () => switchMining(access, false),
+  };
+}

@@ -1,0 +1,99 @@
+/** Caches and helpers shared by all RPC handlers. */
+
+import type { StepOutcome } from '../../chain/accounting/step-outcome.ts';
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import type { Chain } from '../../chain/core/chain.ts';
+import { accountFromName, accountName, isSystemAccount, NOBODY } from '../../chain/protocol/accounts.ts';
+import { findHome } from '../../chain/protocol/home-names.ts';
+import { createLru, type Lru } from '../../platform/util/lru.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
+import type { NamedHeight } from '../rpc/block-names.ts';
+import { notFound } from '../rpc/errors.ts';
+import type { Result } from '../rpc/schema/methods.ts';
+import { listTestnetHomes } from './names.ts';
+import { createReceiptWalk, type ReceiptWalk } from './receipt-walk.ts';
+
+const MAX_SUMMARIES = 1024;
+/** Cached outcomes of one member in one step. */
+const MAX_MEMBER_OUTCOMES = 20_000;
+
+export type BlockSummary = Result<'chain_getBlocks'>['items'][number];
+
+export interface Queries {
+  readonly access: NodeAccess;
+  readonly walk: ReceiptWalk;
+  readonly summaries: Lru<string, BlockSummary>;
+  /** By settling block and step. */
+  readonly outcomes: Lru<string, StepOutcome>;
+}
+
+const known = new WeakMap<NodeAccess, Queries>();
+
+/** Returns the same `Queries` for a node on every call, so that handlers and subscriptions share caches. */
+export function queriesOf(access: NodeAccess): Queries {
+  let queries = known.get(access);
+  if (queries === undefined) {
+    queries = {
+      access,
+      walk: createReceiptWalk(access.core.chain, access.store),
+      summaries: createLru(MAX_SUMMARIES),
+      outcomes: createLru(Math.ceil(MAX_MEMBER_OUTCOMES / genesisOf(access).members.length)),
+    };
+    known.set(access, queries);
+  }
+  return queries;
+}
+
+export function asOf(access: NodeAccess): { height: number; hash: string } {
+  const tip = access.core.chain.tip();
+  return { height: tip.height, hash: tip.idHex };
+}
+
+/** Replaces `latest` or `final` by its current height. */
+export function resolveHeight(chain: Chain, height: NamedHeight): number;
+export function resolveHeight(chain: Chain, height: NamedHeight | undefined): number | undefined;
+export function resolveHeight(chain: Chain, height: NamedHeight | undefined): number | undefined {
+  if (height === 'latest') return chain.tip().height;
+  return height === 'final' ? chain.finalOnDisk().height : height;
+}
+
+/** 1 for the tip; 0 for a block that is not on the main chain. */
+export function confirmations(access: NodeAccess, node: HeaderNode): number {
+  const { chain } = access.core;
+  return chain.mainChainAt(node.height) === node ? chain.tip().height - node.height + 1 : 0;
+}
+
+export function isFinal(access: NodeAccess, node: HeaderNode): boolean {
+  const { chain } = access.core;
+  return node.height <= chain.finalOnDisk().height && chain.mainChainAt(node.height) === node;
+}
+
+/** Like `accountName`, but also names `NOBODY`. */
+export function nameOf(account: number): string {
+  return account === NOBODY ? 'nobody' : accountName(account);
+}
+
+/** The account that a member id, node name or peer id stands for, whether or not it exists; null if none. */
+export function findAccount(access: NodeAccess, name: string): number | null {
+  const account = accountFromName(name.toLowerCase());
+  if (account !== null) return account;
+
+  const own = { node: access.config.name, member: memberName(access), peerId: access.network.peerId };
+  const member = findHome([...listTestnetHomes(genesisOf(access)), own], name)?.member ?? null;
+  return member === null ? null : accountFromName(member);
+}
+
+/** Number of a member or system account. Throws PROSUMER_NOT_FOUND. */
+export function accountOf(access: NodeAccess, name: string): number {
+  const account = findAccount(access, name);
+  if (account !== null && (isSystemAccount(account) || account < tipState(access).memberCount())) {
+    return account;
+  }
+  throw notFound('PROSUMER', `unknown account ${name}`, 'list the members with prosumer_list');
+}
+
+/** This node's member; null if it has none. */
+export function memberName(access: NodeAccess): string | null {
+  return access.config.member === null ? null : accountName(access.config.member);
+}

@@ -1,0 +1,79 @@
+/** Receipts of the chain, read from the store through bounded caches, so that pages and totals are cheap. */
+
+import { type BlockDigest, digestOf } from '../../chain/accounting/digest.ts';
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import type { Chain } from '../../chain/core/chain.ts';
+import { emptyReceipts } from '../../chain/market/context.ts';
+import { Receipts, type Receipts as ReceiptsValue, Trade } from '../../chain/protocol/receipts.ts';
+import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { createLru } from '../../platform/util/lru.ts';
+import type { ChainStore } from '../store/chain/chain-store.ts';
+import { firstState, requireKept } from './retention.ts';
+
+/** Number of blocks whose decoded receipts are cached. */
+const MAX_DECODED = 128;
+/** Number of blocks whose totals are cached. */
+const MAX_DIGESTS = 1024;
+
+export interface BlockReceipts {
+  readonly receipts: ReceiptsValue;
+  /** Id of a trade as hex, hashed on first use. */
+  tradeId(index: number): string;
+}
+
+export interface ReceiptWalk {
+  /** Null if this node did not execute the block. Throws the store's error for a corrupt record. */
+  find(node: HeaderNode): Promise<BlockReceipts | null>;
+  /** Throws HISTORY_NOT_KEPT or RECEIPTS_MISSING where `find` returns null. */
+  receipts(node: HeaderNode): Promise<BlockReceipts>;
+  digest(node: HeaderNode): Promise<BlockDigest>;
+}
+
+export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk {
+  const decoded = createLru<string, BlockReceipts>(MAX_DECODED);
+  const digests = createLru<string, BlockDigest>(MAX_DIGESTS);
+
+  const find = async (node: HeaderNode): Promise<BlockReceipts | null> => {
+    const known = decoded.get(node.idHex);
+    if (known !== undefined) return known;
+    const receipts = await read(chain, store, node);
+    if (receipts === null) return null;
+    const ids: string[] = [];
+    const tradeId = (index: number) => (ids[index] ??= toHex(Trade.hashTreeRoot(receipts.trades[index]!)));
+    const entry = { receipts, tradeId };
+    decoded.set(node.idHex, entry);
+    return entry;
+  };
+  const receipts = async (node: HeaderNode): Promise<BlockReceipts> => {
+    const found = await find(node);
+    if (found !== null) return found;
+    requireKept(chain, node.height);
+    throw new WattmeshError({
+      code: 'RECEIPTS_MISSING',
+      message: `the receipts of block ${node.height} are not on disk`,
+      remedy: 'restart the node to rebuild them by re-executing the chain',
+      details: { height: node.height, hash: node.idHex },
+    });
+  };
+  const digest = async (node: HeaderNode): Promise<BlockDigest> => {
+    const known = digests.get(node.idHex);
+    if (known !== undefined) return known;
+    const made = digestOf((await receipts(node)).receipts);
+    digests.set(node.idHex, made);
+    return made;
+  };
+
+  return { find, receipts, digest };
+}
+
+async function read(chain: Chain, store: ChainStore, node: HeaderNode): Promise<ReceiptsValue | null> {
+  if (node.height === 0) return emptyReceipts();
+  const stored = await store.receipts(node.id);
+  if (stored !== null) return stored;
+  // The write may still be pending; a recent block can be executed from memory.
+  if (node.height <= firstState(chain) || chain.mainChainAt(node.height) !== node) return null;
+  const { receipts } = chain.execution(node);
+  const { receiptsRoot } = node.signed.header.body;
+  return equalBytes(Receipts.hashTreeRoot(receipts), receiptsRoot) ? receipts : null;
+}

@@ -1,0 +1,60 @@
+/** Handlers of `recovery_*` and `regulator_getAuthorities`. */
+
+import { dataFolder } from '../../inputs/config/data-folder.ts';
+import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import type { authorityMethods, CheckpointFile } from '../rpc/schema/authorities.ts';
+import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
+import {
+  type CheckpointReview,
+  newCheckpoint,
+  requireAcceptable,
+  reviewCheckpoint,
+  signCheckpoint,
+} from '../store/recovery/checkpoint.ts';
+import { storeAccepted } from '../store/recovery/files.ts';
+import { getAuthorities, minerChangeRow } from './authorities.ts';
+import { asOf, type Queries } from './queries.ts';
+import { ownKey } from './regulator/decrees.ts';
+
+type Inspection = Result<'recovery_inspectFile'>;
+
+function statusOf(
+  { isSynced, pending, missing }: CheckpointReview,
+  isAccepted: boolean,
+): Inspection['status'] {
+  if (isSynced && pending.length === 0) return 'in-force';
+  if (isAccepted) return 'accepted';
+  return missing > 0 ? 'partly-signed' : 'signed';
+}
+
+function inspect(access: NodeAccess, file: CheckpointFile): Inspection {
+  const { chain } = access.core;
+  const review = reviewCheckpoint(chain, file);
+  return {
+    file,
+    status: statusOf(review, chain.checkpoints.has(fromHex(file.blockHash)!)),
+    height: review.height,
+    finalHeight: chain.finalOnDisk().height,
+    changes: review.pending.map(minerChangeRow),
+    signedBy: review.signedBy.map((key) => toHex(key)),
+    missing: review.missing,
+    asOf: asOf(access),
+  };
+}
+
+export function authorityHandlers({ access }: Queries): Pick<RpcHandlers, keyof typeof authorityMethods> {
+  const sign = (file: CheckpointFile, confirmMinersLost = false) =>
+    inspect(access, signCheckpoint(access.core.chain, file, ownKey(access).signer, { confirmMinersLost }));
+  return {
+    regulator_getAuthorities: () => getAuthorities(access),
+    recovery_createFile: ({ confirmMinersLost }) => sign(newCheckpoint(access.core.chain), confirmMinersLost),
+    recovery_signFile: ({ file, confirmMinersLost }) => sign(file, confirmMinersLost),
+    recovery_inspectFile: ({ file }) => inspect(access, file),
+    recovery_acceptFile({ file, trust }) {
+      requireAcceptable(access.core.chain, file, { trust, isLight: access.config.roles.includes('light') });
+      storeAccepted(dataFolder(access.dataDir).checkpoints, access.core.chain, file);
+      return inspect(access, file);
+    },
+  };
+}

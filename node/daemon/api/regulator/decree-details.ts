@@ -1,0 +1,100 @@
+/** Describes a decree's effects as text for its signers. */
+
+import { referenceHex } from '../../../chain/market/postings.ts';
+import { admissionOf } from '../../../chain/market/rules/joining.ts';
+import { calendarMs } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { AUTHORITY_ROLES, type AuthorityChange } from '../../../chain/protocol/authority-types.ts';
+import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
+import {
+  type Amendment,
+  NEVER,
+  POSTING_KINDS,
+  type Posting,
+  selectedFields,
+} from '../../../chain/protocol/membership.ts';
+import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
+import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { jsonOf } from '../../rpc/codec.ts';
+import { announcementLines } from '../incentives.ts';
+
+/** Formats a non-negative amount without rounding, in the community's currency. */
+export function amountText(state: StateStore, nanoEur: bigint): string {
+  const digits = String(nanoEur).padStart(10, '0');
+  return `${digits.slice(0, -9)}.${digits.slice(-9).replace(/0{1,7}$/, '')} ${localeOf(state.policy()).currency}`;
+}
+
+function postingLine(state: StateStore, posting: Posting): string {
+  const { kind, account, amountNanoEur, reference, fromStep, untilStep, importWh, exportWh } = posting;
+  return [
+    `${accountName(account)}: ${POSTING_KINDS[kind]} of ${amountText(state, amountNanoEur)}`,
+    untilStep > fromStep && `steps ${fromStep} to ${untilStep - 1}`,
+    (importWh !== 0 || exportWh !== 0) && `import ${importWh} Wh, export ${exportWh} Wh`,
+    reference !== 0n && `reference hash ${referenceHex(reference)}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendment): string[] {
+  const { pvWp, batteryWh, connectionW, creditLimitNanoEur, meterKey, leaveStep } = selectedFields(amendment);
+  const leaves = leaveStep !== undefined && leaveStep !== NEVER;
+  const { timeZone } = localeOf(state.policy());
+  const timeOf = (step: number) => new Date(calendarMs(genesis, step)).toLocaleString('sv', { timeZone });
+  const isMiner = state.miners().some(({ member }) => member === amendment.member);
+  return [
+    pvWp !== undefined && `PV ${pvWp} Wp`,
+    batteryWh !== undefined && `battery ${batteryWh} Wh`,
+    connectionW !== undefined && `connection ${connectionW} W`,
+    creditLimitNanoEur !== undefined && `credit limit ${amountText(state, creditLimitNanoEur)}`,
+    meterKey !== undefined && `meter key ${toHex(meterKey)}, after the time lock`,
+    leaveStep === NEVER && 'departure cancelled',
+    leaves && `not billed from step ${leaveStep} (${timeOf(leaveStep)} ${timeZone}), or later if signed late`,
+    leaves && isMiner && 'keeps its miner seat until: wattmesh regulator miner replace',
+  ].flatMap((line) => (line ? [`${accountName(amendment.member)}: ${line}`] : []));
+}
+
+function admissionLines(state: StateStore, body: TransactionBody): string[] {
+  const { registration, terms } = admissionOf(body);
+  const found = state.registrations().find(({ id }) => equalBytes(id, registration));
+  if (found === undefined) return [`registration ${toHex(registration)}`];
+  const { key, connectionW, creditLimitNanoEur } = { ...found.member, ...terms };
+  return [
+    `registration ${toHex(registration)}`,
+    `key ${toHex(key)}`,
+    `connection ${connectionW} W, credit limit ${amountText(state, creditLimitNanoEur)}`,
+  ];
+}
+
+function authorityLines(state: StateStore, change: AuthorityChange): string[] {
+  const { oldKey, newKey, member, threshold } = change;
+  const role = AUTHORITY_ROLES[change.role];
+  const holder = state.miners().find(({ key }) => equalBytes(key, oldKey))?.member;
+  const of = (account?: number) =>
+    role === 'miner' && account !== undefined ? ` of ${accountName(account)}` : '';
+  return [
+    oldKey.some(Boolean) && `remove ${role} key ${toHex(oldKey)}${of(holder)}`,
+    newKey.some(Boolean) && `add ${role} key ${toHex(newKey)}${of(member)}`,
+    role === 'regulator' && `signatures needed afterwards: ${threshold}`,
+  ].filter((line) => line !== false);
+}
+
+function fieldLines(value: unknown, path = ''): string[] {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return [`${path}: ${path === 'member' ? accountName(Number(value)) : JSON.stringify(value)}`];
+  }
+  return Object.entries(value).flatMap(([name, field]) => fieldLines(field, path ? `${path}.${name}` : name));
+}
+
+/** For a policy, see `policyDetails`. */
+export function decreeDetails(genesis: Genesis, state: StateStore, body: TransactionBody): string[] {
+  const kind = kindOf(body);
+  if (kind === 'post') return payloadOf(body, kind).entries.map((entry) => postingLine(state, entry));
+  if (kind === 'amend') return amendmentLines(genesis, state, payloadOf(body, kind));
+  if (kind === 'admit' || kind === 'admitWithLimit') return admissionLines(state, body);
+  if (kind === 'announce') return announcementLines(genesis, state, payloadOf(body, kind).entries);
+  if (kind === 'authority') return authorityLines(state, payloadOf(body, kind));
+  return fieldLines(jsonOf(body.payload.value));
+}

@@ -1,0 +1,336 @@
+/** Proposes, reviews and co-signs decrees. */
+
+import { admissionOf } from '../../../chain/market/rules/joining.ts';
+import { checkTransactionVersion } from '../../../chain/market/rules/upgrade.ts';
+import { orderWindow } from '../../../chain/market/windows.ts';
+import { createBody, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
+import type { Transaction, TransactionBody, Upgrade } from '../../../chain/protocol/types.ts';
+import { stateVersion } from '../../../chain/protocol/versions.ts';
+import { LOCATION_GRID_MICRO_DEG } from '../../../inputs/config/node-config.ts';
+import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
+import { genesisOf, tipState } from '../../access/node-access.ts';
+import type { PolicySchedule } from '../../roles/policy/schedule.ts';
+import { invalidParams, rejected } from '../../rpc/errors.ts';
+import type { Params, Result } from '../../rpc/schema/methods.ts';
+import { authorityChange, tipAuthorities } from '../authorities.ts';
+import { changedPolicy, policyAt } from '../policy-json.ts';
+import { accountOf, asOf } from '../queries.ts';
+import { lastOpenStep, refusalOf } from '../signed-transactions.ts';
+import { precheck } from '../submit.ts';
+import { decreeDetails } from './decree-details.ts';
+import { actionOf, type DecreeFile, decodeDecreeFile, encodeDecreeFile, NO_BASIS } from './decree-file.ts';
+import { checkAgainstWaiting, nextSequence, withLatestExpiry } from './decree-queue.ts';
+import { membershipBody } from './membership-decrees.ts';
+import {
+  checkPolicyFile,
+  checkPolicyTurn,
+  entryOf,
+  openPolicies,
+  policyBodies,
+  scheduleBefore,
+} from './policy-decrees.ts';
+import { policyDetails } from './policy-details.ts';
+import { tariffPayload } from './tariff-proposals.ts';
+
+type Decree = Result<'regulator_propose'>;
+type Proposal = Params<'regulator_propose'>['action'];
+
+/** A `suspend` with this `untilStep` lifts the current suspension. */
+const LIFTED = 0;
+/** An `upgrade` with this `fromStep` cancels the pending upgrade. */
+const CANCELLED = 0;
+const NO_EVIDENCE = new Uint8Array(32);
+
+/** A signature and the index of its regulator key. */
+interface Vote {
+  regulator: number;
+  signature: Uint8Array;
+}
+
+const byRegulator = (a: Vote, b: Vote): number => a.regulator - b.regulator;
+
+interface OwnKey {
+  signer: Signer;
+  regulator: number;
+}
+
+/** Throws REGULATOR_KEY_MISSING, REGULATOR_KEY_UNKNOWN. */
+export function ownKey(access: NodeAccess): OwnKey {
+  const signer = access.regulator;
+  if (signer === undefined) {
+    throw new WattmeshError({
+      code: 'REGULATOR_KEY_MISSING',
+      message: `node ${access.config.name} has no regulator key`,
+      remedy: 'use a regulator node, or add the key to keys.json as "regulator" and restart',
+    });
+  }
+  const regulator = tipAuthorities(access).regulators.findIndex((key) => equalBytes(key, signer.publicKey));
+  if (regulator >= 0) return { signer, regulator };
+  throw new WattmeshError({
+    code: 'REGULATOR_KEY_UNKNOWN',
+    message: `this node's key ${toHex(signer.publicKey)} is not a regulator key of this community`,
+    remedy: 'list the regulator keys: wattmesh regulator policy --json',
+  });
+}
+
+function summaryOf(body: TransactionBody): Pick<Decree, 'kind' | 'fromStep'> {
+  const kind = kindOf(body);
+  if (kind === 'policy') return { kind, fromStep: payloadOf(body, kind).fromStep };
+  if (kind === 'upgrade') {
+    const { fromStep } = payloadOf(body, kind);
+    return fromStep === CANCELLED ? { kind: 'cancelUpgrade', fromStep: null } : { kind, fromStep };
+  }
+  if (kind === 'admitWithLimit') return { kind: 'admit', fromStep: null };
+  const isLift = kind === 'suspend' && payloadOf(body, kind).untilStep === LIFTED;
+  return { kind: isLift ? 'lift' : kind, fromStep: null };
+}
+
+const bytesOf = (hex: string): Uint8Array => fromHex(hex)!;
+
+function cancellation(access: NodeAccess): Upgrade {
+  const state = tipState(access);
+  if (state.schedule().pending.length > 0) return { version: stateVersion(state), fromStep: CANCELLED };
+  throw rejected(
+    { code: 'UPGRADE_VERSION', message: 'no upgrade is scheduled on the chain' },
+    'to withdraw an upgrade file, delete upgrade.json on every miner and restart it',
+  );
+}
+
+function bodyOf(
+  access: NodeAccess,
+  proposal: Proposal,
+  sequence: number,
+  schedule: PolicySchedule,
+): TransactionBody {
+  const place = { step: lastOpenStep(access), account: 0, sequence };
+  switch (proposal.kind) {
+    case 'admit':
+    case 'post':
+    case 'updateMember':
+    case 'endMembership':
+      return membershipBody(access, proposal, place);
+    case 'suspend': {
+      const { untilStep } = proposal;
+      // That step may begin before inclusion, which would turn the suspension into a lift.
+      if (untilStep <= place.step) {
+        throw invalidParams(`untilStep: the suspension must end after step ${place.step}`);
+      }
+      const member = accountOf(access, proposal.member);
+      const payload = { member, untilStep, evidence: bytesOf(proposal.evidence) };
+      return createBody({ kind: 'suspend', ...place, payload });
+    }
+    case 'lift': {
+      const member = accountOf(access, proposal.member);
+      return createBody({
+        kind: 'suspend',
+        ...place,
+        payload: { member, untilStep: LIFTED, evidence: NO_EVIDENCE },
+      });
+    }
+    case 'expel': {
+      const payload = {
+        member: accountOf(access, proposal.member),
+        evidence: bytesOf(proposal.evidence),
+      };
+      return createBody({ kind: 'expel', ...place, payload });
+    }
+    case 'rotateKey': {
+      const payload = { member: accountOf(access, proposal.member), key: bytesOf(proposal.key) };
+      return createBody({ kind: 'rotateKey', ...place, payload });
+    }
+    case 'upgrade': {
+      const { version, fromStep } = proposal;
+      return createBody({ kind: 'upgrade', ...place, payload: { version, fromStep } });
+    }
+    case 'changeMiner':
+    case 'changeOracle':
+    case 'changeRegulator':
+      return createBody({ kind: 'authority', ...place, payload: authorityChange(access, proposal) });
+    case 'announce': {
+      const entries = proposal.entries.map((entry) => ({
+        step: entry.step,
+        importLevyMicroEurPerKwh: entry.importLevyMicroEurPerKwh ?? 0,
+        exportLevyMicroEurPerKwh: entry.exportLevyMicroEurPerKwh ?? 0,
+        sharedRewardMicroEurPerKwh: entry.sharedRewardMicroEurPerKwh ?? 0,
+      }));
+      return createBody({ kind: 'announce', ...place, payload: { entries } });
+    }
+    case 'cancelUpgrade':
+      return createBody({ kind: 'upgrade', ...place, payload: cancellation(access) });
+    case 'tariff':
+    case 'calendar':
+      return createBody({
+        kind: 'policy',
+        ...place,
+        payload: tariffPayload(access, proposal, place.step, schedule),
+      });
+    case 'policy': {
+      const { timeLockSteps } = genesisOf(access).params;
+      // Count from the last step in which the decree can be included, so the time lock always holds.
+      const fromStep = proposal.fromStep ?? place.step + timeLockSteps;
+      const base = policyAt(schedule.current, schedule.entries, fromStep);
+      const payload = { policy: changedPolicy(access, base, proposal.change), fromStep };
+      return createBody({ kind: 'policy', ...place, payload });
+    }
+  }
+}
+
+/** Throws ADMIT_POSITION if the household's registered location is too precise to publish. */
+function checkPosition(access: NodeAccess, body: TransactionBody): void {
+  const { registration } = admissionOf(body);
+  const found = tipState(access)
+    .registrations()
+    .find(({ id }) => equalBytes(id, registration));
+  if (found === undefined) return;
+  const { latitudeMicroDeg, longitudeMicroDeg } = found.member;
+  if ([latitudeMicroDeg, longitudeMicroDeg].every((at) => at % LOCATION_GRID_MICRO_DEG === 0)) return;
+  throw new WattmeshError({
+    code: 'ADMIT_POSITION',
+    message: 'the household registered its exact position, which the member list would make public',
+    remedy: 'let the registration expire, then register again with the position in hundredths of a degree',
+  });
+}
+
+/** Validates a decree as if its sequence number were next. Throws the violation with a remedy, or ADMIT_POSITION. */
+function checkDecree(access: NodeAccess, body: TransactionBody): void {
+  const unsupported = checkTransactionVersion(tipState(access), body);
+  if (unsupported !== null) throw refusalOf(unsupported);
+  if (summaryOf(body).kind === 'admit') checkPosition(access, body);
+  if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
+    throw refusalOf({
+      code: 'TX_WINDOW_CLOSED',
+      message: `the transaction expired at the start of step ${body.step}`,
+    });
+  }
+  checkAgainstWaiting(access, body);
+  const refused = precheck(access, body);
+  if (refused === null) return;
+  const { adminSequence: sequence } = tipState(access).market();
+  const inTurn = refused.code === 'ADMIN_SEQUENCE_AHEAD' ? precheck(access, { ...body, sequence }) : refused;
+  if (inTurn !== null) throw refusalOf(inTurn);
+}
+
+const messageOf = (access: NodeAccess, body: TransactionBody): Uint8Array =>
+  transactionMessage(access.core.chain.rules.genesisRoot, body);
+
+const scheduleOfFile = (access: NodeAccess, { transactions, earlier }: DecreeFile): PolicySchedule =>
+  scheduleBefore(access, transactions[0]!.body.sequence, earlier);
+
+const isPolicyFile = (file: DecreeFile): boolean => kindOf(actionOf(file).body) === 'policy';
+
+/** Throws COSIGN_SIGNATURE, POLICY_STALE or the code of the rule that a transaction violates. */
+function checkFile(access: NodeAccess, file: DecreeFile): void {
+  const signers = file.transactions.map((transaction) =>
+    votesOf(access, transaction)
+      .map(({ regulator }) => regulator)
+      .join(),
+  );
+  if (new Set(signers).size > 1) throw badSignature('the transactions of this action have different signers');
+  for (const { body } of [...file.transactions].reverse()) checkDecree(access, body);
+  if (isPolicyFile(file)) checkPolicyFile(access, file, scheduleOfFile(access, file));
+}
+
+function decreeOf(access: NodeAccess, file: DecreeFile): Decree {
+  const { regulators, regulatorThreshold } = tipAuthorities(access);
+  const transaction = actionOf(file);
+  const { body } = transaction;
+  const votes = votesOf(access, transaction);
+  const missing = Math.max(0, regulatorThreshold - votes.length);
+  const isSingleAndSigned = missing === 0 && file.transactions.length === 1;
+  return {
+    status: missing === 0 ? 'pending' : 'partly-signed',
+    id: missing === 0 ? transactionIdHex(transaction) : null,
+    ...summaryOf(body),
+    step: body.step,
+    sequence: body.sequence,
+    transaction: encodeDecreeFile(isSingleAndSigned ? { ...file, earlier: [], basis: NO_BASIS } : file),
+    signedBy: votes.map(({ regulator }) => toHex(regulators[regulator]!)),
+    missing,
+    details: isPolicyFile(file)
+      ? policyDetails(
+          access,
+          scheduleOfFile(access, file),
+          file.transactions.map((signed) => entryOf(signed.body)),
+        )
+      : decreeDetails(genesisOf(access), tipState(access), body),
+    expiresAtMs: orderWindow(genesisOf(access), body.step).untilMs,
+    asOf: asOf(access),
+  };
+}
+
+/** Checks and signs the file, and submits it if it then has all its signatures. */
+async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFile): Promise<Decree> {
+  checkFile(access, given);
+  const transactions = given.transactions.map((transaction) => {
+    const { body } = transaction;
+    const others = votesOf(access, transaction).filter((vote) => vote.regulator !== regulator);
+    const votes = [...others, { regulator, signature: signer.sign(messageOf(access, body)) }].sort(
+      byRegulator,
+    );
+    return { body, signatures: votes.map(({ signature }) => signature) };
+  });
+  const file = { ...given, transactions };
+  const decree = decreeOf(access, file);
+  if (decree.missing > 0) return decree;
+  if (isPolicyFile(file)) checkPolicyTurn(access, file);
+  for (const transaction of transactions) {
+    const { violation } = await access.submit(transaction);
+    if (violation !== null) throw refusalOf(violation);
+  }
+  return decree;
+}
+
+export async function propose(access: NodeAccess, proposal: Proposal, after?: string): Promise<Decree> {
+  const own = ownKey(access);
+  const previous = after === undefined ? undefined : decodeDecreeFile(after);
+  const earlier = previous === undefined ? [] : openPolicies(access, previous);
+  // The new decree copies from these, so a regulator must have signed them.
+  for (const transaction of earlier) {
+    if (votesOf(access, transaction).length === 0) throw badSignature('the earlier action is unsigned');
+  }
+  const sequence = nextSequence(access, previous && actionOf(previous).body.sequence);
+  const schedule = scheduleBefore(access, sequence, earlier);
+  const draft = bodyOf(access, proposal, sequence, schedule);
+  const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
+  const body = needsCosigners ? withLatestExpiry(access, draft) : draft;
+  const { bodies, basis } =
+    kindOf(body) === 'policy' ? policyBodies(access, schedule, body) : { bodies: [body], basis: NO_BASIS };
+  const transactions = bodies.map((unsigned) => ({ body: unsigned, signatures: [] }));
+  return sign(access, own, { transactions, earlier, basis });
+}
+
+const badSignature = (message: string): WattmeshError =>
+  new WattmeshError({
+    code: 'COSIGN_SIGNATURE',
+    message,
+    remedy: "use the other regulator's transaction, complete and unmodified",
+  });
+
+/** Sorted by regulator index. Throws COSIGN_SIGNATURE for an unknown or duplicate signer. */
+function votesOf(access: NodeAccess, { body, signatures }: Transaction): Vote[] {
+  const { verifier } = access.core.chain.rules;
+  const message = messageOf(access, body);
+  const votes: Vote[] = [];
+  for (const [index, signature] of signatures.entries()) {
+    const regulator = tipAuthorities(access).regulators.findIndex((publicKey) =>
+      verifySignature(verifier, { publicKey, message, signature }),
+    );
+    if (regulator < 0 || votes.some((vote) => vote.regulator === regulator))
+      throw badSignature(`signature ${index} is ${regulator < 0 ? 'not from a regulator' : 'a duplicate'}`);
+    votes.push({ regulator, signature });
+  }
+  return votes.sort(byRegulator);
+}
+
+export function review(access: NodeAccess, hex: string): Decree {
+  const file = decodeDecreeFile(hex);
+  checkFile(access, file);
+  return decreeOf(access, file);
+}
+
+export async function cosign(access: NodeAccess, hex: string): Promise<Decree> {
+  return sign(access, ownKey(access), decodeDecreeFile(hex));
+}

@@ -1,0 +1,107 @@
+/** Builds the regulator's postings, admissions and changes to members. */
+
+import { referenceOf } from '../../../chain/market/postings.ts';
+import { departureStep } from '../../../chain/market/rules/membership.ts';
+import { createBody } from '../../../chain/protocol/codec.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
+import { amendmentOf, NEVER, POSTING_KINDS } from '../../../chain/protocol/membership.ts';
+import type { TransactionBody } from '../../../chain/protocol/types.ts';
+import { rulesOfState } from '../../../chain/protocol/versions.ts';
+import { firstStepOfDate } from '../../../inputs/tariffs/periods.ts';
+import { equalBytes, fromHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
+import { invalidParams, rejected } from '../../rpc/errors.ts';
+import type { Params } from '../../rpc/schema/methods.ts';
+import { accountOf } from '../queries.ts';
+import { lastOpenStep } from '../signed-transactions.ts';
+import { amountText } from './decree-details.ts';
+
+type Proposal<K> = Extract<Params<'regulator_propose'>['action'], { kind: K }>;
+type Place = Omit<TransactionBody, 'payload'>;
+
+/** The first unbilled step, or `NEVER` to cancel. `scheduled` is the step of a pending departure. */
+export function leaveStepOf(
+  access: NodeAccess,
+  { fromDate, fromStep, cancel }: Params<'member_leave'>,
+  scheduled: number | null,
+): number {
+  if ([fromDate, fromStep, cancel || undefined].filter((given) => given !== undefined).length > 1) {
+    throw invalidParams('give only one of fromDate, fromStep and cancel');
+  }
+  if (cancel) return NEVER;
+  // Another step may open before the transaction reaches a block.
+  const earliest = lastOpenStep(access) + 2;
+  const { timeZone } = localeOf(tipState(access).policy());
+  const step = fromDate === undefined ? fromStep : firstStepOfDate(genesisOf(access), fromDate, timeZone);
+  if (step === undefined && scheduled !== null && scheduled <= earliest) {
+    const message = `the membership already ends at step ${scheduled}`;
+    throw rejected({ code: 'TX_DUPLICATE', message }, 'name a later date to postpone it, or use --cancel');
+  }
+  if (step === undefined || step >= earliest) return step ?? earliest;
+  throw rejected(
+    {
+      code: 'AMEND_RANGE',
+      message: `${fromDate ?? `step ${step}`} is too early: the earliest step is ${earliest}`,
+    },
+    'name a later date, or none to leave as soon as possible',
+  );
+}
+
+/** A household gets more credit than the median founder only if the regulator specifies the amount. */
+function checkRequestedLimit(access: NodeAccess, registration: Uint8Array): void {
+  const state = tipState(access);
+  const requested = state.registrations().find(({ id }) => equalBytes(id, registration))?.member;
+  if (requested === undefined || !rulesOfState(state).hasMembership) return;
+  const limits = genesisOf(access)
+    .members.flatMap(({ connectionW, creditLimitNanoEur }) => (connectionW > 0 ? [creditLimitNanoEur] : []))
+    .sort((a, b) => Number(a - b));
+  const usual = limits[limits.length >> 1] ?? 0n;
+  if (requested.creditLimitNanoEur <= usual) return;
+  throw new WattmeshError({
+    code: 'ADMIT_CREDIT_LIMIT',
+    message: `the household asks for a credit limit of ${amountText(state, requested.creditLimitNanoEur)}, above the usual ${amountText(state, usual)}`,
+    remedy: 'name the limit to grant: --credit-limit AMOUNT',
+  });
+}
+
+function admissionBody(access: NodeAccess, proposal: Proposal<'admit'>, place: Place): TransactionBody {
+  const registration = fromHex(proposal.registration)!;
+  if (proposal.creditLimitNanoEur === undefined) {
+    checkRequestedLimit(access, registration);
+    return createBody({ kind: 'admit', ...place, payload: { registration, miner: false } });
+  }
+  const creditLimitNanoEur = BigInt(proposal.creditLimitNanoEur);
+  return createBody({ kind: 'admitWithLimit', ...place, payload: { registration, creditLimitNanoEur } });
+}
+
+export function membershipBody(
+  access: NodeAccess,
+  proposal: Proposal<'admit' | 'post' | 'updateMember' | 'endMembership'>,
+  place: Place,
+): TransactionBody {
+  const state = tipState(access);
+  if (proposal.kind === 'admit') return admissionBody(access, proposal, place);
+  if (proposal.kind === 'post') {
+    const entries = proposal.entries.map((entry) => ({
+      ...entry,
+      kind: POSTING_KINDS.indexOf(entry.kind),
+      account: accountOf(access, entry.account),
+      amountNanoEur: BigInt(entry.amountNanoEur),
+      reference: entry.reference === undefined ? 0n : referenceOf(state.genesisRoot, entry.reference),
+    }));
+    return createBody({ kind: 'post', ...place, payload: { entries } });
+  }
+  const member = accountOf(access, proposal.member);
+  if (proposal.kind === 'endMembership') {
+    const leaveStep = leaveStepOf(access, proposal, departureStep(state, member));
+    return createBody({ kind: 'amend', ...place, payload: amendmentOf(member, { leaveStep }) });
+  }
+  const { creditLimitNanoEur, meterKey } = proposal;
+  const payload = amendmentOf(member, {
+    ...proposal,
+    creditLimitNanoEur: creditLimitNanoEur === undefined ? undefined : BigInt(creditLimitNanoEur),
+    meterKey: meterKey === undefined ? undefined : fromHex(meterKey)!,
+  });
+  return createBody({ kind: 'amend', ...place, payload });
+}

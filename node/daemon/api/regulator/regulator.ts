@@ -1,0 +1,84 @@
+/** Handlers of `regulator_*`. */
+
+import { REGISTRATION_STEPS } from '../../../chain/market/rules/joining.ts';
+import { FUND } from '../../../chain/protocol/accounts.ts';
+import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
+import type { Registration } from '../../../chain/protocol/state.ts';
+import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
+import { genesisOf, tipState } from '../../access/node-access.ts';
+import { policyStartMs } from '../../roles/policy/schedule.ts';
+import { moneyToJson } from '../../rpc/codec.ts';
+import type { Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import { tipAuthorities } from '../authorities.ts';
+import { listIncentives } from '../incentives.ts';
+import { effectivePolicyRow } from '../policy-json.ts';
+import { asOf, type Queries } from '../queries.ts';
+import { cosign, propose, review } from './decrees.ts';
+import { createActionList } from './regulator-actions.ts';
+
+type RegulatorHandlers = Pick<
+  RpcHandlers,
+  | 'regulator_getPolicy'
+  | 'regulator_listRegistrations'
+  | 'regulator_listActions'
+  | 'regulator_listIncentives'
+  | 'regulator_propose'
+  | 'regulator_review'
+  | 'regulator_cosign'
+>;
+
+/** Registrations that the regulator may still admit, oldest first. */
+export function waitingRegistrations(state: StateStore): Registration[] {
+  const { nextToClear } = state.market();
+  return state.registrations().filter(({ step }) => step + REGISTRATION_STEPS > nextToClear);
+}
+
+function registrationRow(registration: Registration): Result<'regulator_listRegistrations'>['items'][number] {
+  const { id, step, member } = registration;
+  const { key, meterKey, heating, status: _, suspendedUntilStep: __, creditLimitNanoEur, ...home } = member;
+  return {
+    id: toHex(id),
+    step,
+    untilStep: step + REGISTRATION_STEPS,
+    key: toHex(key),
+    meterKey: toHex(meterKey),
+    ...home,
+    heating: HEATING_TYPES[heating] ?? 'other',
+    creditLimitNanoEur: moneyToJson(creditLimitNanoEur),
+  };
+}
+
+export function regulatorHandlers(queries: Queries): RegulatorHandlers {
+  const { access } = queries;
+  return {
+    regulator_getPolicy() {
+      const state = tipState(access);
+      const fund = state.systemBalance(FUND);
+      const { params } = genesisOf(access);
+      const { regulators, regulatorThreshold } = tipAuthorities(access);
+      return {
+        ...effectivePolicyRow(access, state.policy(), state.market().nextToClear),
+        fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
+        regulatorThreshold,
+        regulators: regulators.map((key) => toHex(key)),
+        timeLockSteps: params.timeLockSteps,
+        nextStep: state.market().nextToClear,
+        pending: state.pendingPolicies().map(({ fromStep, policy }) => ({
+          fromStep,
+          fromMs: policyStartMs(genesisOf(access), fromStep),
+          policy: effectivePolicyRow(access, policy, fromStep),
+        })),
+        asOf: asOf(access),
+      };
+    },
+    regulator_listRegistrations() {
+      return { items: waitingRegistrations(tipState(access)).map(registrationRow), asOf: asOf(access) };
+    },
+    regulator_listIncentives: () => listIncentives(access),
+    regulator_listActions: createActionList(queries),
+    regulator_propose: ({ action, after }) => propose(access, action, after),
+    regulator_review: ({ transaction }) => review(access, transaction),
+    regulator_cosign: ({ transaction }) => cosign(access, transaction),
+  };
+}

@@ -1,0 +1,42 @@
+/** Checks for the range of history that a node stores, and errors for pruned data. */
+
+import type { Chain } from '../../chain/core/chain.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+
+export const ARCHIVE_REMEDY =
+  'query an archive node: one with chain.start "genesis" and chain.keepBlocks null';
+
+/** Lowest stored block height; 0 on an archive node. */
+export function firstKept(chain: Chain): number {
+  const base = chain.baseHeight();
+  return base === 0 ? 0 : base + 1;
+}
+
+/** Lowest height whose state a full node can execute again. While finality is stalled, it is above the final block. */
+export function firstState(chain: Chain, final = chain.final()): number {
+  return Math.max(final.height, chain.lowestFork());
+}
+
+/** Throws HISTORY_NOT_KEPT if early blocks are missing, since an item that was not found may be in one of them. */
+export function requireWholeChain(chain: Chain, subject: string): void {
+  const firstHeight = firstKept(chain);
+  if (firstHeight === 0) return;
+  throw new WattmeshError({
+    code: 'HISTORY_NOT_KEPT',
+    message: `${subject} is not in the stored blocks: this node stores blocks from height ${firstHeight}`,
+    remedy: ARCHIVE_REMEDY,
+    details: { height: firstHeight - 1, firstHeight },
+  });
+}
+
+/** Throws HISTORY_NOT_KEPT if the block and receipts at a height are below the stored range. */
+export function requireKept(chain: Chain, height: number): void {
+  const first = firstKept(chain);
+  if (height >= first || height === 0) return;
+  throw new WattmeshError({
+    code: 'HISTORY_NOT_KEPT',
+    message: `block ${height} is unavailable: this node stores blocks from height ${first}`,
+    remedy: ARCHIVE_REMEDY,
+    details: { height, firstHeight: first },
+  });
+}

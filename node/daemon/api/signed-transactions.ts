@@ -1,0 +1,84 @@
+/** Shared helpers for registrations, appeals and decrees. */
+
+import type { Violation } from '../../chain/market/violation.ts';
+import { openSteps } from '../../chain/market/windows.ts';
+import { type Signer, transactionMessage } from '../../chain/protocol/signing.ts';
+import type { TransactionBody } from '../../chain/protocol/types.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
+import { rejected } from '../rpc/errors.ts';
+import { asOf } from './queries.ts';
+import { precheck } from './submit.ts';
+
+/** Remedies by violation code. */
+const NEXT: Readonly<Record<string, string>> = {
+  REGISTER_FULL: 'wait until the regulator has admitted others, and register again: wattmesh member register',
+  REGISTER_MEMBER: 'correct "household.home" in node.json, start the node again, and register again',
+  REGISTER_KEY: 'specify an ed25519 public key as 64 hex digits',
+  ADMIT_UNKNOWN: 'list pending registrations: wattmesh regulator registrations',
+  TX_UNKNOWN_ACCOUNT: 'list members: wattmesh rpc prosumer_list',
+  TX_EXPELLED: 'no action applies to a departed or expelled member: wattmesh regulator actions',
+  AMEND_RANGE: 'correct the change; wattmesh regulator actions lists scheduled departures',
+  POSTING_DUPLICATE:
+    'nothing was booked; remove the repeated entry, or give a different payment its own reference',
+  POSTING_PERIOD: 'name steps that are settled',
+  POSTING_RANGE: 'nothing was booked; correct the entry, or remove it if an account is at its turnover limit',
+  SUSPEND_LONG: 'specify an earlier step: wattmesh regulator policy shows the next one',
+  SANCTION_EVIDENCE: 'cite a transaction or block as evidence: --evidence HASH',
+  INCENTIVE_STEP: 'list the steps that can be announced: wattmesh regulator incentives',
+  INCENTIVE_RANGE: 'give the rate in whole currency units per kWh, such as 0.20',
+  POLICY_TIME_LOCK: 'omit --from-step, or check the time lock: wattmesh regulator policy',
+  POLICY_STALE:
+    'nothing was signed; check the schedule with wattmesh regulator policy, and propose the change again',
+  POLICY_ORDER:
+    'co-sign the earlier file first, then this one; if that was abandoned, propose this change again without --after',
+  POLICY_RANGE: 'correct the policy: shares at most 10000, factors at least 10000, feed-in below every price',
+  ADMIN_FULL: 'wait until some of them take effect: wattmesh regulator actions',
+  ADMIN_SEQUENCE:
+    'another action was included first: propose this one again, unless wattmesh regulator actions lists it',
+  ROTATE_MINER: 'change its mining key first (protocol 6): wattmesh regulator miner rekey MEMBER KEY',
+  AUTHORITY_COUNT: 'replace it instead: wattmesh regulator miner replace, oracle rekey or key rekey',
+  AUTHORITY_DUPLICATE: 'list the current keys: wattmesh regulator authorities',
+  AUTHORITY_UNKNOWN: 'list the current keys: wattmesh regulator authorities',
+  AUTHORITY_THRESHOLD: 'choose a threshold that the remaining keys can reach',
+  TX_VERSION:
+    'upgrade the chain (from protocol 5: wattmesh upgrade create; later: wattmesh upgrade schedule), or name a step after the upgrade',
+  UPGRADE_TIME_LOCK: 'choose a later --from-step that leaves every operator time to update',
+  UPGRADE_VERSION: 'versions activate one at a time; wattmesh status shows the current one',
+  TX_WINDOW_CLOSED: 'it expired before inclusion: sign it again',
+};
+
+/** The error for a rejected transaction, with its remedy. */
+export function refusalOf(
+  violation: Violation,
+  duplicate = 'list pending actions: wattmesh regulator actions',
+) {
+  if (violation.code === 'TX_DUPLICATE') return rejected(violation, duplicate);
+  return rejected(violation, NEXT[violation.code]);
+}
+
+/** The open step whose order window closes last, which gives a new transaction the most time to be included. */
+export function lastOpenStep(access: NodeAccess): number {
+  const { first, end } = openSteps(genesisOf(access), access.core.clockMs());
+  if (end > first) return end - 1;
+  throw new WattmeshError({
+    code: 'TX_WINDOW_NOT_OPEN',
+    message: 'the first order window has not opened',
+    remedy: 'retry shortly; "wattmesh market step 0" shows when it opens',
+  });
+}
+
+/** Signs and submits a member's transaction. `duplicate`: the remedy for TX_DUPLICATE. */
+export async function sendSigned(
+  access: NodeAccess,
+  given: { body: TransactionBody; signer: Signer; duplicate: string },
+) {
+  const { body, signer, duplicate } = given;
+  const foreseen = precheck(access, body);
+  if (foreseen !== null) throw refusalOf(foreseen, duplicate);
+  const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
+  const { idHex, violation } = await access.submit({ body, signatures: [signer.sign(message)] });
+  if (violation !== null) throw refusalOf(violation, duplicate);
+  return { id: idHex, step: body.step, asOf: asOf(access) };
+}

@@ -1,0 +1,165 @@
+/** Billing periods, and members' activity in pages of blocks. */
+
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import type { Chain } from '../../../chain/core/chain.ts';
+import { calendarMs } from '../../../chain/market/windows.ts';
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { declaredLocale } from '../../access/locale.ts';
+import { genesisOf } from '../../access/node-access.ts';
+import { moneyToJson } from '../../rpc/codec.ts';
+import type { FinalSaving } from '../../rpc/schema/billing.ts';
+import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import { readFinalSavings } from '../../store/chain/final-savings.ts';
+import { requireStep } from '../history/base.ts';
+import { blockAt, firstHeightOfStep } from '../history/branch.ts';
+import { memberOf } from '../history/statement-entries.ts';
+import { amountOf, combine, zeroSums } from '../history/sums.ts';
+import type { View } from '../history/view.ts';
+import { viewOf } from '../history/view.ts';
+import { chainName } from '../node.ts';
+import { asOf, type Queries } from '../queries.ts';
+import { requireKept } from '../retention.ts';
+import { createActivityPage } from './billing-activity.ts';
+import { recordedPage } from './billing-steps.ts';
+
+/** A page covers at most `blocks`, and about `readings` settlement lines. */
+const PAGE = { blocks: 4000, readings: 3000 };
+
+function finalHeightOf({ access }: Queries, { tip, base }: View): number {
+  return Math.max(base.node.height, Math.min(tip.height, access.core.chain.finalOnDisk().height));
+}
+
+/** Throws HISTORY_NOT_KEPT, BILLING_NOT_FINAL. */
+async function requireFinal(
+  queries: Queries,
+  view: View,
+  { fromStep, untilStep }: Params<'billing_getSteps'>,
+): Promise<void> {
+  requireStep(view.base, fromStep);
+  if (untilStep <= (await view.totals(finalHeightOf(queries, view))).nextToSettle) return;
+  throw new WattmeshError({
+    code: 'BILLING_NOT_FINAL',
+    message: `step ${untilStep - 1} is not settled in a final block`,
+    remedy: 'end the range at finalUntilStep of billing_getPeriod',
+  });
+}
+
+/** Throws DATE_INVALID. */
+async function getPeriod(queries: Queries, asked: string | undefined): Promise<Result<'billing_getPeriod'>> {
+  const { access } = queries;
+  const genesis = genesisOf(access);
+  const locale = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
+  const monthOf = (step: number) => localDateAt(calendarMs(genesis, step), locale.timeZone).slice(0, 7);
+  const view = await viewOf(queries);
+  const finalUntil = (await view.totals(finalHeightOf(queries, view))).nextToSettle;
+  const month = asked ?? monthOf(Math.max(0, finalUntil - 1));
+  const { fromStep, untilStep } = stepsOfMonth(genesis, month, locale.timeZone);
+  if (untilStep === 0) {
+    throw new WattmeshError({
+      code: 'DATE_INVALID',
+      message: `${month} is before the community's first step`,
+      remedy: `choose ${monthOf(0)} or later`,
+    });
+  }
+  return {
+    community: chainName(access),
+    genesisHash: access.core.chain.genesis.idHex,
+    ...locale,
+    calendarStartMs: genesis.params.calendarStartMs,
+    stepMs: genesis.params.stepNominalMs,
+    month,
+    fromStep,
+    untilStep,
+    finalUntilStep: finalUntil,
+    asOf: asOf(access),
+  };
+}
+
+/** By member id; empty unless the range is that of a month's final settlement. */
+function finalSavings(
+  { access }: Queries,
+  { fromStep, untilStep }: Params<'billing_getSteps'>,
+): Record<string, FinalSaving> {
+  const genesis = genesisOf(access);
+  const { timeZone } = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
+  const month = localDateAt(calendarMs(genesis, fromStep), timeZone).slice(0, 7);
+  if (stepsOfMonth(genesis, month, timeZone).fromStep !== fromStep) return {};
+  const savings = readFinalSavings(dataFolder(access.dataDir).billing, month);
+  return Object.fromEntries(Object.entries(savings).filter(([, saving]) => saving.untilStep === untilStep));
+}
+
+const cursorOf = ({ height, idHex }: HeaderNode): string => `${height}:${idHex}`;
+
+/** The first height of the page after a cursor. Throws BILLING_CURSOR, HISTORY_NOT_KEPT. */
+function heightAfter(chain: Chain, cursor: string): number {
+  const height = Number.parseInt(cursor, 10);
+  requireKept(chain, height + 1);
+  const node = chain.mainChainAt(height);
+  if (node !== null && cursorOf(node) === cursor) return height + 1;
+  throw new WattmeshError({
+    code: 'BILLING_CURSOR',
+    message: 'the chain or the node changed while the pages were read',
+    remedy: 'repeat the request from the start',
+  });
+}
+
+/** Pages end at final blocks, so they are safe from reorganisations. The last page adds activity after the period. */
+async function getActivity(
+  queries: Queries,
+  params: Params<'billing_getActivity'>,
+  limits: typeof PAGE,
+): Promise<Result<'billing_getActivity'>> {
+  const { access } = queries;
+  const { chain } = access.core;
+  const { fromStep, untilStep, cursor } = params;
+  const only = params.member === undefined ? null : memberOf(access, params.member);
+  const view = await viewOf(queries);
+  const { tip, state } = view;
+  const finalHeight = finalHeightOf(queries, view);
+  await requireFinal(queries, view, params);
+  const end = await view.boundary(untilStep);
+  const lastHeight = Math.min(end.endHeight, finalHeight);
+  const { stepMs, spacingMs } = genesisOf(access).params;
+  const length = Math.ceil((limits.readings / state.memberCount()) * (stepMs / spacingMs));
+  const from =
+    cursor === undefined ? await firstHeightOfStep(access, fromStep, tip) : heightAfter(chain, cursor);
+  const to = Math.min(lastHeight, from + Math.min(length, limits.blocks) - 1);
+  const isLast = to === lastHeight;
+
+  const members = only === null ? Array.from({ length: state.memberCount() }, (_, i) => i) : [only];
+  const page = createActivityPage(queries, params, members);
+  const afterwards = isLast ? view.blocks('billing', to + 1, tip.height) : [];
+  for (const blocks of [view.blocks('results', from, to), afterwards]) {
+    for await (const node of blocks) await page.add(node, await view.policies(node));
+  }
+  const later = isLast ? combine((await view.totals()).sums, end.sums, -1) : zeroSums();
+  const finals = isLast ? finalSavings(queries, params) : {};
+  const items = (await page.items()).map((item, i) => {
+    const { creditNanoEur, debitNanoEur } = state.account(members[i]!);
+    const laterNanoEur = moneyToJson(amountOf(later, members[i]!));
+    const balanceNanoEur = moneyToJson(creditNanoEur - debitNanoEur);
+    return { ...item, laterNanoEur, balanceNanoEur, final: finals[item.member] };
+  });
+  const nextCursor = isLast ? null : cursorOf(blockAt(chain, tip, to));
+  return { items, genesisRoot: toHex(chain.rules.genesisRoot), nextCursor, asOf: view.asOf };
+}
+
+export function billingHandlers(
+  queries: Queries,
+  limits = PAGE,
+): Pick<RpcHandlers, 'billing_getPeriod' | 'billing_getActivity' | 'billing_getSteps'> {
+  return {
+    async billing_getSteps(params) {
+      const view = await viewOf(queries);
+      await requireFinal(queries, view, params);
+      return recordedPage(queries.access, view.base, params, limits);
+    },
+    billing_getPeriod: ({ month }) => getPeriod(queries, month),
+    billing_getActivity: (params) => getActivity(queries, params, limits),
+  };
+}

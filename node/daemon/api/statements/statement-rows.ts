@@ -1,0 +1,89 @@
+/** Statement lines, readings and totals in their RPC form. */
+
+import { LINE_KINDS } from '../../../chain/accounting/statement-kinds.ts';
+import type { Line } from '../../../chain/accounting/statement-lines.ts';
+import type { TariffParts } from '../../../chain/accounting/statement-tariff.ts';
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { reasonNames } from '../../../chain/market/policies/decisions.ts';
+import type { SettlementLine } from '../../../chain/protocol/receipts.ts';
+import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
+import type { Result } from '../../rpc/schema/methods.ts';
+import { TARIFF_PARTS } from '../../rpc/schema/statement.ts';
+import { incentivesField, sharingOf } from '../blocks.ts';
+import { isFinal, nameOf, type Queries } from '../queries.ts';
+
+type Statement = Result<'prosumer_getStatement'>;
+
+export interface Posted {
+  node: HeaderNode;
+  line: Line;
+}
+
+function placeOf({ access }: Queries, node: HeaderNode) {
+  return { blockHeight: node.height, blockHash: node.idHex, final: isFinal(access, node) };
+}
+
+function partsToJson(parts: TariffParts): NonNullable<Statement['totals']['tariff']> {
+  return jsonOf(parts) as unknown as NonNullable<Statement['totals']['tariff']>;
+}
+
+export function rowOf(queries: Queries, { node, line }: Posted): Statement['lines'][number] {
+  return {
+    ...line,
+    counterparty: nameOf(line.counterparty),
+    valueNanoEur: moneyToJson(line.valueNanoEur),
+    feeNanoEur: moneyToJson(line.feeNanoEur),
+    bonusNanoEur: moneyToJson(line.bonusNanoEur),
+    penaltyNanoEur: moneyToJson(line.penaltyNanoEur),
+    amountNanoEur: moneyToJson(line.amountNanoEur),
+    tariff: line.tariff === null ? null : partsToJson(line.tariff),
+    ...placeOf(queries, node),
+  };
+}
+
+export function readingOf(
+  queries: Queries,
+  node: HeaderNode,
+  line: SettlementLine,
+): Statement['readings'][number] {
+  const { step, importWh, exportWh, boughtWh, soldWh, correctedWh, bonusBps, penaltyBps } = line;
+  return {
+    step,
+    importWh,
+    exportWh,
+    boughtWh,
+    soldWh,
+    correctedWh,
+    substituted: (line.flags & 1) !== 0,
+    bonusBps,
+    penaltyBps,
+    reasons: reasonNames(line.reasons),
+    ...(line.sharing && { sharing: sharingOf(line.sharing) }),
+    ...incentivesField(line.incentives),
+    ...placeOf(queries, node),
+  };
+}
+
+export function totalsOf(lines: readonly Line[]): Statement['totals'] {
+  const sum = (field: 'valueNanoEur' | 'feeNanoEur' | 'bonusNanoEur' | 'penaltyNanoEur' | 'amountNanoEur') =>
+    moneyToJson(lines.reduce((total, line) => total + line[field], 0n));
+  const split = lines.flatMap(({ tariff }) => (tariff === null ? [] : [tariff]));
+  const parts = Object.fromEntries(
+    TARIFF_PARTS.map((part) => [part, split.reduce((total, tariff) => total + tariff[part], 0n)]),
+  ) as unknown as TariffParts;
+  return {
+    valueNanoEur: sum('valueNanoEur'),
+    feeNanoEur: sum('feeNanoEur'),
+    bonusNanoEur: sum('bonusNanoEur'),
+    penaltyNanoEur: sum('penaltyNanoEur'),
+    amountNanoEur: sum('amountNanoEur'),
+    kinds: LINE_KINDS.flatMap((kind) => {
+      const own = lines.filter((line) => line.kind === kind);
+      if (own.length === 0) return [];
+      const energyWh = own.reduce((total, line) => total + line.energyWh, 0);
+      const amount = own.reduce((total, line) => total + line.amountNanoEur, 0n);
+      return [{ kind, lines: own.length, energyWh, amountNanoEur: moneyToJson(amount) }];
+    }),
+    tariff: split.length === 0 ? null : partsToJson(parts),
+  };
+}

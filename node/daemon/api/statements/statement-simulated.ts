@@ -1,0 +1,72 @@
+/** Labels the readings of a statement that came from a simulated home. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import * as z from 'zod';
+import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
+import { readJsonFile } from '../../../inputs/config/json-file.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
+import type { Result } from '../../rpc/schema/methods.ts';
+import { TERMS } from '../../store/chain/index/terms.ts';
+import {
+  isOpen,
+  isSimulatedInNode,
+  type Periods,
+  readSimulatedPeriods,
+} from '../../warnings/simulated-home.ts';
+import { readBlock } from '../blocks.ts';
+import { lookUp } from '../history/branch.ts';
+
+type Statement = Result<'prosumer_getStatement'>;
+type Reading = Statement['readings'][number];
+
+const TestnetNodes = z.object({ nodes: z.array(z.object({ name: z.string(), member: z.int().nullable() })) });
+
+/** Simulation over MQTT is not recorded on the chain: only the member's node and its local testnet can detect it. */
+function periodsOf({ config, dataDir }: NodeAccess, member: number): Periods {
+  if (member === config.member) return readSimulatedPeriods(dataDir);
+  if (config.lab === null) return [];
+  const manifest = resolve(dataDir, config.lab, 'manifest.json');
+  if (!existsSync(manifest)) return [];
+  const node = readJsonFile(manifest, TestnetNodes).nodes.find((entry) => entry.member === member);
+  return node === undefined ? [] : readSimulatedPeriods(resolve(dataDir, config.lab, 'nodes', node.name));
+}
+
+/** A home simulated inside a node attests readings that have no telemetry behind them. */
+async function lacksTelemetry(
+  access: NodeAccess,
+  member: number,
+  { step, blockHeight }: Reading,
+): Promise<boolean> {
+  for (const node of (await lookUp(access, TERMS.transactionsOfStep(step))).reverse()) {
+    if (node.height > blockHeight) continue;
+    for (const { body } of (await readBlock(access, node)).transactions) {
+      if (kindOf(body) !== 'reading' || body.account !== member || body.step !== step) continue;
+      const { attested, telemetryRoot } = payloadOf(body, 'reading');
+      return attested && telemetryRoot.every((byte) => byte === 0);
+    }
+  }
+  return false;
+}
+
+/** A statement without any actual reading takes the home's current label. */
+export async function labelSimulated(
+  access: NodeAccess,
+  member: number,
+  settled: readonly Reading[],
+): Promise<Pick<Statement, 'simulated' | 'readings'>> {
+  const periods = periodsOf(access, member);
+  const readings: Reading[] = [];
+  for (const reading of settled) {
+    const { step, substituted } = reading;
+    const simulated =
+      periods.some(
+        ({ fromStep, untilStep }) => fromStep <= step && (untilStep === null || step < untilStep),
+      ) ||
+      (!substituted && (await lacksTelemetry(access, member, reading)));
+    readings.push({ ...reading, simulated });
+  }
+  const isSimulatedNow =
+    isOpen(periods) || (member === access.config.member && isSimulatedInNode(access.config));
+  const isUnread = readings.every(({ substituted }) => substituted);
+  return { readings, simulated: readings.some(({ simulated }) => simulated) || (isUnread && isSimulatedNow) };
+}

@@ -1,0 +1,159 @@
+/** Follows a mined order or contract to its fills, its delivery and its statement lines. */
+
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
+import { isTradingClosed, mayTrade } from '../../../chain/market/order-book.ts';
+import { deliveryStartMs } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
+import type { TransactionBody } from '../../../chain/protocol/types.ts';
+import { genesisOf, tipState } from '../../access/node-access.ts';
+import type { Result } from '../../rpc/schema/methods.ts';
+import { auctionOf, type StepBook, type StepOrder, stepBook } from '../book.ts';
+import { blocksOfStep } from '../history/step-blocks.ts';
+import { nameOf, type Queries } from '../queries.ts';
+import { statementHandlers } from '../statements/statement.ts';
+
+type Trade = NonNullable<Result<'tx_getTimeline'>['trade']>;
+type Outcome = Omit<NonNullable<Trade['clearing']>, 'block'>;
+type Lines = Outcome['lines'];
+type Unfilled = NonNullable<Outcome['unfilled']>;
+type Cause = Omit<Unfilled, 'energyWh'>;
+
+const TRADING_KINDS = ['order', 'sealedOrder', 'reveal', 'contract'];
+
+const because = (reason: Cause['reason']): Cause => ({ reason, bestMicroEurPerKwh: null });
+
+export function describeBlock({ height, idHex, author, timestampMs }: HeaderNode) {
+  return { height, hash: idHex, author: nameOf(author), timestampMs };
+}
+
+function makeOutcome(energyWh: number, lines: Lines, cause: Cause): Outcome {
+  const leftWh = lines.reduce((left, line) => left - line.energyWh, energyWh);
+  return { lines, combined: false, unfilled: leftWh > 0 ? { energyWh: leftWh, ...cause } : null };
+}
+
+/** Why the auction left part of an order. `leftWh` is each order's unmatched energy. */
+function explainRest(order: StepOrder, orders: readonly StepOrder[], leftWh: readonly number[]): Cause {
+  const isOpposite = ({ side }: StepOrder) => side !== order.side;
+  if (!orders.some(isOpposite)) return because('no-counterparty');
+
+  const limits = orders
+    .filter((other, row) => isOpposite(other) && leftWh[row]! > 0)
+    .map((other) => other.limitMicroEurPerKwh);
+  if (limits.length === 0) return because('used-up');
+
+  const best = order.side === BID ? Math.min(...limits) : Math.max(...limits);
+  const isOutOfReach =
+    order.side === BID ? best > order.limitMicroEurPerKwh : best < order.limitMicroEurPerKwh;
+  return { reason: isOutOfReach ? 'price' : 'not-matched', bestMicroEurPerKwh: best };
+}
+
+/**
+ * Receipts name members, not orders, so the auction is run again to find the order's share of the member's `lines`.
+ * Null if that run differs from the receipts.
+ */
+async function replayAuction(
+  queries: Queries,
+  book: StepBook,
+  order: StepOrder,
+  lines: Lines,
+): Promise<Outcome | null> {
+  // The auction left out members who were suspended after ordering. Only the latest suspensions are in the state.
+  const state = tipState(queries.access);
+  const orders =
+    book.orders.length === book.clearing!.orders
+      ? book.orders
+      : book.orders.filter((other) => mayTrade(other, state.member(other.account), book.step));
+  if (orders.length !== book.clearing!.orders) return null;
+  if (!orders.includes(order)) return makeOutcome(order.energyWh, [], because('suspended'));
+
+  const { inForce, terms } = await auctionOf(queries, { ...book, orders });
+  const fills = inForce.auction.fills
+    .map(({ buyerIndex, sellerIndex, energyWh }) => ({
+      of: orders[order.side === BID ? buyerIndex : sellerIndex]!,
+      energyWh,
+    }))
+    .filter((fill) => fill.of.account === order.account);
+  if (fills.length !== lines.length || fills.some((fill, i) => fill.energyWh !== lines[i]!.energyWh))
+    return null;
+
+  const leftWh = orders.map(({ energyWh }, row) => energyWh - inForce.auction.filledWh[row]!);
+  const cause = isTradingClosed(terms) ? because('trading-closed') : explainRest(order, orders, leftWh);
+  return makeOutcome(
+    order.energyWh,
+    lines.filter((_, i) => fills[i]!.of === order),
+    cause,
+  );
+}
+
+async function followOrder(queries: Queries, book: StepBook, order: StepOrder, all: Lines): Promise<Outcome> {
+  if (book.cancelled.includes(order)) return makeOutcome(order.energyWh, [], because('cancelled'));
+
+  // A light node holds only its own member's orders, so it cannot run the auction.
+  const lines = all.filter(({ kind }) => kind === (order.side === BID ? 'auction-purchase' : 'auction-sale'));
+  const replayed = queries.access.store.isLight ? null : await replayAuction(queries, book, order, lines);
+  if (replayed !== null) return replayed;
+
+  const isOnlyOrder = !book.orders.some((other) => other !== order && other.account === order.account);
+  if (isOnlyOrder || lines.length === 0) return makeOutcome(order.energyWh, lines, because(null));
+  return { lines, combined: true, unfilled: null };
+}
+
+function followContract(body: TransactionBody, all: Lines): Outcome {
+  const { buyer, energyWh, priceMicroEurPerKwh } = payloadOf(body, 'contract');
+  const line = all.find(
+    (sold) =>
+      sold.kind === 'contract-sale' &&
+      sold.counterparty === accountName(buyer) &&
+      sold.energyWh === energyWh &&
+      sold.priceMicroEurPerKwh === priceMicroEurPerKwh,
+  );
+  return makeOutcome(energyWh, line === undefined ? [] : [line], because(null));
+}
+
+/** Null for a transaction that is neither an order nor a contract. Throws HISTORY_NOT_KEPT. */
+export async function followTrade(
+  queries: Queries,
+  body: TransactionBody,
+  id: string,
+): Promise<Trade | null> {
+  const kind = kindOf(body);
+  if (!TRADING_KINDS.includes(kind)) return null;
+
+  const { step, account, sequence } = body;
+  const genesis = genesisOf(queries.access);
+  const isSettled = step < tipState(queries.access).market().nextToSettle;
+  const blocks = await blocksOfStep(queries, step);
+  const book = await stepBook(queries, step);
+  const order = [...book.orders, ...book.cancelled].find(
+    (held) => held.account === account && held.sequence === sequence,
+  );
+  const side = kind === 'contract' ? ASK : order?.side;
+  const open: Trade = {
+    side: side === undefined ? null : side === BID ? 'buy' : 'sell',
+    deliveryFromMs: deliveryStartMs(genesis, step),
+    deliveryUntilMs: deliveryStartMs(genesis, step + 1),
+    clearing: null,
+    settlement: null,
+  };
+  if (blocks.length === 0 || book.clearing === null) return open;
+
+  const range = { id: accountName(account), fromStep: step, toStep: step };
+  const { lines, readings, totals } = await statementHandlers(queries).prosumer_getStatement(range, {
+    access: 'read',
+  });
+  const follow = (): Promise<Outcome> | Outcome => {
+    if (kind === 'contract') return followContract(body, lines);
+    if (order !== undefined) return followOrder(queries, book, order, lines);
+    const deposit = lines.filter(({ receiptId }) => receiptId === id);
+    return { lines: deposit, combined: false, unfilled: { energyWh: 0, ...because('not-revealed') } };
+  };
+  const settlement = {
+    block: describeBlock(blocks.at(-1)!),
+    reading: readings[0] ?? null,
+    stepNanoEur: totals.amountNanoEur,
+  };
+  const clearing = { block: describeBlock(blocks[0]!), ...(await follow()) };
+  return { ...open, clearing, settlement: isSettled ? settlement : null };
+}

@@ -1,0 +1,129 @@
+/** Lists main-chain trades by page, and finds one by id. */
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import { TRADE_KINDS, type Trade } from '../../chain/protocol/receipts.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { invalidParams } from '../rpc/errors.ts';
+import type { Params, Result } from '../rpc/schema/methods.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
+import { tradeOf } from './blocks.ts';
+import { findBlocks, lookUp } from './history/branch.ts';
+import { blocksOfStep } from './history/step-blocks.ts';
+import { accountOf, asOf, isFinal, type Queries } from './queries.ts';
+import type { BlockReceipts } from './receipt-walk.ts';
+import { requireWholeChain } from './retention.ts';
+
+type Filter = Params<'market_listTrades'>;
+type Page = Result<'market_listTrades'>;
+
+/** The block and row at which a page starts. The hash detects whether the block has left the main chain. */
+interface Position {
+  height: number;
+  hash: string;
+  index: number;
+}
+
+export function encodeCursor({ height, hash, index }: Position): string {
+  return `${height}.${index}.${hash}`;
+}
+
+export function decodeCursor(queries: Queries, cursor: string): Position {
+  const match = /^(\d{1,10})\.(\d{1,6})\.([0-9a-f]{64})$/.exec(cursor);
+  if (match === null) throw invalidParams('cursor: invalid for this method');
+  const position = { height: Number(match[1]), index: Number(match[2]), hash: match[3]! };
+  if (queries.access.core.chain.mainChainAt(position.height)?.idHex === position.hash) return position;
+  throw new WattmeshError({
+    code: 'CURSOR_CONFLICT',
+    message: `block ${position.height} of the cursor is no longer on the main chain`,
+    remedy: 'start again without a cursor',
+    details: { height: position.height, hash: position.hash },
+  });
+}
+
+/** Returns one page. Its cursor stays stable when new blocks arrive. */
+export async function listTrades(queries: Queries, filter: Filter): Promise<Page> {
+  const { access, walk } = queries;
+  const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
+  const matches = matcher(queries, filter);
+  const isAscending = filter.order === 'asc';
+  const items: Page['items'] = [];
+  let nextCursor: string | null = null;
+  for await (const node of candidates(queries, filter, start)) {
+    if ((await walk.digest(node)).tradeCount === 0) continue;
+    const entry = await walk.receipts(node);
+    for (const index of indices(entry, node.height === start?.height ? start.index : null, isAscending)) {
+      if (!matches(entry.receipts.trades[index]!)) continue;
+      if (items.length === filter.limit) {
+        nextCursor = encodeCursor({ height: node.height, hash: node.idHex, index });
+        return { items, nextCursor, asOf: asOf(access) };
+      }
+      items.push(rowOf(queries, node, { entry, index }));
+    }
+  }
+  return { items, nextCursor, asOf: asOf(access) };
+}
+
+/** Candidate blocks from the start of the page, in the requested order. */
+async function* candidates(
+  queries: Queries,
+  filter: Filter,
+  start: Position | null,
+): AsyncGenerator<HeaderNode> {
+  const { access } = queries;
+  const { step, order } = filter;
+  // Throws for a pruned step.
+  if (step !== undefined) await blocksOfStep(queries, step);
+  const bounds = order === 'asc' ? { from: start?.height } : { to: start?.height };
+  yield* findBlocks(access, narrowestTerm(queries, filter), { ...bounds, order });
+}
+
+function narrowestTerm({ access }: Queries, { step, member, kind }: Filter): Uint8Array {
+  if (step !== undefined) return TERMS.step(step);
+  const ofKind = kind === undefined ? null : TRADE_KINDS.indexOf(kind);
+  if (member !== undefined) return TERMS.account(accountOf(access, member));
+  return ofKind === null ? TERMS.results : TERMS.tradeKind(ofKind);
+}
+
+function indices(entry: BlockReceipts, start: number | null, isAscending: boolean): number[] {
+  const all = Array.from({ length: entry.receipts.trades.length }, (_, index) => index);
+  if (isAscending) return all.filter((index) => start === null || index >= start);
+  return all.filter((index) => start === null || index <= start).reverse();
+}
+
+function matcher(queries: Queries, filter: Filter): (trade: Trade) => boolean {
+  const { step } = filter;
+  const kind = filter.kind === undefined ? null : TRADE_KINDS.indexOf(filter.kind);
+  const account = filter.member === undefined ? null : accountOf(queries.access, filter.member);
+  return (trade) =>
+    (step === undefined || trade.step === step) &&
+    (kind === null || trade.kind === kind) &&
+    (account === null || trade.seller === account || trade.buyer === account);
+}
+
+function rowOf(
+  queries: Queries,
+  node: HeaderNode,
+  { entry, index }: { entry: BlockReceipts; index: number },
+): Page['items'][number] {
+  const id = entry.tradeId(index);
+  return {
+    ...tradeOf(entry.receipts.trades[index]!, id),
+    blockHash: node.idHex,
+    blockHeight: node.height,
+    final: isFinal(queries.access, node),
+  };
+}
+
+/** Finds a trade on the main chain; null if there is none. */
+export async function findTrade(
+  queries: Queries,
+  id: string,
+): Promise<{ node: HeaderNode; index: number; entry: BlockReceipts } | null> {
+  for (const node of await lookUp(queries.access, TERMS.id(fromHex(id)!))) {
+    const entry = await queries.walk.receipts(node);
+    const index = entry.receipts.trades.findIndex((_, i) => entry.tradeId(i) === id);
+    if (index >= 0) return { node, index, entry };
+  }
+  requireWholeChain(queries.access.core.chain, `trade ${id}`);
+  return null;
+}

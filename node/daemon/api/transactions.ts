@@ -1,0 +1,80 @@
+/** Converts transactions to their RPC form, and finds them on the chain. */
+
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import { senderNameOf } from '../../chain/market/sender-name.ts';
+import { encode, kindOf, transactionId } from '../../chain/protocol/codec.ts';
+import { Transaction, type Transaction as TransactionValue } from '../../chain/protocol/types.ts';
+import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { jsonOf } from '../rpc/codec.ts';
+import { notFound } from '../rpc/errors.ts';
+import type { Result } from '../rpc/schema/methods.ts';
+import { TERMS } from '../store/chain/index/terms.ts';
+import { readBlock } from './blocks.ts';
+import { lookUp } from './history/branch.ts';
+import { confirmations, isFinal, type Queries } from './queries.ts';
+import { requireWholeChain } from './retention.ts';
+
+type TransactionRow = NonNullable<Result<'tx_getTimeline'>['transaction']>;
+type Status = Result<'tx_get'>['status'];
+
+export function transactionOf(transaction: TransactionValue): TransactionRow {
+  const { body, signatures } = transaction;
+  return {
+    id: toHex(transactionId(transaction)),
+    kind: kindOf(body),
+    step: body.step,
+    account: senderNameOf(body),
+    sequence: body.sequence,
+    payload: jsonOf(body.payload.value) as TransactionRow['payload'],
+    signatures: signatures.map((signature) => toHex(signature)),
+    sizeBytes: encode(Transaction, transaction).length,
+  };
+}
+
+/** A main-chain transaction's block and index. */
+export interface Included {
+  node: HeaderNode;
+  index: number;
+  transactions: TransactionValue[];
+}
+
+/** Finds a main-chain transaction in the block where it was last seen, else via the index. Null if not found. */
+export async function findIncluded(queries: Queries, idHex: string): Promise<Included | null> {
+  const { access } = queries;
+  const { chain } = access.core;
+  const last = access.transactionStatus(idHex);
+  const hint = last.status === 'included' ? chain.node(last.blockHash) : undefined;
+  if (hint !== undefined && chain.mainChainAt(hint.height) === hint) {
+    const found = await findIn(queries, hint, idHex);
+    if (found !== null) return found;
+  }
+  for (const node of await lookUp(access, TERMS.id(fromHex(idHex)!))) {
+    const found = await findIn(queries, node, idHex);
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+async function findIn(queries: Queries, node: HeaderNode, idHex: string): Promise<Included | null> {
+  const { transactions } = await readBlock(queries.access, node);
+  const index = transactions.findIndex((transaction) => toHex(transactionId(transaction)) === idHex);
+  return index < 0 ? null : { node, index, transactions };
+}
+
+/** Confirmation status of an included transaction. */
+export function statusIn({ access }: Queries, node: HeaderNode): Status {
+  if (isFinal(access, node)) return 'final';
+  const { confirmationDepth } = access.core.chain.rules.genesis.params;
+  return confirmations(access, node) >= confirmationDepth ? 'confirmed' : 'included';
+}
+
+/** The error for an id that is in neither the mempool nor the chain. Throws HISTORY_NOT_KEPT if blocks are missing. */
+export function unknownTransaction(access: NodeAccess, id: string): Error {
+  requireWholeChain(access.core.chain, `transaction ${id}`);
+  return notFound(
+    'TX',
+    `transaction ${id} not found in the mempool or the chain`,
+    'resubmit it, or query another node',
+  );
+}

@@ -1,0 +1,57 @@
+/** Builds the view of a running node that RPC handlers and metrics use. */
+
+import { chainClock } from '../../platform/time/clock.ts';
+import { VERSION } from '../../platform/util/version.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { lacksState, notReadyReasons } from '../api/readiness.ts';
+import { withMember } from '../roles/member/member-services.ts';
+import { verifyHeaders } from '../store/light/verify.ts';
+import { isLight, type LiveNode } from './assembly.ts';
+import { createDevControls } from './dev-controls.ts';
+
+export interface Served
+  extends Pick<
+    NodeAccess,
+    'network' | 'miner' | 'meterKey' | 'oracleKey' | 'regulator' | 'metering' | 'upgrade'
+  > {
+  account: NodeAccess['signer'];
+}
+
+export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
+  const { core, store } = node.chain;
+  const { account, ...rest } = parts;
+  return {
+    ...rest,
+    config: withMember(node.assembly.config, node.member.services),
+    dataDir: node.assembly.folder.root,
+    version: VERSION,
+    startedMs,
+    nowMs: chainClock.wallMs,
+    clockOffset: node.peerClock.offset,
+    core,
+    store,
+    get agent() {
+      return node.member.services.agent;
+    },
+    signer: account,
+    ...node.member.shown,
+    submit: (transaction) => node.runtime().submit(transaction),
+    transactionStatus: (idHex) => node.history.status(core, idHex),
+    setMining(on) {
+      // The restart after a deep fork reads this setting again.
+      node.assembly.config.mining.enabled = on;
+      node.runtime().dispatch({ type: 'setMining', on });
+    },
+    reorgs: () => node.history.reorgs(),
+    arrivals: () => node.history.arrivals(),
+    damage: node.repair.damage,
+    verify: isLight(node.assembly.config)
+      ? ({ to }) => verifyHeaders(node.chain, { to, account: node.member.services.member })
+      : node.repair.verify,
+    unready: () => (isLight(node.assembly.config) ? lacksState(core) : notReadyReasons(core, parts.network)),
+    shutdown: node.assembly.options.onShutdown,
+    ...(node.assembly.config.dev
+      ? { dev: createDevControls({ clock: node.clock, log: node.assembly.log, network: parts.network }) }
+      : {}),
+  };
+}

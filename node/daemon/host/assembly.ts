@@ -1,0 +1,64 @@
+/** State shared by the steps that assemble a daemon. */
+
+import type { Notice } from '../../chain/core/events.ts';
+import type { dataFolder } from '../../inputs/config/data-folder.ts';
+import type { NodeConfig, NodeKeys } from '../../inputs/config/node-config.ts';
+import type { Logger } from '../../platform/log/logger.ts';
+import { chainClock } from '../../platform/time/clock.ts';
+import type { PeerClock } from '../roles/clock/peer-clock.ts';
+import type { LiveMember } from '../roles/member/live-member.ts';
+import type { createHistory } from '../store/chain/history.ts';
+import type { OpenChain } from '../store/chain/open-chain.ts';
+import type { Repair } from '../store/chain/repair.ts';
+import type { Journal } from '../testnet-support/journal.ts';
+import type { PeerSide } from './peer-handlers.ts';
+import type { Runtime } from './runtime.ts';
+
+export interface StartOptions {
+  dataDir: string;
+  workerUrl: URL;
+  /** Folder of the built dashboard; absent: none is served. */
+  pagesDir?: string;
+  /** From the command line: overrides the configured negotiation strategy. */
+  strategyFile?: string | undefined;
+  /** From the command line, each `NAME=VALUE`; they override the environment and the file. */
+  settings?: readonly string[];
+  /** Progress of a node that waits for its admission or its checkpoint. */
+  onWaiting?: (message: string) => void;
+  /** Called when an operator requests a shutdown. */
+  onShutdown: () => void;
+  /** Called on a fatal error, after the node has stopped. */
+  onFatal: (error: unknown) => void;
+}
+
+export interface Assembly {
+  options: StartOptions;
+  folder: ReturnType<typeof dataFolder>;
+  config: NodeConfig;
+  keys: NodeKeys;
+  log: Logger;
+  stack: { name: string; stop: () => unknown }[];
+  unwind: () => Promise<void>;
+  /** Stops all parts and assembles them again from the data folder, in the same process. */
+  restart: () => void;
+}
+
+export const isLight = ({ roles }: NodeConfig): boolean => roles.includes('light');
+
+export interface LiveNode {
+  assembly: Assembly;
+  chain: OpenChain;
+  member: LiveMember;
+  history: ReturnType<typeof createHistory>;
+  /** Null outside a testnet. */
+  journal: Journal | null;
+  repair: Repair;
+  /** For callbacks only: the runtime is created after the network and miner that call it. */
+  readonly runtime: () => Runtime;
+  side: PeerSide;
+  clock: { skewMs: number };
+  peerClock: PeerClock;
+  onTip: (notice: Extract<Notice, { type: 'tip' }>) => void;
+}
+
+export const wallMs = ({ clock }: Pick<LiveNode, 'clock'>): number => chainClock.wallMs() + clock.skewMs;

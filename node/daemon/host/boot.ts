@@ -1,0 +1,8 @@
+/** `dist/node.mjs`: starts the daemon's bundle, and caches the code that a start needs. */
+import { loadBundle } from '../../platform/files/cached-bundle.ts';
+
+const url = new URL('./node-main.cjs', import.meta.url);
+const daemon = loadBundle<typeof import('./daemon.ts')>(url, 'daemon');
+
+await daemon.exports.main();
+if (!process.exitCode) daemon.saveCache();

@@ -1,0 +1,105 @@
+/**
+ * Entry point of the daemon's bundle: `node dist/node.mjs start --data-dir DIR [--strategy FILE] [--set NAME=VALUE]
+ * [--die-with-parent]`. Each `--data-dir` runs an independent node in the same process.
+ */
+import '../../platform/util/polyfill.ts';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { asPathError } from '../../platform/files/path-errors.ts';
+import { isEndedLink } from '../../platform/p2p/stream-errors.ts';
+import { followLauncher } from '../../platform/time/launcher-link.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { type RunningNode, startNode } from './node.ts';
+
+/** Exit codes of the daemon; the command line documents them. */
+const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
+
+function report(thrown: unknown): void {
+  const error = asPathError(thrown);
+  if (error instanceof WattmeshError) {
+    process.stderr.write(`error: ${error.message}\n  ${error.remedy}\n  code ${error.code}\n`);
+  } else {
+    const { message } = error as Error;
+    process.stderr.write(`error: ${message}\n  this is a bug in wattmesh: please report it with node.log\n`);
+    if (process.env.WATTMESH_DEBUG) console.error(error);
+  }
+}
+
+/** Returns once the nodes have started. */
+export async function main(): Promise<void> {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      'data-dir': { type: 'string', multiple: true },
+      strategy: { type: 'string' },
+      set: { type: 'string', multiple: true },
+      'die-with-parent': { type: 'boolean' },
+    },
+  });
+  const dataDirs = values['data-dir'] ?? [];
+  if (positionals[0] !== 'start' || dataDirs.length === 0) {
+    process.stderr.write(
+      'usage: start --data-dir DIR... [--strategy FILE] [--set NAME=VALUE] [--die-with-parent]\n',
+    );
+    process.exitCode = EXIT.usage;
+    return;
+  }
+  const nodes = new Map<string, RunningNode>();
+  let isStopping = false;
+  const stop = async (code: number): Promise<void> => {
+    if (isStopping) return;
+    isStopping = true;
+    await Promise.all([...nodes.values()].map((node) => node.stop()));
+    // Libraries may still hold sockets and timers; all of ours are closed.
+    process.exit(code);
+  };
+  const fatal = (error: unknown): void => {
+    for (const node of nodes.values()) node.logFatal(error);
+    report(error);
+    void stop(EXIT.failed);
+  };
+  /** Stops one node; the process exits after the last one. */
+  const end = async (dataDir: string, code: number): Promise<void> => {
+    const node = nodes.get(dataDir);
+    nodes.delete(dataDir);
+    await node?.stop();
+    if (nodes.size === 0) await stop(code);
+  };
+  const uncaught = (error: unknown): void => {
+    if (isEndedLink(error)) process.stderr.write(`connection closed: ${(error as Error).message}\n`);
+    else fatal(error);
+  };
+  process.on('SIGTERM', () => void stop(EXIT.ok));
+  process.on('SIGINT', () => void stop(EXIT.ok));
+  process.on('uncaughtException', uncaught);
+  process.on('unhandledRejection', uncaught);
+  if (values['die-with-parent']) {
+    // The parent holds the other end of this pipe, so it closes however the parent exits.
+    process.stdin.on('end', () => void stop(EXIT.ok));
+    process.stdin.on('error', () => void stop(EXIT.ok));
+    process.stdin.resume();
+  }
+  try {
+    await followLauncher();
+    const workerUrl = new URL('./miner-worker.mjs', import.meta.url);
+    for (const dataDir of dataDirs) {
+      const node = await startNode({
+        dataDir,
+        workerUrl,
+        pagesDir: fileURLToPath(new URL('./dashboard', import.meta.url)),
+        strategyFile: values.strategy,
+        settings: values.set ?? [],
+        onFatal(error) {
+          report(error);
+          void end(dataDir, EXIT.failed);
+        },
+        onWaiting: (message) => process.stderr.write(`${message}\n`),
+        onShutdown: () => void end(dataDir, EXIT.ok),
+      });
+      nodes.set(dataDir, node);
+    }
+  } catch (error) {
+    report(error);
+    process.exit(EXIT.failed);
+  }
+}

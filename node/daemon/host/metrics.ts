@@ -1,0 +1,77 @@
+/** Prometheus metrics of the node. Loaded lazily on the first scrape, so an unscraped node pays nothing. */
+
+import { accountName, FUND } from '../../chain/protocol/accounts.ts';
+import { createMetrics, type MetricValues } from '../../platform/metrics/registry.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { NOTICE_CODES, WARNING_CODES, type Warning, type WarningReport } from '../rpc/schema/warnings.ts';
+
+const metrics = createMetrics();
+
+export function renderMetrics(access: NodeAccess, report?: WarningReport): Promise<string> {
+  return metrics.render(valuesOf(access, report));
+}
+
+/** Every code has a series, so that an alert sees it return to 0. Without a report there are no series. */
+function activeByCode(
+  codes: readonly string[],
+  active: readonly Warning[] | undefined,
+): Record<string, number> {
+  if (active === undefined) return {};
+  return Object.fromEntries(codes.map((code) => [code, Number(active.some((entry) => entry.code === code))]));
+}
+
+/** Returns NaN, which Prometheus treats as unknown, for state that a light node does not hold. */
+function held(read: () => number): number {
+  try {
+    return read();
+  } catch (error) {
+    if ((error as WattmeshError).code !== 'LIGHT_DISABLED') throw error;
+    return Number.NaN;
+  }
+}
+
+function valuesOf(access: NodeAccess, report: WarningReport | undefined): MetricValues {
+  const { core, network, miner } = access;
+  const { chain, mempool } = core;
+  const stats = core.stats();
+  const mining = miner?.stats();
+  const { state } = chain.execution(chain.tip());
+  const traffic = network.traffic();
+  const pool = mempool.stats();
+  return {
+    wattmesh_chain_height: chain.tip().height,
+    wattmesh_chain_final_height: chain.finalOnDisk().height,
+    wattmesh_chain_best_header_height: chain.bestHeader().height,
+    wattmesh_chain_reorganisations_total: stats.reorganisations,
+    wattmesh_chain_deepest_reorganisation: stats.deepestReorganisation,
+    wattmesh_chain_market_clock_seconds: core.clockMs() / 1000,
+    wattmesh_chain_damaged_records: access.damage().filter((damage) => !damage.repaired).length,
+    wattmesh_blocks_mined_total: stats.blocksMined,
+    wattmesh_blocks_stale_total: stats.blocksStale,
+    wattmesh_mempool_transactions: pool.count,
+    wattmesh_mempool_bytes: pool.bytes,
+    wattmesh_miner_hashes_total: mining?.hashesTotal ?? 0,
+    wattmesh_miner_hashes_per_second: mining?.hashesPerSecond ?? 0,
+    wattmesh_miner_declared_hashes_per_second: mining?.declaredHashesPerSecond ?? 0,
+    wattmesh_miner_omitted_transactions_total: Object.fromEntries(
+      core
+        .omissions()
+        .authors.map(({ author, omittedTransactions }) => [accountName(author), omittedTransactions]),
+    ),
+    wattmesh_agent_failures_total: access.agentFailures(),
+    wattmesh_warning: activeByCode(WARNING_CODES, report?.warnings),
+    wattmesh_notice: activeByCode(NOTICE_CODES, report?.notices),
+    wattmesh_clock_offset_seconds: (access.clockOffset?.()?.offsetMs ?? Number.NaN) / 1000,
+    wattmesh_peers: network.peers().length,
+    wattmesh_mesh_peers: network.meshPeers('block').length,
+    wattmesh_peers_received_bytes_total: traffic.receivedBytes,
+    wattmesh_peers_sent_bytes_total: traffic.sentBytes,
+    wattmesh_market_next_step_to_clear: held(() => state.market().nextToClear),
+    wattmesh_market_next_step_to_settle: held(() => state.market().nextToSettle),
+    wattmesh_fund_euros: held(() => {
+      const { creditNanoEur, debitNanoEur } = state.systemBalance(FUND);
+      return Number(creditNanoEur - debitNanoEur) / 1e9;
+    }),
+  };
+}

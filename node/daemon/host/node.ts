@@ -1,0 +1,366 @@
+/** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
+
+import { randomBytes } from 'node:crypto';
+import { targetWithZeros } from '../../chain/protocol/hash-zeros.ts';
+import { localeOf } from '../../chain/protocol/locale.ts';
+import type { Signer, Verifier } from '../../chain/protocol/signing.ts';
+import { readOwnHome } from '../../inputs/community/own-home.ts';
+import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
+import { awaitsAdmission, dataFolder } from '../../inputs/config/data-folder.ts';
+import { readNodeConfig } from '../../inputs/config/layers.ts';
+import { identityCachedVerifier } from '../../platform/crypto/cached-verifier.ts';
+import { loadVerifier, signerFromSeed } from '../../platform/crypto/ed25519.ts';
+import { installHasher } from '../../platform/crypto/hasher.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { createMiner, type Miner } from '../../platform/miner/miner.ts';
+import { onStandby } from '../../platform/miner/standby.ts';
+import { identityFromSeed } from '../../platform/p2p/identity.ts';
+import type { Network } from '../../platform/p2p/interface.ts';
+import { chainClock } from '../../platform/time/clock.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
+import { VERSION } from '../../platform/util/version.ts';
+import { describeGenesisWait } from '../access/genesis-wait.ts';
+import { createMeterClock } from '../roles/clock/meter-clock.ts';
+import { type PeerClock, startPeerClock } from '../roles/clock/peer-clock.ts';
+import { createLiveMember } from '../roles/member/live-member.ts';
+import { openSealedOrders } from '../roles/member/sealed-orders.ts';
+import { withStrategyFile } from '../roles/member/strategy-file.ts';
+import { createHouseholdFile, type HouseholdFile } from '../roles/metering/household-file.ts';
+import { calendarNow, type Metering, startMetering } from '../roles/metering/metering.ts';
+import { openObservations } from '../roles/oracle/source.ts';
+import { requireRealTime } from '../roles/real-home.ts';
+import { lockAccountKey } from '../setup/keys/account-key.ts';
+import { readNodeKeys } from '../setup/keys/keys-file.ts';
+import { openDroppedFile } from '../store/chain/dropped-file.ts';
+import { createHistory } from '../store/chain/history.ts';
+import { type OpenChain, openChain } from '../store/chain/open-chain.ts';
+import { connectedPeers } from '../store/chain/peer-requests.ts';
+import { createRepair } from '../store/chain/repair.ts';
+import { openLightChain } from '../store/light/open-light-chain.ts';
+import { loadAccepted } from '../store/recovery/files.ts';
+import { openInstalledUpgrade } from '../store/upgrade/installed.ts';
+import { type Journal, openJournal } from '../testnet-support/journal.ts';
+import { startReporter } from './abandoned.ts';
+import { createAccess, type Served } from './access.ts';
+import { type Assembly, isLight, type LiveNode, type StartOptions, wallMs } from './assembly.ts';
+import { holdBilledMonths } from './billing-hold.ts';
+import { startFromCheckpoint } from './checkpoint-start.ts';
+import { takeTurns } from './first-blocks.ts';
+import { createPeerNetwork } from './network.ts';
+import { onNotice } from './notices.ts';
+import { createPeerSide } from './peer-handlers.ts';
+import { startPolicy } from './policy.ts';
+import { createRestarts } from './restarts.ts';
+import { createRuntime, type Runtime } from './runtime.ts';
+import { serveRpc } from './serve.ts';
+import { startVersionGuard } from './version-guard.ts';
+
+export interface RunningNode {
+  /** The URL of the first start. With port 0, a restart after a deep fork changes it. */
+  readonly url: string;
+  /** Logs the error that ends the process, with its stack, to the node's log. */
+  logFatal(error: unknown): void;
+  stop(): Promise<void>;
+}
+
+/**
+ * Starts a node from its data folder. On failure, stops the started parts and throws a WattmeshError with cause and
+ * remedy.
+ */
+export async function startNode(options: StartOptions): Promise<RunningNode> {
+  const folder = dataFolder(options.dataDir);
+  const given = { dataDir: folder.root, file: options.strategyFile };
+  const layers = { path: folder.config, env: process.env, settings: options.settings ?? [] };
+  const config = withStrategyFile(readNodeConfig(layers).config, given);
+  const keys = await readNodeKeys(folder, config);
+  const log = createLogger({ path: folder.log, ...config.log, node: config.name });
+  const stack: { name: string; stop: () => unknown }[] = [];
+  const unwind = async (): Promise<void> => {
+    for (const { name, stop } of stack.splice(0).reverse()) {
+      try {
+        await stop();
+      } catch (error) {
+        log.error({ part: name, err: error }, 'a component did not stop cleanly');
+      }
+    }
+  };
+  const restarts = createRestarts(() => assembly, assemble);
+  const assembly: Assembly = { options, folder, config, keys, log, stack, unwind, restart: restarts.restart };
+  try {
+    if (awaitsAdmission(folder)) {
+      const { awaitAdmission } = await import('../setup/admission/applicant.ts');
+      await awaitAdmission({ folder, config, keys }, (message) => {
+        log.info(message);
+        options.onWaiting?.(message);
+      });
+    }
+    const url = await restarts.start();
+    return { url, stop: restarts.stop, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
+  } catch (error) {
+    log.fatal({ err: error }, 'the node cannot start');
+    await unwind();
+    throw error;
+  }
+}
+
+const signerFromHex = (hex: string | null) => (hex === null ? null : signerFromSeed(fromHex(hex)!));
+
+let sharedVerifier: ReturnType<typeof loadVerifier> | undefined;
+
+/** The light nodes of a process share decoded headers and intents, so each signature is checked once for all. */
+function shareVerifier(): ReturnType<typeof loadVerifier> {
+  if (sharedVerifier === undefined) {
+    const { name, verifier } = loadVerifier();
+    sharedVerifier = { name, verifier: identityCachedVerifier(verifier) };
+  }
+  return sharedVerifier;
+}
+
+async function openChainAndAccount(assembly: Assembly) {
+  const { folder, config, keys, log, stack } = assembly;
+  const hasher = await installHasher();
+  const { name: verifierName, verifier } = isLight(config) ? shareVerifier() : loadVerifier();
+  const randomSeed = BigInt(`0x${randomBytes(8).toString('hex')}`);
+  const open = isLight(config) ? openLightChain : openChain;
+  const given = {
+    config,
+    folder,
+    account: signerFromHex(keys.account),
+    nextAccount: signerFromHex(keys.nextAccount ?? null),
+    verifier,
+    randomSeed,
+    log,
+  };
+  let chain = await open(given);
+  stack.push({ name: 'store', stop: () => chain.store.raw.close() });
+  requireRealTime(chain.document.genesis);
+  loadAccepted(folder.checkpoints, chain.core.chain);
+  if (config.chain.checkpoint !== undefined && chain.core.chain.tip().height === 0) {
+    await startFromCheckpoint({ assembly, chain }, config.chain.checkpoint);
+    await chain.store.raw.close();
+    chain = await open(given);
+    loadAccepted(folder.checkpoints, chain.core.chain);
+  }
+  holdBilledMonths(assembly, chain);
+  const account = await takeAccount(assembly, chain.core);
+  log.info({ hasher, verifier: verifierName, height: chain.core.chain.tip().height }, 'chain opened');
+  return { chain, account, verifier };
+}
+
+function startJournal({ folder, config, log }: Assembly, { document }: OpenChain): Journal | null {
+  if (!isTestnetNode(folder.root, config, document.genesis)) return null;
+  return openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
+}
+
+function openHousehold({ folder }: Assembly, journal: Journal | null): HouseholdFile {
+  return {
+    ...createHouseholdFile(folder.household),
+    noteDelivery: (delivery) => journal?.note({ event: 'delivered', delivery }),
+  };
+}
+
+async function assemble(assembly: Assembly): Promise<string> {
+  const { options, folder, config, keys, log, stack } = assembly;
+  const { chain, account, verifier } = await openChainAndAccount(assembly);
+  const meter = signerFromHex(keys.meter);
+  const clocks = startClocks(assembly, () => network);
+  const metering = await openMetering(assembly, { chain, verifier, meter, peerClock: clocks.peerClock });
+  const journal = startJournal(assembly, chain);
+  const node: LiveNode = {
+    assembly,
+    chain,
+    journal,
+    member: createLiveMember({
+      config,
+      keys: {
+        account,
+        meter,
+        oracle: signerFromHex(keys.oracle),
+        feeder: signerFromHex(keys.feeder ?? null),
+      },
+      verifier,
+      file: openHousehold(assembly, journal),
+      model: readOwnHome(folder.root, config, localeOf(chain.document.genesis.policy)),
+      sealed: openSealedOrders(chain.document.genesis, folder.sealed),
+      core: chain.core,
+      network: () => network,
+      submit: (transaction) => runtime.submit(transaction),
+      // Also called during a restart's assembly, before `node` exists.
+      nowMs: () => wallMs(clocks),
+      log,
+      metering,
+      expectFill: (step, member) => node.side.expectFill(step, member),
+      observations: await openFeeds(assembly, chain),
+    }),
+    history: createHistory(openDroppedFile(folder.dropped, log)),
+    repair: createRepair(chain, {
+      core: chain.core,
+      store: chain.store,
+      log,
+      dispatch: (event) => runtime.dispatch(event),
+      peers: () => connectedPeers(network, log),
+    }),
+    runtime: () => runtime,
+    side: createPeerSide({ config, chain, log, runtime: () => runtime, network: () => network }),
+    ...clocks,
+    onTip: () => {},
+  };
+  const miner = isLight(config) ? null : createWorkerMiner(node, options.workerUrl);
+  const network: Network = await createPeerNetwork(node, identityFromSeed(fromHex(keys.peer)!));
+  stack.push({ name: 'member', stop: () => node.member.stop() });
+  const runtime: Runtime = createRuntime({
+    core: chain.core,
+    store: chain.store,
+    network,
+    miner,
+    log,
+    wallMs: () => wallMs(node),
+    onNotice: (notice) => onNotice(node, notice),
+    onRepaired: node.repair.onRepaired,
+    onRestart: assembly.restart,
+    onFatal: (error) => fail(node, error),
+  });
+  const regulator = signerFromHex(keys.regulator);
+  return startParts(node, {
+    network,
+    miner,
+    account,
+    ...(meter === null ? {} : { meterKey: meter.publicKey }),
+    ...(regulator === null ? {} : { regulator }),
+    ...(metering === null ? {} : { metering }),
+  });
+}
+
+/** Starts the assembled parts; returns the RPC URL. */
+async function startParts(node: LiveNode, parts: Served): Promise<string> {
+  const { stack } = node.assembly;
+  const { network, miner } = parts;
+  const runtime = node.runtime();
+  stack.push({ name: 'runtime', stop: () => runtime.stop() });
+  await network.start();
+  stack.push({ name: 'network', stop: () => network.stop() });
+  stack.push({ name: 'light nodes', stop: () => node.side.stop() });
+  const url = await serve(node, parts);
+  if (miner !== null) {
+    await miner.start();
+    stack.push({ name: 'miner', stop: () => miner.stop() });
+  }
+  runtime.dispatch({ type: 'wake' });
+  node.repair.start();
+  stack.push({ name: 'repair', stop: () => node.repair.stop() });
+  return url;
+}
+
+function startClocks(
+  { log, stack }: Assembly,
+  network: () => Network,
+): Pick<LiveNode, 'clock' | 'peerClock'> {
+  const clock = { skewMs: 0 };
+  const peerClock = startPeerClock({
+    systemMs: () => chainClock.wallMs() + clock.skewMs,
+    monotonicMs: chainClock.monoMs,
+    request: (...request) => network().request(...request),
+    log,
+  });
+  stack.push({ name: 'peer clock', stop: peerClock.stop });
+  return { clock, peerClock };
+}
+
+/** Returns null if this node has no account to sign for. */
+async function takeAccount({ keys, stack }: Assembly, core: OpenChain['core']): Promise<Signer | null> {
+  const next = signerFromHex(keys.nextAccount ?? null);
+  const { account, release } = await lockAccountKey(core, signerFromHex(keys.account), next);
+  stack.push({ name: 'account key', stop: release });
+  return account;
+}
+
+/** Returns null if this node is not an oracle. */
+function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenChain) {
+  const looking = new AbortController();
+  stack.push({ name: 'feeds', stop: () => looking.abort() });
+  return openObservations({
+    config,
+    genesis: document.genesis,
+    dataDir: folder.root,
+    cacheDir: folder.weather,
+    log,
+    signal: looking.signal,
+    nowMs: chainClock.wallMs,
+  });
+}
+
+/** Null: the configuration has no metering. */
+async function openMetering(
+  { config, folder, keys, log, stack }: Assembly,
+  given: { chain: OpenChain; verifier: Verifier; meter: Signer | null; peerClock: PeerClock },
+): Promise<Metering | null> {
+  const { genesis } = given.chain.document;
+  const { stepNominalMs, stepMs } = genesis.params;
+  const clock = createMeterClock(given.peerClock);
+  const metering = await startMetering({
+    config,
+    keys,
+    log,
+    version: VERSION,
+    verifier: given.verifier,
+    dataDir: folder.root,
+    readingsDir: folder.readings,
+    meterKey: given.meter?.publicKey ?? null,
+    clock,
+    nowMs: () => calendarNow(genesis, clock.nowMs()),
+    speed: stepNominalMs / stepMs,
+  });
+  if (metering !== null) stack.push({ name: 'metering', stop: () => metering.stop() });
+  return metering;
+}
+
+function createWorkerMiner(node: LiveNode, workerUrl: URL): Miner {
+  const { config, log } = node.assembly;
+  const { hashUnit, spacingMs } = node.chain.document.genesis.params;
+  const miner = createMiner({
+    workerUrl,
+    hashesPerSecond: Math.round(config.mining.hashPower * hashUnit),
+    maxTarget: targetWithZeros(config.mining.minHashZeros ?? 0),
+    spacingMs,
+    randomBytes: (length) => randomBytes(length),
+    now: () => wallMs(node),
+    onFound: (found) => node.runtime().dispatch({ type: 'mined', ...found }),
+    onError: (error) => log.error({ err: error }, 'miner'),
+  });
+  return config.roles.includes('miner') ? miner : onStandby(miner, (error) => fail(node, error));
+}
+
+async function serve(node: LiveNode, parts: Served): Promise<string> {
+  const { folder, log, stack, options } = node.assembly;
+  const startedMs = Date.now();
+  const upgrade = !node.assembly.config.roles.includes('miner')
+    ? undefined
+    : await openInstalledUpgrade(folder.upgrade, node.chain.core, node.runtime().setUpgradeFile);
+  const oracleKey = signerFromHex(node.assembly.keys.oracle)?.publicKey;
+  const access = createAccess(node, { ...parts, upgrade, oracleKey }, startedMs);
+  const served = await serveRpc({ access, folder, log, pagesDir: options.pagesDir ?? null });
+  stack.push({ name: 'rpc', stop: served.stop });
+  const genesisWait = describeGenesisWait(access);
+  if (genesisWait !== null) {
+    log.info(genesisWait);
+    options.onWaiting?.(`${access.config.name}: ${genesisWait}`);
+  }
+  const guard = startVersionGuard(access, (error) => fail(node, error));
+  stack.push({ name: 'version guard', stop: guard.stop });
+  const regulate = startPolicy(node.assembly, access, node.journal);
+  const reporter = await startReporter(node);
+  const passTurn = takeTurns(node);
+  node.onTip = (notice) => {
+    passTurn?.();
+    void reporter.onTip();
+    served.onTip(notice);
+    guard.onTip();
+    regulate?.();
+  };
+  return served.url;
+}
+
+function fail(node: LiveNode, error: unknown): void {
+  node.assembly.log.fatal({ err: error }, 'fatal node error');
+  void node.assembly.unwind().then(() => node.assembly.options.onFatal(error));
+}

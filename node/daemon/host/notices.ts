@@ -1,0 +1,82 @@
+/** Logs the core's notices and passes new tips to the node's parts. */
+import type { Notice } from '../../chain/core/events.ts';
+import { listParties } from '../../chain/market/parties.ts';
+import { kindOf, payloadOf, transactionIdHex } from '../../chain/protocol/codec.ts';
+import { chainClock } from '../../platform/time/clock.ts';
+import { reportTip } from '../../platform/time/launcher-link.ts';
+import { isLight, type LiveNode } from './assembly.ts';
+import { holdBilledMonths } from './billing-hold.ts';
+
+/** Blocks from before this start arrive by synchronisation, which says nothing about propagation. */
+function noteTip({ journal, chain: { core } }: LiveNode): void {
+  const { idHex: hash, timestampMs } = core.chain.tip();
+  if (journal === null || timestampMs < journal.startedMs) return;
+
+  const { blocksMined, blocksStale } = core.stats();
+  journal.note({ event: 'tip', hash, atMs: Math.floor(chainClock.wallMs()), blocksMined, blocksStale });
+}
+
+export function onNotice(node: LiveNode, notice: Notice): void {
+  const { log } = node.assembly;
+  const { core } = node.chain;
+  node.history.onNotice(core, notice, chainClock.wallMs());
+  if (notice.type === 'dropped') {
+    const { transaction, violation: why, receivedMs } = notice;
+    const kind = kindOf(transaction.body);
+    const expiryHeight = kind === 'contract' ? payloadOf(transaction.body, kind).expiryHeight : undefined;
+    const given = { code: why.code, step: transaction.body.step, id: transactionIdHex(transaction) };
+    if (why.code === 'TX_EXPIRED') {
+      const expired = { id: given.id, kind, step: given.step, parties: listParties(transaction.body) };
+      node.journal?.note({ event: 'expired', transaction: expired });
+      log.info(
+        { event: 'expired', code: why.code, ...expired, receivedMs, expiryHeight },
+        'not included in a block in time',
+      );
+    } else log.debug(given, 'transaction dropped');
+    return;
+  }
+  if (notice.type === 'invalid') {
+    const { height, idHex, author } = notice.node;
+    log.warn({ height, hash: idHex, author, violation: notice.violation }, 'block refused');
+    return;
+  }
+  if (notice.type === 'safeMode') {
+    const remedy =
+      'stop the node, move its chain folder away and start it again; it then syncs from its peers';
+    log.error({ reason: notice.reason, remedy }, 'entered safe mode: operator action required');
+    return;
+  }
+  if (notice.type === 'deepFork') {
+    const { peer, forkHeight } = notice;
+    const depth = core.chain.tip().height - forkHeight;
+    log.warn({ event: 'deep-fork', peer, forkHeight, depth }, 'a peer has a better branch: fetching it');
+    return;
+  }
+  if (notice.type === 'adopted') {
+    const { height, idHex } = notice.node;
+    log.info({ height, hash: idHex }, 'synced from a finalised snapshot; older blocks are not stored');
+    return;
+  }
+
+  const tip = core.chain.tip();
+  const paced = chainClock.pace() && { chainMs: chainClock.wallMs() };
+  if (!isLight(node.assembly.config)) {
+    reportTip(tip.idHex);
+    noteTip(node);
+  }
+  log.info(
+    {
+      event: 'tip',
+      height: tip.height,
+      hash: tip.idHex,
+      author: tip.author,
+      final: notice.finalHeight,
+      ...paced,
+    },
+    notice.disconnected.length > 0 ? 'chain reorganised' : 'block connected',
+  );
+  holdBilledMonths(node.assembly, node.chain);
+  node.side.onTip();
+  node.onTip(notice);
+  node.member.onTip(notice);
+}

@@ -1,0 +1,160 @@
+/** Peer-facing topics, protocols and handlers, which differ between full and light nodes. */
+
+import { encode } from '../../chain/protocol/codec.ts';
+import { LIGHT_PROTOCOLS, type LightProtocol } from '../../chain/protocol/follow-wire.ts';
+import {
+  MAX_ANSWER_BYTES,
+  PROTOCOLS,
+  type Protocol,
+  TOPICS,
+  TransactionBatch,
+} from '../../chain/protocol/wire.ts';
+import type { NodeConfig } from '../../inputs/config/node-config.ts';
+import type { Logger } from '../../platform/log/logger.ts';
+import type { Network, NetworkHandlers, NetworkOptions } from '../../platform/p2p/interface.ts';
+import {
+  answerFill,
+  computeFill,
+  type ExpectFill,
+  FILL_PROTOCOL,
+  requestFill,
+} from '../roles/member/expected-fill.ts';
+import { createCheckpointServer } from '../store/chain/checkpoint/bundle.ts';
+import type { OpenChain } from '../store/chain/open-chain.ts';
+import { createLightServer, type LightServer } from '../store/light/light-server.ts';
+import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
+
+/** Full nodes dial new peers at this interval to recover from partitions; light nodes do so far less often. */
+const EXPLORE_MS = 30_000;
+
+/** Requests are small: a locator, a list of ids. */
+const MAX_REQUEST_BYTES = 16_384;
+
+export interface PeerSide {
+  readonly expectFill: ExpectFill;
+  /** Topics and protocols of the chain. */
+  readonly options: Required<Pick<NetworkOptions, 'topics' | 'protocols' | 'askedProtocols' | 'exploreMs'>> &
+    Pick<NetworkOptions, 'heartbeatMs'>;
+  readonly handlers: Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' | 'onPeerIntroduced' | 'onRequest'>;
+  /** Call on every new tip. */
+  onTip(): void;
+  stop(): void;
+}
+
+export const limitsOf = (name: string) => ({
+  name,
+  maxRequestBytes: MAX_REQUEST_BYTES,
+  maxResponseBytes: MAX_RESPONSE_BYTES,
+});
+
+const LIGHT_LIMITS = LIGHT_PROTOCOLS.map((name) => ({
+  name,
+  maxRequestBytes: name === 'submit' ? MAX_ANSWER_BYTES / 4 : MAX_REQUEST_BYTES,
+  maxResponseBytes: MAX_RESPONSE_BYTES,
+}));
+
+const isLight = (protocol: string): protocol is LightProtocol =>
+  LIGHT_PROTOCOLS.includes(protocol as LightProtocol);
+
+interface SideParts {
+  readonly config: NodeConfig;
+  readonly chain: OpenChain;
+  readonly log: Logger;
+  /** Available once the node is assembled. */
+  readonly runtime: () => Runtime;
+  readonly network: () => Pick<Network, 'request'>;
+  /** Interval at which a light node checks that it has a full node to follow; default 10 s. */
+  readonly lookMs?: number;
+}
+
+export function createPeerSide(parts: SideParts): PeerSide {
+  return parts.config.roles.includes('light') ? lightSide(parts) : fullSide(parts);
+}
+
+function fullSide({ chain, log, runtime }: SideParts): PeerSide {
+  const { core, store } = chain;
+  const server: LightServer = createLightServer({
+    core,
+    store,
+    log,
+    submit: (transaction) => runtime().submit(transaction),
+  });
+  const answerCheckpoint = createCheckpointServer(core.chain);
+  return {
+    options: {
+      topics: [...TOPICS],
+      protocols: [...PROTOCOLS.map(limitsOf), limitsOf('checkpoint'), ...LIGHT_LIMITS, FILL_PROTOCOL],
+      askedProtocols: [],
+      exploreMs: EXPLORE_MS,
+    },
+    handlers: {
+      onPeerUp: (peer) => runtime().dispatch({ type: 'peerUp', peer }),
+      onPeerDown: (peer) => runtime().dispatch({ type: 'peerDown', peer }),
+      onPeerIntroduced(peer, protocols) {
+        // A light node serves none of the sync protocols.
+        if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
+      },
+      async onRequest({ protocol, from, bytes }) {
+        if (protocol === 'checkpoint') return answerCheckpoint(bytes);
+        if (protocol === FILL_PROTOCOL.name) return answerFill(core, bytes);
+        if (isLight(protocol)) return server.answer({ protocol, from, bytes });
+        return runtime().answer({ from, protocol: protocol as Protocol, bytes });
+      },
+    },
+    expectFill: async (step, account) => computeFill(core, step, account),
+    onTip: server.onTip,
+    stop: server.stop,
+  };
+}
+
+const POLL_MS = 10_000;
+const NOTHING = encode(TransactionBatch, []);
+
+function lightSide({ config, runtime, network, log, lookMs = POLL_MS }: SideParts): PeerSide {
+  const full = new Set<string>();
+  const servingFills = new Set<string>();
+  /** Light peers can fill the peer target and stop the dialler; a request forces a connection to the seeds. */
+  const look = (): void => {
+    if (full.size > 0) return;
+    for (const seed of config.p2p.seeds) {
+      const [, peerId] = seed.split('/p2p/');
+      if (peerId === undefined) continue;
+      const limits = { addresses: [seed], timeoutMs: POLL_MS, maxResponseBytes: MAX_REQUEST_BYTES };
+      network()
+        .request(peerId, 'submit', NOTHING, limits)
+        .catch((error: unknown) => log.debug({ peerId, err: error }, 'a full node cannot be reached'));
+    }
+  };
+  const timer = setInterval(look, lookMs);
+  return {
+    options: {
+      topics: [],
+      protocols: [],
+      askedProtocols: [...LIGHT_LIMITS, limitsOf('headers'), limitsOf('status'), FILL_PROTOCOL],
+      exploreMs: 10 * EXPLORE_MS,
+      // A light node gossips only intents, which do not wait for a heartbeat.
+      heartbeatMs: 3_000,
+    },
+    handlers: {
+      onPeerUp: () => {},
+      onPeerDown(peer) {
+        full.delete(peer);
+        servingFills.delete(peer);
+        runtime().dispatch({ type: 'peerDown', peer });
+      },
+      onPeerIntroduced(peer, protocols) {
+        if (!protocols.includes('follow')) return;
+        full.add(peer);
+        if (protocols.includes(FILL_PROTOCOL.name)) servingFills.add(peer);
+        runtime().dispatch({ type: 'peerUp', peer });
+      },
+      onRequest: async () => null,
+    },
+    async expectFill(step, account) {
+      const peer = [...servingFills][step % servingFills.size];
+      return peer === undefined ? null : requestFill(network(), { peer, step, account });
+    },
+    onTip: () => {},
+    stop: () => clearInterval(timer),
+  };
+}

@@ -1,0 +1,329 @@
+/** Drives the core in the daemon: events in from the adapters, effects out to them. */
+
+import { chooseTimestampMs } from '../../chain/core/block-time.ts';
+import type { CoreEvent, Effect, Notice } from '../../chain/core/events.ts';
+import { awaitsWaiver } from '../../chain/core/mining.ts';
+import type { Core } from '../../chain/core/node.ts';
+import type { Violation } from '../../chain/market/violation.ts';
+import { encode, encodeOnce } from '../../chain/protocol/codec.ts';
+import { Block, HeaderBody, type Transaction } from '../../chain/protocol/types.ts';
+import { BlocksAnswer, MAX_ANSWER_BYTES, type Protocol } from '../../chain/protocol/wire.ts';
+import type { Logger } from '../../platform/log/logger.ts';
+import type { Miner } from '../../platform/miner/miner.ts';
+import type { Network } from '../../platform/p2p/interface.ts';
+import { chainClock } from '../../platform/time/clock.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
+import type { ChainStore } from '../store/chain/chain-store.ts';
+import { stateAfter } from '../store/chain/rebuild-state.ts';
+
+/** Maximum size of a peer's response, including framing. */
+export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
+
+export interface RuntimeParts {
+  core: Core;
+  store: ChainStore;
+  network: Network;
+  miner: Miner | null;
+  log: Logger;
+  /** Wall clock in UTC ms, for skewing in development; default: the chain clock. */
+  wallMs?: () => number;
+  onNotice(notice: Notice): void;
+  onRepaired(height: number): void;
+  /** The store's main chain differs from the core's, so the node must restart. */
+  onRestart(): void;
+  /** A write failed, so data that the core assumes durable is not. */
+  onFatal(error: unknown): void;
+}
+
+export interface Runtime {
+  dispatch(event: CoreEvent): void;
+  submit(transaction: Transaction): Promise<{ idHex: string; violation: Violation | null }>;
+  /** Full nodes only. */
+  setUpgradeFile: Runtime['submit'];
+  /** Handles a peer's request; resolves with the response, or null to reset the stream. */
+  answer(request: { from: string; protocol: Protocol; bytes: Uint8Array }): Promise<Uint8Array | null>;
+  /** Stops timers and waits for pending writes. */
+  stop(): Promise<void>;
+}
+
+/** The runtime's mutable state: pending submissions, requests and writes. */
+interface RuntimeState {
+  readonly parts: RuntimeParts;
+  readonly submissions: Map<number, (result: { idHex: string; violation: Violation | null }) => void>;
+  readonly requests: Map<number, (bytes: Uint8Array | null) => void>;
+  nextId: number;
+  cancelWake: (() => void) | null;
+  writes: Promise<void>;
+  isStopped: boolean;
+  /** The core's latest job, for a miner that had to pause. */
+  job: Extract<Effect, { type: 'mine' }> | null;
+  /** Block requests deferred until there is disk space. */
+  readonly deferredRequests: Extract<Effect, { type: 'request' }>[];
+}
+
+export function createRuntime(parts: RuntimeParts): Runtime {
+  const runtime: RuntimeState = {
+    parts,
+    submissions: new Map(),
+    requests: new Map(),
+    nextId: 1,
+    cancelWake: null,
+    writes: Promise.resolve(),
+    isStopped: false,
+    job: null,
+    deferredRequests: [],
+  };
+  parts.store.onWaiting((cause) => onWaiting(runtime, cause));
+  return {
+    dispatch: (event) => dispatch(runtime, event),
+    submit: (transaction) => submit(runtime, 'submit', transaction),
+    setUpgradeFile: (transaction) => submit(runtime, 'upgradeFile', transaction),
+    answer({ from, protocol, bytes }) {
+      const requestId = runtime.nextId++;
+      return new Promise((resolve) => {
+        runtime.requests.set(requestId, resolve);
+        dispatch(runtime, { type: 'request', requestId, from, protocol, bytes });
+      });
+    },
+    async stop() {
+      runtime.isStopped = true;
+      runtime.cancelWake?.();
+      for (const resolve of runtime.requests.values()) resolve(null);
+      parts.store.giveUp();
+      await runtime.writes;
+    },
+  };
+}
+
+function submit(
+  runtime: RuntimeState,
+  type: 'submit' | 'upgradeFile',
+  transaction: Transaction,
+): ReturnType<Runtime['submit']> {
+  const requestId = runtime.nextId++;
+  return new Promise((resolve) => {
+    runtime.submissions.set(requestId, ({ idHex, violation }) => resolve({ idHex, violation }));
+    dispatch(runtime, { type, requestId, transaction });
+  });
+}
+
+function dispatch(runtime: RuntimeState, event: CoreEvent): void {
+  if (runtime.isStopped || ignoreIfDiskFull(runtime, event)) return;
+  if (event.type === 'mined' && event.jobId === runtime.job?.jobId) runtime.job = null;
+  const now = { wallMs: runtime.parts.wallMs?.() ?? chainClock.wallMs(), monoMs: chainClock.monoMs() };
+  for (const effect of runtime.parts.core.step(event, now)) perform(runtime, effect);
+}
+
+function perform(runtime: RuntimeState, effect: Effect): void {
+  const { network, miner } = runtime.parts;
+  switch (effect.type) {
+    case 'wake':
+      return setWake(runtime, effect.atMonoMs);
+    case 'request':
+    case 'askFull':
+      return void request(runtime, effect);
+    case 'respond':
+      return respond(runtime, effect.requestId, effect.bytes);
+    case 'respondBlocks':
+      return void respondBlocks(runtime, effect);
+    case 'respondSnapshot':
+      return void respondSnapshot(runtime, effect);
+    case 'loadState':
+      return void loadState(runtime, effect);
+    case 'restart':
+      return runtime.parts.onRestart();
+    case 'publish':
+      return void publish(runtime, effect);
+    case 'verdict':
+      return network.report(effect.messageId, effect.from, effect.verdict);
+    case 'penalise':
+      return network.penalise(effect.peer, effect.points, effect.reason);
+    case 'persist':
+    case 'repaired':
+      return write(runtime, effect);
+    case 'mine':
+      return mine(runtime, effect);
+    case 'stopMining':
+      runtime.job = null;
+      return miner?.cancel();
+    case 'submitted':
+      runtime.submissions.get(effect.requestId)?.(effect);
+      runtime.submissions.delete(effect.requestId);
+      return;
+    case 'notify':
+      return runtime.parts.onNotice(effect.notice);
+  }
+}
+
+function setWake(runtime: RuntimeState, atMonoMs: number): void {
+  runtime.cancelWake?.();
+  if (!Number.isFinite(atMonoMs)) return;
+
+  const delayMs = atMonoMs - chainClock.monoMs();
+  runtime.cancelWake = chainClock.after(delayMs, () => dispatch(runtime, { type: 'wake' }));
+}
+
+/** Pauses mining while the disk is full; resumes it and the deferred block requests once there is space. */
+function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
+  const { log, miner } = runtime.parts;
+  if (cause === null) {
+    log.info({}, 'disk space recovered: all blocks written, mining resumed');
+    if (runtime.job !== null) mine(runtime, runtime.job);
+    for (const effect of runtime.deferredRequests.splice(0)) void request(runtime, effect);
+    return;
+  }
+  const { code, remedy } = cause;
+  log.error({ code, remedy, err: cause }, 'disk full: mining paused, block writes queued');
+  miner?.cancel();
+}
+
+/** Events ignored while the disk is full, since they would queue more writes. Sync refetches those blocks. */
+export function causesWrites(event: CoreEvent): boolean {
+  return event.type === 'mined' || (event.type === 'gossip' && event.topic === 'block');
+}
+
+function ignoreIfDiskFull({ parts }: RuntimeState, event: CoreEvent): boolean {
+  if (parts.store.waiting() === null || !causesWrites(event)) return false;
+  if (event.type === 'gossip') parts.network.report(event.messageId, event.from, 'ignore');
+  return true;
+}
+
+/** Writes in order. Any failure except a full disk is fatal, because the core assumes the write is durable. */
+function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' | 'repaired' }>): void {
+  const { store, onRepaired, onFatal, log } = runtime.parts;
+  // Start immediately: the store orders the writes, and a read of the block then waits for this one.
+  const perform = async (): Promise<void> => {
+    if (effect.type === 'persist') {
+      await store.persist(effect.batch);
+      dispatch(runtime, { type: 'persisted', batch: effect.batch.batch });
+    } else {
+      const { height, id } = effect.node;
+      await store.rewrite({ height, id, block: effect.block });
+      onRepaired(height);
+    }
+  };
+  const done = perform().catch((error: unknown) => {
+    if (!runtime.isStopped || store.waiting() === null) return onFatal(error);
+    log.warn({ err: error }, 'unwritten blocks will be refetched from peers');
+  });
+  runtime.writes = runtime.writes.then(() => done);
+}
+
+function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>): void {
+  const { store, miner } = runtime.parts;
+  const { jobId, body, earliestMs } = effect;
+  runtime.job = effect;
+  if (store.waiting() !== null) return;
+  const { chain } = runtime.parts.core;
+  const parentMs = chain.tip().timestampMs;
+  miner?.mine({
+    id: jobId,
+    target: body.target,
+    earliestMs,
+    // A block dated at the end of the author-spacing waiver would be too far ahead for any node, this one included,
+    // and a miner signs only once per parent.
+    waitsForClock: awaitsWaiver(chain, earliestMs),
+    timestampAt: (nowMs) => chooseTimestampMs(chain.rules.genesis, { parentMs, earliestMs, nowMs }),
+    rootAt: (timestampMs) => HeaderBody.hashTreeRoot({ ...body, timestampMs }),
+  });
+}
+
+async function request(
+  runtime: RuntimeState,
+  effect: Extract<Effect, { type: 'request' | 'askFull' }>,
+): Promise<void> {
+  const { network, log } = runtime.parts;
+  let bytes: Uint8Array | null = null;
+  if (deferIfDiskFull(runtime, effect)) return;
+  try {
+    bytes = await network.request(effect.peer, effect.protocol, effect.bytes, {
+      timeoutMs: effect.timeoutMs,
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+    });
+  } catch (error) {
+    log.debug({ peer: effect.peer, protocol: effect.protocol, err: error }, 'peer request failed');
+  }
+  if (!deferIfDiskFull(runtime, effect))
+    dispatch(runtime, { type: 'answer', requestId: effect.requestId, bytes });
+}
+
+/** Defers a block request while the disk is full; failing it would make the core treat the blocks as unavailable. */
+function deferIfDiskFull(
+  { parts, deferredRequests }: RuntimeState,
+  effect: Extract<Effect, { type: 'request' | 'askFull' }>,
+): boolean {
+  if (effect.type !== 'request' || effect.protocol !== 'blocks' || parts.store.waiting() === null)
+    return false;
+  deferredRequests.push(effect);
+  return true;
+}
+
+function respond(runtime: RuntimeState, requestId: number, bytes: Uint8Array | null): void {
+  runtime.requests.get(requestId)?.(bytes);
+  runtime.requests.delete(requestId);
+}
+
+async function respondBlocks(
+  runtime: RuntimeState,
+  { requestId, blocks }: Extract<Effect, { type: 'respondBlocks' }>,
+): Promise<void> {
+  try {
+    respond(runtime, requestId, await readBlocks(runtime.parts.store, blocks));
+  } catch (error) {
+    runtime.parts.log.warn({ err: error }, 'cannot read blocks requested by a peer');
+    respond(runtime, requestId, null);
+  }
+}
+
+async function respondSnapshot(
+  runtime: RuntimeState,
+  { requestId, height, id, offset }: Extract<Effect, { type: 'respondSnapshot' }>,
+): Promise<void> {
+  try {
+    respond(runtime, requestId, await runtime.parts.store.snapshotPart(height, id, offset));
+  } catch (error) {
+    runtime.parts.log.warn({ err: error }, 'cannot read the snapshot requested by a peer');
+    respond(runtime, requestId, null);
+  }
+}
+
+async function loadState(
+  runtime: RuntimeState,
+  { requestId, height }: Extract<Effect, { type: 'loadState' }>,
+): Promise<void> {
+  const { core, store, log } = runtime.parts;
+  const bytes = await stateAfter(core.chain, store.raw, height).catch((err: unknown) => {
+    if (!runtime.isStopped)
+      log.error({ height, err }, 'cannot rebuild the state below a deep fork: will retry');
+    return null;
+  });
+  dispatch(runtime, { type: 'answer', requestId, bytes });
+}
+
+async function publish(runtime: RuntimeState, effect: Extract<Effect, { type: 'publish' }>): Promise<void> {
+  const { network, log } = runtime.parts;
+  try {
+    const { recipients } = await network.publish(effect.topic, effect.bytes);
+    // Peers that connect later get blocks by sync; transactions stay in the mempool for a template.
+    if (recipients === 0) log.debug({ topic: effect.topic }, 'no peers to publish to');
+  } catch (error) {
+    log.warn({ topic: effect.topic, err: error }, 'a message cannot be published');
+  }
+}
+
+/** Encodes the longest prefix of the requested blocks that fits in one response. */
+async function readBlocks(
+  store: ChainStore,
+  wanted: Extract<Effect, { type: 'respondBlocks' }>['blocks'],
+): Promise<Uint8Array> {
+  const blocks: Block[] = [];
+  let bytes = 0;
+  for (const entry of wanted) {
+    const block = 'block' in entry ? entry.block : await store.block(entry.height, entry.id);
+    if (block === null) break;
+    bytes += encodeOnce(Block, block).length + 4;
+    if (blocks.length > 0 && bytes > MAX_ANSWER_BYTES) break;
+    blocks.push(block);
+  }
+  return encode(BlocksAnswer, blocks);
+}

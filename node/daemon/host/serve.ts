@@ -1,0 +1,167 @@
+/** A running node's local interfaces: the RPC server with its subscriptions, the dashboard and the running file. */
+
+import { rmSync } from 'node:fs';
+import type { dataFolder } from '../../inputs/config/data-folder.ts';
+import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
+import type { Logger } from '../../platform/log/logger.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { declaredLocale } from '../access/locale.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
+import { evccRates, memberForecast } from '../api/evcc.ts';
+import { createTotalsUpdater } from '../api/history/updater.ts';
+import { createHomeDocument } from '../api/home/document.ts';
+import { createHandlers } from '../api/index.ts';
+import { lightHandlers } from '../api/light.ts';
+import { meterEvent } from '../api/meters.ts';
+import { healthOf } from '../api/node.ts';
+import { createEvents } from '../api/subscriptions.ts';
+import { createSolarLog } from '../roles/member/solar-log.ts';
+import { calendarNow } from '../roles/metering/metering.ts';
+import type { HomeDocument } from '../rpc/home/document.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
+import { createRpcServer } from '../rpc/server.ts';
+import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
+
+export interface Served {
+  url: string;
+  /** Call on every new tip. */
+  onTip: ReturnType<typeof createEvents>['onTip'];
+  stop(): Promise<void>;
+}
+
+interface ServeOptions {
+  access: NodeAccess;
+  folder: ReturnType<typeof dataFolder>;
+  log: Logger;
+  pagesDir: string | null;
+}
+
+/** Null unless `homePage` is set. Throws HOME_PAGE_LISTEN_FAILED. */
+async function serveHomeNetwork(
+  { access, folder, log, pagesDir }: ServeOptions,
+  document: () => Promise<HomeDocument>,
+): Promise<{ stop(): Promise<void> } | null> {
+  const { homePage } = access.config;
+  if (homePage === undefined) return null;
+  const { startHomeServer } = await import('../rpc/home/server.ts');
+  const server = await startHomeServer({
+    ...homePage,
+    passwordPath: folder.homePassword,
+    pagesDir,
+    document,
+    nowMs: () => performance.now(),
+    log: (level, message, fields) => log[level](fields, message),
+  });
+  log.info({ url: server.url, host: homePage.host }, 'serving "My home" to the home network, unencrypted');
+  return server;
+}
+
+/** Records the home's solar output for "My home"; returns the function that stops it. */
+function recordSolar({ access, folder, log }: ServeOptions): (() => void) | undefined {
+  const record = createSolarLog(folder.solar, () => calendarNow(genesisOf(access), access.nowMs()));
+  return access.metering?.onHome((figures) => {
+    try {
+      record(figures);
+    } catch (err) {
+      log.warn({ err }, 'cannot record the solar output');
+    }
+  });
+}
+
+/** Errors: those of `RpcServer.start`. */
+export async function serveRpc(given: ServeOptions): Promise<Served> {
+  const { access, folder, log } = given;
+  const { config, startedMs, network } = access;
+  const genesis = genesisOf(access);
+  const isLight = config.roles.includes('light');
+  const hostWarnings: Warning[] = [];
+  const monitor = await startWarningMonitor(access, log, hostWarnings);
+  const handlers = withWarnings(createHandlers(access), monitor);
+  const document = createHomeDocument(access, () => monitor.report().warnings);
+  const server = createRpcServer({
+    host: config.rpc.host,
+    port: config.rpc.port,
+    insecureNonLoopback: config.rpc.insecureNonLoopback,
+    allowedHosts: config.rpc.allowedHosts,
+    callsPerMinute: config.rpc.callsPerMinute,
+    tokenPath: folder.token,
+    handlers: isLight ? lightHandlers(access, handlers) : handlers,
+    metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
+    health: () => healthOf(access),
+    hasPrivateRates: config.household?.tariffFile !== undefined,
+    evccRates: (tariff) =>
+      evccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), {
+        tariff,
+        agent: access.agent,
+      }),
+    home: { hasMember: () => access.config.member !== null, document },
+    log: (level, message, fields) => log[level](fields, message),
+    pagesDir: given.pagesDir,
+  });
+  const { url } = await server.start().catch((error: unknown) => {
+    monitor.stop();
+    throw error;
+  });
+  const homeNetwork = await serveHomeNetwork(given, document).catch(async (error: unknown) => {
+    // An optional page must not stop metering and voting.
+    if (error instanceof WattmeshError && error.code === 'HOME_PAGE_LISTEN_FAILED') {
+      hostWarnings.push({
+        code: error.code,
+        message: error.message,
+        remedy: `${error.remedy}, then restart`,
+      });
+      return null;
+    }
+    monitor.stop();
+    await server.stop();
+    throw error;
+  });
+  const events = createEvents(access, server, (error) =>
+    log.warn({ err: error }, 'subscribers missed events'),
+  );
+  const endReadings = access.metering?.onReading((reading) => server.emit('meter', meterEvent(reading)));
+  const endSolar = recordSolar(given);
+  const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
+  writeFileAtomic(folder.running, `${JSON.stringify(running)}\n`);
+  log.info({ url, p2p: running.p2p }, 'node is up');
+  const totals = createTotalsUpdater(access, log);
+  void totals.update();
+  return {
+    url,
+    onTip(notice) {
+      // A light node does not know a block's full contents.
+      if (!isLight) events.onTip(notice);
+      void totals.update();
+      showFigures(access);
+    },
+    async stop() {
+      monitor.stop();
+      totals.stop();
+      endReadings?.();
+      endSolar?.();
+      rmSync(folder.running, { force: true });
+      await homeNetwork?.stop();
+      await server.stop();
+    },
+  };
+}
+
+/** Publishes the member's own figures to Home Assistant, if configured. */
+function showFigures(access: NodeAccess): void {
+  const { metering, config } = access;
+  if (metering === undefined || config.metering?.homeAssistant == null || config.member === null) return;
+  const latest = metering.store.latest(metering.meterId);
+  const state = tipState(access);
+  const { creditNanoEur, debitNanoEur } = state.account(config.member);
+  const { nextToSettle } = state.market();
+  metering.show({
+    powerW: latest?.powerW ?? null,
+    importWh: latest?.importWh ?? null,
+    exportWh: latest?.exportWh ?? null,
+    priceMicroEurPerKwh: state.forecastPrice(nextToSettle, 0),
+    balanceNanoEur: creditNanoEur - debitNanoEur,
+    currency: declaredLocale(access).currency,
+    forecast: access.agent ? memberForecast(genesisOf(access), access.agent, metering.nowMs()) : undefined,
+  });
+}

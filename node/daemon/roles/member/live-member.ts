@@ -1,0 +1,250 @@
+/** Runs a member's services in the daemon: timers, negotiation messages and transaction submission. */
+
+import type { Core } from '../../../chain/core/node.ts';
+import type { Violation } from '../../../chain/market/violation.ts';
+import { NETWORK_OPERATOR } from '../../../chain/protocol/accounts.ts';
+import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
+import { MAX_FRAME_BYTES, NEGOTIATE_PROTOCOL } from '../../../chain/protocol/negotiation-wire.ts';
+import type { Verifier } from '../../../chain/protocol/signing.ts';
+import type { Genesis, Transaction } from '../../../chain/protocol/types.ts';
+import type { HomeModel } from '../../../home/household/model.ts';
+import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Network } from '../../../platform/p2p/interface.ts';
+import { chainClock } from '../../../platform/time/clock.ts';
+import { pacedSteps, reportNegotiation } from '../../../platform/time/launcher-link.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+import type { HouseholdFile } from '../metering/household-file.ts';
+import type { Metering } from '../metering/metering.ts';
+import type { SubmittedReading } from '../metering/reading-warnings.ts';
+import type { ObservationSource } from '../oracle/oracle.ts';
+import { type ExpectFill, followExpectedFill } from './expected-fill.ts';
+import type { TipNotice } from './market-events.ts';
+import { createMemberServices, intentTopics, type MemberServices } from './member-services.ts';
+import type { MemberKeys, MemberServicesOptions } from './options.ts';
+import { configuredPrices } from './price-fitting.ts';
+import type { SealedOrders } from './sealed-orders.ts';
+import { configuredStrategy } from './strategy-file.ts';
+
+/** Timeout for delivering a negotiation message to another member. */
+const NEGOTIATION_TIMEOUT_MS = 2000;
+/** Opening a circuit takes about ten round trips over two homes' lines. */
+const DIAL_TIMEOUT_MS = 10_000;
+const MAX_ACKNOWLEDGEMENT_BYTES = 16;
+
+/** The direct negotiation protocol, for the network's options. */
+export const NEGOTIATION = {
+  name: NEGOTIATE_PROTOCOL,
+  maxRequestBytes: MAX_FRAME_BYTES,
+  maxResponseBytes: MAX_ACKNOWLEDGEMENT_BYTES,
+} as const;
+
+/** The intent topics that a node subscribes to. A node without a household uses those of the first neighbourhood. */
+export function topicsOf(genesis: Genesis, { member, household }: NodeConfig): string[] {
+  const known = member === null ? undefined : genesis.members[member]?.neighbourhood;
+  return intentTopics(genesis, known ?? household?.home?.neighbourhood ?? 0);
+}
+
+export interface LiveMember {
+  readonly services: MemberServices;
+  /** The member's part of `NodeAccess`. */
+  readonly shown: {
+    readonly sealed: SealedOrders | undefined;
+    agentFailures(): number;
+    lastReading(): SubmittedReading | null;
+    priceProblems(): readonly Warning[];
+  };
+  onTip(notice: TipNotice): void;
+  onIntent(message: { topic: string; messageId: string; from: string; bytes: Uint8Array }): void;
+  /** Acknowledges a peer's frame with an empty response (replies are separate frames); null if refused. */
+  onFrame(peerId: string, bytes: Uint8Array): Uint8Array | null;
+  stop(): void;
+}
+
+export interface LiveMemberOptions {
+  readonly config: NodeConfig;
+  readonly keys: MemberKeys;
+  readonly verifier: Verifier;
+  readonly file: HouseholdFile;
+  readonly model?: HomeModel | undefined;
+  /** Absent: the community takes open orders. */
+  readonly sealed?: SealedOrders | undefined;
+  readonly core: Core;
+  /** Available once the node is assembled. */
+  readonly network: () => Network;
+  readonly submit: (transaction: Transaction) => Promise<{ violation: Violation | null }>;
+  readonly nowMs: () => number;
+  readonly log: Logger;
+  /** Null: the configuration has no metering. */
+  readonly metering: Metering | null;
+  readonly expectFill: ExpectFill;
+  /** Null: this node is no oracle. */
+  readonly observations: ObservationSource | null;
+}
+
+function reportRefusal(log: Logger, violation: Violation, step: number): void {
+  // After a restart the member resubmits transactions that may already be on the chain.
+  const level = violation.code === 'TX_DUPLICATE' ? 'debug' : 'warn';
+  log[level]({ violation, step }, 'own transaction refused');
+}
+
+function submitAll({ submit, log }: LiveMemberOptions, transactions: readonly Transaction[]): void {
+  for (const transaction of transactions) {
+    submit(transaction).then(
+      ({ violation }) => {
+        if (violation !== null) reportRefusal(log, violation, transaction.body.step);
+      },
+      (error: unknown) => log.error({ err: error }, 'own transaction failed'),
+    );
+  }
+}
+
+/** Submits transactions and records the details that the warning monitor needs. */
+function createSubmitter(options: LiveMemberOptions) {
+  let lastReading: SubmittedReading | null = null;
+  return {
+    lastReading: () => lastReading,
+    submit(transactions: readonly Transaction[]): void {
+      for (const { body } of transactions) {
+        if (kindOf(body) !== 'reading' || body.account === NETWORK_OPERATOR) continue;
+        lastReading = { step: body.step, ...payloadOf(body, 'reading') };
+      }
+      submitAll(options, transactions);
+    },
+  };
+}
+
+/** Starts the agent's worker threads: custom strategy and price fitting. Throws STRATEGY_FILE. */
+function openThreads({ config, core, log }: LiveMemberOptions) {
+  const strategy = configuredStrategy(config, {
+    onSwitchedOff: (reason) =>
+      log.error({ file: config.household?.strategyFile, reason }, 'custom strategy disabled'),
+  });
+  const prices = configuredPrices(config, {
+    genesis: core.chain.rules.genesis,
+    onError: (error) => log.error({ err: error }, 'prices are forecast with the shipped weights'),
+  });
+  return {
+    strategy: strategy ?? undefined,
+    forecastPrices: prices?.create,
+    close() {
+      strategy?.close();
+      prices?.close();
+    },
+  };
+}
+
+/** Connects the negotiation to the network. `notify` runs the sender's callbacks. */
+function createPorts(
+  { network, nowMs, log }: LiveMemberOptions,
+  notify: (callback: () => void) => void,
+): MemberServicesOptions['ports'] {
+  const limits = { timeoutMs: NEGOTIATION_TIMEOUT_MS, maxResponseBytes: MAX_ACKNOWLEDGEMENT_BYTES };
+  const logUndelivered = (error: unknown) => log.debug({ err: error }, 'negotiation message not delivered');
+
+  return {
+    self: () => ({ peerId: network().peerId, addresses: network().addresses() }),
+    publish: (topic, bytes) => void network().publish(topic, bytes).catch(logUndelivered),
+    send({ peerId, addresses }, bytes, failed, dialling) {
+      const sentMs = performance.now();
+      const dial = {
+        timeoutMs: DIAL_TIMEOUT_MS,
+        // Deferred, because the agent's effects are still being performed.
+        onStart: () => queueMicrotask(() => notify(() => dialling(DIAL_TIMEOUT_MS))),
+        onOpen: () => notify(() => dialling(0)),
+      };
+
+      network()
+        .request(peerId, NEGOTIATE_PROTOCOL, bytes, { ...limits, addresses, dial })
+        // One slow dial must not slow down a whole testnet.
+        .then(() => reportNegotiation(Math.min(performance.now() - sentMs, 2 * NEGOTIATION_TIMEOUT_MS)))
+        .catch((error: unknown) => {
+          logUndelivered(error);
+          notify(failed);
+        });
+    },
+    nowMs,
+  };
+}
+
+/** Throws STRATEGY_FILE, and the price file's errors. */
+export function createLiveMember(options: LiveMemberOptions): LiveMember {
+  const { config, keys, verifier, file, core, network, nowMs, log } = options;
+  let cancelTick: (() => void) | undefined;
+  let isStopped = false;
+  const { close: closeThreads, ...threads } = openThreads(options);
+
+  const { submit, lastReading } = createSubmitter(options);
+  const priceProblems = () => options.observations?.priceProblems?.() ?? [];
+  let agentFailures = 0;
+  const services = createMemberServices({
+    config,
+    genesis: core.chain.rules.genesis,
+    keys,
+    verifier,
+    file,
+    model: options.model,
+    sealed: options.sealed,
+    core: () => core,
+    isRestart: core.chain.tip().height > 0,
+    steps: pacedSteps(),
+    submit,
+    ...threads,
+    metering: options.metering ?? undefined,
+    observations: options.observations ?? undefined,
+    onError: (error) => log.error({ err: error }, 'a step could not be read from the meter'),
+    onRefused: (violation, step) => reportRefusal(log, violation, step),
+    onAgentFailure(error) {
+      agentFailures++;
+      log.error({ code: error.code, remedy: error.remedy, err: error }, 'the agent failed');
+    },
+    ports: createPorts(options, (callback) => {
+      if (!isStopped) callback();
+      schedule();
+    }),
+  });
+  const onError = (err: unknown) => log.warn({ err }, 'no expected fill: the battery waits for the auction');
+  const fills = options.metering ? followExpectedFill({ ...options, services, onError }) : null;
+
+  /** Resets the tick timer. Call it after anything that may change the next tick. */
+  const schedule = (): void => {
+    cancelTick?.();
+    const nextMs = isStopped ? null : services.nextTickMs();
+    if (nextMs === null) return;
+    cancelTick = chainClock.after(nextMs - nowMs(), () => {
+      submit(services.tick());
+      schedule();
+    });
+  };
+
+  return {
+    services,
+    shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading, priceProblems },
+    onTip(notice) {
+      // Deferred, because the effects of the current event are still being performed.
+      setImmediate(() => {
+        if (isStopped) return;
+        submit(services.onTip(notice));
+        fills?.onTip();
+        schedule();
+      });
+    },
+    onIntent({ topic, messageId, from, bytes }) {
+      network().report(messageId, from, services.onIntent(topic, bytes));
+      schedule();
+    },
+    onFrame(peerId, bytes) {
+      const outcome = services.onFrame(peerId, bytes);
+      if (outcome === 'dishonest') network().penalise(peerId, 20, 'frame without a valid member signature');
+      schedule();
+      return outcome === 'taken' ? new Uint8Array() : null;
+    },
+    stop() {
+      isStopped = true;
+      cancelTick?.();
+      fills?.stop();
+      services.stop();
+      closeThreads();
+    },
+  };
+}

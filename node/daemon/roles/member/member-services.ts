@@ -1,0 +1,378 @@
+/** The services that run alongside the core on a member's node: agent, negotiation, meters and oracle. */
+
+import { genesisRoot } from '../../../chain/consensus/genesis.ts';
+import type { Core } from '../../../chain/core/node.ts';
+import { readingWindow, stepAt } from '../../../chain/market/windows.ts';
+import { kindOf } from '../../../chain/protocol/codec.ts';
+import { intentTopic } from '../../../chain/protocol/negotiation-wire.ts';
+import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
+import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import type { Genesis, Member, Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
+import { contractBody } from '../../../home/agent/bargaining.ts';
+import type { Agent, AgentEffect } from '../../../home/agent/interface.ts';
+import type { ContractSigner } from '../../../home/agent/negotiation/interface.ts';
+import { NEGOTIATION_STRATEGIES } from '../../../home/agent/negotiation/strategies.ts';
+import { PRICING } from '../../../home/agent/pricing.ts';
+import { createProsumer, type ProsumerOptions } from '../../../home/agent/prosumer.ts';
+import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
+import { createRememberingProsumer } from '../metering/home-memory.ts';
+import { createMeter, type Meter } from '../metering/household-meter.ts';
+import { createMqttMeter, readLatestClockMs } from '../metering/mqtt-meter.ts';
+import { createOracle } from '../oracle/oracle.ts';
+import { requireRealMeter } from '../real-home.ts';
+import { guardAgent } from './agent-guard.ts';
+import { configuredHome } from './configured-home.ts';
+import { type ExpulsionTracker, trackExpulsion } from './expulsion.ts';
+import { createFeederMeter } from './feeder-meter.ts';
+import { pastOf } from './household-history.ts';
+import { homesOf, newsOf, type TipNotice, viewOf } from './market-events.ts';
+import {
+  createNegotiationTransport,
+  type FrameOutcome,
+  type NegotiationTransport,
+} from './negotiation-transport.ts';
+import type { MemberServicesOptions } from './options.ts';
+import { createMemberFinder } from './own-member.ts';
+import { PRIORS } from './priors.ts';
+import { privateTermsOf } from './private-terms.ts';
+import { precheckReveal } from './sealed-orders.ts';
+
+export interface MemberServices {
+  /** Null if the node has no household or is not admitted yet. */
+  readonly agent: Agent | null;
+  /** This node's member number as of the tip; null: none, or none yet. */
+  readonly member: number | null;
+  /** Returns the transactions to submit after a tip change. */
+  onTip(notice: TipNotice): Transaction[];
+  /** Runs the agent's timer and returns the transactions to submit. */
+  tick(): Transaction[];
+  /** Time of the next tick, on the ports' clock; null if none is due before the next tip or message. */
+  nextTickMs(): number | null;
+  /** Verdict on a gossiped intent. */
+  onIntent(topic: string, bytes: Uint8Array): 'accept' | 'ignore' | 'reject';
+  onFrame(peerId: string, bytes: Uint8Array): FrameOutcome;
+  /** Stops reading the meters; call it before their store closes. */
+  stop(): void;
+}
+
+/** A member's agent and its supporting services. */
+interface Household {
+  readonly account: number;
+  /** The registration that the agent was built for. */
+  readonly member: Member;
+  readonly agent: Agent;
+  readonly meter: Meter;
+  readonly expulsion: ExpulsionTracker;
+  readonly talks: NegotiationTransport;
+}
+
+/**
+ * Whether the admission was reverted, the key was replaced, or the home's equipment changed. After a clock that was
+ * ahead, the agent and the meter would wait for steps that they take as done.
+ */
+function isOutdated(household: Household, account: number | null, state: StateStore): boolean {
+  if (household.account !== account || household.meter.wasAhead?.()) return true;
+  const [old, now] = [household.member, state.member(account)];
+  return old.pvWp !== now.pvWp || old.batteryWh !== now.batteryWh || old.connectionW !== now.connectionW;
+}
+
+function signBody(root: Uint8Array, signer: Signer, body: TransactionBody): Transaction {
+  return { body, signatures: [signer.sign(transactionMessage(root, body))] };
+}
+
+/** Whether the last step of a run takes no more readings. */
+function isRunOver({ genesis, steps, core }: MemberServicesOptions): boolean {
+  return steps !== undefined && core().clockMs() >= readingWindow(genesis, steps - 1).untilMs;
+}
+
+/** A node's configuration with the member number that the chain has given it since. */
+export function withMember(config: NodeConfig, services: Pick<MemberServices, 'member'>): NodeConfig {
+  return Object.defineProperty({ ...config }, 'member', { get: () => services.member, enumerable: true });
+}
+
+/** Creates the services that the node's keys and settings call for. Throws the price file's errors at once. */
+export function createMemberServices(options: MemberServicesOptions): MemberServices {
+  const { config, genesis, keys, ports } = options;
+  requireRealMeter(config, genesis);
+
+  const root = genesisRoot(genesis);
+  const sign = (signer: Signer, body: TransactionBody) => signBody(root, signer, body);
+  const observe =
+    config.oracle !== null && keys.oracle !== null
+      ? createOracle(config, genesis, config.oracle, options.observations, options.model)
+      : null;
+  const feeder = keys.feeder
+    ? createFeederMeter(options, (body) => options.submit([sign(keys.feeder!, body)]))
+    : null;
+
+  let household: Household | null = null;
+  const nowMs = () => Math.max(ports.nowMs(), options.core().clockMs());
+  let restartedMs = options.isRestart ? nowMs() : null;
+
+  const signOwn = (body: TransactionBody) => sign(keys.account!, body);
+  const signAll = (effects: readonly AgentEffect[]): Transaction[] =>
+    (household?.talks.perform(effects) ?? []).flatMap((effect) => {
+      if (effect.type === 'order') return sealIfRequired(options, effect.body).map(signOwn);
+      return effect.type === 'contract' ? [{ body: effect.body, signatures: effect.signatures }] : [];
+    });
+
+  const findMember = createMemberFinder(config.member, keys.account?.publicKey ?? null);
+  const ownMember = (): number | null => findMember(stateOf(options.core()));
+  /** Returns the household, opening it after an admission and again when it is outdated. */
+  const refreshHousehold = (): Household | null => {
+    const account = ownMember();
+    if (household !== null && isOutdated(household, account, stateOf(options.core()))) {
+      household.meter.stop?.();
+      household = null;
+      // The replacement agent will not know what this one has signed.
+      restartedMs = nowMs();
+    }
+
+    if (account === null) return null;
+    if (household !== null) return household;
+
+    household = openHousehold(options, {
+      root,
+      account,
+      restartedMs,
+      onEffects(effects) {
+        const transactions = signAll(effects);
+        if (transactions.length > 0) options.submit(transactions);
+      },
+      onReading: (body) =>
+        options.submit([kindOf(body) === 'meter' ? signOwn(body) : sign(keys.meter!, body)]),
+    });
+    return household;
+  };
+
+  return {
+    get agent() {
+      return refreshHousehold()?.agent ?? null;
+    },
+    get member() {
+      return ownMember();
+    },
+    onTip(notice) {
+      const core = options.core();
+      const out: Transaction[] = [];
+
+      const isOver = isRunOver(options);
+      if (!isOver) feeder?.onTip();
+      const home = isOver ? null : refreshHousehold();
+      if (home !== null) {
+        const { account, agent, meter } = home;
+        const news = newsOf(core, notice, account);
+        // One tip can both clear and end a step, so the battery needs its trades before the meter is read.
+        agent.step({ type: 'cleared', cleared: news.cleared });
+        for (const body of meter.onTip(core)) out.push(sign(keys.meter!, body));
+        const view = viewOf(core, account, notice);
+        if (home.expulsion.isExpelled()) view.suspendedUntilStep = Number.POSITIVE_INFINITY;
+        out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
+      }
+
+      // Also reveals manual orders, even on a node without a household.
+      const account = ownMember();
+      if (account !== null) out.push(...(options.sealed?.reveals(core, account) ?? []).map(signOwn));
+
+      for (const body of observe?.(core) ?? []) out.push(sign(keys.oracle!, body));
+      return out;
+    },
+    tick: () => signAll(household?.agent.step({ type: 'tick', nowMs: ports.nowMs() }) ?? []),
+    nextTickMs: () => household?.agent.nextTickMs() ?? null,
+    onIntent: (topic, bytes) => household?.talks.onIntent(topic, bytes) ?? 'ignore',
+    onFrame: (peerId, bytes) => household?.talks.onFrame(peerId, bytes) ?? 'busy',
+    stop() {
+      household?.meter.stop?.();
+      feeder?.stop();
+    },
+  };
+}
+
+/** Replaces an order with its commitment if orders are sealed. Empty if its reveal would fail or it cannot be saved. */
+function sealIfRequired(options: MemberServicesOptions, order: TransactionBody): TransactionBody[] {
+  const { config, core, sealed, onRefused, onAgentFailure } = options;
+  if (sealed === undefined) return [order];
+
+  // A light node lacks some of the state that this check needs.
+  const foreseen = config.roles.includes('light') ? null : precheckReveal(core(), sealed, order);
+  if (foreseen !== null) {
+    onRefused?.(foreseen, order.step);
+    return [];
+  }
+
+  try {
+    return [sealed.seal(order)];
+  } catch (error) {
+    if (onAgentFailure === undefined || !(error instanceof WattmeshError)) throw error;
+    onAgentFailure(error);
+    return [];
+  }
+}
+
+/** A member's intent topics: its own neighbourhood and the next, so that all neighbourhoods are connected. */
+export function intentTopics(genesis: Genesis, neighbourhood: number): string[] {
+  const zones = genesis.members.reduce((most, member) => Math.max(most, member.neighbourhood), 0) + 1;
+  return [...new Set([neighbourhood, (neighbourhood + 1) % zones])].map(intentTopic);
+}
+
+interface Opening {
+  readonly root: Uint8Array;
+  readonly account: number;
+  readonly restartedMs: number | null;
+  readonly onEffects: (effects: AgentEffect[]) => void;
+  readonly onReading: (body: TransactionBody) => void;
+}
+
+function openMeter(
+  options: MemberServicesOptions,
+  agent: Agent,
+  opening: Opening,
+  { acceptsReading }: ExpulsionTracker,
+): Meter {
+  const { config, genesis, core, file, metering, onError = () => {} } = options;
+  const { account } = opening;
+  const state = stateOf(core());
+  const firstStep = state.account(account).nextMeteredStep;
+  const member = state.member(account);
+
+  if (metering === undefined) {
+    const meter = createMeter({
+      config,
+      genesis,
+      account,
+      member,
+      agent,
+      file,
+      firstStep,
+      model: options.model,
+    });
+    return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
+  }
+
+  const report = (body: TransactionBody): void => {
+    if (acceptsReading(body.step)) opening.onReading(body);
+  };
+  const home = configuredHome(member, options);
+  const { battery, batteryTrading, batteryPowerW, setPointIntervalSeconds: seconds } = config.household!;
+  const isFounded = genesis.membersOnly === true;
+  // A founded home starts with both settings off; elsewhere "greedy" alone is the usual way to turn trading off.
+  const shouldTrade = batteryTrading && (battery === 'look-ahead' || isFounded);
+  return createMqttMeter({
+    genesis,
+    account,
+    home,
+    deviceCount: options.model?.flexible?.length,
+    agent,
+    metering,
+    core,
+    firstStep,
+    steps: options.steps,
+    exportLimitW: options.model?.exportLimitW,
+    trading: shouldTrade ? battery : undefined,
+    isBatteryAssumed: !isFounded && batteryPowerW === undefined,
+    setPointIntervalMs: seconds === undefined ? undefined : seconds * 1000,
+    report,
+    onError,
+  });
+}
+
+/** A metered home's agent continues from what its predecessors learnt. */
+function openProsumer(options: MemberServicesOptions, settings: ProsumerOptions): Agent {
+  const { config, genesis, core, metering } = options;
+  if (metering === undefined || config.metering === null) return createProsumer(settings);
+
+  const { calendarStartMs, stepNominalMs } = genesis.params;
+  const step = Math.floor((readLatestClockMs({ genesis, core, metering }) - calendarStartMs) / stepNominalMs);
+  return createRememberingProsumer(settings, {
+    logs: metering.stepLogs,
+    keepDays: config.metering.keepDays,
+    step,
+  });
+}
+
+function openHousehold(options: MemberServicesOptions, opening: Opening): Household | null {
+  const { root, account, restartedMs, onEffects } = opening;
+  const { config, genesis, keys, verifier, core, ports } = options;
+  const { household } = config;
+  if (household === null || keys.account === null || keys.meter === null) return null;
+
+  const state = () => stateOf(core());
+  const member = state().member(account);
+
+  const prosumer = openProsumer(options, {
+    genesis,
+    account,
+    neighbourhood: member.neighbourhood,
+    home: configuredHome(member, options),
+    ...privateTermsOf(genesis, options.model),
+    pricing: PRICING[household.pricing],
+    dispatcher: household.battery,
+    trading: household.batteryTrading ? { reserveWh: household.batteryReserveWh } : undefined,
+    homes: () => homesOf(state()),
+    sizing: household.sizing,
+    steps: options.steps,
+    usual: PRIORS,
+    forecastPrices: options.forecastPrices,
+    past: household.knowsPast
+      ? pastOf(
+          { config, genesis, member, model: options.model },
+          Math.max(0, stepAt(genesis, core().clockMs()) - 1),
+        )
+      : [],
+    negotiation:
+      household.negotiation === 'off'
+        ? null
+        : {
+            strategy: options.strategy ?? NEGOTIATION_STRATEGIES[household.negotiation],
+            signer: contractSigner(options, root, keys.account),
+            neighbourhoodOf(other) {
+              const held = state();
+              if (other >= held.memberCount()) return null;
+              const { status, neighbourhood } = held.member(other);
+              return status === 0 ? neighbourhood : null;
+            },
+            restartedMs,
+          },
+    rng: createRng(deriveSeed(BigInt(household.seed), 'agent')),
+  });
+  const agent =
+    options.onAgentFailure === undefined ? prosumer : guardAgent(prosumer, options.onAgentFailure);
+
+  const expulsion = trackExpulsion(state, account);
+  const meter = openMeter(options, agent, opening, expulsion);
+  const signer = keys.account;
+  const talks = createNegotiationTransport({
+    genesisRoot: root,
+    account,
+    signer,
+    verifier,
+    agent,
+    state,
+    ports,
+    onEffects,
+  });
+  return { account, member, agent, meter, expulsion, talks };
+}
+
+function stateOf({ chain }: Core): StateStore {
+  return chain.execution(chain.tip()).state;
+}
+
+function contractSigner(
+  { verifier, core }: MemberServicesOptions,
+  root: Uint8Array,
+  signer: Signer,
+): ContractSigner {
+  return {
+    sign: (terms) => signer.sign(transactionMessage(root, contractBody(terms))),
+    verify(terms, account, signature) {
+      const state = stateOf(core());
+      if (account >= state.memberCount()) return false;
+
+      const message = transactionMessage(root, contractBody(terms));
+      return verifySignature(verifier, { publicKey: state.member(account).key, message, signature });
+    },
+  };
+}

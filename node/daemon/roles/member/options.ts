@@ -1,0 +1,58 @@
+/** Dependencies of a member's services. */
+
+import type { Core } from '../../../chain/core/node.ts';
+import type { Violation } from '../../../chain/market/violation.ts';
+import type { Signer, Verifier } from '../../../chain/protocol/signing.ts';
+import type { Genesis, Transaction } from '../../../chain/protocol/types.ts';
+import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
+import type { OutlookOptions } from '../../../home/agent/outlook.ts';
+import type { HomeModel } from '../../../home/household/model.ts';
+import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
+import type { HouseholdFile } from '../metering/household-file.ts';
+import type { Metering } from '../metering/metering.ts';
+import type { ObservationSource } from '../oracle/oracle.ts';
+import type { NegotiationPorts } from './negotiation-transport.ts';
+import type { SealedOrders } from './sealed-orders.ts';
+
+export interface MemberKeys {
+  account: Signer | null;
+  meter: Signer | null;
+  oracle: Signer | null;
+  /** Absent: this node does not act for the network operator. */
+  feeder?: Signer | null;
+}
+
+export interface MemberServicesOptions {
+  /** The agent and the meters stop after this many steps; absent: never. */
+  readonly steps?: number | undefined;
+  config: NodeConfig;
+  genesis: Genesis;
+  keys: MemberKeys;
+  verifier: Verifier;
+  file: HouseholdFile;
+  /** Data, battery and weather of the simulated home; absent: synthetic. */
+  model?: HomeModel | undefined;
+  /** Absent: the community takes open orders. */
+  sealed?: SealedOrders | undefined;
+  core: () => Core;
+  ports: NegotiationPorts;
+  /** Negotiates instead of the strategy that the configuration names; absent: none. */
+  strategy?: NegotiationStrategy | undefined;
+  /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
+  forecastPrices?: OutlookOptions['forecastPrices'];
+  /** Whether the node has run before; it does not remember what it signed then. */
+  isRestart?: boolean;
+  /** Receives transactions not triggered by a tip change: responses to peers and incoming readings. */
+  submit: (transactions: Transaction[]) => void;
+  /** The oracle's data source; default: the configured price file and seeded feeds. */
+  observations?: ObservationSource | undefined;
+  /** Readings come by MQTT; absent: from the simulated household of the configuration. */
+  metering?: Metering | undefined;
+  /** Receives asynchronous errors. */
+  onError?: ((error: unknown) => void) | undefined;
+  /** Called when an order of the agent is withheld because it would break a rule. */
+  onRefused?: (violation: Violation, step: number) => void;
+  /** Called when the agent throws or its order cannot be sealed, ending its turn. If absent, errors propagate. */
+  onAgentFailure?: (error: WattmeshError) => void;
+}

@@ -1,0 +1,114 @@
+/** A user's own negotiation strategy, run in a plug-in thread. */
+import { resolve } from 'node:path';
+import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
+import { NEGOTIATION_STRATEGIES } from '../../../home/agent/negotiation/strategies.ts';
+import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { loadPlugin, type ThreadOptions } from '../plugins/thread.ts';
+
+/** Response timeout; the node blocks while it waits. 50 ms was too short on a busy machine. */
+const ANSWER_MS = 200;
+/** Waiting takes no virtual time, and a busy machine must not change the outcome. */
+const SIMULATED_ANSWER_MS = 2000;
+
+export interface FileStrategy extends NegotiationStrategy {
+  close(): void;
+}
+
+export interface StrategyFileOptions extends ThreadOptions {
+  /** Used once the strategy is disabled. */
+  readonly fallback: NegotiationStrategy;
+}
+
+function fileError(path: string, why: string): WattmeshError {
+  return new WattmeshError({
+    code: 'STRATEGY_FILE',
+    message: `${path} is not a negotiation strategy: ${why}`,
+    remedy: 'default-export an object with the functions described in docs/guides/strategies.md',
+    details: { path },
+  });
+}
+
+function missed(answerMs: number): WattmeshError {
+  return new WattmeshError({
+    code: 'STRATEGY_TIMEOUT',
+    message: `STRATEGY_TIMEOUT: no response within ${answerMs} ms`,
+    remedy: 'make the strategy return quickly; it is called repeatedly during a negotiation',
+  });
+}
+
+/** Loads a strategy synchronously. Throws STRATEGY_FILE. */
+export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
+  const { path, fallback, answerMs } = options;
+  const { name, ask, isOff, close } = loadPlugin({
+    ...options,
+    methods: ['choosePartners', 'firstOffer', 'respond'],
+    fileError: (why) => fileError(path, why),
+    timeoutError: () => missed(answerMs),
+  });
+  return {
+    name,
+    // The caller validates the results, as for every strategy.
+    choosePartners: (view, partners, rng) =>
+      isOff()
+        ? fallback.choosePartners(view, partners, rng)
+        : (ask('choosePartners', [view, partners], rng) as ReturnType<NegotiationStrategy['choosePartners']>),
+    firstOffer: (view, partner, rng) =>
+      isOff()
+        ? fallback.firstOffer(view, partner, rng)
+        : (ask('firstOffer', [view, partner], rng) as ReturnType<NegotiationStrategy['firstOffer']>),
+    respond: (offer, view, rng) =>
+      isOff()
+        ? fallback.respond(offer, view, rng)
+        : (ask('respond', [offer, view], rng) as ReturnType<NegotiationStrategy['respond']>),
+    close,
+  };
+}
+
+/** The strategy for simulated members, one thread for all of them. Throws STRATEGY_FILE. */
+export function loadSimulatedStrategy(
+  given: Pick<StrategyFileOptions, 'path' | 'onSwitchedOff' | 'workerUrl'>,
+): FileStrategy {
+  const { concession: fallback } = NEGOTIATION_STRATEGIES;
+  return loadStrategyFile({ ...given, path: resolve(given.path), fallback, answerMs: SIMULATED_ANSWER_MS });
+}
+
+/** The strategy that a node's configuration names; null: none, or nothing is negotiated. Throws STRATEGY_FILE. */
+export function configuredStrategy(
+  { household }: NodeConfig,
+  given: Pick<StrategyFileOptions, 'onSwitchedOff' | 'workerUrl'>,
+): FileStrategy | null {
+  if (household === null || household.strategyFile === null || household.negotiation === 'off') return null;
+  const fallback = NEGOTIATION_STRATEGIES[household.negotiation];
+  return loadStrategyFile({ ...given, path: household.strategyFile, fallback, answerMs: ANSWER_MS });
+}
+
+/**
+ * Applies the command line's strategy file to the configuration, or resolves the configured path against the data
+ * folder. Throws STRATEGY_UNUSED if the command line names a strategy but the node does not negotiate.
+ */
+export function withStrategyFile(
+  config: NodeConfig,
+  given: { dataDir: string; file: string | undefined },
+): NodeConfig {
+  const { household } = config;
+  if (given.file === undefined) {
+    if (household?.strategyFile == null) return config;
+    const strategyFile = resolve(given.dataDir, household.strategyFile);
+    return { ...config, household: { ...household, strategyFile } };
+  }
+  if (household !== null && household.negotiation !== 'off') {
+    return { ...config, household: { ...household, strategyFile: resolve(given.file) } };
+  }
+  throw new WattmeshError({
+    code: 'STRATEGY_UNUSED',
+    message:
+      household === null
+        ? `node ${config.name} has no household`
+        : `negotiation is disabled on node ${config.name}`,
+    remedy:
+      household === null
+        ? 'omit --strategy, or start a node with a household'
+        : 'set "household.negotiation" in node.json to a fallback strategy',
+  });
+}

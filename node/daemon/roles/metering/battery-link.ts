@@ -1,0 +1,104 @@
+/** Connects an agent to a real home: it learns from the home's messages, steers the battery, and checks on it. */
+
+import { calendarMs } from '../../../chain/market/windows.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import type { Agent, Home, MeteredStep } from '../../../home/agent/interface.ts';
+import type { HomeFigures } from '../../../home/metering/home-link.ts';
+import type { Reading } from '../../../home/metering/reading.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+import { createBatteryGuidance } from './battery-guidance.ts';
+import { checkBattery } from './battery-warnings.ts';
+import { createLoadAndPvEstimator, createStepDeltas, MAX_INTERPOLATED_MS } from './load-and-pv.ts';
+import type { Metering } from './metering.ts';
+
+export interface BatteryLinkOptions {
+  readonly genesis: Genesis;
+  readonly home: Home;
+  readonly exportLimitW?: number | undefined;
+  readonly agent: Agent;
+  readonly metering: Pick<Metering, 'meterId' | 'nowMs' | 'guideBattery'>;
+  /** The battery's strategy, if the settings ask it to trade. */
+  readonly trading?: 'look-ahead' | 'greedy' | undefined;
+  /** The registered battery may be a simulation's invention, so nothing is missed until the home has reported. */
+  readonly isBatteryAssumed?: boolean | undefined;
+  /** Number of cars and water heaters that the agent plans; default 0. */
+  readonly deviceCount?: number | undefined;
+  /** Minimum time between two changes of the battery's set-point; default: a minute. */
+  readonly setPointIntervalMs?: number | undefined;
+  /** The run ends after this many steps; absent: never. */
+  readonly steps?: number | undefined;
+}
+
+export interface BatteryLink {
+  onHome(figures: HomeFigures): void;
+  onReading(reading: Reading): void;
+  /** Call every second, and when the agent's target may have changed. */
+  update(): void;
+  warnings(): Warning[];
+}
+
+export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
+  const { genesis, home, agent, metering, trading } = options;
+  const startedMs = Math.max(metering.nowMs(), calendarMs(genesis, 0));
+  let report: HomeFigures | null = null;
+  let pvMissingSinceMs: number | null = null;
+
+  const guidance = createBatteryGuidance({
+    genesis,
+    agent,
+    home,
+    exportLimitW: options.exportLimitW,
+    intervalMs: options.setPointIntervalMs,
+    nowMs: metering.nowMs,
+    publish: metering.guideBattery,
+  });
+  const learn = (delivered: MeteredStep): void => {
+    const sent = guidance.sentIn(delivered.step);
+    agent.step({ type: 'delivered', delivered: sent === null ? delivered : { ...delivered, sent } });
+  };
+  const recordFigures = createStepDeltas(genesis, learn, options.deviceCount);
+  const estimateLoadAndPv = createLoadAndPvEstimator(genesis, home, (delivered) => {
+    // The home's next report covers this step, unless its reports have stopped.
+    const silentMs = calendarMs(genesis, delivered.step + 1) - (report?.atMs ?? Number.NEGATIVE_INFINITY);
+    if (silentMs > MAX_INTERPOLATED_MS) learn(delivered);
+  });
+
+  function warnings(): Warning[] {
+    const nowMs = metering.nowMs();
+    const step = Math.floor((nowMs - genesis.params.calendarStartMs) / genesis.params.stepNominalMs);
+    const hasBattery =
+      report === null
+        ? home.batteryWh > 0 && !options.isBatteryAssumed
+        : home.batteryWh + report.storedWh > 0;
+    if (trading === undefined || !hasBattery || step >= (options.steps ?? Number.POSITIVE_INFINITY))
+      return [];
+
+    const registration = home.batteryWh === 0 ? 'unregistered' : null;
+    return checkBattery({
+      genesis,
+      meterId: metering.meterId,
+      nowMs,
+      startedMs,
+      obstacles: agent.batteryObstacles?.(step) ?? [],
+      reportMs: report?.atMs ?? null,
+      pvMissingSinceMs,
+      isMeterSilent: guidance.isMeterSilent(),
+      conflict: trading === 'greedy' ? trading : registration,
+    });
+  }
+
+  return {
+    onHome(figures) {
+      report = figures;
+      pvMissingSinceMs =
+        figures.pvWh === undefined && home.pvWp > 0 ? (pvMissingSinceMs ?? figures.atMs) : null;
+      recordFigures(figures);
+    },
+    onReading(reading) {
+      estimateLoadAndPv(reading);
+      guidance.onReading(reading);
+    },
+    update: guidance.update,
+    warnings,
+  };
+}

@@ -1,0 +1,101 @@
+/** Warnings about a battery that should be steered, but is not. */
+
+import { calendarMs, type StepCalendar } from '../../../chain/market/windows.ts';
+import type { BatteryObstacle } from '../../../home/agent/interface.ts';
+import { homeTopic } from '../../../home/metering/home-link.ts';
+import { DAY_MS } from '../../../platform/util/time.ts';
+import type { Warning } from '../../rpc/schema/warnings.ts';
+
+/** Times are UTC ms of the calendar. */
+export interface BatteryFacts {
+  readonly genesis: StepCalendar;
+  readonly meterId: string;
+  readonly nowMs: number;
+  /** When the agent started, or the first step if that is later. */
+  readonly startedMs: number;
+  readonly obstacles: readonly BatteryObstacle[];
+  /** The newest report since the start; null: none. */
+  readonly reportMs: number | null;
+  /** Since when the reports of a home with panels have lacked `pvWh`; null: they have it. */
+  readonly pvMissingSinceMs: number | null;
+  readonly isMeterSilent: boolean;
+  /** A setting that keeps the battery from trading although trading is on. */
+  readonly conflict: 'greedy' | 'unregistered' | null;
+}
+
+/** After a start, the first whole step of reports and the first plan take this many steps at most. */
+const STARTING_STEPS = 4;
+const GUIDE = 'docs/guides/home-assistant.md';
+
+const formatTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+
+const notSteered = (cause: string, remedy: string): Warning => ({
+  code: 'BATTERY_NOT_STEERED',
+  message: `the battery gets no set-points: ${cause}`,
+  remedy,
+});
+
+const CONFLICTS = {
+  greedy: notSteered(
+    'household.batteryTrading is on, but household.battery is "greedy"',
+    'set household.battery to "look-ahead", or batteryTrading to false, and restart the node',
+  ),
+  unregistered: notSteered(
+    "the home reports a charge, but the member's registration has no battery",
+    'register its capacity with wattmesh member update --battery-wh, or set household.batteryTrading to false',
+  ),
+};
+
+function describeObstacle({ genesis, meterId, reportMs }: BatteryFacts, obstacle: BatteryObstacle): Warning {
+  if (obstacle.cause === 'ignored') {
+    const isCharging = obstacle.side === 'bid';
+    const retry = formatTime(calendarMs(genesis, obstacle.retryStep));
+    return {
+      code: 'BATTERY_NOT_FOLLOWING',
+      message: `the battery did not ${isCharging ? 'charge from' : 'export to'} the grid when told to; from ${retry} the node tries small set-points, and resumes once one is followed`,
+      remedy: isCharging
+        ? `check that the inverter is online, may charge from the grid, and gets the set-point again before its timeout: ${GUIDE}`
+        : `check that the inverter is online and may export, and that household.batteryReserveWh covers its backup reserve: ${GUIDE}`,
+    };
+  }
+
+  if (obstacle.cause === 'unplanned') {
+    return notSteered(
+      'the node plans with each new block, and has no plan for this step',
+      'check the peers and the latest block with wattmesh status',
+    );
+  }
+
+  const newest =
+    reportMs === null ? 'none has arrived since the start' : `the newest is dated ${formatTime(reportMs)}`;
+  return {
+    code: 'BATTERY_NOT_REPORTING',
+    message: `the battery gets no set-points without recent reports on ${homeTopic(meterId)}: ${newest}`,
+    remedy: `check the automation that reports the charge, its sensors and its clock (${GUIDE}), or set household.batteryTrading to false`,
+  };
+}
+
+export function checkBattery(facts: BatteryFacts): Warning[] {
+  const { genesis, meterId, nowMs, reportMs, pvMissingSinceMs, conflict } = facts;
+  if (conflict !== null) return [CONFLICTS[conflict]];
+
+  const runningSteps = (nowMs - facts.startedMs) / genesis.params.stepNominalMs;
+  const isDue = ({ cause }: BatteryObstacle): boolean =>
+    cause === 'ignored' || runningSteps > (cause === 'unreported' && reportMs === null ? 1 : STARTING_STEPS);
+  const warnings = facts.obstacles.filter(isDue).map((obstacle) => describeObstacle(facts, obstacle));
+
+  if (facts.isMeterSilent && runningSteps > STARTING_STEPS) {
+    const cause = `meter ${meterId} has sent no reading for over an hour`;
+    warnings.push(notSteered(cause, 'check the device with wattmesh meters list'));
+  }
+
+  // A PV inverter may sleep for a night, but not for a whole day.
+  if (pvMissingSinceMs !== null && nowMs - pvMissingSinceMs > DAY_MS) {
+    warnings.push({
+      code: 'BATTERY_NOT_REPORTING',
+      message: `the battery is planned as if the panels made nothing: the home's reports have had no pvWh since ${formatTime(pvMissingSinceMs)}`,
+      remedy: `check the PV sensor in the automation that reports the charge: ${GUIDE}`,
+    });
+  }
+  return warnings;
+}

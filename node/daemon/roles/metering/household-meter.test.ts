@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import { createTestChain } from '../../../chain/consensus/testing/helpers.ts';
+import { calendarMs } from '../../../chain/market/windows.ts';
+import { localClock } from '../../../chain/protocol/locale.ts';
+import { priceBand } from '../../../home/agent/pricing.ts';
+import { createMeter } from './household-meter.ts';
+
+const { genesis } = createTestChain().rules;
+
+it("charges a simulated home's car as its agent decides, and reports the result", () => {
+  const fromMinute = 60 * localClock(genesis.policy)(calendarMs(genesis, 0)).hour;
+  const car = { kind: 'car', fromMinute, untilMinute: fromMinute, dailyWh: 2000, powerW: 3000 };
+  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [900] };
+  const [learnt, noted]: object[][] = [[], []];
+  const meter = createMeter({
+    config: { feeds: { seed: '1' }, household: { seed: '1' } },
+    genesis,
+    account: 0,
+    firstStep: 0,
+    member: { ...genesis.members[0], batteryWh: 0 },
+    model: { flexible: [car], series, exportLimitW: 500 },
+    agent: {
+      guide: () => null,
+      flexibleWh: (step: number) => [step * 1500],
+      step: ({ delivered }: { delivered: object }) => learnt.push(delivered),
+    },
+    file: { load: () => null, save() {}, noteDelivery: (delivery: object) => noted.push(delivery) },
+  } as never);
+  const { firstStepDelayMs, stepMs } = genesis.params;
+  meter.onTip({ clockMs: () => genesis.timeMs + firstStepDelayMs + 2 * stepMs } as never);
+  expect(noted).toMatchObject([
+    { loadWh: 100, flexibleWh: 0, pvWh: 600, curtailedWh: 300 },
+    { loadWh: 1600, flexibleWh: 1500, pvWh: 900, curtailedWh: 0 },
+  ]);
+  expect(learnt).toMatchObject([
+    { pvWh: 900, flexible: [{ chargedWh: 0, owedWh: 2000 }] },
+    { loadWh: 1600, flexible: [{ chargedWh: 1500, owedWh: 500 }] },
+  ]);
+});
+
+it('lets the agent price a step by the tariff that is scheduled for it', () => {
+  const flat = (energyMicroEurPerKwh: number) => {
+    const bands = [{ weekdays: 127, fromMinute: 0, untilMinute: 1440, energyMicroEurPerKwh }];
+    const charges = { networkMicroEurPerKwh: 0, leviesMicroEurPerKwh: 0, vatBps: 0 };
+    return { ...genesis.policy, tariff: { ...genesis.policy.tariff, bands, ...charges } };
+  };
+  const view = {
+    policy: flat(200_000),
+    scheduled: [{ fromStep: 4, policy: flat(300_000) }],
+    isNetted: () => false,
+  };
+  const buyAt = (step: number) => priceBand({ genesis, step, view } as never, 0).buyMicroEurPerKwh;
+  expect([3, 4].map(buyAt)).toEqual([200_000, 300_000]);
+});

@@ -1,0 +1,149 @@
+/** The simulated household of a member and its meter. */
+
+import type { Core } from '../../../chain/core/node.ts';
+import { calendarMs, readingWindow, stepAt, stepsPerDay } from '../../../chain/market/windows.ts';
+import { createBody } from '../../../chain/protocol/codec.ts';
+import { batteryPowerW, HEATING_TYPES } from '../../../chain/protocol/households.ts';
+import { localClock } from '../../../chain/protocol/locale.ts';
+import type { Genesis, Member, TransactionBody } from '../../../chain/protocol/types.ts';
+import type { Agent, Home } from '../../../home/agent/interface.ts';
+import { cloudyPvW } from '../../../home/forecast/cloudy-pv.ts';
+import { expectedLoadW } from '../../../home/forecast/load-profile.ts';
+import { clearSkyPvW } from '../../../home/forecast/solar.ts';
+import { createHousehold } from '../../../home/household/household.ts';
+import { type HomeModel, hasWaterHeater } from '../../../home/household/model.ts';
+import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { createClearness } from '../../../inputs/feeds/clearness.ts';
+import { createClimate } from '../../../inputs/feeds/climate.ts';
+import type { HouseholdFile } from './household-file.ts';
+
+/** Builds a member's home from its registration and its model. */
+export function homeOf(member: Member, model: HomeModel = {}): Home {
+  const { battery } = model;
+  return {
+    attributes: {
+      residents: member.residents,
+      areaM2: member.areaM2,
+      heating: HEATING_TYPES[member.heating] ?? 'other',
+      yearBuilt: member.yearBuilt,
+      ...(hasWaterHeater(model) && { hasWaterHeater: true }),
+    },
+    latitudeMicroDeg: member.latitudeMicroDeg,
+    longitudeMicroDeg: member.longitudeMicroDeg,
+    pvWp: member.pvWp,
+    batteryWh: member.batteryWh,
+    batteryPowerW: batteryPowerW(member.batteryWh),
+    connectionW: member.connectionW,
+    ...(battery && {
+      batteryWh: battery.capacityWh,
+      batteryPowerW: battery.powerW,
+      batteryEfficiencyBps: battery.efficiencyBps,
+      batteryWearMicroEurPerKwh: battery.wearMicroEurPerKwh,
+      batteryInitialWh: battery.initialWh,
+    }),
+  };
+}
+
+export interface SimulatedHome {
+  config: NodeConfig;
+  genesis: Genesis;
+  member: Member;
+  model?: HomeModel | undefined;
+}
+
+/** The inputs of the household model. */
+export function householdOf({ config, genesis, member, model }: SimulatedHome) {
+  const community = BigInt(config.feeds.seed);
+  const { attributes, latitudeMicroDeg, longitudeMicroDeg, pvWp, batteryWh, ...home } = homeOf(member);
+  const location = { latitudeMicroDeg, longitudeMicroDeg };
+  const seed = BigInt(config.household!.seed);
+  const warmUpDays = (model?.start?.history.length ?? 0) / stepsPerDay(genesis);
+  return {
+    options: { attributes, location, pvWp, batteryWh, batteryPowerW: home.batteryPowerW, seed, model },
+    world: {
+      expectedLoadW,
+      clearSkyPvW,
+      cloudyPvW,
+      localTime: localClock(genesis.policy),
+      clearnessBpsAt: createClearness(community, genesis.params.calendarStartMs, { warmUpDays })
+        .clearnessBpsAt,
+      temperatureAt: createClimate(community).temperatureAt,
+    },
+  };
+}
+
+/** A slow block can move the market clock past several steps, whose trades the battery must still deliver. */
+const MAX_CLOCK_JUMP_STEPS = 3;
+
+export interface Meter {
+  /** Reads the household's meter for every step that has ended by the market clock. */
+  onTip(core: Core): TransactionBody[];
+  /** Whether the clock has been set back by more than a step since the meter was opened. */
+  wasAhead?(): boolean;
+  /** Unsubscribes from readings; absent if there is no subscription. */
+  stop?(): void;
+}
+
+export function createMeter(given: {
+  config: NodeConfig;
+  genesis: Genesis;
+  account: number;
+  member: Member;
+  model?: HomeModel | undefined;
+  agent: Agent;
+  file: HouseholdFile;
+  /** A member that joined later is metered from this step on; its registers are 0 until then. */
+  firstStep: number;
+}): Meter {
+  const { genesis, account, agent, file, firstStep } = given;
+  const { options, world } = householdOf(given);
+  const household = createHousehold(options, world);
+  const saved = file.load();
+  if (saved !== null) {
+    // The battery may have been replaced by a smaller one.
+    household.restore({
+      ...saved.snapshot,
+      storedWh: Math.min(saved.snapshot.storedWh, given.member.batteryWh),
+    });
+  }
+  let readUntil = saved === null ? firstStep : saved.step + 1;
+  let unsent = saved;
+
+  const reading = (step: number, registers: { importRegisterWh: number; exportRegisterWh: number }) => {
+    const payload = { ...registers, telemetryRoot: new Uint8Array(32), attested: true };
+    return createBody({ kind: 'reading', step, account, sequence: 0, payload });
+  };
+
+  return {
+    onTip(core) {
+      const clockMs = core.clockMs();
+      const delivered = stepAt(genesis, clockMs);
+      const bodies: TransactionBody[] = [];
+      // A killed node may have read its meter without submitting the reading.
+      if (unsent !== null && clockMs < readingWindow(genesis, unsent.step).untilMs) {
+        bodies.push(reading(unsent.step, unsent.snapshot));
+      }
+      unsent = null;
+      if (delivered <= readUntil) return bodies;
+      // After an outage the household simulates the gap unguided; its registers include the unread energy.
+      const first = delivered - readUntil <= MAX_CLOCK_JUMP_STEPS ? readUntil : delivered - 1;
+      for (let step = first; step < delivered; step++) {
+        const guide =
+          readUntil === step ? { battery: agent.guide(step), flexibleWh: agent.flexibleWh(step) } : undefined;
+        const startMs = calendarMs(genesis, step);
+        const delivery = household.deliver({ startMs, durationMs: genesis.params.stepNominalMs }, guide);
+        readUntil = step + 1;
+        file.save({ step, snapshot: household.snapshot() });
+        const { loadWh, pvWh, curtailedWh, storedWh, flexible } = delivery;
+        agent.step({
+          type: 'delivered',
+          delivered: { step, loadWh, pvWh: pvWh + curtailedWh, storedWh, flexible },
+        });
+        const flexibleWh = flexible.reduce((sum, { chargedWh }) => sum + chargedWh, 0);
+        file.noteDelivery?.({ step, loadWh, pvWh, storedWh, flexibleWh, curtailedWh });
+        if (readUntil === delivered) bodies.push(reading(step, delivery));
+      }
+      return bodies;
+    },
+  };
+}

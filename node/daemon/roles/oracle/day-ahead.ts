@@ -1,0 +1,179 @@
+/** An oracle's prices from the services in `feeds.dayAhead`. */
+import { resolve } from 'node:path';
+import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../../chain/market/observations.ts';
+import type { NodeConfig } from '../../../inputs/config/node-config.ts';
+import { createFolderCache } from '../../../inputs/feeds/weather/cache.ts';
+import { RETRY_LIMITS, type RetryLimits } from '../../../inputs/feeds/weather/retry.ts';
+import { createSystemPorts } from '../../../inputs/feeds/weather/system-ports.ts';
+import {
+  createPriceClient,
+  LOOK_AHEAD_MS,
+  NOT_PUBLISHED,
+  type PriceClient,
+} from '../../../inputs/feeds/wholesale/client.ts';
+import {
+  energyChartsService,
+  entsoeService,
+  type PriceService,
+} from '../../../inputs/feeds/wholesale/services.ts';
+import { ZONE_NAMES, zoneCodes } from '../../../inputs/feeds/wholesale/zones.ts';
+import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { PriceProblem } from './oracle.ts';
+import { type Interval, type PriceSource, SOON_MS } from './prices.ts';
+
+type Settings = NonNullable<NodeConfig['feeds']['dayAhead']>;
+type ServiceSettings = NonNullable<Settings['fallback']>;
+
+/** ENTSO-E often takes 30 to 90 s for a valid reply. */
+const TIMEOUT_SECONDS = 120;
+
+interface DayAheadOptions {
+  /** Base of a relative token path; default: the working directory. */
+  readonly dataDir?: string;
+  readonly cacheDir: string;
+  readonly nowMs: () => number;
+  readonly log: Pick<Logger, 'warn'>;
+  readonly signal: AbortSignal;
+  readonly limits?: RetryLimits;
+}
+
+/** Errors omit the path, in case the token itself was entered as the file name. */
+function readToken(path: string, setting: string): string {
+  const invalid = (problem: string) =>
+    new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `the ENTSO-E token file ${problem}`,
+      remedy: `save only the token, as UTF-8, in the file that ${setting}.tokenFile names (default: entsoe-token in the data folder)`,
+    });
+  let token: string;
+  try {
+    token = readTextFile(path, MAX_BYTES.secret).trim();
+  } catch (error) {
+    throw invalid(`cannot be read (${(error as NodeJS.ErrnoException).code})`);
+  }
+  if (!/^[!-~]+$/.test(token)) throw invalid('does not contain a single token');
+  return token;
+}
+
+function serviceOf(
+  { service, url, tokenFile = 'entsoe-token' }: ServiceSettings,
+  { zone, setting }: { zone: string; setting: string },
+  dataDir = '.',
+): PriceService {
+  const codes = zoneCodes(zone);
+  if (codes === undefined) {
+    throw new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `feeds.dayAhead.zone: "${zone}" is not a known bidding zone`,
+      remedy: `choose one of ${ZONE_NAMES.join(', ')}`,
+    });
+  }
+  if (service === 'energy-charts') return energyChartsService(codes, url);
+  return entsoeService(codes, readToken(resolve(dataDir, tokenFile), setting), url);
+}
+
+interface Feed extends PriceClient {
+  readonly name: string;
+}
+
+/** In order of preference. */
+function openFeeds(settings: Settings, options: DayAheadOptions): Feed[] {
+  const { nowMs, log, signal } = options;
+  const { zone, fallback } = settings;
+  const ports = { ...createSystemPorts('application/json, application/xml, */*'), nowMs };
+  const cache = createFolderCache(options.cacheDir);
+  const open = (own: ServiceSettings, setting: string, attempts: number): Feed => {
+    const service = serviceOf(own, { zone, setting }, options.dataDir);
+    const warn = (message: string) => log.warn({ service: service.name }, message);
+    const timeoutMs = (own.timeoutSeconds ?? TIMEOUT_SECONDS) * 1000;
+    const limits = options.limits ?? { ...RETRY_LIMITS, attempts, timeoutMs };
+    const client = createPriceClient({ service, ports, cache, signal, limits, warn });
+    const refresh: Feed['refresh'] = (startMs, lengthMs) =>
+      client
+        .refresh(startMs, lengthMs)
+        .catch((error: unknown) => warn(service.redact(`the price request failed: ${error}`)));
+    return { ...client, name: service.name, refresh };
+  };
+  if (fallback === undefined) return [open(settings, 'feeds.dayAhead', RETRY_LIMITS.attempts)];
+  // Retrying a service that hangs would delay the fallback by minutes.
+  return [
+    open(settings, 'feeds.dayAhead', 1),
+    open(fallback, 'feeds.dayAhead.fallback', RETRY_LIMITS.attempts),
+  ];
+}
+
+function meanOver(feeds: readonly Feed[], startMs: number, lengthMs: number): number | null {
+  return feeds.map((feed) => feed.meanOver(startMs, lengthMs)).find((price) => price !== null) ?? null;
+}
+
+/** Asks each service only while those before it leave prices missing. */
+async function refreshInOrder(feeds: readonly Feed[], startMs: number, lengthMs: number): Promise<void> {
+  for (const feed of feeds) {
+    await feed.refresh(startMs, lengthMs);
+    if (feed.meanOver(startMs, Math.max(lengthMs, LOOK_AHEAD_MS)) !== null) return;
+  }
+}
+
+function shortageOf(feeds: readonly Feed[], requests: readonly Interval[]): PriceProblem[] {
+  const names = feeds.map(({ name }) => name).join(' or ');
+  const failures = feeds.map((feed) => feed.failure() ?? 'no reply yet').join('; fallback: ');
+  const more = feeds.length === 1 ? 'add feeds.dayAhead.fallback' : 'change a service';
+  const remedy = `the node keeps retrying; check the connection and the zone, token and timeoutSeconds in feeds.dayAhead, or ${more}`;
+  for (const [startMs, lengthMs] of requests) {
+    const price = meanOver(feeds, startMs, lengthMs);
+    if (price !== null && Math.abs(price) <= MAX_WHOLESALE_MICRO_EUR_PER_KWH) continue;
+    const reason = price === null ? failures : "the price is beyond the chain's limit";
+    const message = `no price from ${names} is reported for the step at ${new Date(startMs).toISOString()}: ${reason}`;
+    return [{ code: 'PRICE_FEED_MISSING', message, remedy }];
+  }
+  const isCovered = requests.every(([startMs]) => meanOver(feeds, startMs, SOON_MS) !== null);
+  if (isCovered || feeds.every((feed) => feed.failure() === null)) return [];
+  const message = `prices from ${names} run out within six hours: ${failures}`;
+  return [{ code: 'PRICE_FEED_LATE', message, remedy }];
+}
+
+/** A fallback that supplies the prices hides the failure of the first service, such as a wrong token. */
+function checkFallback([first, fallback]: readonly Feed[]): PriceProblem[] {
+  const failure = first!.failure();
+  if (fallback === undefined || failure === null || failure === NOT_PUBLISHED) return [];
+  return [
+    {
+      code: 'PRICE_FEED_FALLBACK',
+      message: `prices come from ${fallback.name}, because ${first!.name} fails: ${failure}`,
+      remedy: 'if this lasts, check the url, token and timeoutSeconds in feeds.dayAhead',
+    },
+  ];
+}
+
+function deprecationOf({ name, isDeprecated }: Feed): PriceProblem[] {
+  if (!isDeprecated()) return [];
+  return [
+    {
+      code: 'PRICE_FEED_DEPRECATED',
+      message: `${name} marks its endpoint as deprecated, so it may stop answering`,
+      remedy: 'update Wattmesh, or configure the other service in feeds.dayAhead',
+    },
+  ];
+}
+
+/** Fetches in the background; the oracle retries a step while its order window is open. Throws CONFIG_INVALID. */
+export function openDayAheadPrices(settings: Settings, options: DayAheadOptions): PriceSource {
+  const feeds = openFeeds(settings, options);
+  let requests: Interval[] = [];
+  let refresh = Promise.resolve();
+  return {
+    at(utcMs, lengthMs = 1) {
+      // A step that has since been priced or has passed is dropped after two requests.
+      requests = [...requests.slice(-1), [utcMs, lengthMs]];
+      refresh = refreshInOrder(feeds, utcMs, lengthMs);
+      return meanOver(feeds, utcMs, lengthMs);
+    },
+    problems() {
+      const shortage = shortageOf(feeds, requests);
+      return [...(shortage.length > 0 ? shortage : checkFallback(feeds)), ...feeds.flatMap(deprecationOf)];
+    },
+    settled: () => refresh,
+  };
+}

@@ -1,0 +1,134 @@
+/** Announces the incentives of the chain's built-in objective, from public chain data only. Used by every host. */
+
+import {
+  announceableSteps,
+  expectedTerms,
+  incentiveCaps,
+  maxRateMicroEurPerKwh,
+} from '../../../chain/market/incentives.ts';
+import { OBJECTIVES } from '../../../chain/market/regulator.ts';
+import { openSteps, stepsPerDay } from '../../../chain/market/windows.ts';
+import { createBody } from '../../../chain/protocol/codec.ts';
+import type { AnnouncedStep } from '../../../chain/protocol/incentives.ts';
+import type { SettlementLine } from '../../../chain/protocol/receipts.ts';
+import type { StateStore } from '../../../chain/protocol/state-interface.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import { rulesOfState } from '../../../chain/protocol/versions.ts';
+import { createCommunityForecast } from '../../../home/agent/community-forecast.ts';
+import { createOutlook } from '../../../home/agent/outlook.ts';
+import { homesOf, publicViewOf } from '../member/market-events.ts';
+import { PRIORS } from '../member/priors.ts';
+import { createUseHistory } from './objective-limit.ts';
+import { createAnnouncementQueue } from './objective-queue.ts';
+import { createLevyWeight, objectiveRates } from './objective-rates.ts';
+import type { Regulator } from './regulator.ts';
+
+/** Each announcement covers two days, so agents always know the day that they plan, even if one comes late. */
+const ANNOUNCEMENTS_PER_DAY = 2;
+
+/** Whether the chain has, or is about to have, an objective that announces incentives. */
+export function hasAnnouncingObjective(state: StateStore): boolean {
+  const policies = [state.policy(), ...state.pendingPolicies().map(({ policy }) => policy)];
+  return (
+    rulesOfState(state).announcesIncentives &&
+    policies.some(({ objective }) => OBJECTIVES[objective] !== 'none')
+  );
+}
+
+function createPlanner(genesis: Genesis, first: StateStore, protectMembers: boolean) {
+  let latest = first;
+  const outlook = createOutlook({ genesis, usual: PRIORS });
+  const community = createCommunityForecast({ genesis, outlook, homes: () => homesOf(latest) });
+  const history = createUseHistory(genesis);
+  const weights = new Map<number, number>();
+  return {
+    observe(lines: readonly SettlementLine[], state: StateStore, clockMs: number): void {
+      if (lines.length === 0) return;
+      latest = state;
+      outlook.observe(publicViewOf(genesis, state, clockMs));
+      community.observe(lines);
+      history.observe(lines, state, (step) => weights.get(step) ?? 1);
+      for (const { step } of lines) weights.delete(step);
+    },
+    /** The rates of every step that can be announced, each under the policy that will apply to it. */
+    plan(state: StateStore, clockMs: number): AnnouncedStep[] {
+      const view = publicViewOf(genesis, state, clockMs);
+      outlook.observe(view);
+      // Drops the forecasts that were made for an earlier view.
+      community.observe([]);
+      const { first: from, end } = announceableSteps(genesis, clockMs);
+      const termsOf = expectedTerms(genesis, state);
+      const steps = Array.from({ length: end - from }, (_, i) => {
+        const { policy } = termsOf(from + i);
+        const { prices, demandWh } = community.at(from + i, { ...view, policy });
+        const rewardCapMicroEurPerKwh = incentiveCaps(policy.tariff, prices).sharedRewardMicroEurPerKwh;
+        return { step: from + i, objective: policy.objective, prices, demandWh, rewardCapMicroEurPerKwh };
+      });
+      const weightOf = createLevyWeight(steps);
+      for (const expected of steps) weights.set(expected.step, weightOf(expected));
+      const period = { steps, members: history.members(), protectMembers };
+      const maxRate = maxRateMicroEurPerKwh(state.policy().tariff);
+      const rules = OBJECTIVES.map((name) => objectiveRates(name, period, maxRate));
+      return steps.map((expected) => ({ step: expected.step, ...rules[expected.objective]!(expected) }));
+    },
+  };
+}
+
+/** Changes when a policy is scheduled or comes into force. */
+const scheduleKey = (state: StateStore): string =>
+  [
+    state.policy().objective,
+    ...state.pendingPolicies().map((each) => `${each.fromStep} ${each.policy.objective}`),
+  ].join();
+
+/** The objective of each step that can be announced. */
+function objectivesOf(genesis: Genesis, state: StateStore, clockMs: number): Map<number, number> {
+  const { first, end } = announceableSteps(genesis, clockMs);
+  const termsOf = expectedTerms(genesis, state);
+  return new Map(
+    Array.from({ length: end - first }, (_, i) => [first + i, termsOf(first + i).policy.objective]),
+  );
+}
+
+/** Under `none`, and before protocol 7, it only withdraws an earlier objective's announcements. */
+export function createObjectiveRegulator(
+  genesis: Genesis,
+  { protectMembers = true }: { readonly protectMembers?: boolean | undefined } = {},
+): Regulator {
+  const intervalSteps = Math.ceil(stepsPerDay(genesis) / ANNOUNCEMENTS_PER_DAY);
+  const queue = createAnnouncementQueue();
+  let planner: ReturnType<typeof createPlanner> | null = null;
+  let planned: { untilStep: number; key: string; objectives: Map<number, number> } | null = null;
+  const plannerOf = (state: StateStore) => {
+    if (hasAnnouncingObjective(state)) planner ??= createPlanner(genesis, state, protectMembers);
+    return planner;
+  };
+  return {
+    observe(receipts, state, _evidence, clockMs) {
+      plannerOf(state)?.observe(receipts.settlements, state, clockMs);
+    },
+    decrees(state, clockMs) {
+      const active = plannerOf(state);
+      if (active === null) return [];
+      const { first } = announceableSteps(genesis, clockMs);
+      const key = scheduleKey(state);
+      if (planned === null || key !== planned.key || first >= planned.untilStep) {
+        const objectives = objectivesOf(genesis, state, clockMs);
+        const changed = [...(planned?.objectives ?? [])].filter(
+          ([step, was]) => objectives.get(step) !== was,
+        );
+        queue.adopt(state, new Set(changed.map(([step]) => step)));
+        queue.set(active.plan(state, clockMs));
+        planned = { untilStep: first + intervalSteps, key, objectives };
+      }
+      const entries = queue.missing(state, first);
+      if (entries.length === 0) return [];
+      const step = openSteps(genesis, clockMs).first;
+      const slot = { step, account: 0, sequence: state.market().adminSequence % 2 ** 16 };
+      const body = createBody({ kind: 'announce', ...slot, payload: { entries } });
+      queue.noteIssued(body);
+      return [body];
+    },
+    noteAnnouncement: (body) => queue.noteIncluded(body, planned === null),
+  };
+}

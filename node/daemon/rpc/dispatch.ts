@@ -1,0 +1,243 @@
+/** Transport-independent JSON-RPC 2.0: maps request text to response text. */
+import { type JSONRPCRequest, type JSONRPCResponse, JSONRPCServer } from 'json-rpc-2.0';
+import type * as z from 'zod';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { type ParsedEntry, parseBody, responseId } from './body.ts';
+import { invalidParams, toRpcError } from './errors.ts';
+import { minJsonBytes } from './json-size.ts';
+import type { RpcLimits } from './limits.ts';
+import type { Log } from './log.ts';
+import type { RateLimits } from './rate-limits.ts';
+import { ACCESS_LEVELS, type Access } from './schema/method.ts';
+import {
+  type AnyMethod,
+  findMethod,
+  type HandlerName,
+  METHOD_NAMES,
+  type Params,
+  RPC_VERSION,
+  type RpcHandlers,
+} from './schema/methods.ts';
+
+/** The subscriptions of one WebSocket client. */
+export interface SubscriptionPort {
+  subscribe(params: Params<'sub_subscribe'>): string;
+  unsubscribe(id: string): boolean;
+}
+
+export interface CallContext {
+  readonly access: Access;
+  /** null over plain HTTP. */
+  readonly subscriptions: SubscriptionPort | null;
+}
+
+export interface Dispatcher {
+  /** Null if the request held only notifications. Never rejects. */
+  handle(text: string, context: CallContext): Promise<string | null>;
+}
+
+export interface DispatcherOptions {
+  handlers: RpcHandlers;
+  limits: RpcLimits;
+  /** Absent: no rate limits, for use without a server. */
+  rates?: RateLimits;
+  log: Log;
+  /** Results that violate the schema become internal errors. */
+  checkResults: boolean;
+}
+
+type Method = (params: unknown, context: CallContext) => unknown;
+
+export function createDispatcher(options: DispatcherOptions): Dispatcher {
+  const { limits, log } = options;
+  const server = createServer(options);
+
+  /** Null for a notification. A result that cannot fit into `room` bytes is measured, but not serialised. */
+  const answer = async (entry: ParsedEntry, context: CallContext, room: number): Promise<Answer | null> => {
+    const id = responseId(entry) ?? 'null';
+    if ('error' in entry) return measured(errorText(id, entry.error));
+    const response = await server.receive(entry.request as JSONRPCRequest, context);
+    if (response === null) return null;
+    try {
+      const outcome = response.error ? { error: response.error } : { result: response.result ?? null };
+      const bytes = minJsonBytes(outcome, limits.maxResponseBytes);
+      return bytes > room ? { text: null, bytes } : measured(responseText(id, outcome));
+    } catch (error) {
+      log('error', 'cannot serialise RPC result as JSON', {
+        method: entry.request.method,
+        error: String(error),
+      });
+      return measured(errorText(id, error));
+    }
+  };
+
+  return {
+    async handle(text, context) {
+      const { batch, entries } = parseBody(text, limits);
+      const answers: string[] = [];
+      // Every call needs a response, so first reserve space for its error response and comma.
+      const reserved = entries.map((entry) => (batch ? refusalBytes(entry, limits) : 0));
+      let free = limits.maxResponseBytes - reserved.reduce((sum, bytes) => sum + bytes + 1, batch ? 1 : -1);
+      let isFull = false;
+      // Run sequentially, so that a batch puts no more concurrent load on the node than a single request.
+      for (const [index, entry] of entries.entries()) {
+        const room = free + reserved[index]!;
+        let next: string | null;
+        if (isFull) next = tooLarge(entry, limits, { executed: false });
+        else {
+          const found = await answer(entry, context, room);
+          if (found === null) continue;
+          const fits = found.bytes <= room;
+          next = fits ? found.text : tooLarge(entry, limits, { executed: true });
+          // A response that exceeds the limit by itself leaves its space to the others.
+          isFull = !fits && found.bytes <= limits.maxResponseBytes;
+          if (fits) free = room - found.bytes;
+        }
+        if (next !== null) answers.push(next);
+      }
+      if (answers.length === 0) return null;
+      return batch ? `[${answers.join(',')}]` : answers[0]!;
+    },
+  };
+}
+
+/** `text` is null if the response was too large to build; `bytes` is then a lower bound. */
+interface Answer {
+  text: string | null;
+  bytes: number;
+}
+
+const measured = (text: string): Answer => ({ text, bytes: Buffer.byteLength(text) });
+
+const refusalBytes = (entry: ParsedEntry, limits: RpcLimits): number =>
+  Buffer.byteLength(tooLarge(entry, limits, { executed: false }) ?? '');
+
+function responseText(idJson: string, outcome: { result: unknown } | { error: unknown }): string {
+  return `{"jsonrpc":"2.0","id":${idJson},${JSON.stringify(outcome).slice(1)}`;
+}
+
+/** An error response; `idJson` is the request's id as JSON text. */
+export function errorText(idJson: string, error: unknown): string {
+  return responseText(idJson, { error: toRpcError(error) });
+}
+
+function tooLarge(entry: ParsedEntry, limits: RpcLimits, details: { executed: boolean }): string | null {
+  const id = responseId(entry);
+  if (id === undefined) return null;
+  return errorText(
+    id,
+    new WattmeshError({
+      code: 'RPC_RESPONSE_TOO_LARGE',
+      message: `the response exceeds ${limits.maxResponseBytes} bytes`,
+      remedy: 'paginate with limit and cursor, or send smaller batches',
+      details,
+    }),
+  );
+}
+
+function createServer(options: DispatcherOptions): JSONRPCServer<CallContext> {
+  const { log } = options;
+  const server = new JSONRPCServer<CallContext>({
+    errorListener(message, error) {
+      if (error instanceof WattmeshError) log('debug', 'an RPC call failed', { reason: error.code, message });
+      else log('error', message, { error: error instanceof Error ? error.stack : String(error) });
+    },
+  });
+  server.mapErrorToJSONRPCErrorResponse = (id, error) => ({ jsonrpc: '2.0', id, error: toRpcError(error) });
+  server.handleMethodNotFound = async (request): Promise<JSONRPCResponse | null> =>
+    request.id === undefined
+      ? null
+      : { jsonrpc: '2.0', id: request.id, error: toRpcError(methodNotFound(request.method)) };
+  for (const name of METHOD_NAMES) {
+    const definition = findMethod(name)!;
+    const run = methodOf(name, options);
+    // Async, so that a handler's synchronous exception is mapped like a rejection.
+    server.addMethod(name, async (params: unknown, context: CallContext) => {
+      checkAccess(name, definition, context);
+      if (context.access === 'read') options.rates?.take(name);
+      const result = await run(checkParams(definition, params), context);
+      if (options.checkResults) checkResult(name, definition, result);
+      return result;
+    });
+  }
+  return server;
+}
+
+function methodOf(name: string, options: DispatcherOptions): Method {
+  switch (name) {
+    case 'rpc.discover':
+      return async () => (await import('./open-rpc.ts')).openRpcDocument();
+    case 'rpc_methods':
+      return () => ({ version: RPC_VERSION, methods: METHOD_NAMES });
+    case 'sub_subscribe':
+      return (params, context) => context.subscriptions!.subscribe(params as Params<'sub_subscribe'>);
+    case 'sub_unsubscribe':
+      return (params, context) =>
+        context.subscriptions!.unsubscribe((params as Params<'sub_unsubscribe'>).subscription);
+    default: {
+      const handlers = options.handlers as unknown as Record<HandlerName, Method>;
+      return (params, context) => handlers[name as HandlerName](params, context);
+    }
+  }
+}
+
+function methodNotFound(name: string): WattmeshError {
+  return new WattmeshError({
+    code: 'RPC_METHOD_NOT_FOUND',
+    message: `unknown method ${JSON.stringify(name.slice(0, 60))}`,
+    remedy: 'list the methods with rpc_methods',
+  });
+}
+
+function checkAccess(name: string, definition: AnyMethod, context: CallContext): void {
+  if (ACCESS_LEVELS.indexOf(context.access) < ACCESS_LEVELS.indexOf(definition.access)) {
+    throw new WattmeshError({
+      code: 'RPC_UNAUTHORISED',
+      message: `${name} requires the node's token`,
+      remedy: 'send "Authorization: Bearer TOKEN"; TOKEN is in the file "token" in the data folder',
+      details: { access: definition.access },
+    });
+  }
+  if (definition.webSocketOnly === true && context.subscriptions === null) {
+    throw new WattmeshError({
+      code: 'RPC_WEBSOCKET_ONLY',
+      message: `${name} works over WebSocket only`,
+      remedy: 'connect to ws:// on the same address',
+    });
+  }
+}
+
+function checkParams(definition: AnyMethod, given: unknown): unknown {
+  const schema = definition.params();
+  const parsed = schema.safeParse(Array.isArray(given) ? named(definition, schema, given) : (given ?? {}));
+  if (parsed.success) return parsed.data;
+  const issues = parsed.error.issues.slice(0, 10).map((issue) => ({
+    path: issue.path.join('.'),
+    message: issue.message,
+  }));
+  const [first] = issues;
+  throw invalidParams(`invalid params: ${first!.path === '' ? '' : `${first!.path}: `}${first!.message}`, {
+    issues,
+  });
+}
+
+/** Names positional parameters in the order of the schema's keys; null omits one. */
+function named(
+  definition: AnyMethod,
+  schema: z.ZodObject,
+  given: readonly unknown[],
+): Record<string, unknown> {
+  const values = definition.alignPositional?.(given) ?? given;
+  const keys = Object.keys(schema.shape);
+  if (values.length > keys.length) {
+    throw invalidParams(`invalid params: ${given.length} given, at most ${keys.length}: ${keys.join(', ')}`);
+  }
+  return Object.fromEntries(
+    values.map((value, i) => [keys[i]!, value] as const).filter(([, value]) => value !== null),
+  );
+}
+
+function checkResult(name: string, definition: AnyMethod, result: unknown): void {
+  const parsed = definition.result().safeParse(result);
+  if (!parsed.success) throw new Error(`the result of ${name} violates its schema: ${parsed.error.message}`);
+}

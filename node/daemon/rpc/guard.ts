@@ -1,0 +1,111 @@
+/** Access control from the request headers, before the body is read. */
+import type { IncomingHttpHeaders } from 'node:http';
+import { isIP } from 'node:net';
+import type { ErrorCode } from '../../platform/util/error-codes/registry.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { bindHost, canonicalHost } from '../../platform/util/hosts.ts';
+import type { Access } from './schema/method.ts';
+import type { Token } from './token.ts';
+
+export interface GuardOptions {
+  /** The address the server is bound to. */
+  host: string;
+  token: Token;
+  /** Accept any IP address in Host: DNS rebinding only affects names. */
+  nonLoopback: boolean;
+  /** Further names of this node, as in a network of containers. */
+  allowedHosts: readonly string[];
+}
+
+type Refusal = { status: number; error: WattmeshError };
+export type Verdict = { access: Access } | Refusal;
+type HostOptions = Omit<GuardOptions, 'token'>;
+
+/** As `checkSource`, and refuses a wrong token. */
+export function checkHeaders(method: string, headers: IncomingHttpHeaders, options: GuardOptions): Verdict {
+  return checkSource(method, headers, options) ?? checkToken(headers, options.token);
+}
+
+/** Refuses a foreign Host (DNS rebinding), a foreign Origin and a body that is not JSON. */
+export function checkSource(
+  method: string,
+  headers: IncomingHttpHeaders,
+  options: HostOptions,
+): Refusal | null {
+  const { host } = headers;
+  if (host === undefined || !isAllowedHost(hostName(host), options)) {
+    return refuse(403, {
+      code: 'RPC_FORBIDDEN_HOST',
+      message: 'the Host header is not allowed',
+      remedy: 'use localhost, 127.0.0.1, [::1] or the bound address, or add the name to rpc.allowedHosts',
+    });
+  }
+  const { origin } = headers;
+  if (origin !== undefined && !isOwnOrigin(origin, host)) {
+    return refuse(403, {
+      code: 'RPC_FORBIDDEN_ORIGIN',
+      message: 'cross-origin requests are not allowed',
+      remedy:
+        'open the page from the node itself; a reverse proxy must forward the Host header with its port',
+    });
+  }
+  if (method === 'POST' && !/^application\/json\s*(?:;|$)/i.test(headers['content-type'] ?? '')) {
+    return refuse(415, {
+      code: 'RPC_INVALID_REQUEST',
+      message: 'the content type must be application/json',
+      remedy: 'send the header "Content-Type: application/json"',
+    });
+  }
+  return null;
+}
+
+/** Either scheme is accepted because a reverse proxy may terminate TLS. Browsers omit the default port. */
+function isOwnOrigin(origin: string, host: string): boolean {
+  const own = [`http://${host}`, `https://${host}`];
+  const given = origin.toLowerCase();
+  return own.some(
+    (url) => given === url.toLowerCase() || (URL.canParse(url) && given === new URL(url).origin),
+  );
+}
+
+/** A login that a reverse proxy checked and forwarded. It grants nothing here. */
+function isProxyLogin(authorization: string): boolean {
+  const basic = /^Basic +(\S+)$/i.exec(authorization)?.[1];
+  if (basic !== undefined) return Buffer.from(basic, 'base64').includes(':');
+  // A JSON Web Token has three parts; the node's token contains no dot.
+  return /^(?:(?:Digest|Negotiate|NTLM) +\S|Bearer +[\w-]+\.[\w-]+\.[\w-]+$)/i.test(authorization);
+}
+
+/** `X-Wattmesh-Token` carries the token when a proxy's login occupies `Authorization`. */
+function checkToken(headers: IncomingHttpHeaders, token: Token): Verdict {
+  const { authorization, 'x-wattmesh-token': explicit } = headers;
+  const isAnonymous = authorization === undefined || isProxyLogin(authorization);
+  if (explicit === undefined && isAnonymous) return { access: 'read' };
+  const given = explicit ?? /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1];
+  if (typeof given === 'string' && token.matches(given)) return { access: 'admin' };
+  return refuse(401, {
+    code: 'RPC_UNAUTHORISED',
+    message: 'invalid token',
+    remedy: 'read the token file again: every start writes a new token',
+  });
+}
+
+function refuse(status: number, fields: { code: ErrorCode; message: string; remedy: string }): Refusal {
+  return { status, error: new WattmeshError(fields) };
+}
+
+/** The name without the port; an IPv6 address without its brackets. */
+function hostName(host: string): string {
+  return canonicalHost(host.replace(/:\d+$/, ''));
+}
+
+function isAllowedHost(name: string, options: HostOptions): boolean {
+  if (name === 'localhost' || name === '127.0.0.1' || name === '::1') return true;
+  if (name === canonicalHost(options.host) || options.allowedHosts.includes(name)) return true;
+  return options.nonLoopback && isIP(name) !== 0;
+}
+
+export function isLoopback(host: string): boolean {
+  const bound = bindHost(host);
+  return bound === '::1' || (isIP(bound) === 4 && bound.startsWith('127.'));
+}

@@ -1,0 +1,72 @@
+import * as z from 'zod';
+import { DAY_MS } from '../../../platform/util/time.ts';
+import { text, uint } from './common.ts';
+import { method } from './method.ts';
+
+const MAX_RULES = 16;
+const MAX_PEERS = 1024;
+const MAX_DELAY_MS = 60_000;
+
+function linkRule() {
+  return z.strictObject({
+    name: z.string().regex(/^[a-z][a-z0-9-]{0,31}$/),
+    peers: z.array(text(100)).max(MAX_PEERS).describe('peer ids; * matches every peer'),
+    drop: z.boolean().default(false).describe('the link is closed and refused in both directions'),
+    swallow: z
+      .boolean()
+      .default(false)
+      .describe('outgoing bytes are dropped while the connection stays open'),
+    delayMs: uint(MAX_DELAY_MS).default(0).describe('added outgoing latency'),
+    jitterMs: uint(MAX_DELAY_MS).default(0).describe('maximum additional random latency'),
+    kbitPerSecond: z.int().min(1).max(10_000_000).nullable().default(null).describe('null: unlimited'),
+  });
+}
+
+function rules() {
+  return z.strictObject({ rules: z.array(linkRule()).max(MAX_RULES) });
+}
+
+function skew() {
+  return z.strictObject({ skewMs: z.int().min(-DAY_MS).max(DAY_MS) });
+}
+
+const SAMPLE = {
+  rules: [
+    {
+      name: 'slow',
+      peers: ['*'],
+      drop: false,
+      swallow: false,
+      delayMs: 300,
+      jitterMs: 50,
+      kbitPerSecond: null,
+    },
+  ],
+};
+
+export const devMethods = {
+  dev_getLinks: method({
+    summary: 'Development only: list injected link faults',
+    access: 'admin',
+    light: true,
+    params: () => z.strictObject({}),
+    result: rules,
+    example: () => ({ params: {}, result: SAMPLE }),
+  }),
+  dev_setLinks: method({
+    summary: 'Development only: replace the injected link faults',
+    access: 'admin',
+    light: true,
+    params: rules,
+    result: rules,
+    example: () => ({ params: SAMPLE, result: SAMPLE }),
+  }),
+  dev_setClockSkew: method({
+    summary: "Development only: set the node's offset from the system clock",
+    access: 'admin',
+    light: true,
+    params: skew,
+    result: skew,
+    example: () => ({ params: { skewMs: 14_000 }, result: { skewMs: 14_000 } }),
+  }),
+};

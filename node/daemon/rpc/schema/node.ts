@@ -1,0 +1,126 @@
+import * as z from 'zod';
+import { VERSION } from '../../../platform/util/version.ts';
+import { accountName, hash, ms, text, uint32 } from './common.ts';
+import { localeFields } from './locale.ts';
+import { method } from './method.ts';
+import { protocolStatus } from './upgrade.ts';
+import { warningFields } from './warnings.ts';
+
+export const NODE_ROLES = ['miner', 'prosumer', 'regulator', 'oracle', 'network-operator', 'light'] as const;
+
+function networkHealth() {
+  return z.strictObject({
+    peers: uint32(),
+    needsPeers: z.boolean().describe('the node has seeds or fellow miners'),
+    seeds: z.array(
+      z.strictObject({
+        address: text(256),
+        result: text(40).describe(
+          'of the last dial: connected, untried, name-unknown, refused, timed-out, ...',
+        ),
+        detail: text(),
+        remedy: text().nullable().describe('null: nothing is wrong'),
+      }),
+    ),
+  });
+}
+export type NetworkHealth = z.infer<ReturnType<typeof networkHealth>>;
+
+/** Readiness of each part, as also used by `/readyz`. */
+export function health() {
+  return z.strictObject({
+    live: z.boolean(),
+    ready: z.boolean(),
+    checks: z.array(z.strictObject({ name: text(40), ok: z.boolean(), detail: text() })),
+    clock: z
+      .strictObject({
+        state: z.enum(['ok', 'wrong', 'disputed']).describe('disputed: no majority of clocks agrees'),
+        offsetMs: z.int().describe("the system clock minus the peers'"),
+        peers: uint32().describe('peers measured'),
+        agreeing: uint32().describe('peers that support the offset'),
+      })
+      .nullable()
+      .optional()
+      .describe('null: not measured'),
+    network: networkHealth().optional(),
+    ...warningFields(),
+  });
+}
+
+export const nodeMethods = {
+  node_info: method({
+    summary: "Get the node's identity and data folder",
+    access: 'read',
+    light: true,
+    params: () => z.strictObject({}),
+    result: () =>
+      z.strictObject({
+        name: text(64),
+        version: text(40),
+        protocolVersion: uint32(),
+        protocol: protocolStatus().optional().describe('absent: the node only implements protocol 5'),
+        chainName: text(64),
+        genesisHash: hash(),
+        ...localeFields(),
+        peerId: text(100),
+        member: accountName().nullable(),
+        roles: z.array(z.enum(NODE_ROLES)),
+        listen: z.array(text(200)),
+        dataDir: text(4096),
+        pid: uint32(),
+        startedMs: ms(),
+      }),
+    example: () => ({
+      params: {},
+      result: {
+        name: 'node-03',
+        version: VERSION,
+        protocolVersion: 1,
+        chainName: 'demo',
+        genesisHash: `000${'0'.repeat(61)}`,
+        peerId: '12D3KooWExample',
+        member: 'p-0003',
+        roles: ['miner' as const, 'prosumer' as const],
+        listen: ['/ip4/127.0.0.1/tcp/40003'],
+        dataDir: '/data/node-03',
+        pid: 4711,
+        startedMs: 1_723_712_400_000,
+      },
+    }),
+  }),
+  node_health: method({
+    summary: 'Get the health of each component',
+    access: 'read',
+    light: true,
+    params: () => z.strictObject({}),
+    result: health,
+    example: () => ({
+      params: {},
+      result: { live: true, ready: true, checks: [{ name: 'peers', ok: true, detail: '4 peers' }] },
+    }),
+  }),
+  node_shutdown: method({
+    summary: 'Shut down gracefully; responds before exiting',
+    access: 'admin',
+    light: true,
+    params: () => z.strictObject({}),
+    result: () => z.strictObject({ accepted: z.boolean() }),
+    example: () => ({ params: {}, result: { accepted: true } }),
+  }),
+  web3_clientVersion: method({
+    summary: 'Get the client name and version, for generic Ethereum clients',
+    access: 'read',
+    light: false,
+    params: () => z.strictObject({}),
+    result: () => text(80),
+    example: () => ({ params: {}, result: `wattmesh/${VERSION}` }),
+  }),
+  eth_chainId: method({
+    summary: 'Get the chain id (last 48 bits of the genesis hash), for generic Ethereum clients',
+    access: 'read',
+    light: false,
+    params: () => z.strictObject({}),
+    result: () => z.string().regex(/^0x(?:0|[1-9a-f][0-9a-f]{0,11})$/),
+    example: () => ({ params: {}, result: '0x5f1a77c0d2e4' }),
+  }),
+};

@@ -1,0 +1,144 @@
+/** A data folder's `keys.json`: plain JSON readable only by its owner, or a password-encrypted keystore. */
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import * as z from 'zod';
+import type { DataFolder } from '../../../inputs/config/data-folder.ts';
+import { readJsonFile } from '../../../inputs/config/json-file.ts';
+import { decryptSecret, encryptSecret, type Kdf, Keystore } from '../../../inputs/config/keystore.ts';
+import { readNodeConfig, variableOf } from '../../../inputs/config/layers.ts';
+import { type NodeConfig, NodeKeys } from '../../../inputs/config/node-config.ts';
+import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
+import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { findPassword, type Password } from './password.ts';
+
+/** Called only if the file is encrypted. */
+export type PasswordSource = () => Promise<Password>;
+
+/** Whether a key file is encrypted. Throws CONFIG_MISSING and CONFIG_INVALID. */
+export function isKeystoreFile(path: string): boolean {
+  return 'crypto' in readJsonFile(path, z.looseObject({}));
+}
+
+/**
+ * Rejects a plaintext key file that other users can read. This process's group is allowed, because Kubernetes grants it
+ * access to a volume's files. A file with another owner is assumed to be mounted, so its mode is not checked.
+ */
+function requireClosed(path: string): void {
+  if (process.platform === 'win32') return;
+  const { mode, uid, gid } = statSync(path);
+  const foreign = gid === process.getgid?.() ? 0o007 : 0o077;
+  if ((mode & foreign) === 0 || uid !== process.getuid?.()) return;
+  throw new WattmeshError({
+    code: 'KEYS_OPEN',
+    message: `other users may read the keys in ${path} (mode ${(mode & 0o777).toString(8)})`,
+    remedy: `run chmod 600 ${path}; on a shared computer, also replace the keys`,
+    details: { path },
+  });
+}
+
+/** The secret of a keystore, and the form of the password that opened it. Throws KEYS_PASSWORD. */
+function openKeystore(
+  path: string,
+  keystore: Keystore,
+  given: Password,
+): { secret: Uint8Array; password: string } {
+  for (const password of new Set([given.text, given.undecoded ?? given.text])) {
+    const secret = decryptSecret(keystore, password);
+    if (secret !== null) return { secret, password };
+  }
+  throw new WattmeshError({
+    code: 'KEYS_PASSWORD',
+    message: `wrong password for ${path}`,
+    remedy: 'try again; if the password is correct, the file is corrupt: restore it from a backup',
+    details: { path },
+  });
+}
+
+export interface KeysFile {
+  keys: NodeKeys;
+  /** Null: the file is plain. */
+  password: string | null;
+  /** The key derivation function. Preserved on rewrite, so that a low-powered computer keeps its choice. */
+  kdf: Kdf;
+}
+
+/** Throws CONFIG_MISSING, CONFIG_INVALID, KEYS_OPEN, KEYS_PASSWORD and the password source's errors. */
+export async function readKeysFile(path: string, password: PasswordSource): Promise<KeysFile> {
+  if (!isKeystoreFile(path)) {
+    const keys = readJsonFile(path, NodeKeys);
+    requireClosed(path);
+    return { keys, password: null, kdf: 'scrypt' };
+  }
+  const keystore = readJsonFile(path, Keystore);
+  const opened = openKeystore(path, keystore, await password());
+  const text = new TextDecoder().decode(opened.secret);
+  return {
+    keys: NodeKeys.parse(JSON.parse(text)),
+    password: opened.password,
+    kdf: keystore.crypto.kdf.function,
+  };
+}
+
+/** A command's password for a folder's keys: from `file`, else the `keysPasswordFile` setting, else a prompt. */
+export function findFolderPassword(folder: DataFolder, file: string | undefined): ReturnType<PasswordSource> {
+  const question = `Password for ${folder.keys}: `;
+  if (file !== undefined) return findPassword(resolve(file), question);
+
+  // A founder has keys before it has settings.
+  const setting = existsSync(folder.config)
+    ? readNodeConfig({ path: folder.config, env: process.env, settings: [] }).config.keysPasswordFile
+    : process.env[variableOf('keysPasswordFile')];
+  return findPassword(setting ? resolve(folder.root, setting) : null, question);
+}
+
+/** The keys a node starts with. Throws as `readKeysFile` and `findPassword`. */
+export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Promise<NodeKeys> {
+  const file = config.keysPasswordFile === undefined ? null : resolve(folder.root, config.keysPasswordFile);
+  const { keys } = await readKeysFile(folder.keys, () => findPassword(file, `Password for ${folder.keys}: `));
+  return keys;
+}
+
+export const publicKeyHex = (seedHex: string): string => toHex(signerFromSeed(fromHex(seedHex)!).publicKey);
+
+/** Writes the keys atomically, encrypted if there is a password. */
+export function writeKeysFile(path: string, { keys, password, kdf }: KeysFile): void {
+  // An interrupted write may have left the keys unencrypted.
+  removeTemporaryFiles(path);
+  const text = `${JSON.stringify(keys, null, 2)}\n`;
+  if (password === null) return writeFileAtomic(path, text, { mode: 0o600 });
+  const keystore = encryptSecret(new TextEncoder().encode(text), password, {
+    description: 'keys of a wattmesh node',
+    publicKey: publicKeyHex(keys.account ?? keys.peer),
+    kdf,
+  });
+  writeFileAtomic(path, `${JSON.stringify(keystore, null, 2)}\n`, { mode: 0o600 });
+}
+
+/** Exports one key as a keystore whose secret is the 32-byte seed. */
+export function keystoreOfKey(name: string, seedHex: string, password: string, kdf: Kdf): string {
+  const keystore = encryptSecret(fromHex(seedHex)!, password, {
+    description: `${name} key of a wattmesh node, ed25519`,
+    publicKey: publicKeyHex(seedHex),
+    kdf,
+  });
+  return `${JSON.stringify(keystore, null, 2)}\n`;
+}
+
+/** The seed in a keystore of one key, hex. Throws KEYS_PASSWORD, CONFIG_MISSING and CONFIG_INVALID. */
+export async function readKeystoreOfKey(path: string, password: PasswordSource): Promise<string> {
+  const keystore = readJsonFile(path, Keystore);
+  const seed = toHex(openKeystore(path, keystore, await password()).secret);
+  const isKey = z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .safeParse(seed).success;
+  if (isKey && (keystore.pubkey === undefined || keystore.pubkey === publicKeyHex(seed))) return seed;
+  throw new WattmeshError({
+    code: 'CONFIG_INVALID',
+    message: `${path} contains no ed25519 key`,
+    remedy: 'use a file written by "wattmesh key export" or "wattmesh key new"',
+    details: { path },
+  });
+}

@@ -1,0 +1,49 @@
+/** Creates a node's data folder: genesis, configuration and keys. */
+import { mkdirSync } from 'node:fs';
+import { hasher as installed, setHasher } from '@chainsafe/persistent-merkle-tree';
+import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
+import { createGenesisBlock, createGenesisState, requireGenesis } from '../../chain/consensus/genesis.ts';
+import { genesisToJson } from '../../chain/protocol/genesis-file.ts';
+import type { Genesis } from '../../chain/protocol/types.ts';
+import { dataFolder } from '../../inputs/config/data-folder.ts';
+import type { NodeConfig, NodeKeys } from '../../inputs/config/node-config.ts';
+import { createFiles } from '../../platform/files/atomic-write.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+
+/** The text of `genesis.json`: the genesis with the nonce of its block. Throws the genesis rule that is broken. */
+export function genesisFileText(genesis: Genesis, options: { development: boolean }): string {
+  requireGenesis(genesis, options);
+  // The library's default hasher is too slow for the nonce search. A faster one that is already installed is kept.
+  if (installed.name === 'noble') setHasher(hasher);
+  const block = createGenesisBlock(genesis, createGenesisState(genesis));
+  return genesisToJson({ genesis, nonce: block.signedHeader.header.nonce });
+}
+
+export interface NodeFiles {
+  genesis: string;
+  config: NodeConfig;
+  keys: NodeKeys;
+}
+
+/** Creates a data folder. Throws DATA_FOLDER_IN_USE if it already contains a node. */
+export function writeNodeFolder(root: string, files: NodeFiles): void {
+  const folder = dataFolder(root);
+  mkdirSync(root, { recursive: true });
+  const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
+  try {
+    createFiles([
+      { path: folder.genesis, text: files.genesis },
+      { path: folder.config, text: json(files.config) },
+      { path: folder.keys, text: json(files.keys), mode: 0o600 },
+    ]);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
+    throw new WattmeshError({
+      code: 'DATA_FOLDER_IN_USE',
+      message: `${root} already contains a node`,
+      remedy: 'choose an empty folder, or start the existing node',
+      details: { path: root },
+      cause,
+    });
+  }
+}

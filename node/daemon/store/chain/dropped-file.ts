@@ -1,0 +1,62 @@
+/** Persists the reasons for dropped transactions across restarts, because their senders may query them later. */
+import { existsSync, readFileSync } from 'node:fs';
+import type { Violation } from '../../../chain/market/violation.ts';
+import { appendFileAtomic, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+
+/** Number of newest entries kept. The file grows to twice this before it is trimmed. */
+const MAX_KEPT = 4096;
+
+interface Dropped {
+  readonly id: string;
+  readonly code: string;
+  readonly message: string;
+}
+
+export interface DroppedFile {
+  /** Entries from previous runs, oldest first. */
+  readonly before: readonly Dropped[];
+  add(idHex: string, violation: Violation): void;
+}
+
+/** Returns null for a line truncated by a crash. */
+function parse(line: string): Dropped | null {
+  try {
+    const { id, code, message } = JSON.parse(line) as Partial<Dropped>;
+    const isWhole = [id, code, message].every((text) => typeof text === 'string');
+    return isWhole ? { id: id!, code: code!, message: message! } : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Opens the JSON Lines file. If a write fails, the node continues and the entry is lost on restart. */
+export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): DroppedFile {
+  const write = (act: () => void): void => {
+    try {
+      act();
+    } catch (error) {
+      log.warn({ err: error }, 'cannot persist dropped transactions: their reasons will be lost on restart');
+    }
+  };
+  const lineOf = (dropped: Dropped): string => `${JSON.stringify(dropped)}\n`;
+  const trim = (): readonly Dropped[] => {
+    const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+    const kept = text
+      .split('\n')
+      .flatMap((line) => parse(line) ?? [])
+      .slice(-MAX_KEPT);
+    const trimmed = kept.map(lineOf).join('');
+    if (trimmed !== text) write(() => writeFileAtomic(path, trimmed));
+    return kept;
+  };
+  const before = trim();
+  let lines = before.length;
+  return {
+    before,
+    add(id, { code, message }) {
+      write(() => appendFileAtomic(path, lineOf({ id, code, message })));
+      if (++lines >= 2 * MAX_KEPT) lines = trim().length;
+    },
+  };
+}

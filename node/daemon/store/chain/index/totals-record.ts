@@ -1,0 +1,29 @@
+/** Running totals on disk: deflated JSON, with bigints as strings. */
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import type { HeaderNode } from '../../../../chain/consensus/header-chain.ts';
+import type { Store } from '../../../../platform/storage/interface.ts';
+import { totalsKey } from '../../../../platform/storage/layout.ts';
+import { isLackOfSpace } from '../../../../platform/storage/retrying-store.ts';
+import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
+
+/** Increase it when `RunningTotals` or the way it is summed changes: older records are then recomputed. */
+const FORMAT = 2;
+
+/** Returns null if the totals must be recomputed. */
+export async function readTotals<T>(store: Store, { height, id }: HeaderNode): Promise<T | null> {
+  const bytes = await nullIfDamaged(store.get(totalsKey(height, id)));
+  if (bytes === null || bytes[0] !== FORMAT) return null;
+  const text = inflateRawSync(bytes.subarray(1)).toString();
+  return JSON.parse(text, (_, value) => (typeof value === 'string' ? BigInt(value) : value));
+}
+
+export async function writeTotals(store: Store, { height, id }: HeaderNode, totals: object) {
+  const text = JSON.stringify(totals, (_, value) => (typeof value === 'bigint' ? String(value) : value));
+  const value = Buffer.concat([Uint8Array.of(FORMAT), deflateRawSync(text)]);
+  try {
+    await store.write([{ type: 'put', key: totalsKey(height, id), value }], { sync: false });
+  } catch (error) {
+    // The store reports a full disk itself, and the query needs no stored copy.
+    if (!isLackOfSpace(error)) throw error;
+  }
+}

@@ -1,0 +1,190 @@
+/** Serves light nodes: long-polls their requests until the next block and responds with proofs. */
+import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import {
+  blocksAfter,
+  ownTransactions,
+  type ServedBlock,
+  servedBlock,
+} from '../../../chain/core/light/answer.ts';
+import { followWaitMs } from '../../../chain/core/light/following.ts';
+import { scopeAfter } from '../../../chain/core/light/scope.ts';
+import type { Core } from '../../../chain/core/node.ts';
+import type { Violation } from '../../../chain/market/violation.ts';
+import { decode, encode } from '../../../chain/protocol/codec.ts';
+import {
+  FollowAnswer,
+  FollowRequest,
+  type LightProtocol,
+  SubmitAnswer,
+} from '../../../chain/protocol/follow-wire.ts';
+import { exportStateParts } from '../../../chain/protocol/state-parts.ts';
+import type { Transaction } from '../../../chain/protocol/types.ts';
+import { MAX_ANSWER_BYTES, TransactionBatch } from '../../../chain/protocol/wire.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import { toRealDelayMs } from '../../../platform/p2p/pacing.ts';
+import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { createLru } from '../../../platform/util/lru.ts';
+import type { ChainStore } from '../chain/chain-store.ts';
+
+/** Limits on pending requests, in total and per peer. */
+const MAX_WAITING = 1024;
+const MAX_WAITING_OF_PEER = 2;
+/** Number of blocks whose proofs are cached. */
+const MAX_CACHED_BLOCKS = 128;
+/** Delays in chain time that let a block reach the other full nodes first, then stagger the responses to light nodes. */
+const FIRST_MS = 50;
+const NEXT_MS = 10;
+/** Responses at a time. Waking up costs a process more than a response does. */
+const RELEASED_TOGETHER = 16;
+
+export interface LightServer {
+  /** Returns null if the request is malformed or too many are pending. */
+  answer(request: { protocol: LightProtocol; from: string; bytes: Uint8Array }): Promise<Uint8Array | null>;
+  /** Call when the tip changes. */
+  onTip(): void;
+  stop(): void;
+}
+
+interface Waiting {
+  readonly from: string;
+  readonly asked: FollowRequest;
+  readonly release: () => void;
+  readonly timer: NodeJS.Timeout;
+}
+
+export interface LightServerParts {
+  readonly core: Core;
+  readonly store: ChainStore;
+  readonly log: Logger;
+  submit(transaction: Transaction): Promise<{ violation: Violation | null }>;
+}
+
+export function createLightServer(parts: LightServerParts): LightServer {
+  const { chain } = parts.core;
+  const waitMs = followWaitMs(chain.rules);
+  const waiting = new Set<Waiting>();
+  const servedBlocks = createLru<string, ServedBlock>(MAX_CACHED_BLOCKS);
+  let round: NodeJS.Timeout | null = null;
+
+  const end = (entry: Waiting): void => {
+    clearTimeout(entry.timer);
+    waiting.delete(entry);
+    entry.release();
+  };
+  const releaseNext = (): void => {
+    round = null;
+    // A light node that has just got this tip from another peer keeps waiting.
+    const due = [...waiting].filter(({ asked }) => isNewTip(chain.tip(), asked));
+    for (const entry of due.slice(0, RELEASED_TOGETHER)) end(entry);
+    if (due.length > RELEASED_TOGETHER) round = setTimeout(releaseNext, toRealDelayMs(NEXT_MS));
+  };
+  const waitForTip = (from: string, asked: FollowRequest): Promise<void> =>
+    new Promise((release) => {
+      const entry: Waiting = { from, asked, release, timer: setTimeout(() => end(entry), waitMs) };
+      waiting.add(entry);
+    });
+  const servedBlockOf = async (node: HeaderNode): Promise<ServedBlock | null> => {
+    const known = servedBlocks.get(node.idHex) ?? (await readServedBlock(parts, node));
+    // Do not cache a miss: a side-branch block has no receipts yet but may join the main chain.
+    if (known !== null) servedBlocks.set(node.idHex, known);
+    return known;
+  };
+
+  return {
+    async answer({ protocol, from, bytes }) {
+      if (protocol === 'submit') return submitAll(parts, bytes);
+      const asked = decode(FollowRequest, bytes);
+      if (asked === null) return null;
+      if (!isNewTip(chain.tip(), asked) && asked.wantsState === 0) {
+        const ofPeer = [...waiting].filter((entry) => entry.from === from).length;
+        if (waiting.size >= MAX_WAITING || ofPeer >= MAX_WAITING_OF_PEER) return null;
+        await waitForTip(from, asked);
+      }
+      return answerFollow(parts, asked, servedBlockOf);
+    },
+    onTip() {
+      if (waiting.size > 0) round ??= setTimeout(releaseNext, toRealDelayMs(FIRST_MS));
+    },
+    stop() {
+      if (round !== null) clearTimeout(round);
+      for (const entry of [...waiting]) end(entry);
+    },
+  };
+}
+
+function isNewTip(tip: HeaderNode, { told, locator }: FollowRequest): boolean {
+  return !equalBytes(tip.id, told) && !locator.some((id) => equalBytes(id, tip.id));
+}
+
+async function readServedBlock(
+  { core, store }: LightServerParts,
+  node: HeaderNode,
+): Promise<ServedBlock | null> {
+  const block = core.chain.block(node.idHex) ?? (await store.block(node.height, node.id));
+  const receipts = await store.receipts(node.id);
+  return block === null || receipts === null
+    ? null
+    : servedBlock({ receipts, transactions: block.transactions });
+}
+
+async function answerFollow(
+  { core: { chain }, log }: LightServerParts,
+  asked: FollowRequest,
+  servedBlockOf: (node: HeaderNode) => Promise<ServedBlock | null>,
+): Promise<Uint8Array | null> {
+  const { account } = asked;
+  // Capture tip, blocks and state before any await, so that disk reads cannot mix two branches.
+  const tip = chain.tip();
+  const { state: after } = chain.execution(tip);
+  const nodes = blocksAfter(chain, asked.locator);
+  const rechecked = asked.again.map((id) => chain.node(toHex(id)));
+  const blocks = cutToSize(await Promise.all(nodes.map(servedBlockOf)));
+  const reaches = blocks.length === nodes.length && (nodes.length === 0 || nodes.at(-1) === tip);
+  const given = { block: tip.id, membersRoot: asked.membersRoot };
+  const scope = scopeAfter(chain.rules.genesis, tip, account);
+  const lacksState = nodes.length > 0 || asked.wantsState !== 0;
+  const state =
+    reaches && lacksState && tip !== chain.genesis ? [exportStateParts(after.tree(), scope, given)] : [];
+  const again = await Promise.all(
+    rechecked.map(async (node) =>
+      node === undefined || node === chain.genesis ? null : servedBlockOf(node),
+    ),
+  );
+  if (blocks.some((block) => block === null)) {
+    log.warn({ height: tip.height }, 'cannot serve a light node: receipts are missing');
+    return null;
+  }
+  return encode(FollowAnswer, {
+    tip: tip.id,
+    headers: nodes.slice(0, blocks.length).map(({ signed }) => signed),
+    facts: blocks.map((block) => ({ receipts: block!.receipts, own: ownTransactions(block!, account) })),
+    state,
+    again: again.map((block) =>
+      block === null ? { isKnown: 0, own: [] } : { isKnown: 1, own: ownTransactions(block, account) },
+    ),
+  });
+}
+
+/** The blocks that fit in one response, at least one. */
+function cutToSize(blocks: (ServedBlock | null)[]): (ServedBlock | null)[] {
+  let bytes = 0;
+  const end = blocks.findIndex((block, i) => {
+    bytes += block?.bytes ?? 0;
+    return i > 0 && bytes > MAX_ANSWER_BYTES / 2;
+  });
+  return end < 0 ? blocks : blocks.slice(0, end);
+}
+
+async function submitAll({ submit }: LightServerParts, bytes: Uint8Array): Promise<Uint8Array | null> {
+  const batch = decode(TransactionBatch, bytes);
+  if (batch === null) return null;
+  const text = new TextEncoder();
+  const results = await Promise.all(batch.map(submit));
+  return encode(
+    SubmitAnswer,
+    results.map(({ violation }) => ({
+      code: text.encode(violation?.code ?? '').slice(0, 64),
+      message: text.encode(violation?.message ?? '').slice(0, 512),
+    })),
+  );
+}

@@ -1,0 +1,110 @@
+/** Opens a data folder and creates a light node's core from its stored headers. */
+
+import { getNode } from '@chainsafe/persistent-merkle-tree';
+import { genesisRoot } from '../../../chain/consensus/genesis.ts';
+import { createLightCore, type LightCore } from '../../../chain/core/light/node.ts';
+import type { GenesisDocument } from '../../../chain/protocol/genesis-file.ts';
+import { State } from '../../../chain/protocol/state.ts';
+import type { Store } from '../../../platform/storage/interface.ts';
+import { tipKey } from '../../../platform/storage/layout.ts';
+import { openLevelStore } from '../../../platform/storage/level-store.ts';
+import { recordDamagedError } from '../../../platform/storage/store-errors.ts';
+import { createRng } from '../../../platform/util/rng.ts';
+import { loadWithArchive } from '../chain/archive/open.ts';
+import { withWindow } from '../chain/archive/window.ts';
+import { readAbandoned } from '../chain/deep-fork/records.ts';
+import { migrateIndex } from '../chain/index/migrate.ts';
+import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
+import { type OpenChain, readGenesis, readGenesisText } from '../chain/open-chain.ts';
+import { type GenesisAnchor, genesisAnchorOf } from '../chain/restore.ts';
+import { refetchFacts } from './refetch.ts';
+import { createLightStore, loadHeaders } from './store.ts';
+
+const MEMBERS = State.getPathInfo(['members']).gindex;
+
+export interface OpenLightChain extends OpenChain {
+  core: LightCore;
+}
+
+type LightOptions = Pick<ReadOptions, 'rules' | 'beginning' | 'randomSeed' | 'log' | 'limits'> & {
+  accountKey: Uint8Array | null;
+};
+
+export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<OpenLightChain, 'document'>> {
+  const { rules, beginning, accountKey, log } = options;
+  const { genesis } = rules;
+  const origin = { genesis, genesisHeader: beginning.block.signedHeader };
+  return loadWithArchive(raw, { ...origin, kind: 'light', log }, async (archive) => {
+    const { top, baseHeight } = archive.extent;
+    const { headers, finalHeight, sequence } = await loadHeaders(raw, archive.extent);
+    // Below its checkpoint, the node could follow a branch that does not contain the checkpoint.
+    if (top + headers.length < baseHeight) throw recordDamagedError(tipKey());
+    const core = createLightCore({
+      rules,
+      genesis: beginning.block,
+      genesisState: beginning.state,
+      members: { members: genesis.members, root: getNode(beginning.state.tree(), MEMBERS).root },
+      archive,
+      baseHeight,
+      headers,
+      finalHeight: Math.max(finalHeight, baseHeight, archive.finality.finalHeight(archive.top())),
+      accountKey,
+      rng: createRng(options.randomSeed),
+      limits: options.limits ?? {},
+      abandoned: (await readAbandoned(raw)).flatMap(({ branch }) => branch ?? []),
+    });
+    const store = createLightStore(raw, { sequence, recent: core.facts });
+    return {
+      core,
+      archive,
+      store: withWindow(store, { archive, chain: core.chain, kind: 'light' }),
+      refetchFacts: (block, ask) => refetchFacts({ core, store: raw }, block, ask),
+      damage: [],
+      unreadTo: 0,
+    };
+  });
+}
+
+interface Origin {
+  readonly text: string;
+  readonly development: boolean;
+  readonly document: GenesisDocument;
+  readonly root: Uint8Array;
+  readonly beginning: GenesisAnchor;
+}
+
+let lastOrigin: Origin | undefined;
+
+/** Light nodes execute no blocks, so those of one process can share the genesis and its state. */
+function loadOrigin(path: string, development: boolean): Origin {
+  const text = readGenesisText(path);
+  if (lastOrigin?.text === text && lastOrigin.development === development) return lastOrigin;
+
+  const document = readGenesis(path, { development });
+  const root = genesisRoot(document.genesis);
+  lastOrigin = { text, development, document, root, beginning: genesisAnchorOf(document) };
+  return lastOrigin;
+}
+
+/** Throws as `openChain`. */
+export async function openLightChain(given: OpenChainOptions): Promise<OpenLightChain> {
+  const { config, folder, account, verifier, randomSeed, log } = given;
+  const { document, root, beginning } = loadOrigin(folder.genesis, config.dev);
+  const { genesis } = document;
+  const raw = await openLevelStore(folder.headers, { log });
+  try {
+    const chain = await readLightChain(raw, {
+      rules: { genesis, genesisRoot: root, verifier },
+      beginning,
+      accountKey: account?.publicKey ?? null,
+      randomSeed,
+      limits: { reorgDepth: config.chain.reorgDepth },
+      log,
+    });
+    await migrateIndex({ store: chain.store, chain: chain.core.chain, losses: raw.losses, log });
+    return { document, ...chain };
+  } catch (error) {
+    await raw.close();
+    throw error;
+  }
+}

@@ -1,0 +1,72 @@
+/** Which nodes of a testnet reach each other, and its faults in words. */
+
+import { listNames } from '../../platform/util/list-names.ts';
+import type { LabNode } from '../rpc/schema/lab.ts';
+import type { Faults } from './faults-file.ts';
+
+export type LinkedNode = Pick<LabNode, 'name' | 'state' | 'paused' | 'peerId' | 'height'> & {
+  peers: readonly { peerId: string }[];
+};
+
+/**
+ * The connected components, in the order of their first nodes. Dead and paused nodes relay nothing and belong to none.
+ * A node that is only slow to answer still relays, as does a peer from outside the testnet.
+ */
+export function findGroups(nodes: readonly LinkedNode[]): string[][] {
+  const byId = new Map(nodes.map((node) => [node.peerId, node]));
+  const isOut = (node: LinkedNode | undefined): boolean => node?.state === 'down' || node?.paused === true;
+  const parents = new Map<string, string>();
+  const findRoot = (id: string): string => (parents.has(id) ? findRoot(parents.get(id)!) : id);
+  const identify = ({ peerId, name }: LinkedNode): string => peerId ?? name;
+
+  for (const node of nodes.filter((each) => !isOut(each))) {
+    for (const { peerId } of node.peers) {
+      const other = byId.get(peerId);
+      // A link that only one of two answering ends reports is being opened or closed.
+      const isDenied = other?.state === 'up' && !other.peers.some((peer) => peer.peerId === node.peerId);
+      const [from, to] = [findRoot(peerId), findRoot(identify(node))];
+      if (!isOut(other) && !isDenied && from !== to) parents.set(from, to);
+    }
+  }
+
+  const groups = new Map<string, LinkedNode[]>();
+  for (const node of nodes.filter((each) => !isOut(each))) {
+    const root = findRoot(identify(node));
+    groups.set(root, [...(groups.get(root) ?? []), node]);
+  }
+
+  // Without an answer from any member, nothing is known of a group's links.
+  const known = [...groups.values()].filter((group) => group.some(({ state }) => state === 'up'));
+  return known.map((group) => group.map(({ name }) => name));
+}
+
+function describeSplit(nodes: readonly LinkedNode[]): string[] {
+  const groups = findGroups(nodes);
+  if (groups.length < 2) return [];
+
+  const sides = groups.map((names, i) => {
+    const heights = nodes.filter(({ name }) => names.includes(name)).map(({ height }) => height ?? 0);
+    return `${listNames(names)} at ${i === 0 ? 'height ' : ''}${Math.max(...heights)}`;
+  });
+  return [`split in ${groups.length}: ${sides.join('; ')}`];
+}
+
+/** One phrase for each kind of fault, the gravest first; none for a healthy network. */
+export function describeFaults(nodes: readonly LinkedNode[], { links, skewsMs }: Faults): string[] {
+  const describe = (fault: string, applies: (node: LinkedNode) => boolean): string[] => {
+    const names = nodes.filter(applies).map(({ name }) => name);
+    return names.length === 0 ? [] : [`${fault}: ${listNames(names)}`];
+  };
+  const listRules = ({ name }: LinkedNode) => links[name] ?? [];
+  const skews = Object.entries(skewsMs).map(([name, ms]) => `${name} ${ms > 0 ? '+' : ''}${ms / 1000} s`);
+
+  return [
+    ...describeSplit(nodes),
+    ...describe('down', ({ state }) => state === 'down'),
+    ...describe('paused', ({ paused }) => paused),
+    ...describe('not answering', ({ state, paused }) => state === 'silent' && !paused),
+    ...describe('outgoing traffic dropped', (node) => listRules(node).some(({ swallow }) => swallow)),
+    ...describe('slow links', (node) => listRules(node).some(({ name }) => name === 'slow')),
+    ...(skews.length === 0 ? [] : [`clock skewed: ${listNames(skews)}`]),
+  ];
+}

@@ -1,0 +1,129 @@
+/** The warning about stalled finality. It needs only headers, so light nodes give it too. */
+
+import { votesFor } from '../../chain/consensus/conflicts.ts';
+import { newestByAuthor, quorumOf } from '../../chain/consensus/finality.ts';
+import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { signalOf } from '../../chain/protocol/miner-signal.ts';
+import type { Params } from '../../chain/protocol/types.ts';
+import { spanText } from '../../platform/util/time.ts';
+import { genesisOf, type NodeAccess } from '../access/node-access.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
+
+/** A healthy chain shows a quorum of authors well within this many finality depths, or quorums if those are larger. */
+const WINDOW_DEPTHS = 3;
+/** Minimum silence before a warning, so that fast chains have time for a restart or a slow launch. */
+const MIN_SILENCE_MS = 600_000;
+/** With a quorum present, finality may lag by this many windows; it does so after competing branches. */
+const MAX_LAG_WINDOWS = 4;
+/** Lost races between miners leave shorter branches than this. */
+const LONG_BRANCH_BLOCKS = 12;
+const MAX_NAMES = 20;
+
+export interface FinalityFacts {
+  params: Pick<Params, 'finalityDepth' | 'spacingMs'>;
+  tip: HeaderNode;
+  final: Pick<HeaderNode, 'height' | 'timestampMs'>;
+  /** Member numbers of the miners in force. */
+  miners: readonly number[];
+  nowMs: number;
+  hasPeers: boolean;
+}
+
+/** Formats member names, truncating a long list. */
+export function namesText(members: readonly number[]): string {
+  const names = members.slice(0, MAX_NAMES).map(accountName).join(', ');
+  return members.length > MAX_NAMES ? `${names} and ${members.length - MAX_NAMES} more` : names;
+}
+
+function remedyOf(lacksQuorum: boolean, hasPeers: boolean): string {
+  if (!hasPeers) return 'this node has no peers: check its internet connection and p2p.seeds';
+  return lacksQuorum
+    ? 'ask the owners of the missing miners to start their nodes and run wattmesh doctor; if those run, the network is split: check the connections to them; if they are lost for good, see "Recovering finality" in docs/guides/membership.md'
+    : 'run wattmesh doctor on the miners, and check their clocks and connections';
+}
+
+/** Whether the author withholds its vote because it has signed higher on a long branch that lost. */
+function abstains(block: HeaderNode): boolean {
+  const heights = [block.height - 1, block.height - LONG_BRANCH_BLOCKS];
+  return signalOf(block.signed.header.body) === null && heights.every((height) => !votesFor(block, height));
+}
+
+/** By tip, because the search may read hours of headers. */
+const returns = new WeakMap<HeaderNode, HeaderNode>();
+
+/** Estimates the time until the chain passes the lost branch, which grew at the usual rate until its miners returned. */
+function estimateWaitMs({ params, tip, final }: FinalityFacts, windowBlocks: number): number {
+  let returned = returns.get(tip);
+  if (returned === undefined) {
+    returned = tip;
+    for (
+      let block = tip;
+      block.height > Math.max(final.height, returned.height - windowBlocks);
+      block = block.parent!
+    ) {
+      if (abstains(block)) returned = block;
+    }
+    returns.set(tip, returned);
+  }
+
+  const waitMs = returned.timestampMs - final.timestampMs - (tip.height - final.height) * params.spacingMs;
+  return Math.max(waitMs, windowBlocks * params.spacingMs);
+}
+
+export function stallWarnings(facts: FinalityFacts): Warning[] {
+  const { params, tip, final, miners, nowMs } = facts;
+  const quorum = quorumOf(miners.length);
+  const windowBlocks = WINDOW_DEPTHS * Math.max(params.finalityDepth, quorum);
+  // With few miners left, blocks come too slowly to fill the window, or not at all.
+  const windowMs = Math.max(MIN_SILENCE_MS, 2 * windowBlocks * params.spacingMs);
+  const lag = tip.height - final.height;
+  const ageMs = Math.max(nowMs, tip.timestampMs) - final.timestampMs;
+  if (lag <= windowBlocks && ageMs <= windowMs) return [];
+  const recent = newestByAuthor(tip, tip.height - windowBlocks + 1, Number.POSITIVE_INFINITY);
+  const active = new Set(
+    recent.filter((block) => nowMs - block.timestampMs <= windowMs).map(({ author }) => author),
+  );
+  const missing = miners.filter((member) => !active.has(member));
+  const activeCount = miners.length - missing.length;
+  const abstaining = miners.filter(
+    (member) => active.has(member) && recent.some((block) => block.author === member && abstains(block)),
+  );
+  const voterCount = activeCount - abstaining.length;
+  if (voterCount >= quorum && lag <= MAX_LAG_WINDOWS * windowBlocks) return [];
+
+  const stalled = `no block has become final since block ${final.height}, ${spanText(ageMs)} ago, so newer steps cannot be billed`;
+  const count = `${activeCount} of ${miners.length} miners are active and ${quorum} are needed`;
+  const message = `${stalled}: ${count}${missing.length === 0 ? '' : `; missing: ${namesText(missing)}`}`;
+  if (activeCount < quorum || voterCount >= quorum || !facts.hasPeers) {
+    return [{ code: 'FINALITY_STALLED', message, remedy: remedyOf(activeCount < quorum, facts.hasPeers) }];
+  }
+
+  const wait = spanText(estimateWaitMs(facts, windowBlocks));
+  return [
+    {
+      code: 'FINALITY_STALLED',
+      message: `${message}; ${namesText(abstaining)} cannot vote for up to about ${wait} more, until the chain passes the branch that they mined during an outage`,
+      remedy: 'keep all miners running: finality resumes by itself',
+    },
+  ];
+}
+
+export function finalityWarnings(access: NodeAccess): Warning[] {
+  const { chain } = access.core;
+  const tip = chain.tip();
+  // A node that is catching up cannot detect a stall yet.
+  if (chain.bestHeader().height - tip.height > 2) return [];
+  return stallWarnings({
+    params: genesisOf(access).params,
+    tip,
+    final: chain.final(),
+    miners: chain.miners(tip).map(({ member }) => member),
+    // A clock that is ahead would make every block look old.
+    nowMs: access.nowMs() - Math.max(0, access.clockOffset?.()?.offsetMs ?? 0),
+    // Lists the peers only when there is a stall to explain.
+    get hasPeers() {
+      return access.network.peers().length > 0;
+    },
+  });
+}

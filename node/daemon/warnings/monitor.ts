@@ -1,0 +1,208 @@
+/** The single source of warnings for RPC, metrics and the log. They are derived from current state, never stored. */
+
+import { isProven } from '../../chain/core/light/proven-state.ts';
+import { authoritiesOf, isKey } from '../../chain/protocol/authorities.ts';
+import type { StateStore } from '../../chain/protocol/state-store.ts';
+import { dataFolder } from '../../inputs/config/data-folder.ts';
+import type { Logger } from '../../platform/log/logger.ts';
+import { pacedSteps } from '../../platform/time/launcher-link.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { pruningNotices } from '../access/billing-hold.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { genesisOf, tipState } from '../access/node-access.ts';
+import { calendarNow } from '../roles/metering/metering.ts';
+import { readingWarnings, type SubmittedReading } from '../roles/metering/reading-warnings.ts';
+import type { RpcHandlers } from '../rpc/schema/methods.ts';
+import type { NetworkHealth } from '../rpc/schema/node.ts';
+import type { Warning, WarningReport } from '../rpc/schema/warnings.ts';
+import { abandonedReport } from './abandoned.ts';
+import { checkAdmissions } from './admissions.ts';
+import { authorityWarnings } from './authorities.ts';
+import { bandWarnings } from './bands.ts';
+import { calendarWarnings } from './calendar.ts';
+import { clockWarnings } from './clock.ts';
+import { memberCreditWarnings, ownCreditWarnings } from './credit.ts';
+import { deviceWarnings } from './devices.ts';
+import { finalityWarnings } from './finality.ts';
+import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
+import { trackNetwork } from './network.ts';
+import { priceNotices, priceWarnings } from './prices.ts';
+import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
+import { explainSplit } from './split.ts';
+import { storageWarnings } from './storage.ts';
+import { upgradeWarnings } from './upgrade.ts';
+
+/** For the log only: a request always gets a fresh report. The many nodes of a paced run check less often. */
+const CHECK_EVERY_MS = { real: 2000, paced: 20_000 };
+
+/** After a restart, the reading store still knows what was submitted last. */
+function lastSubmitted({ lastReading, metering }: NodeAccess): SubmittedReading | null {
+  const close = metering?.store.lastClose(metering.meterId);
+  const stored = close && {
+    step: close.step,
+    importRegisterWh: close.importWh,
+    exportRegisterWh: close.exportWh,
+  };
+  return lastReading?.() ?? stored ?? null;
+}
+
+function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning | undefined): Warning[] {
+  const { config, metering } = access;
+  // The meters of a paced run stop after its last step.
+  const isRunOver = state.market().nextToSettle > (pacedSteps() ?? Number.POSITIVE_INFINITY);
+  if (config.member === null || isRunOver) return [];
+
+  const latestMs = metering?.store.latest(metering.meterId)?.atMs ?? null;
+  try {
+    const readings = readingWarnings({
+      genesis: genesisOf(access),
+      state,
+      account: config.member,
+      meterKey: config.household === null ? null : (access.meterKey ?? null),
+      submitted: lastSubmitted(access),
+      meter: metering === undefined ? null : { id: metering.meterId, latestMs, problem },
+    });
+    return [...readings, ...ownCreditWarnings(state, config.member)];
+  } catch (error) {
+    // A light node that was just admitted has no proof of its account yet.
+    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return [];
+    throw error;
+  }
+}
+
+function currentReport(
+  access: NodeAccess,
+  periods: Periods,
+  refused: MeterWarning[],
+  network: Warning[],
+): WarningReport {
+  const { config, metering } = access;
+  const genesis = genesisOf(access);
+  const state = tipState(access);
+  const { oracles } = isProven(state) ? authoritiesOf(genesis, state) : genesis;
+  const current = { ...genesis, oracles: oracles.filter(isKey) };
+  const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
+  const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
+  const overseesCredit = config.roles.includes('regulator') && !config.roles.includes('light');
+  const abandoned = abandonedReport(
+    dataFolder(access.dataDir).abandoned,
+    access.nowMs(),
+    config.roles.includes('regulator'),
+  );
+  const feeds = access.priceProblems?.() ?? [];
+  const isNotice = ({ code }: Warning) => code === 'PRICE_FEED_FALLBACK';
+  const warnings = [
+    ...network,
+    ...clockWarnings(access.clockOffset?.() ?? null),
+    ...finalityWarnings(access),
+    ...storageWarnings(access.store.raw.skippedCompaction?.() ?? null),
+    ...(isProven(state) ? upgradeWarnings(access) : []),
+    ...(isProven(state) ? calendarWarnings(genesis, state) : []),
+    ...(isProven(state) ? bandWarnings(genesis, state) : []),
+    ...authorityWarnings(access),
+    ...abandoned.warnings,
+    ...gateway,
+    ...deviceWarnings(metering),
+    ...(isProven(state) ? memberWarnings(access, state, own) : []),
+    ...(overseesCredit ? memberCreditWarnings(state, config.member) : []),
+    ...(overseesCredit ? checkAdmissions(genesis, state.memberCount()) : []),
+    ...feeds.filter((problem) => !isNotice(problem)),
+    ...(isProven(state) ? priceWarnings(config, current, state) : priceWarnings(config, genesis, null)),
+  ];
+  return {
+    warnings: explainSplit(access.dev?.links() ?? [], warnings).map(({ code, message, remedy }) => ({
+      code,
+      message,
+      remedy,
+    })),
+    notices: [
+      ...abandoned.notices,
+      ...feeds.filter(isNotice),
+      ...priceNotices(config, current),
+      ...homeNotices(config, periods),
+      ...pruningNotices(access),
+    ],
+  };
+}
+
+/** Logs a condition when it appears, when its remedy changes and when it clears; messages change with every step. */
+export function createTransitionLog(log: Pick<Logger, 'info' | 'warn'>): (report: WarningReport) => void {
+  let before: Warning[] = [];
+  return ({ warnings, notices }) => {
+    const now = [...warnings, ...notices];
+    for (const entry of now) {
+      const { code, message, remedy } = entry;
+      if (before.some((old) => old.code === code && old.remedy === remedy)) continue;
+      log[notices.includes(entry) ? 'info' : 'warn']({ code, remedy }, message);
+    }
+    for (const code of new Set(before.map((old) => old.code))) {
+      if (!now.some((entry) => entry.code === code)) log.info({ cleared: code }, 'warning cleared');
+    }
+    before = now;
+  };
+}
+
+export interface WarningMonitor {
+  report(): WarningReport;
+  network(): NetworkHealth | undefined;
+  stop(): void;
+}
+
+/** `hostWarnings` are problems of optional parts, which the host may add to at any time. */
+export async function startWarningMonitor(
+  access: NodeAccess,
+  log: Logger,
+  hostWarnings: readonly Warning[] = [],
+): Promise<WarningMonitor> {
+  const { config, dataDir, metering } = access;
+  const genesis = genesisOf(access);
+  const nowMs = () => calendarNow(genesis, access.nowMs() + (access.dev?.clockSkewMs() ?? 0));
+  const refusals = metering === undefined ? null : await trackRefusals(metering.gateway, () => check());
+  const tracker =
+    metering === undefined ? null : trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
+  const network = trackNetwork(access);
+  const logTransitions = createTransitionLog(log);
+  // Every report is logged, so that the log contains everything that a client was shown.
+  const report = (): WarningReport => {
+    const current = currentReport(
+      access,
+      tracker?.periods() ?? [],
+      refusals?.warnings() ?? [],
+      network.warnings(),
+    );
+    current.warnings.push(...hostWarnings);
+    logTransitions(current);
+    return current;
+  };
+  const check = (): void => {
+    try {
+      report();
+    } catch (err) {
+      log.error({ err }, 'cannot check for warnings');
+    }
+  };
+  check();
+  const timer = setInterval(check, CHECK_EVERY_MS[pacedSteps() === undefined ? 'real' : 'paced']).unref();
+  return {
+    report,
+    network: network.health,
+    stop() {
+      clearInterval(timer);
+      tracker?.stop();
+      refusals?.stop();
+    },
+  };
+}
+
+/** Adds the report to the results that carry it. */
+export function withWarnings(handlers: RpcHandlers, { report, network }: WarningMonitor): RpcHandlers {
+  return {
+    ...handlers,
+    node_health: async (...call) => ({
+      ...(await handlers.node_health(...call)),
+      network: network(),
+      ...report(),
+    }),
+    meters_list: async (...call) => ({ ...(await handlers.meters_list(...call)), ...report() }),
+  };
+}

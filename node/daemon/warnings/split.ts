@@ -1,0 +1,34 @@
+/** A partition that was injected into this node's links, as the cause of other warnings. */
+import type { LinkRule } from '../../platform/p2p/link-rules.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
+
+const REMEDY = 'heal the split: wattmesh testnet heal';
+
+/** The warnings that a split brings about. Their messages have the form "effect: cause". */
+const CAUSES: Partial<Record<Warning['code'], string>> = {
+  FINALITY_STALLED: 'the network is split, and this side has too few miners',
+  NO_PEERS: 'the network is split',
+  PRICE_STALE: 'the network is split, and this side has too few oracles',
+  PRICE_DEFAULT: 'the network is split, and this side has too few oracles',
+};
+
+/** A chain that has too few oracles in all gives PRICE_DEFAULT for every step, split or not. */
+const isPermanent = ({ message }: Warning): boolean => message.startsWith('every step');
+
+function blameSplit(warning: Warning): Warning {
+  const cause = CAUSES[warning.code];
+  if (cause === undefined || isPermanent(warning)) return warning;
+
+  const effect = warning.message.split(': ')[0];
+  return { code: warning.code, message: `${effect}: ${cause}`, remedy: REMEDY };
+}
+
+/** While `rules` cut links, puts a warning about the split first, and names it as the cause of its effects. */
+export function explainSplit(rules: readonly LinkRule[], warnings: readonly Warning[]): Warning[] {
+  const cutOff = new Set(rules.flatMap(({ drop, swallow, peers }) => (drop || swallow ? peers : [])));
+  if (cutOff.size === 0) return [...warnings];
+
+  const others = cutOff.has('*') ? 'all nodes' : `${cutOff.size} ${cutOff.size === 1 ? 'node' : 'nodes'}`;
+  const message = `the network is split: a partition cuts this node off from ${others}`;
+  return [{ code: 'NETWORK_SPLIT', message, remedy: REMEDY }, ...warnings.map(blameSplit)];
+}

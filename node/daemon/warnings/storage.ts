@@ -1,0 +1,25 @@
+/** The warning about disk space that pruning could not free. */
+
+import type { CompactionSkip } from '../../platform/storage/interface.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
+
+function explain(skip: CompactionSkip): [cause: string, remedy: string] {
+  switch (skip.reason) {
+    case 'no-space':
+      return [
+        'the disk is nearly full',
+        "free at least 100 MB on the data folder's disk; the node tries again every minute",
+      ];
+    case 'damaged':
+      return ['the database has a corrupt part', 'restart the node: it repairs the database from its peers'];
+    case 'failed':
+      return [`it failed (${String(skip.error)})`, 'check the disk, then restart the node'];
+  }
+}
+
+export function storageWarnings(skip: CompactionSkip | null): Warning[] {
+  if (skip === null) return [];
+  const [cause, remedy] = explain(skip);
+  const message = `pruned blocks still take up disk space: the compaction was skipped because ${cause}`;
+  return [{ code: 'COMPACTION_SKIPPED', message, remedy }];
+}

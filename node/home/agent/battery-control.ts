@@ -1,0 +1,423 @@
+/** A member's battery over time: its charge, its plans, its open offers, and the set-points that deliver its trades. */
+
+import { stepAt } from '../../chain/market/windows.ts';
+import type { Genesis } from '../../chain/protocol/types.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
+import { type Battery, type BatteryBounds, greedyBattery } from '../household/battery.ts';
+import { type BatteryValues, type PlanOptions, valueBattery } from './battery-values.ts';
+import { createCompliance } from './compliance.ts';
+import type { HomeEnergy } from './home-forecast.ts';
+import type {
+  BatteryGuide,
+  BatteryObstacle,
+  ChainNews,
+  Decision,
+  MarketView,
+  MeteredStep,
+} from './interface.ts';
+import { type BatteryPlan, type Dispatcher, planBattery, type Quote } from './planning.ts';
+import type { StepForecast } from './price-ladder.ts';
+
+const SIDES = ['bid', 'ask'] as const;
+type Side = (typeof SIDES)[number];
+
+const KEPT_STEPS = 256;
+/** The battery does not trade on a charge report older than this many steps. */
+const MAX_REPORT_AGE = 3;
+/** An offer is this multiple of the battery's share of the demand, as other batteries may be empty or full. */
+const OFFER_SHARES = 3;
+/**
+ * A bid takes this many times the part of each step's surplus that would just fill the battery. Filling early from a
+ * plentiful surplus gains nothing, and a cloud would make it charge from the grid.
+ */
+const FILLING_RESERVE = 1.4;
+/** Share of the capacity per hour offered where no demand is forecast, and on probation. */
+const PROBE_SHARE = 0.05;
+/** Share of the capacity that a charge sensor is trusted to resolve. */
+const RESOLUTION_SHARE = 0.03;
+/** Hours of offers over which their success is averaged. */
+const SALES_HOURS = 36;
+/** Without offers, the expected success recovers slowly; otherwise a battery without PV would never buy again. */
+const RECOVERY_HOURS = 48;
+/** The forecasts count as untrained for most of a day of readings, and as trained half a day later. */
+const UNTRAINED_HOURS = 20;
+const TRAINING_HOURS = 12;
+
+export interface BatteryControlOptions {
+  readonly genesis: Genesis;
+  readonly account: number;
+  readonly battery: Battery & { readonly initialWh?: number };
+  readonly dispatcher: Dispatcher;
+  /** Null: the battery serves its own home only. */
+  readonly trading: { readonly reserveWh: number } | null;
+  /** The home's expected load, flexible devices included, and PV. */
+  readonly energyAt: (step: number) => HomeEnergy;
+}
+
+/** The coming day, from the next step to be planned. */
+export interface PlanningHorizon extends Pick<PlanOptions, 'limits' | 'isTariffKnown' | 'currencyScale'> {
+  readonly firstStep: number;
+  /** Number of steps planned from this outlook before the next one replaces it. */
+  readonly validSteps: number;
+  readonly day: readonly StepForecast[];
+}
+
+/** A step that the battery plans. */
+export interface PlannedStep {
+  readonly prospects: PlanningHorizon;
+  /** The latest forecast of the step itself. */
+  readonly forecast: StepForecast;
+  /** How the member reaches its neighbours: by orders, through the pool alone, or not at all. */
+  readonly access: 'market' | 'pool' | 'none';
+}
+
+export interface StepPlan
+  extends Pick<Decision, 'loadWh' | 'pvWh' | 'storedBeforeWh' | 'storedAfterWh' | 'imbalanceWh' | 'battery'> {
+  /** The battery's own offer, which replaces the order for the imbalance. */
+  readonly offer: (Quote & { readonly side: Side }) | null;
+  /** The reason why a battery that is configured to trade is not trading. */
+  readonly obstacle: string | null;
+}
+
+export interface BatteryControl {
+  /** Call once per step, in order. Without `planned`, the battery only serves its home. */
+  plan(step: number, view: MarketView, planned: PlannedStep | null): StepPlan;
+  guide(step: number): BatteryGuide | null;
+  obstacles(step: number): BatteryObstacle[];
+  /** Delivers this fill of the member's orders until the step has cleared. */
+  expectFill(step: number, filledWh: number): void;
+  learn(delivered: MeteredStep): void;
+  news(news: ChainNews): void;
+}
+
+/** Energies are purchases minus sales. */
+interface Booking {
+  bounds: BatteryBounds | null;
+  offeredWh: number;
+  /** The part of an ask that the forecast expects to sell, >= 0. */
+  expectedWh: number;
+  contractedWh: number;
+  /** The auction's result if it cleared now. */
+  filledWh: number;
+  /** The flow planned whether or not neighbours trade it. */
+  gridWh: number;
+  /** Null until the step has cleared. */
+  clearedWh: number | null;
+  /** The forecast load less PV, once the step is planned. */
+  netLoadWh?: number;
+}
+
+interface Control extends BatteryControlOptions {
+  readonly reserveWh: number;
+  readonly isEnabled: boolean;
+  readonly bookings: Map<number, Booking>;
+  /** Tracked per direction, as an inverter may be allowed to charge from the grid but not to export, or the reverse. */
+  readonly compliance: Record<Side, ReturnType<typeof createCompliance>>;
+  /** The charge before `nextStep`; null if the home does not report it. */
+  storedWh: number | null;
+  nextStep: number;
+  /** Load less PV in the step before `nextStep`. */
+  netLoadWh: number;
+  /** The latest step that was planned. */
+  plannedStep: number;
+  trainedHours: number;
+  salesShare: number;
+  valued: { readonly prospects: PlanningHorizon; readonly values: BatteryValues } | null;
+}
+
+export function createBatteryControl(options: BatteryControlOptions): BatteryControl {
+  const { genesis, account, battery, dispatcher, trading } = options;
+  const stepsPerHour = HOUR_MS / genesis.params.stepNominalMs;
+  const monitor = () => createCompliance(stepsPerHour, RESOLUTION_SHARE * battery.capacityWh);
+  const control: Control = {
+    ...options,
+    reserveWh: Math.min(battery.capacityWh, trading?.reserveWh ?? 0),
+    isEnabled: trading !== null && dispatcher === 'look-ahead' && battery.capacityWh > 0,
+    bookings: new Map(),
+    compliance: { bid: monitor(), ask: monitor() },
+    storedWh: battery.initialWh ?? 0,
+    nextStep: 0,
+    netLoadWh: 0,
+    plannedStep: -1,
+    trainedHours: 0,
+    salesShare: 1,
+    valued: null,
+  };
+  const book = (contracts: ChainNews['included'], sign: number) => {
+    for (const { step, buyer, energyWh } of contracts) {
+      bookingOf(control, step).contractedWh += sign * (buyer === account ? energyWh : -energyWh);
+    }
+  };
+  return {
+    plan: (step, view, planned) => planStep(control, step, view, planned),
+    guide(step) {
+      const guide = guideOf(control, step, agreedWhOf(control, step));
+      const netLoadWh = control.bookings.get(step)?.netLoadWh;
+      return guide?.gridWh === undefined || !netLoadWh ? guide : { ...guide, netLoadWh };
+    },
+    obstacles: (step) => findObstacles(control, step),
+    expectFill(step, filledWh) {
+      if (control.isEnabled) bookingOf(control, step).filledWh = filledWh;
+    },
+    learn: (delivered) => learn(control, delivered),
+    news({ included, excluded, cleared }) {
+      if (!control.isEnabled) return;
+      book(excluded, -1);
+      book(included, 1);
+      for (const { step, agreedWh } of cleared) bookingOf(control, step).clearedWh = agreedWh;
+    },
+  };
+}
+
+function bookingOf({ bookings }: Control, step: number): Booking {
+  if (bookings.size > KEPT_STEPS) bookings.delete(bookings.keys().next().value!);
+  return getOrInsert(bookings, step, () => ({
+    bounds: null,
+    offeredWh: 0,
+    expectedWh: 0,
+    contractedWh: 0,
+    filledWh: 0,
+    gridWh: 0,
+    clearedWh: null,
+  }));
+}
+
+function agreedWhOf({ bookings }: Control, step: number): number {
+  const booking = bookings.get(step);
+  if (booking === undefined) return 0;
+  const tradedWh = booking.clearedWh ?? booking.contractedWh + booking.filledWh;
+  if (booking.gridWh === 0) return tradedWh;
+  return booking.gridWh > 0 ? Math.max(booking.gridWh, tradedWh) : Math.min(booking.gridWh, tradedWh);
+}
+
+/** A trade overrides the bound that would hinder its delivery. */
+function guideOf(control: Control, step: number, gridWh: number): BatteryGuide | null {
+  const { capacityWh } = control.battery;
+  const bounds = control.bookings.get(step)?.bounds ?? null;
+  if (gridWh === 0 || control.storedWh === null) return bounds;
+  return gridWh < 0
+    ? { floorWh: control.reserveWh, capWh: bounds?.capWh ?? capacityWh, gridWh }
+    : { floorWh: bounds?.floorWh ?? 0, capWh: capacityWh, gridWh };
+}
+
+function run(control: Control, { loadWh, pvWh }: HomeEnergy, storedWh: number, guide: BatteryGuide | null) {
+  const { powerW, efficiencyBps } = control.battery;
+  const capacityWh = control.storedWh === null ? 0 : control.battery.capacityWh;
+  const durationMs = control.genesis.params.stepNominalMs;
+  return greedyBattery(
+    { netLoadWh: loadWh - pvWh, storedWh, capacityWh, powerW, efficiencyBps, durationMs },
+    guide,
+  );
+}
+
+function learn(control: Control, delivered: MeteredStep): void {
+  const { step } = delivered;
+  const { storedWh, nextStep } = control;
+  if (step < nextStep) return;
+  const measured =
+    delivered.storedWh === null ? null : Math.min(delivered.storedWh, control.battery.capacityWh);
+  const agreedWh = agreedWhOf(control, step);
+
+  const sent = delivered.sent ?? guideOf(control, step, agreedWh);
+  if (sent?.gridWh && step === nextStep && storedWh !== null && measured !== null) {
+    control.compliance[sent.gridWh > 0 ? 'bid' : 'ask'].check(step, {
+      measured,
+      followed: run(control, delivered, storedWh, sent).storedWh,
+      ignored: run(control, delivered, storedWh, { ...sent, gridWh: 0 }).storedWh,
+    });
+  }
+
+  const expectedWh = control.bookings.get(step)?.expectedWh ?? 0;
+  const hours = control.genesis.params.stepNominalMs / HOUR_MS;
+  const success = expectedWh > 0 ? Math.min(2, Math.max(0, -agreedWh) / expectedWh) : 1;
+  const weight = hours / (expectedWh > 0 ? SALES_HOURS : RECOVERY_HOURS);
+  control.salesShare = Math.min(1, control.salesShare + weight * (success - control.salesShare));
+  control.trainedHours += hours;
+  control.storedWh = measured;
+  control.netLoadWh = delivered.loadWh - delivered.pvWh;
+  control.nextStep = step + 1;
+}
+
+/** The charge before a step if all open offers of one sign are filled, so that nothing is offered twice. */
+function projectWh(control: Control, steps: { from: number; until: number }, sign: -1 | 0 | 1): number {
+  let storedWh = control.storedWh ?? 0;
+  if (control.battery.capacityWh === 0) return 0;
+  for (let step = steps.from; step < steps.until; step++) {
+    const booking = control.bookings.get(step);
+    const isOpen = booking?.clearedWh === null && sign * booking.offeredWh > 0;
+    const guide = guideOf(control, step, isOpen ? booking.offeredWh : agreedWhOf(control, step));
+    storedWh = run(control, control.energyAt(step), storedWh, guide).storedWh;
+  }
+  return storedWh;
+}
+
+function findObstacles(control: Control, currentStep: number): BatteryObstacle[] {
+  if (!control.isEnabled) return [];
+  if (control.storedWh === null || currentStep - control.nextStep > MAX_REPORT_AGE) {
+    return [{ cause: 'unreported' }];
+  }
+  if (currentStep - control.plannedStep > MAX_REPORT_AGE) return [{ cause: 'unplanned' }];
+
+  return SIDES.filter((side) => control.compliance[side].isOnProbation(currentStep)).map((side) => ({
+    cause: 'ignored',
+    side,
+    retryStep: control.compliance[side].pausedUntil(),
+  }));
+}
+
+function describeObstacle(obstacle: BatteryObstacle, step: number): string {
+  if (obstacle.cause !== 'ignored') return 'the battery does not trade: the home has not reported its charge';
+
+  const verb = obstacle.side === 'bid' ? 'buy' : 'sell';
+  const limit =
+    step < obstacle.retryStep
+      ? `does not ${verb} before step ${obstacle.retryStep}`
+      : `${verb}s only a little`;
+  return `the battery ${limit}: it did not follow its set-points`;
+}
+
+function computeProbeWh({ battery, genesis }: Control): number {
+  return (PROBE_SHARE * battery.capacityWh * genesis.params.stepNominalMs) / HOUR_MS;
+}
+
+/** What the battery may add to the home's own flow: nothing during a pause, and a probe after it. */
+function computeAllowanceWh(control: Control, side: Side, step: number): number {
+  const compliance = control.compliance[side];
+  if (step < compliance.pausedUntil()) return 0;
+  return compliance.isOnProbation(step) ? Math.floor(computeProbeWh(control)) : Number.POSITIVE_INFINITY;
+}
+
+/** The part of a planned flow that the battery is trusted with; 0: no set-point. */
+function limitGridWh(control: Control, step: number, gridWh: number, netLoadWh: number): number {
+  const sign = Math.sign(gridWh);
+  const allowedWh = computeAllowanceWh(control, sign > 0 ? 'bid' : 'ask', step);
+  if (allowedWh === 0) return 0;
+
+  // A probe is smaller than a forecast's error, and tests nothing unless it exceeds the home's real flow.
+  const ownWh = Math.max(0, sign * netLoadWh, sign * control.netLoadWh);
+  return sign * Math.min(sign * gridWh, ownWh + allowedWh);
+}
+
+function lookAhead(
+  control: Control,
+  step: number,
+  { prospects, forecast }: PlannedStep,
+  isTrading: boolean,
+): BatteryPlan {
+  const { genesis, battery, reserveWh, trainedHours } = control;
+  // A battery that does not export must not buy for resale.
+  const salesShare = control.compliance.ask.isOnProbation(step) ? 0 : control.salesShare;
+  const experience = Math.max(0, Math.min(1, (trainedHours - UNTRAINED_HOURS) / TRAINING_HOURS));
+  const { firstStep, validSteps, day, limits, isTariffKnown, currencyScale } = prospects;
+  if (
+    control.valued?.prospects !== prospects ||
+    control.valued.values.planning.options.isTrading !== isTrading
+  ) {
+    const durationMs = genesis.params.stepNominalMs;
+    const options = {
+      battery,
+      durationMs,
+      limits,
+      isTrading,
+      experience,
+      salesShare,
+      reserveWh,
+      isTariffKnown,
+      currencyScale,
+    };
+    control.valued = { prospects, values: valueBattery(options, day, validSteps) };
+  }
+  return planBattery(control.valued.values, step - firstStep, forecast);
+}
+
+/** The multiple of its share of the step's surplus that the battery bids for. */
+function bidShares(
+  control: Control,
+  { prospects, forecast }: PlannedStep,
+  step: number,
+  storedWh: number,
+): number {
+  let surplusWh = -forecast.demandWh;
+  for (const { demandWh } of prospects.day.slice(step - prospects.firstStep + 1)) {
+    if (demandWh >= 0) break;
+    surplusWh -= demandWh;
+  }
+  return Math.min(OFFER_SHARES, (FILLING_RESERVE * (control.battery.capacityWh - storedWh)) / surplusWh);
+}
+
+function offerOf(
+  control: Control,
+  { plan, planned }: { plan: BatteryPlan; planned: PlannedStep },
+  steps: { from: number; until: number },
+  imbalanceWh: number,
+): StepPlan['offer'] {
+  const { demandWh } = planned.forecast;
+  const probeWh = computeProbeWh(control);
+  // Try the side that the neighbours need first; otherwise leftover offers would keep the battery empty in a surplus.
+  for (const side of demandWh < 0 ? SIDES : (['ask'] as const)) {
+    const sign = side === 'bid' ? 1 : -1;
+    const ownWh = Math.max(0, sign * imbalanceWh);
+    const wantedWh = Math.max(0, -sign * demandWh);
+    // If neighbours are on the same side, the home's imbalance needs a more aggressive limit than the battery's.
+    if (wantedWh === 0 && ownWh > 0) continue;
+    const storedWh = projectWh(control, steps, sign);
+    const shares = side === 'bid' ? bidShares(control, planned, steps.until, storedWh) : OFFER_SHARES;
+    const mostWh = Math.min(
+      computeAllowanceWh(control, side, steps.until),
+      Math.max(probeWh, shares * wantedWh),
+    );
+    const quote = plan[side](storedWh, ownWh + Math.min(wantedWh, mostWh));
+    const energyWh = Math.min(quote.energyWh, ownWh + Math.floor(mostWh));
+    if (energyWh > ownWh) return { side, energyWh, limitMicroEurPerKwh: quote.limitMicroEurPerKwh };
+  }
+  return null;
+}
+
+function planStep(control: Control, step: number, view: MarketView, planned: PlannedStep | null): StepPlan {
+  const { genesis } = control;
+  const currentStep = stepAt(genesis, view.clockMs);
+  const steps = { from: Math.max(control.nextStep, currentStep - MAX_REPORT_AGE), until: step };
+  const energy = planned?.forecast ?? control.energyAt(step);
+  control.plannedStep = step;
+  const obstacles = findObstacles(control, currentStep);
+  const isTrading = control.isEnabled && obstacles.every(({ cause }) => cause === 'ignored');
+  const storedBeforeWh = projectWh(control, steps, 0);
+  const greedy = run(control, energy, storedBeforeWh, null);
+  let flow = greedy;
+  let offer: StepPlan['offer'] = null;
+  if (planned !== null && control.storedWh !== null) {
+    const plan = lookAhead(control, step, planned, isTrading);
+    const access = isTrading ? planned.access : 'none';
+    const booking = bookingOf(control, step);
+    flow = run(control, energy, storedBeforeWh, plan.bounds);
+    // Bounds are set only where they are expected to bind, so that forecast errors go to the battery first.
+    if (flow.storedWh !== greedy.storedWh) booking.bounds = plan.bounds;
+    booking.netLoadWh = energy.loadWh - energy.pvWh;
+    const wantedWh = plan.gridWh(storedBeforeWh) || (access === 'pool' ? plan.pooledWh(storedBeforeWh) : 0);
+    const gridWh = limitGridWh(control, step, wantedWh, booking.netLoadWh);
+    if (gridWh !== 0) {
+      booking.gridWh = gridWh;
+      booking.bounds = plan.bounds;
+      flow = run(control, energy, storedBeforeWh, guideOf(control, step, gridWh));
+    } else if (access === 'market') {
+      offer = offerOf(control, { plan, planned }, steps, flow.gridImportWh - flow.gridExportWh);
+    }
+    if (offer !== null) {
+      booking.offeredWh = offer.side === 'bid' ? offer.energyWh : -offer.energyWh;
+      booking.expectedWh = Math.max(0, Math.min(-booking.offeredWh, planned.forecast.demandWh));
+      flow = run(control, energy, storedBeforeWh, guideOf(control, step, booking.offeredWh));
+    }
+  }
+  const deviation = flow.storedWh > greedy.storedWh ? 'keeps' : 'leaves-room';
+  return {
+    loadWh: energy.loadWh,
+    pvWh: energy.pvWh,
+    storedBeforeWh,
+    storedAfterWh: flow.storedWh,
+    imbalanceWh: flow.gridImportWh - flow.gridExportWh,
+    battery: flow.storedWh === greedy.storedWh ? 'greedy' : deviation,
+    offer,
+    obstacle: obstacles.map((obstacle) => describeObstacle(obstacle, step)).join('; ') || null,
+  };
+}

@@ -1,0 +1,205 @@
+/** The prosumer agent's inputs, events and effects. Pure: `step(event) -> effects`. */
+
+import type { AggregatorPrices } from '../../chain/market/tariff.ts';
+import type { Sharing } from '../../chain/protocol/receipts.ts';
+import type { Policy, TransactionBody } from '../../chain/protocol/types.ts';
+import type { HomeAttributes } from '../forecast/load-profile.ts';
+import type { BatteryGuide } from '../household/battery.ts';
+import type { FlexibleLoad } from '../household/flexible.ts';
+import type { WarmStart } from '../household/model.ts';
+import type { NegotiationDecision } from './negotiation/decisions.ts';
+import type { ContractTerms, Intent, NegotiationMessage } from './negotiation/messages.ts';
+
+/** Parameters of a member's home. */
+export interface Home {
+  readonly attributes: HomeAttributes;
+  readonly latitudeMicroDeg: number;
+  readonly longitudeMicroDeg: number;
+  readonly pvWp: number;
+  readonly batteryWh: number;
+  readonly batteryPowerW: number;
+  /** Defaults: those of household/battery.ts, and an empty battery. */
+  batteryEfficiencyBps?: number;
+  batteryWearMicroEurPerKwh?: number;
+  batteryInitialWh?: number;
+  readonly connectionW: number;
+}
+
+/** The member's private data about its home and its supplier. */
+export interface PrivateTerms {
+  /** Cars and water heaters that follow the agent. */
+  readonly flexible?: readonly FlexibleLoad[] | undefined;
+  /** True for a plant, or a battery on its own meter: the typical load of a home does not apply. */
+  readonly hasNoLoad?: boolean | undefined;
+  /** The simulated period, UTC ms. A car's stay that crosses either end is omitted. */
+  readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;
+  readonly start?: WarmStart | undefined;
+  readonly exportLimitW?: number | undefined;
+  /** The member's own tariff for energy that is not shared; absent: the community's. */
+  readonly supplierPrices?: ((step: number, wholesaleMicroEurPerKwh: number) => AggregatorPrices) | undefined;
+  /** The supplier charges for the highest import of each month. */
+  readonly hasPeakCharge?: boolean | undefined;
+  /** The member's share of a public scheme's payment per shared kWh, such as Italy's. It is paid off chain. */
+  readonly schemeRates?: ((step: number, wholesaleMicroEurPerKwh: number) => EffectivePrices) | undefined;
+}
+
+/** The regulator's announcement for a step. */
+export interface StepIncentives {
+  /** Charged on metered import and export that was not shared. */
+  readonly importLevyMicroEurPerKwh: number;
+  readonly exportLevyMicroEurPerKwh: number;
+  /** Paid to each member on its shared energy, imported or exported. */
+  readonly sharedRewardMicroEurPerKwh: number;
+}
+
+/** The expected marginal cost or revenue per kWh in a step, with local prices, tiers and incentives. */
+export interface EffectivePrices {
+  readonly importMicroEurPerKwh: number;
+  readonly exportMicroEurPerKwh: number;
+}
+
+/** Public chain state at a new tip. Contains no future information. */
+export interface MarketView {
+  clockMs: number;
+  /** Tip height. */
+  height: number;
+  /** Last accepted reference price and temperature. */
+  wholesaleMicroEurPerKwh: number;
+  temperatureCentiC: number;
+  /** Reference prices of upcoming steps that already have enough oracle reports. */
+  references: ReadonlyMap<number, number>;
+  policy: Policy;
+  /** Policies that start later, by ascending `fromStep`. */
+  scheduled?: readonly { readonly fromStep: number; readonly policy: Policy }[];
+  /** Whether a step's deviations are netted between members. */
+  isNetted(step: number): boolean;
+  /** Announced for coming steps. */
+  incentives?: ReadonlyMap<number, StepIncentives>;
+  /** The member's own factors. */
+  bonusBps: number;
+  penaltyBps: number;
+  /** No trade between members in steps below this number. */
+  suspendedUntilStep: number;
+}
+
+/** Market updates from blocks that just joined or left the main chain. */
+export interface ChainNews {
+  /** Zone prices of steps that cleared. */
+  cleared: readonly {
+    step: number;
+    /** This member's purchases minus sales, by contract and auction. */
+    agreedWh: number;
+    zonePrices: readonly { zone: number; priceMicroEurPerKwh: number }[];
+  }[];
+  /** Members' traded and metered energy in settled steps, Wh. */
+  settled: readonly {
+    step: number;
+    member: number;
+    boughtWh: number;
+    soldWh: number;
+    importWh: number;
+    exportWh: number;
+    /** Bit 0: no reading, substituted. */
+    flags: number;
+    sharing?:
+      | Pick<Sharing, 'sharedWh' | 'deliveredWh' | 'avoidableWh' | 'poolMicroEurPerKwh' | 'bonusNanoEur'>
+      | undefined;
+  }[];
+  included: readonly ContractTerms[];
+  excluded: readonly ContractTerms[];
+}
+
+/** The member's meter and battery readings for a delivered step. */
+export interface DeliveredStep {
+  step: number;
+  /** Includes cars and water heaters. */
+  loadWh: number;
+  /** Before curtailment. */
+  pvWh: number;
+  /** At the end of the step. */
+  storedWh: number;
+  /** In the order of `PrivateTerms.flexible`; `owedWh` is at the end of the step. */
+  flexible?: readonly { readonly chargedWh: number; readonly owedWh: number }[];
+}
+
+/** A delivered step as reported to the agent. */
+export interface MeteredStep extends Omit<DeliveredStep, 'storedWh'> {
+  /** Null if the charge is not reported; battery flows then count as load. */
+  storedWh: number | null;
+  /** What a real battery was told, which can be less than the guide asked; absent: the guide itself. */
+  sent?: BatteryGuide | undefined;
+}
+
+/** Why a battery that is set to trade is not steered as planned. */
+export type BatteryObstacle =
+  | { readonly cause: 'unreported' | 'unplanned' }
+  /** `bid` is charging, `ask` is exporting. Small set-points try it again from `retryStep`. */
+  | { readonly cause: 'ignored'; readonly side: 'bid' | 'ask'; readonly retryStep: number };
+
+/** `nowMs` is the node's own clock. */
+export type AgentEvent =
+  /** Auction results, ahead of the `tip` event that repeats them. */
+  | { type: 'cleared'; cleared: ChainNews['cleared'] }
+  /** What the member's orders would buy, less what they would sell, if a step's auction cleared now. */
+  | { type: 'expected'; step: number; filledWh: number }
+  | { type: 'tip'; nowMs: number; view: MarketView; news: ChainNews }
+  | { type: 'delivered'; delivered: MeteredStep }
+  | { type: 'tick'; nowMs: number }
+  | { type: 'intent'; nowMs: number; intent: Intent }
+  /** `from` is authenticated. */
+  | { type: 'message'; nowMs: number; from: number; message: NegotiationMessage }
+  | { type: 'failed'; nowMs: number; step: number; account: number }
+  /** A message to this account waits up to `waitMs` for a connection; 0: it has just opened. */
+  | { type: 'dialling'; nowMs: number; step: number; account: number; waitMs: number };
+
+export type { BatteryGuide };
+
+/** One decision with its reasons, for people to inspect. */
+export interface Decision {
+  step: number;
+  /** Forecast of load, PV and battery for the step. */
+  loadWh: number;
+  pvWh: number;
+  storedBeforeWh: number;
+  storedAfterWh: number;
+  /** Load minus PV after the battery, i.e. the energy left to trade; negative: surplus. */
+  imbalanceWh: number;
+  side: 'bid' | 'ask' | 'none';
+  /** Energy to trade, and the part contracted by negotiation before the order. */
+  energyWh: number;
+  contractedWh: number;
+  limitMicroEurPerKwh: number;
+  battery: 'greedy' | 'keeps' | 'leaves-room';
+  reason: string;
+}
+
+export type AgentEffect =
+  /** With sealed orders, the node publishes a commitment first and reveals the order later. */
+  | { type: 'order'; body: TransactionBody; decision: Decision }
+  | { type: 'intent'; intent: Intent }
+  | { type: 'send'; to: number; message: NegotiationMessage }
+  | { type: 'contract'; body: TransactionBody; signatures: [seller: Uint8Array, buyer: Uint8Array] };
+
+export interface Agent {
+  step(event: AgentEvent): AgentEffect[];
+  /** How the battery should behave in a step that is about to be delivered. */
+  guide(step: number): BatteryGuide | null;
+  /** What hinders the battery in the step being delivered; absent for an agent without one. */
+  batteryObstacles?(step: number): readonly BatteryObstacle[];
+  /** The planned charge of each flexible device in that step; null: charge at once. */
+  flexibleWh(step: number): readonly number[] | null;
+  /** Prices for the coming day; null before the first tip. */
+  prices(step: number): EffectivePrices | null;
+  /** Forecast PV minus load, without the battery and flexible devices; 0 if the load is larger. */
+  surplusWh(step: number): number;
+  /** Time of the next tick, on the clock of the agent's events; null if none is needed before the next event. */
+  nextTickMs(): number | null;
+  /** The latest decisions, oldest first, bounded. */
+  decisions(): readonly Decision[];
+  /** Log of the latest negotiations, oldest first, bounded. */
+  negotiations(): readonly NegotiationDecision[];
+  /** Whether the step's negotiation can still read one more intent, or answer one more proposal. */
+  hasRoomFor(step: number, what: 'intent' | 'proposal'): boolean;
+  /** Contracts signed for a step, included or not, Wh. */
+  contractedWh(step: number): number;
+}

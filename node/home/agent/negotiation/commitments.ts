@@ -1,0 +1,106 @@
+/** Tracks the energy a member has committed, so that it never commits more than its imbalance. */
+import { assert } from '../../../platform/util/errors.ts';
+import { type ContractTerms, contractKey } from './messages.ts';
+
+export interface SignedContract {
+  readonly terms: ContractTerms;
+  readonly sequence: number;
+  /** Whether the contract is on the chain. */
+  included: boolean;
+}
+
+export interface Commitments {
+  /** Energy that is not offered, signed or included. */
+  freeWh(): number;
+  /** Energy that is signed or included, and so is unavailable to the auction too. */
+  committedWh(): number;
+  /** Reserves energy for an outgoing offer. */
+  hold(dialogue: string, energyWh: number): void;
+  release(dialogue: string): void;
+  /** A sequence that no offer or signature uses, or null when all are in use. */
+  takeSequence(): number | null;
+  returnSequence(sequence: number): void;
+  /** Records this member's signature. The energy stays reserved until inclusion or expiry. */
+  sign(terms: ContractTerms): void;
+  /** Records the inclusion of one of this member's contracts, which may be unknown after a restart. */
+  include(terms: ContractTerms): 'known' | 'new' | 'again';
+  /** A reorganisation removed the contract; it may be included again before it expires. */
+  exclude(key: string): boolean;
+  /** Releases the contracts that can no longer be included at this height. */
+  expire(height: number): ContractTerms[];
+  contracts(): readonly Readonly<SignedContract>[];
+}
+
+export function createCommitments(given: {
+  account: number;
+  quantityWh: number;
+  /** Sequences first..first + count - 1 belong to contracts. */
+  firstSequence: number;
+  sequenceCount: number;
+  /** Blocks beyond the expiry height before an absent contract counts as void. */
+  releaseDepth: number;
+}): Commitments {
+  const held = new Map<string, number>();
+  const signed = new Map<string, SignedContract>();
+  const sequences = new Set<number>();
+  const sum = (values: Iterable<number>) => {
+    let total = 0;
+    for (const value of values) total += value;
+    return total;
+  };
+  const committedWh = () => sum([...signed.values()].map(({ terms }) => terms.energyWh));
+  const freeWh = () => given.quantityWh - committedWh() - sum(held.values());
+  const sequenceOf = (terms: ContractTerms) =>
+    terms.seller === given.account ? terms.sellerSequence : terms.buyerSequence;
+
+  return {
+    // The free energy can be negative after a restart, when forgotten contracts appear on the chain.
+    freeWh: () => Math.max(0, freeWh()),
+    committedWh,
+    hold(dialogue, energyWh) {
+      assert(!held.has(dialogue) && energyWh <= freeWh(), 'an offer fits what is free');
+      held.set(dialogue, energyWh);
+    },
+    release: (dialogue) => void held.delete(dialogue),
+    takeSequence() {
+      for (let i = 0; i < given.sequenceCount; i++) {
+        const sequence = given.firstSequence + i;
+        if (sequences.has(sequence)) continue;
+        sequences.add(sequence);
+        return sequence;
+      }
+      return null;
+    },
+    returnSequence: (sequence) => void sequences.delete(sequence),
+    sign(terms) {
+      assert(terms.energyWh <= freeWh(), 'a contract fits what is free');
+      signed.set(contractKey(terms), { terms, sequence: sequenceOf(terms), included: false });
+    },
+    include(terms) {
+      const known = signed.get(contractKey(terms));
+      if (known?.included) return 'again';
+      const sequence = sequenceOf(terms);
+      // The chain's terms override the local record.
+      signed.set(contractKey(terms), { terms, sequence, included: true });
+      sequences.add(sequence);
+      return known === undefined ? 'new' : 'known';
+    },
+    exclude(key) {
+      const contract = signed.get(key);
+      if (!contract?.included) return false;
+      contract.included = false;
+      return true;
+    },
+    expire(height) {
+      const expired: ContractTerms[] = [];
+      for (const [key, { terms, included, sequence }] of signed) {
+        if (included || height <= terms.expiryHeight + given.releaseDepth) continue;
+        signed.delete(key);
+        sequences.delete(sequence);
+        expired.push(terms);
+      }
+      return expired;
+    },
+    contracts: () => [...signed.values()],
+  };
+}

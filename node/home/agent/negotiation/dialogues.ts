@@ -1,0 +1,358 @@
+/** A member's dialogues: offers, counter-offers, acceptances and contracts. See `negotiator.ts` for the handshake. */
+import { ASK } from '../../../chain/market/clearing/interface.ts';
+import { BPS_ONE } from '../../../chain/protocol/units.ts';
+import type { Partner, ReceivedOffer, Response } from './interface.ts';
+import {
+  type AcceptMessage,
+  contractTerms,
+  MAX_ROUNDS,
+  type NegotiationMessage,
+  NO_EXPIRY_HEIGHT,
+  type OfferMessage,
+  type RejectMessage,
+  type RejectReason,
+  speakerOf,
+} from './messages.ts';
+import {
+  type Dialogue,
+  decide,
+  elapsedBps,
+  isNegotiating,
+  placesOf,
+  type Session,
+  send,
+  viewOf,
+} from './session.ts';
+
+/** Retry delays after a rejection, as shares of the negotiation window. */
+const RETRY_PRICE_BPS = 1_500;
+const RETRY_BUSY_BPS = 500;
+const NEVER = BPS_ONE + 1;
+
+const keyOf = ({ opener, number }: { opener: number; number: number }) => `${opener}/${number}`;
+
+const offerFacts = (offer: OfferMessage) => ({
+  energyWh: offer.energyWh,
+  priceMicroEurPerKwh: offer.priceMicroEurPerKwh,
+});
+
+function release(session: Session, dialogue: Dialogue): void {
+  session.commitments.release(dialogue.key);
+}
+
+/** Ends a dialogue that this member has not signed, releasing its energy and sequence. */
+function end(session: Session, dialogue: Dialogue): void {
+  release(session, dialogue);
+  dialogue.phase = 'ended';
+  if (dialogue.sequence !== null) session.commitments.returnSequence(dialogue.sequence);
+  dialogue.sequence = null;
+}
+
+/** Handles a missing response: releases the energy but keeps the sequence, which a late accept refers to. */
+export function lapse(session: Session, dialogue: Dialogue, reason: string): void {
+  release(session, dialogue);
+  dialogue.phase = 'lapsed';
+  session.intents.leaveOut(dialogue.partner, NEVER, reason);
+  decide(session, { kind: 'lapsed', account: dialogue.partner, reason, ...offerFacts(dialogue.offer) });
+}
+
+function reject(
+  session: Session,
+  to: number,
+  message: OfferMessage | AcceptMessage,
+  reason: RejectReason,
+): void {
+  const { step, opener, number, round } = message;
+  send(session, to, { type: 'reject', step, opener, number, round, reason });
+}
+
+/** Sends an offer in a dialogue and reserves its energy. Returns false if no sequence is left. */
+function makeOffer(
+  session: Session,
+  dialogue: Dialogue,
+  terms: { round: number; energyWh: number; priceMicroEurPerKwh: number },
+): boolean {
+  const { options, commitments } = session;
+  dialogue.sequence ??= commitments.takeSequence();
+  if (dialogue.sequence === null) return false;
+  const isSeller = options.side === ASK;
+  const offer: OfferMessage = {
+    type: terms.round === 1 ? 'propose' : 'counter',
+    step: options.step,
+    opener: dialogue.opener,
+    number: dialogue.number,
+    ...terms,
+    seller: isSeller ? options.account : dialogue.partner,
+    buyer: isSeller ? dialogue.partner : options.account,
+    // Release 0.1.0 proposes an expiry height and rejects a distant one, so a counter-offer keeps it.
+    expiryHeight: terms.round === 1 ? NO_EXPIRY_HEIGHT : dialogue.offer.expiryHeight,
+    sequence: dialogue.sequence,
+  };
+  commitments.hold(dialogue.key, terms.energyWh);
+  dialogue.offer = offer;
+  dialogue.phase = 'open';
+  dialogue.deadlineMs = session.nowMs + options.answerMs;
+  send(session, dialogue.partner, offer);
+  return true;
+}
+
+/** Opens a dialogue with a checked first offer. */
+export function propose(
+  session: Session,
+  partner: Partner,
+  terms: { energyWh: number; priceMicroEurPerKwh: number },
+): boolean {
+  const { account: opener } = session.options;
+  const number = session.opened;
+  const dialogue: Dialogue = {
+    key: keyOf({ opener, number }),
+    opener,
+    number,
+    partner: partner.account,
+    phase: 'ended',
+    offer: {} as OfferMessage,
+    sequence: null,
+    deadlineMs: 0,
+  };
+  if (!makeOffer(session, dialogue, { round: 1, ...terms })) return false;
+  session.opened++;
+  session.dialogues.set(dialogue.key, dialogue);
+  return true;
+}
+
+/** Checks a message's step, sender, dialogue and turn. Returns the fault, or null. */
+export function contextFault(session: Session, from: number, message: NegotiationMessage): string | null {
+  const { account, step, side } = session.options;
+  if (message.step !== step) return `step ${message.step} is not ${step}`;
+  if (from === account) return 'sent by this account';
+  const dialogue = session.dialogues.get(keyOf(message));
+  if (message.type === 'propose') {
+    if (message.opener !== from) return 'proposer is not the sender';
+    if (dialogue !== undefined) return 'replayed proposal';
+  } else {
+    if (dialogue === undefined) return 'unknown dialogue';
+    if (dialogue.partner !== from) return 'a dialogue with another member';
+  }
+  if (message.type === 'propose' || message.type === 'counter') {
+    const [seller, buyer] = side === ASK ? [account, from] : [from, account];
+    if (message.seller !== seller || message.buyer !== buyer) return 'parties or sides do not match';
+    if (speakerOf(message.round, message.opener, from === message.opener ? account : from) !== from)
+      return 'out of turn';
+  }
+  return null;
+}
+
+/** The reason to reject an offer regardless of its price, or null. */
+function obstacle(session: Session, offer: OfferMessage): RejectReason | null {
+  const { options, height, commitments } = session;
+  if (session.nowMs >= options.endMs) return 'closed';
+  if (!isNegotiating(session)) return 'busy';
+  if (offer.expiryHeight <= height) return 'expiry';
+  if (offer.energyWh < options.minWh) return 'energy';
+  if (commitments.freeWh() < options.minWh) {
+    return options.quantityWh - commitments.committedWh() < options.minWh ? 'filled' : 'busy';
+  }
+  return null;
+}
+
+export function handlePropose(session: Session, from: number, offer: OfferMessage): void {
+  const crossing = [...session.dialogues.values()].find(
+    ({ partner, phase, opener }) => partner === from && phase === 'open' && opener !== from,
+  );
+  // If two members propose to each other at once, the lower account's proposal wins.
+  if (crossing !== undefined && from < session.options.account) {
+    release(session, crossing);
+    crossing.phase = 'lapsed';
+    decide(session, { kind: 'lapsed', account: from, reason: 'proposals crossed: the lower account leads' });
+  }
+  const dialogue: Dialogue = {
+    key: keyOf(offer),
+    opener: offer.opener,
+    number: offer.number,
+    partner: from,
+    phase: 'ended',
+    offer,
+    sequence: null,
+    deadlineMs: 0,
+  };
+  session.dialogues.set(dialogue.key, dialogue);
+  answer(session, dialogue, offer);
+}
+
+export function handleCounter(session: Session, from: number, offer: OfferMessage): void {
+  const dialogue = session.dialogues.get(keyOf(offer))!;
+  const expected = dialogue.offer.round + 1;
+  if (dialogue.phase === 'lapsed') {
+    end(session, dialogue);
+    decide(session, { kind: 'reject', account: from, reason: 'the counter-offer came too late' });
+    reject(session, from, offer, 'late');
+    return;
+  }
+  if (dialogue.phase !== 'open' || offer.round !== expected) {
+    decide(session, {
+      kind: 'ignore',
+      account: from,
+      reason: `round ${offer.round} is out of turn or replayed`,
+    });
+    return;
+  }
+  release(session, dialogue);
+  dialogue.phase = 'ended';
+  dialogue.offer = offer;
+  answer(session, dialogue, offer);
+}
+
+/** Responds as the strategy decides. The dialogue has no energy reserved at this point. */
+function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void {
+  const { partner: from } = dialogue;
+  const refuse = (reason: RejectReason, why: string, kind: 'reject' | 'fault' = 'reject') => {
+    end(session, dialogue);
+    decide(session, { kind, account: from, ...offerFacts(offer), reason: why });
+    reject(session, from, offer, reason);
+  };
+  const blocked = obstacle(session, offer);
+  if (blocked !== null) return refuse(blocked, `no contract is possible: ${blocked}`);
+  const partner = session.intents.partner(from, offer.energyWh);
+  if (partner === null) return refuse('no-agreement', `account ${from} is not an active member`);
+  const view = viewOf(session);
+  const received: ReceivedOffer = { partner, round: offer.round, ...offerFacts(offer) };
+  const response = session.strategy.respond(received, view);
+  if (!response.ok)
+    return refuse('no-agreement', `${session.options.strategy.name}: ${response.fault}`, 'fault');
+  respond(session, dialogue, { offer, response: response.value, refuse });
+}
+
+function respond(
+  session: Session,
+  dialogue: Dialogue,
+  given: {
+    offer: OfferMessage;
+    response: Response;
+    refuse(reason: RejectReason, why: string): void;
+  },
+): void {
+  const { offer, response, refuse } = given;
+  if (response.action === 'reject') {
+    if (dialogue.opener === session.options.account) retryLater(session, dialogue.partner, 'price');
+    return refuse('price', response.reason);
+  }
+  const freeWh = session.commitments.freeWh();
+  if (response.action === 'accept' && offer.energyWh <= freeWh) {
+    return accept(session, dialogue, offer, response.reason);
+  }
+  const counter =
+    response.action === 'counter'
+      ? response
+      : {
+          energyWh: freeWh,
+          priceMicroEurPerKwh: offer.priceMicroEurPerKwh,
+          reason: `${response.reason}, but only ${freeWh} Wh are left`,
+        };
+  if (offer.round >= MAX_ROUNDS) return refuse('rounds', `round limit reached; ${counter.reason}`);
+  if (!session.budget.hasRoom(1 + placesOf(offer.round + 1)))
+    return refuse('no-agreement', 'message budget too low for a counter-offer');
+  const { energyWh, priceMicroEurPerKwh } = counter;
+  if (!makeOffer(session, dialogue, { round: offer.round + 1, energyWh, priceMicroEurPerKwh }))
+    return refuse('no-agreement', 'contract quota exhausted');
+  decide(session, {
+    kind: 'counter',
+    account: dialogue.partner,
+    energyWh,
+    priceMicroEurPerKwh,
+    reason: counter.reason,
+  });
+}
+
+function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reason: string): void {
+  const { commitments, options } = session;
+  dialogue.sequence ??= commitments.takeSequence();
+  if (dialogue.sequence === null) {
+    end(session, dialogue);
+    decide(session, { kind: 'fault', account: dialogue.partner, reason: 'contract quota exhausted' });
+    reject(session, dialogue.partner, offer, 'no-agreement');
+    return;
+  }
+  const terms = contractTerms(offer, dialogue.partner, dialogue.sequence);
+  commitments.sign(terms);
+  dialogue.phase = 'signed';
+  session.unavailable = 0;
+  decide(session, { kind: 'accept', account: dialogue.partner, ...offerFacts(offer), reason });
+  send(session, dialogue.partner, {
+    type: 'accept',
+    step: offer.step,
+    opener: offer.opener,
+    number: offer.number,
+    round: offer.round,
+    sequence: dialogue.sequence,
+    signature: options.signer.sign(terms),
+  });
+}
+
+/** Handles the other party's signature: countersigns and submits, or declines. */
+export function handleAccept(session: Session, from: number, message: AcceptMessage): void {
+  const { options, commitments } = session;
+  const dialogue = session.dialogues.get(keyOf(message))!;
+  const { offer } = dialogue;
+  const responder = dialogue.opener === options.account ? dialogue.partner : options.account;
+  const isOwnOffer = speakerOf(offer.round, offer.opener, responder) === options.account;
+  const ignore = (reason: string) => decide(session, { kind: 'ignore', account: from, reason });
+  if (!isOwnOffer || message.round !== offer.round)
+    return ignore(`accepts round ${message.round}, which this member did not offer`);
+  if (dialogue.phase !== 'open' && dialogue.phase !== 'lapsed')
+    return ignore('duplicate acceptance, or the dialogue is closed');
+  const terms = contractTerms(offer, options.account, message.sequence);
+  if (!options.signer.verify(terms, from, message.signature)) return ignore('invalid signature');
+  const wasOpen = dialogue.phase === 'open';
+  release(session, dialogue);
+  const decline = (reason: RejectReason, why: string) => {
+    end(session, dialogue);
+    decide(session, { kind: 'reject', account: from, ...offerFacts(offer), reason: why });
+    if (session.budget.hasRoom(1)) reject(session, from, message, reason);
+  };
+  // The order for the remainder waits for open offers only, so it includes the energy of a lapsed one.
+  if (!wasOpen && session.nowMs >= options.endMs) return decline('late', 'the negotiation is over');
+  if (session.height >= offer.expiryHeight) return decline('late', 'expires before the next block');
+  if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy is already committed');
+  commitments.sign(terms);
+  dialogue.phase = 'signed';
+  session.unavailable = 0;
+  const own = options.signer.sign(terms);
+  const isSeller = terms.seller === options.account;
+  decide(session, {
+    kind: 'contract',
+    account: from,
+    ...offerFacts(offer),
+    reason: wasOpen ? 'both have signed' : 'accepted late, the energy was still free',
+  });
+  session.effects.push({
+    type: 'submit',
+    terms,
+    sellerSignature: isSeller ? own : message.signature,
+    buyerSignature: isSeller ? message.signature : own,
+  });
+}
+
+/** Sets when a partner may be approached again after a rejection. */
+function retryLater(session: Session, account: number, reason: RejectReason): void {
+  const after = reason === 'price' ? RETRY_PRICE_BPS : reason === 'busy' ? RETRY_BUSY_BPS : NEVER;
+  session.intents.leaveOut(account, elapsedBps(session) + after, `rejected: ${reason}`);
+}
+
+export function handleReject(session: Session, from: number, message: RejectMessage): void {
+  const dialogue = session.dialogues.get(keyOf(message))!;
+  if (dialogue.phase === 'signed') {
+    const reason = `did not countersign: ${message.reason}; the energy stays reserved, as the signature is still valid`;
+    return decide(session, { kind: 'answer', account: from, reason });
+  }
+  if ((dialogue.phase !== 'open' && dialogue.phase !== 'lapsed') || message.round !== dialogue.offer.round)
+    return decide(session, { kind: 'ignore', account: from, reason: 'rejection matches no open offer' });
+  end(session, dialogue);
+  retryLater(session, from, message.reason);
+  if (message.reason === 'filled') session.unavailable++;
+  decide(session, {
+    kind: 'answer',
+    account: from,
+    ...offerFacts(dialogue.offer),
+    reason: `rejected: ${message.reason}`,
+  });
+}

@@ -1,0 +1,386 @@
+/**
+ * Self-organised negotiation of one member for one step, as a pure state machine.
+ *
+ * A member gossips an intent (side and energy, no price), picks partners from the intents it hears, and talks to one
+ * partner per dialogue over a direct stream:
+ *
+ *     opener                                responder
+ *     propose (round 1)            ->
+ *                                  <-       counter (round 2)          offers bind nobody
+ *     counter (round 3)            ->
+ *                                  <-       counter (round 4)
+ *     accept + signature           ->       countersigns, submits      or the other way round, after any round; or reject
+ *
+ * **Handshake.** Every offer carries its author's sequence, so that an accept completes the terms:
+ * the accepting party adds its sequence and its signature over the contract, and is bound from then on. The author of the
+ * offer countersigns and submits the contract transaction with both signatures. There is no third message; the answer is
+ * the chain.
+ *
+ * **Contract life.** A contract is valid until its step's order window closes, however many blocks that takes. Only a
+ * partner's proposal can limit it to a height.
+ *
+ * **Crash recovery.** Before the accept nothing is signed or binding, and an unanswered dialogue lapses. Between accept
+ * and inclusion one or both signatures exist. Each signer keeps the energy reserved while the contract is valid. No
+ * message from the other side shortens this, because it cannot revoke a signature. A restarted member has lost its
+ * record of signed contracts, so it signs nothing for the steps that were open (`isQuiet`). A party that withholds its
+ * countersignature gains a free option until the window closes.
+ *
+ * **Bounds.** Held by offers + signed + included <= imbalance, always; one side only; no price beyond the member's limit;
+ * at most `messageBudget` messages sent and read. An offer reserves budget for its response and the reply; an intent or
+ * a proposal beyond the budget is dropped unread (`messages().dropped`), and its sender's dialogue lapses.
+ *
+ * **Error handling.** A message that is malformed, replayed, out of turn, unknown, for another step or in another
+ * member's name is ignored and logged as `ignore`; if it replaces an awaited response, the dialogue also lapses. A
+ * well-formed but infeasible offer (too much energy, no time, bad expiry) gets a counter-offer for the remainder or a
+ * reject. A strategy that throws or returns an invalid result means no agreement, logged as `fault`. A strategy that
+ * never returns cannot be interrupted here: run third-party strategies in a worker.
+ *
+ * The caller delivers `included` for the blocks up to a height before the `tick` with that height, ticks soon after
+ * other events and after `idleUntilMs`, and never calls with a time before the last one.
+ */
+import { assert } from '../../../platform/util/errors.ts';
+import {
+  contextFault,
+  handleAccept,
+  handleCounter,
+  handlePropose,
+  handleReject,
+  lapse,
+  propose,
+} from './dialogues.ts';
+import type {
+  NegotiationEvent,
+  NegotiationView,
+  Negotiator,
+  NegotiatorOptions,
+  Partner,
+} from './interface.ts';
+import {
+  type ContractTerms,
+  contractKey,
+  type Intent,
+  MAX_ENERGY_WH,
+  messageFault,
+  type NegotiationMessage,
+} from './messages.ts';
+import { createSession, decide, elapsedBps, isNegotiating, type Session, viewOf } from './session.ts';
+
+/** Fraction of the negotiation period spent collecting intents, before any proposal. */
+const GATHERING_BPS = 1_000;
+/** Attempts to open a dialogue are spaced by 1..3 times this share of the negotiation. */
+const PACE_BPS = 200;
+/** Maximum share of the message budget for intents; the rest is for dialogues. */
+const INTENT_SHARE_PERCENT = 50;
+/** A member stops proposing after this many unavailable partners in a row. */
+const MAX_UNAVAILABLE = 3;
+
+interface Pace {
+  published: boolean;
+  ended: boolean;
+  nextAttemptMs: number;
+  /** Last reason for waiting, logged once. */
+  waiting: string;
+}
+
+export function createNegotiator(options: NegotiatorOptions): Negotiator {
+  const { quantityWh, minWh } = options;
+  assert(
+    Number.isInteger(quantityWh) && quantityWh >= 0 && quantityWh <= MAX_ENERGY_WH,
+    'quantity in 0..2^32-1',
+  );
+  assert(Number.isInteger(minWh) && minWh >= 1, 'smallest contract is 1 Wh or more');
+  assert(options.endMs > options.startMs, 'a negotiation lasts');
+  assert(options.expectedMicroEurPerKwh[options.neighbourhood] !== undefined, 'a price is expected at home');
+  const session = createSession(options);
+  const gatheringMs = Math.floor(((options.endMs - options.startMs) * GATHERING_BPS) / 10_000);
+  const pace: Pace = {
+    published: false,
+    ended: false,
+    nextAttemptMs: options.startMs + gatheringMs,
+    waiting: '',
+  };
+
+  return {
+    step(event) {
+      assert(event.nowMs >= session.nowMs || event.nowMs < options.startMs, 'time does not run backwards');
+      session.nowMs = event.nowMs;
+      session.effects = [];
+      handle(session, pace, event);
+      return session.effects;
+    },
+    idleUntilMs: () => idleUntilMs(session, pace),
+    freeWh: () => session.commitments.freeWh(),
+    remainingWh: () => Math.max(0, quantityWh - session.commitments.committedWh()),
+    contracts: () => session.commitments.contracts(),
+    messages: () => session.budget.count(),
+    hasRoomFor: (what) => (what === 'intent' ? hasRoomForIntent(session) : session.budget.hasRoom(2)),
+    decisions: () => session.log.all(),
+  };
+}
+
+function handle(session: Session, pace: Pace, event: NegotiationEvent): void {
+  switch (event.type) {
+    case 'tick':
+      session.height = Math.max(session.height, event.height);
+      return handleTick(session, pace);
+    case 'intent':
+      return handleIntent(session, event.intent);
+    case 'message':
+      return handleMessage(session, event.from, event.message);
+    case 'failed':
+      for (const dialogue of session.dialogues.values()) {
+        if (dialogue.partner !== event.account || dialogue.phase !== 'open') continue;
+        lapse(session, dialogue, 'the connection failed');
+        session.unavailable++;
+      }
+      return;
+    case 'dialling':
+      return restartDeadlines(session, event.account, event.waitMs);
+    case 'included':
+      return handleIncluded(session, event.terms);
+    case 'closed':
+      return voidContracts(session, Number.POSITIVE_INFINITY);
+    case 'excluded':
+      if (session.commitments.exclude(contractKey(event.terms)))
+        decide(session, {
+          kind: 'excluded',
+          account: otherParty(session, event.terms),
+          reason: 'a reorganisation removed the contract',
+        });
+      return;
+  }
+}
+
+/** A partner's time to respond starts when the connection is open, but not after the negotiation's end. */
+function restartDeadlines({ dialogues, nowMs, options }: Session, account: number, waitMs: number): void {
+  for (const dialogue of dialogues.values()) {
+    if (dialogue.partner !== account || dialogue.phase !== 'open') continue;
+    dialogue.deadlineMs = Math.min(nowMs + waitMs, options.endMs) + options.answerMs;
+  }
+}
+
+const otherParty = (session: Session, terms: ContractTerms) =>
+  terms.seller === session.options.account ? terms.buyer : terms.seller;
+
+function hasRoomForIntent({ budget, options }: Session): boolean {
+  const share = Math.floor((options.messageBudget * INTENT_SHARE_PERCENT) / 100);
+  return budget.count().used < share && budget.hasRoom(1);
+}
+
+function handleIntent(session: Session, intent: Intent): void {
+  const { budget } = session;
+  if (!hasRoomForIntent(session)) {
+    budget.noteDropped();
+    return;
+  }
+  budget.noteReceived();
+  const refused = session.intents.add(intent, session.nowMs);
+  if (refused !== null) decide(session, { kind: 'ignore', reason: `intent: ${refused}` });
+}
+
+function handleMessage(session: Session, from: number, message: NegotiationMessage): void {
+  const { budget } = session;
+  const awaited = [...session.dialogues.values()].find(
+    ({ partner, phase, number, opener }) =>
+      phase === 'open' && partner === from && number === message.number && opener === message.opener,
+  );
+  const offer = awaited?.offer;
+  // An awaited response has budget reserved. Other messages need room for themselves, and offers for a reply too.
+  if (
+    awaited === undefined &&
+    !budget.hasRoom(message.type === 'propose' || message.type === 'counter' ? 2 : 1)
+  ) {
+    budget.noteDropped();
+    return;
+  }
+  budget.noteReceived();
+  dispatch(session, from, message);
+  // An offer reserves budget for one response only, so an invalid response makes the dialogue lapse.
+  if (awaited?.phase === 'open' && awaited.offer === offer)
+    lapse(session, awaited, 'the response does not match the dialogue');
+}
+
+function dispatch(session: Session, from: number, message: NegotiationMessage): void {
+  const wrong = messageFault(message);
+  const fault = wrong === null ? contextFault(session, from, message) : `malformed: ${wrong}`;
+  if (fault !== null)
+    return decide(session, { kind: 'ignore', account: from, reason: `${message.type}: ${fault}` });
+  switch (message.type) {
+    case 'propose':
+      return handlePropose(session, from, message);
+    case 'counter':
+      return handleCounter(session, from, message);
+    case 'accept':
+      return handleAccept(session, from, message);
+    case 'reject':
+      return handleReject(session, from, message);
+  }
+}
+
+function handleIncluded(session: Session, terms: ContractTerms): void {
+  const { account, step } = session.options;
+  if (terms.step !== step) return;
+  session.intents.noteContract(terms);
+  if (terms.seller !== account && terms.buyer !== account) return;
+  const known = session.commitments.include(terms);
+  if (known === 'again') return;
+  if (known === 'new') {
+    // Signed before a restart: open offers could commit the same energy twice.
+    for (const dialogue of session.dialogues.values())
+      if (dialogue.phase === 'open')
+        lapse(session, dialogue, 'withdrawn: an earlier contract was discovered');
+  }
+  decide(session, {
+    kind: 'included',
+    account: otherParty(session, terms),
+    energyWh: terms.energyWh,
+    priceMicroEurPerKwh: terms.priceMicroEurPerKwh,
+    reason: known === 'new' ? 'on the chain, signed before a restart' : 'on the chain',
+  });
+}
+
+/** Releases the signed contracts that no block from `height` on can include. */
+function voidContracts(session: Session, height: number): void {
+  for (const terms of session.commitments.expire(height)) {
+    decide(session, {
+      kind: 'void',
+      account: otherParty(session, terms),
+      energyWh: terms.energyWh,
+      priceMicroEurPerKwh: terms.priceMicroEurPerKwh,
+      reason: Number.isFinite(height)
+        ? `not on the chain by height ${terms.expiryHeight}: void, the energy is free`
+        : 'not on the chain when the order window closed: void',
+    });
+  }
+}
+
+function handleTick(session: Session, pace: Pace): void {
+  const { options, commitments, intents } = session;
+  voidContracts(session, session.height);
+  for (const dialogue of session.dialogues.values()) {
+    if (dialogue.phase === 'open' && session.nowMs >= dialogue.deadlineMs)
+      lapse(session, dialogue, `no response within ${options.answerMs} ms`);
+  }
+  if (session.nowMs >= options.endMs && !pace.ended) {
+    pace.ended = true;
+    const reason = `${options.quantityWh - commitments.committedWh()} of ${options.quantityWh} Wh go on to the auction`;
+    decide(session, { kind: 'end', reason });
+  }
+  if (!isNegotiating(session)) return;
+  publishIntent(session, pace);
+  if (elapsedBps(session) >= GATHERING_BPS) {
+    intents.settle();
+    attempt(session, pace);
+  }
+}
+
+/** The earliest of the deadlines that `handleTick` compares the clock with. */
+function idleUntilMs(session: Session, pace: Pace): number {
+  if (session.nowMs < session.options.startMs) return session.options.startMs;
+
+  const isGathering = elapsedBps(session) < GATHERING_BPS;
+  let untilMs = pace.ended ? Number.POSITIVE_INFINITY : session.options.endMs;
+  if (isGathering || pace.nextAttemptMs > session.nowMs) untilMs = Math.min(untilMs, pace.nextAttemptMs);
+  for (const { phase, deadlineMs } of session.dialogues.values()) {
+    if (phase === 'open') untilMs = Math.min(untilMs, deadlineMs);
+  }
+  return untilMs;
+}
+
+function publishIntent(session: Session, pace: Pace): void {
+  const { options, intents, commitments, budget } = session;
+  if (pace.published || commitments.freeWh() < options.minWh) return;
+  const expected = intents.expectedMicroEurPerKwh();
+  if (!intents.isWithinReach() || !budget.hasRoom(1)) {
+    wait(session, pace, {
+      kind: 'abstain',
+      reason: `the limit ${options.limitMicroEurPerKwh} is out of reach of the expected price ${expected}: left to the auction`,
+    });
+    return;
+  }
+  pace.published = true;
+  const { account, step, side, minWh, endMs: expiryMs } = options;
+  const maxWh = commitments.freeWh();
+  budget.noteSent();
+  session.effects.push({ type: 'publish', intent: { account, step, side, minWh, maxWh, expiryMs } });
+  const reason = `a ${side === 0 ? 'deficit' : 'surplus'} to trade; expects ${expected}, limit ${options.limitMicroEurPerKwh}`;
+  decide(session, { kind: 'intent', energyWh: maxWh, reason });
+}
+
+/** Logs a reason for doing nothing once, not at every tick. */
+function wait(
+  session: Session,
+  pace: Pace,
+  given: { kind: 'wait' | 'abstain' | 'fault'; reason: string },
+): void {
+  const text = `${given.kind} ${given.reason}`;
+  if (pace.waiting === text) return;
+  pace.waiting = text;
+  decide(session, given);
+}
+
+/** Opens at most one dialogue, and only if no outgoing offer is open. */
+function attempt(session: Session, pace: Pace): void {
+  const { options, commitments, budget, nowMs } = session;
+  if (nowMs < pace.nextAttemptMs || !pace.published) return;
+  if (commitments.freeWh() < options.minWh) return;
+  if ([...session.dialogues.values()].some(({ phase }) => phase === 'open')) return;
+  const unit = Math.max(1, Math.floor(((options.endMs - options.startMs) * PACE_BPS) / 10_000));
+  pace.nextAttemptMs = nowMs + unit + options.rng.below(2 * unit + 1);
+  // The other side has probably traded all it has. Those of its members who have not will propose themselves.
+  if (session.unavailable >= MAX_UNAVAILABLE) {
+    const reason = `the last ${MAX_UNAVAILABLE} partners had nothing left or did not answer; waits for proposals`;
+    return wait(session, pace, { kind: 'wait', reason });
+  }
+  // Needs room for the proposal, its response and the reply to that.
+  if (!budget.hasRoom(3)) {
+    return wait(session, pace, {
+      kind: 'wait',
+      reason: `message budget of ${options.messageBudget} exhausted`,
+    });
+  }
+  const view = viewOf(session);
+  const { partners, leftOut } = session.intents.candidates({ nowMs, elapsedBps: view.elapsedBps });
+  const ranked = session.strategy.choosePartners(view, partners);
+  if (!ranked.ok) {
+    return wait(session, pace, { kind: 'fault', reason: `${options.strategy.name}: ${ranked.fault}` });
+  }
+  const [best, ...others] = ranked.value;
+  if (best === undefined) {
+    const reason = `no suitable partner; ${partners.length} considered, ${leftOut.length} excluded`;
+    return wait(session, pace, { kind: 'wait', reason });
+  }
+  const partner = partners.find(({ account }) => account === best.account)!;
+  approach(session, pace, { view, partner, why: best.reason, others: [...others, ...leftOut] });
+}
+
+function approach(
+  session: Session,
+  pace: Pace,
+  given: {
+    view: NegotiationView;
+    partner: Partner;
+    why: string;
+    others: { account: number; reason: string }[];
+  },
+): void {
+  const { view, partner } = given;
+  const offer = session.strategy.firstOffer(view, partner);
+  if (!offer.ok) {
+    const reason = `${session.options.strategy.name}: ${offer.fault}`;
+    return wait(session, pace, { kind: 'fault', reason });
+  }
+  const { energyWh, priceMicroEurPerKwh, reason } = offer.value;
+  if (energyWh === 0) return wait(session, pace, { kind: 'wait', reason });
+  if (!propose(session, partner, { energyWh, priceMicroEurPerKwh })) {
+    return wait(session, pace, { kind: 'wait', reason: 'contract quota exhausted' });
+  }
+  decide(session, {
+    kind: 'propose',
+    account: partner.account,
+    energyWh,
+    priceMicroEurPerKwh,
+    reason: `${given.why}; ${reason}`,
+    others: given.others,
+  });
+}

@@ -1,0 +1,157 @@
+/**
+ * Community-wide forecasts: wholesale prices, air temperature and clear-sky output. Its only input is public chain
+ * data, so members in one process that follow the same chain may share an instance.
+ */
+
+import { calendarMs, stepAt } from '../../chain/market/windows.ts';
+import { localClock } from '../../chain/protocol/locale.ts';
+import type { Genesis } from '../../chain/protocol/types.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
+import { HOUR_MS, QUARTER_MS } from '../../platform/util/time.ts';
+import { createPriceForecaster, type PriceForecaster } from '../forecast/prices/forecaster.ts';
+import { cloudlessHours } from '../forecast/pv/forecaster.ts';
+import type { Place } from '../forecast/solar.ts';
+import type { WarmStart } from '../household/model.ts';
+import type { MarketView } from './interface.ts';
+
+/** Typical values at an instant (UTC ms); neither is a forecast. */
+export interface Priors {
+  readonly priceEurPerMwh: (utcMs: number) => number;
+  readonly temperatureCentiC: (utcMs: number) => number;
+}
+
+export type ObservedMarket = Pick<
+  MarketView,
+  'clockMs' | 'references' | 'wholesaleMicroEurPerKwh' | 'temperatureCentiC'
+>;
+
+export interface Outlook {
+  /** Records the current chain state. */
+  observe(market: ObservedMarket): void;
+  /** The reported price of the step, or else a forecast from earlier reports; integer. */
+  wholesaleMicroEurPerKwh(step: number): number;
+  /** The last accepted temperature, shifted along the typical daily and annual cycle. */
+  temperatureCentiC(step: number): number;
+  localTime(step: number): { readonly hour: number; readonly weekday: number; readonly month: number };
+  /** Clear-sky PV output per step at a place, in hours of nominal power; one function per place. */
+  cloudlessAt(place: Place): (step: number) => number;
+}
+
+const DAY_HOURS = 24;
+/** Exceeds the steps in a plan's one-day horizon; a power of two. */
+const KEPT_STEPS = 512;
+
+/** Memoises a pure function of the step in a direct-mapped cache. */
+function byStep<T>(of: (step: number) => T): (step: number) => T {
+  const steps = new Array<number>(KEPT_STEPS).fill(Number.NaN);
+  const values = new Array<T>(KEPT_STEPS);
+  return (step) => {
+    // The mask also works for negative steps.
+    const at = step & (KEPT_STEPS - 1);
+    if (steps[at] !== step) {
+      values[at] = of(step);
+      steps[at] = step;
+    }
+    return values[at]!;
+  };
+}
+
+export interface OutlookOptions {
+  readonly genesis: Genesis;
+  readonly usual: Priors;
+  /**
+   * Creates the wholesale price forecaster. The default uses the shipped weights, because daily recalibration can block
+   * a node for seconds.
+   */
+  readonly forecastPrices?: (() => PriceForecaster) | undefined;
+  /** Trains the default forecaster; another one brings its own history. */
+  readonly history?: WarmStart['history'] | undefined;
+}
+
+/** Feeds reported prices to the forecaster by the hour, or by the quarter hour if steps are not whole hours. */
+function createPrices({ genesis, usual, forecastPrices, history = [] }: OutlookOptions) {
+  const { stepNominalMs } = genesis.params;
+  const lengthMs = stepNominalMs % HOUR_MS === 0 ? HOUR_MS : QUARTER_MS;
+  const create =
+    forecastPrices ?? (() => createPriceForecaster({ models: [], typicalEurPerMwh: usual.priceEurPerMwh }));
+  const reported = new Map<number, number>();
+  let forecaster = create();
+
+  const put = (step: number, priceMicroEurPerKwh: number): boolean => {
+    const startMs = calendarMs(genesis, step);
+    const endMs = startMs + stepNominalMs;
+    let isTaken = true;
+    for (let at = Math.ceil(startMs / lengthMs) * lengthMs; at < endMs; at += lengthMs) {
+      isTaken = forecaster.observe({ startUtcMs: at, lengthMs, priceMicroEurPerKwh }) && isTaken;
+    }
+    return isTaken;
+  };
+
+  if (forecastPrices === undefined) {
+    for (const [i, past] of history.entries()) put(i - history.length, past.wholesaleMicroEurPerKwh);
+  }
+
+  return {
+    observe(references: MarketView['references']): void {
+      for (const [step, price] of references) {
+        if (reported.get(step) === price) continue;
+        const isNew = !reported.has(step);
+        reported.set(step, price);
+        if (reported.size > KEPT_STEPS) reported.delete(reported.keys().next().value!);
+        if (put(step, price) || !isNew) continue;
+        // No reports for weeks: the forecaster's history is stale, so restart it.
+        forecaster = create();
+        put(step, price);
+      }
+    },
+    /** Null before the first report. */
+    at(step: number): number | null {
+      const known = reported.get(step);
+      if (known !== undefined) return known;
+      const coming = forecaster.forecast();
+      const [first] = coming;
+      if (first === undefined) return null;
+      // Reuse the forecast day for later days and for earlier unreported steps.
+      const hours = Math.floor((calendarMs(genesis, step) - first.startUtcMs) / HOUR_MS) % DAY_HOURS;
+      return coming[(hours + DAY_HOURS) % DAY_HOURS]!.priceMicroEurPerKwh;
+    },
+  };
+}
+
+export function createOutlook(options: OutlookOptions): Outlook {
+  const { genesis, usual } = options;
+  const { stepNominalMs: stepMs } = genesis.params;
+  const prices = createPrices(options);
+  const usualPrice = byStep((step) => usual.priceEurPerMwh(calendarMs(genesis, step)));
+  const usualTemperature = byStep((step) => usual.temperatureCentiC(calendarMs(genesis, step)));
+  const clock = localClock(genesis.policy);
+  const skies = new Map<string, (step: number) => number>();
+  /** Null before the first observation. */
+  let last: { step: number; wholesaleMicroEurPerKwh: number; temperatureCentiC: number } | null = null;
+
+  return {
+    observe({ clockMs, references, wholesaleMicroEurPerKwh, temperatureCentiC }) {
+      prices.observe(references);
+      last = { step: Math.max(0, stepAt(genesis, clockMs)), wholesaleMicroEurPerKwh, temperatureCentiC };
+    },
+    wholesaleMicroEurPerKwh(step) {
+      const price = prices.at(step);
+      if (price !== null) return price;
+      if (last === null) return Math.round(1000 * usualPrice(step));
+      const [here, there] = [usualPrice(last.step), usualPrice(step)];
+      if (here <= 0 || there <= 0) return last.wholesaleMicroEurPerKwh;
+      return Math.round((last.wholesaleMicroEurPerKwh * there) / here);
+    },
+    temperatureCentiC(step) {
+      const usually = usualTemperature(step);
+      return last === null ? usually : last.temperatureCentiC + usually - usualTemperature(last.step);
+    },
+    localTime: byStep((step) => clock(calendarMs(genesis, step))),
+    cloudlessAt({ latitudeMicroDeg, longitudeMicroDeg }) {
+      const place = { latitudeMicroDeg, longitudeMicroDeg };
+      const create = () =>
+        byStep((at) => cloudlessHours(place, { startMs: calendarMs(genesis, at), stepMs }));
+      return getOrInsert(skies, `${latitudeMicroDeg} ${longitudeMicroDeg}`, create);
+    },
+  };
+}

@@ -1,0 +1,252 @@
+/**
+ * The prosumer's three decisions per step: balance with its battery, negotiate contracts for the remainder, and send
+ * the rest to the local auction. Settlement trades unmatched energy with the aggregator.
+ */
+
+import { ASK, BID } from '../../chain/market/clearing/interface.ts';
+import { openSteps, sendWindow } from '../../chain/market/windows.ts';
+import { createBody } from '../../chain/protocol/codec.ts';
+import type { Rng } from '../../platform/util/rng.ts';
+import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../household/battery.ts';
+import { type BargainingOptions, createBargaining, type Mandate, TICK_MS } from './bargaining.ts';
+import { type CommunityForecast, createCommunityForecast } from './community-forecast.ts';
+import { createHomeForecast } from './home-forecast.ts';
+import type {
+  Agent,
+  AgentEffect,
+  AgentEvent,
+  ChainNews,
+  Decision,
+  Home,
+  MarketView,
+  PrivateTerms,
+} from './interface.ts';
+import { createOutlook, type ObservedMarket, type Outlook, type OutlookOptions } from './outlook.ts';
+import type { Dispatcher } from './planning.ts';
+import type { PricingStrategy } from './pricing.ts';
+import type { SizingName } from './sizing.ts';
+import { createTrader, MIN_ORDER_WH, type Trader } from './trader.ts';
+import type { PastStep } from './warm-up.ts';
+
+const MAX_DECISIONS = 512;
+
+export interface ProsumerOptions extends OutlookOptions, PrivateTerms {
+  account: number;
+  neighbourhood: number;
+  home: Home;
+  pricing: PricingStrategy;
+  dispatcher: Dispatcher;
+  /** Order sizing rule from the node's configuration; default: trade the whole expected imbalance. */
+  sizing?: SizingName;
+  /** Absent: the battery serves its own home only. */
+  trading?: { reserveWh: number } | undefined;
+  /** The registry by account, null where not active; absent: the neighbours' demand is learnt from readings alone. */
+  homes?: () => readonly (Home | null)[];
+  /** The home's past load and PV, in order; absent if unknown. */
+  past?: readonly PastStep[];
+  /** What the home's previous agent saw of the market, in order; absent: there was none. */
+  recalled?: { readonly market: ObservedMarket | null; readonly settled: ChainNews['settled'] };
+  /** The agent trades only this many steps, but plans as if more followed; absent: no end. */
+  steps?: number | undefined;
+  /** Null: no negotiation, everything goes to the auction. */
+  negotiation: Omit<BargainingOptions, 'genesis' | 'account' | 'neighbourhood' | 'rng'> | null;
+  rng: Rng;
+}
+
+/** A decision whose order has not been placed yet. */
+interface OpenDecision {
+  readonly decision: Decision;
+  readonly orderAtMs: number;
+}
+
+interface Prosumer {
+  readonly options: ProsumerOptions;
+  readonly outlook: Outlook;
+  readonly community: CommunityForecast;
+  readonly trader: Trader;
+  readonly bargaining: ReturnType<typeof createBargaining> | null;
+  readonly decisions: Decision[];
+  readonly open: Map<number, OpenDecision>;
+  decidedUntil: number;
+  /** The latest step that was decided with a reported price. */
+  reportedStep: number | null;
+  view: MarketView | null;
+}
+
+export function createProsumer(options: ProsumerOptions): Agent {
+  const { genesis, home, trading = null, negotiation, rng, sizing = 'point', past = [] } = options;
+  const { account, neighbourhood } = options;
+  const own = { genesis, account, neighbourhood };
+  const history = options.start?.history;
+  const outlook = createOutlook({ ...options, history });
+  const community = createCommunityForecast({
+    genesis,
+    outlook,
+    history,
+    homes: options.homes ?? (() => []),
+  });
+  if (options.recalled?.market) outlook.observe(options.recalled.market);
+  community.observe(options.recalled?.settled ?? []);
+
+  const forecast = createHomeForecast({ genesis, home, outlook, hasNoLoad: options.hasNoLoad });
+  const trader = createTrader({
+    ...options,
+    sizing,
+    past,
+    trading,
+    community,
+    connectionW: home.connectionW,
+    battery: {
+      capacityWh: home.batteryWh,
+      powerW: home.batteryPowerW,
+      efficiencyBps: home.batteryEfficiencyBps ?? DEFAULT_EFFICIENCY_BPS,
+      wearMicroEurPerKwh: home.batteryWearMicroEurPerKwh ?? DEFAULT_WEAR_MICRO_EUR_PER_KWH,
+      initialWh: home.batteryInitialWh ?? options.start?.stores.storedWh ?? 0,
+    },
+    forecast,
+  });
+  const prosumer: Prosumer = {
+    options,
+    outlook,
+    community,
+    trader,
+    bargaining: negotiation === null ? null : createBargaining({ ...negotiation, ...own, rng }),
+    decisions: [],
+    open: new Map(),
+    decidedUntil: 0,
+    reportedStep: null,
+    view: null,
+  };
+  return {
+    step: (event) => onEvent(prosumer, event),
+    guide: trader.guide,
+    batteryObstacles: trader.batteryObstacles,
+    flexibleWh: trader.flexibleWh,
+    prices: (step) => (prosumer.view === null ? null : trader.prices(step, prosumer.view)),
+    surplusWh(step) {
+      const { loadWh, pvWh } = forecast.forecast(step);
+      return Math.max(0, pvWh - loadWh);
+    },
+    nextTickMs() {
+      let next = prosumer.bargaining?.nextTickMs() ?? Number.POSITIVE_INFINITY;
+      for (const { orderAtMs } of prosumer.open.values()) next = Math.min(next, orderAtMs);
+      return Number.isFinite(next) ? next : null;
+    },
+    decisions: () => prosumer.decisions,
+    negotiations: () => prosumer.bargaining?.decisions() ?? [],
+    hasRoomFor: (step, what) => prosumer.bargaining?.hasRoomFor(step, what) ?? false,
+    contractedWh: (step) => prosumer.bargaining?.contractedWh(step) ?? 0,
+  };
+}
+
+function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
+  if (event.type === 'cleared') {
+    prosumer.trader.news({ cleared: event.cleared, settled: [], included: [], excluded: [] });
+    return [];
+  }
+  if (event.type === 'expected') {
+    prosumer.trader.expectFill(event.step, event.filledWh);
+    return [];
+  }
+  if (event.type === 'delivered') {
+    prosumer.trader.learn(event.delivered);
+    return [];
+  }
+  if (event.type === 'tip') {
+    prosumer.view = event.view;
+    prosumer.outlook.observe(event.view);
+    prosumer.community.observe(event.news.settled);
+    prosumer.trader.news(event.news);
+    decide(prosumer, event.view, event.nowMs);
+  }
+  const effects = prosumer.bargaining?.step(event, prosumer.view) ?? [];
+  // Runs after the tip's events, which may include a contract for a step that has closed.
+  if (event.type === 'tip')
+    prosumer.bargaining?.closeBefore(openSteps(prosumer.options.genesis, event.view.clockMs).first - 1);
+  if (prosumer.open.size > 0) effects.push(...placeOrders(prosumer, event.nowMs));
+  return effects;
+}
+
+/** Decides each step once a quarter of its order window has passed; the newest reading has arrived by then. */
+function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
+  const { options, bargaining, decisions } = prosumer;
+  const { genesis } = options;
+  const { first, end } = openSteps(genesis, view.clockMs);
+  // After a restart, the battery also needs a plan for the step in delivery.
+  const earliest = options.recalled === undefined ? first : first - 1;
+  for (
+    let step = Math.max(earliest, prosumer.decidedUntil);
+    step < Math.min(end, options.steps ?? end);
+    step++
+  ) {
+    const { fromMs, untilMs } = sendWindow(genesis, step);
+    const decideAtMs = fromMs + (untilMs - fromMs) / 4;
+    if (nowMs < decideAtMs && view.clockMs < decideAtMs) break;
+
+    // Wait up to half of the window for the step's oracle reports. While oracles are reporting, that is measured on the
+    // market clock: after a gap between blocks, they have had no block to report in.
+    const waitedUntilMs = prosumer.reportedStep === step - 1 ? view.clockMs : nowMs;
+    if (view.references.has(step)) prosumer.reportedStep = step;
+    else if (waitedUntilMs < fromMs + (untilMs - fromMs) / 2) break;
+
+    prosumer.decidedUntil = step + 1;
+    const decision = prosumer.trader.decide(step, view);
+    if (view.suspendedUntilStep > step) continue;
+    decisions.push(decision);
+    if (decisions.length > MAX_DECISIONS) decisions.shift();
+    // Once a step's commitments have closed, only the battery plan applies.
+    if (decision.side === 'none' || view.clockMs >= untilMs) continue;
+
+    // Before a restart the member may have signed contracts for this step. An order could then buy the same energy
+    // twice, or be refused for taking the other side.
+    const restartedMs = options.negotiation?.restartedMs ?? Number.NEGATIVE_INFINITY;
+    if (decideAtMs <= restartedMs && restartedMs <= untilMs) continue;
+
+    const endMs = chooseNegotiationEnd({ fromMs, untilMs }, nowMs);
+    prosumer.open.set(step, { decision, orderAtMs: bargaining === null ? nowMs : endMs });
+    if (bargaining === null || endMs <= nowMs) continue;
+    bargaining.open(mandateOf(decision, { startMs: nowMs, endMs }), view);
+  }
+}
+
+/**
+ * Contracts and the order for the remainder both need a few blocks before the gate, so negotiation ends after three
+ * quarters of the window. A gap between blocks can delay the decision that long; the member then negotiates briefly.
+ */
+function chooseNegotiationEnd(
+  { fromMs, untilMs }: { fromMs: number; untilMs: number },
+  nowMs: number,
+): number {
+  const windowMs = untilMs - fromMs;
+  const briefMs = Math.min(nowMs + windowMs / 6, untilMs - windowMs / 16);
+  return Math.max(nowMs, untilMs - windowMs / 4, Math.round(briefMs));
+}
+
+function mandateOf(decision: Decision, time: Pick<Mandate, 'startMs' | 'endMs'>): Mandate {
+  const { step, energyWh, limitMicroEurPerKwh } = decision;
+  return { step, side: decision.side === 'bid' ? BID : ASK, energyWh, limitMicroEurPerKwh, ...time };
+}
+
+/** Places an order for the uncontracted remainder of each decision that is due. */
+function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
+  const effects: AgentEffect[] = [];
+  for (const { decision, orderAtMs } of prosumer.open.values()) {
+    if (nowMs < orderAtMs) continue;
+    const { step } = decision;
+    // A partner that has just accepted leaves this energy out of its own order.
+    if (prosumer.bargaining?.hasOpenOffer(step)) {
+      prosumer.open.set(step, { decision, orderAtMs: nowMs + TICK_MS });
+      continue;
+    }
+    prosumer.open.delete(step);
+    const energyWh = prosumer.bargaining?.remainingWh(step) ?? decision.energyWh;
+    decision.contractedWh = decision.energyWh - energyWh;
+    if (energyWh < MIN_ORDER_WH) continue;
+    const { limitMicroEurPerKwh } = decision;
+    const payload = { side: decision.side === 'bid' ? BID : ASK, energyWh, limitMicroEurPerKwh };
+    const { account } = prosumer.options;
+    const body = createBody({ kind: 'order', step, account, sequence: 0, payload });
+    effects.push({ type: 'order', body, decision });
+  }
+  return effects;
+}

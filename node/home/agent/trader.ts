@@ -1,0 +1,117 @@
+/** Decides a member's order and limit for a step. Nodes and market-only studies share this code. */
+import { followsWholesale, isInverted } from '../../chain/market/tariff.ts';
+import { calendarMs, connectionLimitWh } from '../../chain/market/windows.ts';
+import { localClock } from '../../chain/protocol/locale.ts';
+import type { Rng } from '../../platform/util/rng.ts';
+import type { StepPlan } from './battery-control.ts';
+import { hasMarket } from './effective-prices.ts';
+import { createHomePlanner, type HomePlanner, type HomePlannerOptions } from './home-planner.ts';
+import type { Decision, MarketView } from './interface.ts';
+import { createOrderSizing } from './order-sizing.ts';
+import type { PricingStrategy } from './pricing.ts';
+import type { SizingName } from './sizing.ts';
+import { type PastStep, warmUp } from './warm-up.ts';
+
+/** Imbalances below this are not worth a transaction. */
+export const MIN_ORDER_WH = 10;
+/** After more steps without a report the oracles are taken to be down, and the chain keeps its last price. */
+const MAX_LATE_STEPS = 3;
+
+export interface TraderOptions extends HomePlannerOptions {
+  readonly neighbourhood: number;
+  readonly pricing: PricingStrategy;
+  readonly sizing: SizingName;
+  /** The home's load and PV before the first decision, in order. */
+  readonly past: readonly PastStep[];
+  readonly rng: Rng;
+}
+
+export interface Trader extends Omit<HomePlanner, 'plan' | 'isAlone'> {
+  /** Call once per step, in order. */
+  decide(step: number, view: MarketView): Decision;
+}
+
+type Order = Pick<Decision, 'side' | 'energyWh' | 'limitMicroEurPerKwh' | 'reason'>;
+
+const noOrder = (reason: string): Order => ({ side: 'none', energyWh: 0, limitMicroEurPerKwh: 0, reason });
+
+export function createTrader(options: TraderOptions): Trader {
+  const { genesis, battery, forecast, pricing, rng } = options;
+  const sizing = createOrderSizing(options);
+  const control = createHomePlanner(options);
+  const connectionWh = connectionLimitWh(genesis, options.connectionW);
+  const clock = localClock(genesis.policy);
+  const hourOf = (step: number) => clock(calendarMs(genesis, step)).hour;
+  warmUp(
+    { battery, durationMs: genesis.params.stepNominalMs, forecast, hourOf, learn: sizing.learn },
+    options.past,
+  );
+
+  let reportedStep = Number.NEGATIVE_INFINITY;
+
+  const orderOf = (step: number, plan: StepPlan, view: MarketView): Order => {
+    if (control.isAlone()) return noOrder('the member has no neighbours');
+    if (view.suspendedUntilStep > step) return noOrder('the member is suspended');
+    const leftWh = Math.min(Math.abs(plan.imbalanceWh), connectionWh);
+    if (leftWh < MIN_ORDER_WH) return noOrder(`the battery balances all but ${leftWh} Wh`);
+    // A limit based on an older wholesale price can lie outside this step's spread; the pool never does.
+    const isPriceLate = reportedStep < step && step - reportedStep <= MAX_LATE_STEPS;
+    if (isPriceLate && view.isNetted(step) && followsWholesale(view.policy.tariff)) {
+      return noOrder(`the wholesale price is not reported yet, so ${leftWh} Wh are left to netting`);
+    }
+    const { prices, demandWh } = options.community.at(step, view);
+    if (isInverted(prices))
+      return noOrder('the feed-in price exceeds the purchase price, which voids trades');
+    if (!hasMarket(prices)) {
+      return noOrder(`charges on shared energy leave no gain, so ${leftWh} Wh are left to netting`);
+    }
+    if (plan.offer !== null) {
+      const { side, limitMicroEurPerKwh } = plan.offer;
+      const reason =
+        side === 'ask'
+          ? `the battery can spare ${leftWh} Wh for neighbours`
+          : `the battery can use ${leftWh} Wh of neighbours' surplus`;
+      return { side, energyWh: leftWh, limitMicroEurPerKwh, reason };
+    }
+    const side = plan.imbalanceWh > 0 ? 'bid' : 'ask';
+    const isCrowded = demandWh * plan.imbalanceWh > 0;
+    const order = sizing.order(step, plan, {
+      view,
+      limitMicroEurPerKwh: pricing.limit(side, { genesis, step, view, isCrowded }, rng),
+    });
+    const energyWh = Math.min(order.energyWh, leftWh);
+    const what = `${side === 'bid' ? 'deficit' : 'surplus'} of ${leftWh} Wh after the battery`;
+    if (energyWh < MIN_ORDER_WH) return noOrder(`${what}, limited to ${energyWh} Wh by forecast uncertainty`);
+    const part = energyWh === leftWh ? '' : `, ${energyWh} Wh of it hedged against forecast errors`;
+    const reason = `${what}${part}, priced by ${pricing.name}`;
+    return { side, energyWh, limitMicroEurPerKwh: order.limitMicroEurPerKwh, reason };
+  };
+
+  return {
+    ...control,
+    news(news) {
+      control.news(news);
+      sizing.news(news);
+    },
+    decide(step, view) {
+      if (view.references.has(step)) reportedStep = step;
+      const plan = control.plan(step, view);
+      const { side, energyWh, limitMicroEurPerKwh, reason } = orderOf(step, plan, view);
+      const { loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, obstacle } = plan;
+      return {
+        step,
+        loadWh,
+        pvWh,
+        storedBeforeWh,
+        storedAfterWh,
+        imbalanceWh,
+        contractedWh: 0,
+        battery: plan.battery,
+        side,
+        energyWh,
+        limitMicroEurPerKwh,
+        reason: obstacle === null ? reason : `${reason}; ${obstacle}`,
+      };
+    },
+  };
+}

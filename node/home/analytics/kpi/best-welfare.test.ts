@@ -1,0 +1,33 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { createRng } from '../../../platform/util/rng.ts';
+import { optimum } from '../baselines/optimum.ts';
+import { communities, plainStep } from '../baselines/testing/markets.ts';
+import { welfareNanoEur } from '../baselines/welfare.ts';
+import { bestWelfareNanoEur } from './best-welfare.ts';
+
+it('equals that of the linear programme, including fees', () => {
+  let crossings = 0;
+  fc.assert(
+    fc.property(communities({ fees: true, values: false }), (step) => {
+      const { trades, networkFeesNanoEur } = optimum(step, createRng(0n));
+      expect(bestWelfareNanoEur(step)).toBe(welfareNanoEur(step, trades));
+      if (networkFeesNanoEur > 0n) crossings++;
+    }),
+    { numRuns: 2_000 },
+  );
+  expect(crossings).toBeGreaterThan(100);
+});
+
+it('uses the cheapest legs, and none whose fee cancels the gain', () => {
+  const tariff = { feeMicroEurPerKwh: [10, 150, 190] };
+  const members = [
+    { member: 0, netWh: -100, zone: 0 },
+    { member: 1, netWh: 60, zone: 1 },
+    { member: 2, netWh: 60, zone: 2 },
+  ];
+  // At 200 per kWh, 40 remain in zone 1 and nothing in zone 2.
+  expect(bestWelfareNanoEur(plainStep([], { members, tariff }))).toBe(60n * 40n);
+  tariff.feeMicroEurPerKwh[2] = 189;
+  expect(bestWelfareNanoEur(plainStep([], { members, tariff }))).toBe(60n * 40n + 40n * 1n);
+});

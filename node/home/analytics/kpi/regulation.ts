@@ -1,0 +1,165 @@
+/** The regulator's revenue and spending in a run, and the metered flows that measure its effect. */
+import { indexTrades, paymentsOf } from '../../../chain/accounting/member-step.ts';
+import { levyNanoEur } from '../../../chain/market/sharing/savings.ts';
+import { calendarMs } from '../../../chain/market/windows.ts';
+import { localClock } from '../../../chain/protocol/locale.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import type { HomeModel } from '../../household/model.ts';
+import { communityCostNanoEur, createBillTotals } from './bills.ts';
+import type { CommunityStep } from './community-step.ts';
+import { energyTotals } from './energy-kpis.ts';
+import { netExchangeWh } from './power-kpis.ts';
+import type { SettledStep } from './settled-step.ts';
+import { communityStepOf } from './settled-step.ts';
+import { sharingKpis } from './sharing-kpis.ts';
+import { createStoreTally } from './stores.ts';
+
+/** Levies and penalties go into the fund; the others come out of it. */
+export interface RegulatorPayments<Amount = bigint> {
+  leviesNanoEur: Amount;
+  penaltiesNanoEur: Amount;
+  /** Announced rewards, the tariff's incentive on shared energy, and a policy file's rewards. */
+  rewardsNanoEur: Amount;
+  bonusesNanoEur: Amount;
+  refundsNanoEur: Amount;
+}
+
+export function noPayments(): RegulatorPayments {
+  return {
+    leviesNanoEur: 0n,
+    penaltiesNanoEur: 0n,
+    rewardsNanoEur: 0n,
+    bonusesNanoEur: 0n,
+    refundsNanoEur: 0n,
+  };
+}
+
+/** `netPaid` sums, by member, what it paid to the regulator less what it received. */
+export function addPayments(
+  sum: RegulatorPayments,
+  { lines, trades }: Pick<SettledStep, 'lines' | 'trades'>,
+  netPaid?: Map<number, bigint>,
+): void {
+  const tradesOf = indexTrades(trades);
+  for (const line of lines) {
+    const { bonusNanoEur, penaltyNanoEur } = paymentsOf(line, tradesOf(line.member));
+    const { sharing, incentives, policyRewardNanoEur = 0n } = line;
+    const rewardsNanoEur =
+      (sharing?.incentiveNanoEur ?? 0n) + (incentives?.rewardNanoEur ?? 0n) + policyRewardNanoEur;
+    sum.leviesNanoEur += levyNanoEur(line);
+    sum.penaltiesNanoEur += penaltyNanoEur - levyNanoEur(line);
+    sum.rewardsNanoEur += rewardsNanoEur;
+    sum.bonusesNanoEur += bonusNanoEur - rewardsNanoEur;
+    sum.refundsNanoEur += sharing?.refundNanoEur ?? 0n;
+
+    const netNanoEur = penaltyNanoEur - bonusNanoEur - (sharing?.refundNanoEur ?? 0n);
+    netPaid?.set(line.member, (netPaid.get(line.member) ?? 0n) + netNanoEur);
+  }
+}
+
+/** A simulated community's metered flows. */
+export interface CommunityFlows {
+  sharedWh: number;
+  /** The community's net import, summed over the steps in which it is positive. */
+  gridImportWh: number;
+  /** Null without PV. */
+  selfConsumptionShare: number | null;
+  /**
+   * Members' bills minus the fund's gain, and minus the energy that stores gained at the mean feed-in price: without
+   * that, a policy would seem to save money by emptying them.
+   */
+  costNanoEur: number;
+  /** Mean net import per step, by local hour of the day; null for an hour that the run does not cover. */
+  netImportByHourWh: (number | null)[];
+  /** Shared energy over the members' net imports; null without any. Earlier releases lack this and the next fields. */
+  localShare?: number | null;
+  /** Against stand-alone, counting the energy in stores at both ends. */
+  membersWorseOff?: number;
+  /** Members in the last step; an expulsion lowers it. */
+  members?: number;
+  /** The highest net import of a step. */
+  peakImportWh?: number;
+  /** Agreed between members, by contract or auction. */
+  tradedWh?: number;
+}
+
+export interface FlowTally {
+  add(settled: SettledStep, step: CommunityStep): void;
+  flows(): CommunityFlows;
+}
+
+export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]): FlowTally {
+  const clock = localClock(genesis.policy);
+  const hours = Array.from({ length: 24 }, () => ({ netWh: 0, steps: 0 }));
+  const sum = { steps: 0, sharedWh: 0, gridImportWh: 0, ownUseWh: 0, pvWh: 0, feedIn: 0, costNanoEur: 0n };
+  const bills = createBillTotals();
+  const stores = createStoreTally(genesis, models);
+  const batteryGainsWh = new Map<number, number>();
+  let chargedAheadWh = 0;
+  let importWh = 0;
+  let members = 0;
+  let peakImportWh = 0;
+  let tradedWh = 0;
+
+  const gainedWh = () => [...batteryGainsWh.values()].reduce((total, wh) => total + wh, chargedAheadWh);
+  const countWorseOff = () =>
+    bills
+      .result()
+      .filter(
+        ({ member, savingsNanoEur }) => savingsNanoEur + stores.gain(member).storedDifferenceNanoEur < 0n,
+      ).length;
+
+  return {
+    add(settled, step) {
+      const netWh = netExchangeWh([step])[0]!;
+      const { ownUseWh, pvWh } = energyTotals([step]);
+      const hour = hours[clock(calendarMs(genesis, step.step)).hour]!;
+      hour.netWh += netWh;
+      hour.steps++;
+      sum.steps++;
+      sum.sharedWh += Number(sharingKpis([step]).sharedWh);
+      sum.gridImportWh += Math.max(0, netWh);
+      peakImportWh = Math.max(peakImportWh, netWh);
+      sum.ownUseWh += Number(ownUseWh);
+      sum.pvWh += Number(pvWh);
+      sum.feedIn += step.gridSellMicroEurPerKwh;
+      sum.costNanoEur += communityCostNanoEur([step]);
+
+      bills.add(step);
+      stores.add(settled);
+      members = step.members.length;
+      for (const line of step.members) {
+        const initialWh = models[line.member]?.start?.stores.storedWh ?? 0;
+        batteryGainsWh.set(line.member, (settled.flows[line.member]?.storedWh ?? initialWh) - initialWh);
+        chargedAheadWh += line.loadWh - (settled.flows[line.member]?.standAlone?.loadWh ?? line.loadWh);
+        tradedWh += line.boughtContractWh + line.boughtAuctionWh;
+        if (!line.inexact) importWh += Math.max(0, line.importWh - line.exportWh);
+      }
+    },
+    flows: () => ({
+      sharedWh: sum.sharedWh,
+      gridImportWh: sum.gridImportWh,
+      selfConsumptionShare: sum.pvWh === 0 ? null : sum.ownUseWh / sum.pvWh,
+      costNanoEur: Number(
+        sum.costNanoEur - valueNanoEur(gainedWh(), Math.floor(sum.feedIn / Math.max(1, sum.steps))),
+      ),
+      netImportByHourWh: hours.map(({ netWh, steps }) => (steps === 0 ? null : Math.round(netWh / steps))),
+      localShare: importWh === 0 ? null : sum.sharedWh / importWh,
+      membersWorseOff: countWorseOff(),
+      members,
+      peakImportWh,
+      tradedWh,
+    }),
+  };
+}
+
+export function tallyFlows(
+  genesis: Genesis,
+  models: readonly HomeModel[],
+  steps: readonly SettledStep[],
+): CommunityFlows {
+  const tally = createFlowTally(genesis, models);
+  for (const settled of steps) tally.add(settled, communityStepOf(settled));
+  return tally.flows();
+}

@@ -1,0 +1,16 @@
+/** The Prosumers project calls its matching of members "P2P"; on the chain, those trades are auction fills. */
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import type { KpiTable } from './kpi-table.ts';
+
+/** `name` is that of a preset, or of a chain made from it. */
+export function usesSeedLabels(name: string | Uint8Array): boolean {
+  return (typeof name === 'string' ? name : String.fromCharCode(...name)).startsWith('polito-2025');
+}
+
+/** Counts auction fills as P2P under that project's rules, which have no netting. */
+export function labelKpis({ name }: Genesis, kpis: KpiTable): KpiTable {
+  if (!usesSeedLabels(name)) return kpis;
+
+  const boughtContractWh = BigInt(kpis.boughtContractWh!) + BigInt(kpis.boughtAuctionWh!);
+  return { ...kpis, boughtContractWh, boughtAuctionWh: 0n, p2pShare: kpis.localShare };
+}

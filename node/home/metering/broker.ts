@@ -1,0 +1,274 @@
+/**
+ * The embedded broker (MQTT 3.1.1). It acknowledges a reading once the gateway has it on disk, and keeps no sessions: a
+ * meter keeps each reading queued until its PUBACK. So a crash loses nothing, and an offline subscriber cannot exhaust
+ * memory (github.com/moscajs/aedes/issues/1087).
+ */
+import { createServer, type Server, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Aedes, type AuthenticateError, type Client } from 'aedes';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { bindHost, hostAndPort, listenerUrl } from '../../platform/util/hosts.ts';
+import { brokerPassword, isPassword, READER, SHORT_PASSWORD_CHARS } from './credentials.ts';
+import type { Message } from './gateway.ts';
+import { homeTopic } from './home-link.ts';
+import type { MeterSource } from './meter-source.ts';
+import type { MeteringLog } from './open-readings.ts';
+import { readingTopic } from './reading.ts';
+import { type RefusedLogin, RefusedLogins } from './refused-logins.ts';
+
+export interface PublishOptions {
+  readonly retain?: boolean;
+  /** An external MQTT 5 broker deletes the retained message after this long. The embedded one stops with the node. */
+  readonly expiresInMs?: number | undefined;
+}
+
+export interface Broker {
+  readonly port: number;
+  readonly url: string;
+  /** Sends to current subscribers; retained messages also go to later ones. */
+  publish(topic: string, payload: string, options?: PublishOptions): void;
+  stats(): BrokerStats;
+  /** Clients that were refused recently and have not logged in since. */
+  refusedLogins(): RefusedLogin[];
+  close(): Promise<void>;
+}
+
+export interface BrokerStats {
+  connected: number;
+  /** Attempts with an unknown user or a wrong password. */
+  refusedLogins: number;
+  /** Messages to a topic that is not the sender's; each ended its connection. */
+  forbidden: number;
+  /** Connections closed because a packet exceeded the size limit. */
+  oversized: number;
+}
+
+export interface BrokerOptions {
+  host: string;
+  /** 0 selects a free port. */
+  port: number;
+  meters: readonly MeterSource[];
+  /** Returns the meter that owns a topic. */
+  meterOf(topic: string): MeterSource | null;
+  /** Passwords are derived from it (`brokerPassword`). */
+  secret: Uint8Array;
+  /** Resolves when the message may be acknowledged. */
+  receive(message: Message): Promise<unknown>;
+  /** Optional handler for a home's non-meter figures. */
+  onHome?(meterId: string, payload: Uint8Array): void;
+  log: MeteringLog;
+  maxClients?: number;
+}
+
+const MAX_CLIENTS = 256;
+const CLOSE_GRACE_MS = 1000;
+/** Maximum buffered bytes of an incomplete packet. */
+const MAX_PACKET_BYTES = 16_384;
+/** The same for a device that has logged in: Zigbee2MQTT publishes its whole device list in one message. */
+const MAX_DEVICE_PACKET_BYTES = 16 * 1024 * 1024;
+/** The library forwards every acknowledged message, so discarded ones are redirected to this unused topic. */
+const UNREAD = '$wattmesh/unread';
+const NO_MQTT_5 =
+  'the embedded broker does not support MQTT 5: use MQTT 3.1.1, or set metering.broker to a broker such as mosquitto';
+const NOT_AUTHORISED = 5;
+const BAD_PASSWORD = 4;
+
+function refusal(message: string, returnCode: number): AuthenticateError {
+  return Object.assign(new Error(message), { returnCode }) as AuthenticateError;
+}
+
+/** Ends a connection whose packet exceeds the limit, because the parser would collect it in memory. */
+function limitPackets(socket: Socket, client: Client, maxBytes: () => number, onOversized: () => void): void {
+  const read = socket.read.bind(socket);
+  const { _parser } = client as unknown as { _parser: { _list: { length: number } } };
+  socket.read = (size?: number) => {
+    if (_parser._list.length > maxBytes()) {
+      if (!socket.destroyed) onOversized();
+      socket.destroy();
+      return null;
+    }
+    return read(size);
+  };
+}
+
+function listen(server: Server, { host, port }: BrokerOptions): Promise<number> {
+  return new Promise((resolve, reject) => {
+    server.once('error', (cause) => {
+      reject(
+        new WattmeshError({
+          code: 'METER_BROKER_PORT',
+          message: `the broker cannot listen on ${hostAndPort(host, port)}: ${cause.message}`,
+          remedy: 'choose another metering.port (0 selects a free one), or use an external broker URL',
+          cause,
+        }),
+      );
+    });
+    server.listen(port, bindHost(host), () => resolve((server.address() as { port: number }).port));
+  });
+}
+
+interface Users {
+  readonly refused: RefusedLogins;
+  authenticate: Aedes['authenticate'];
+  userOf(client: Client): string | null;
+  /** Whether the client is logged in as a meter with a third-party payload. */
+  isDevice(client: Client): boolean;
+}
+
+function createUsers(options: BrokerOptions, stats: BrokerStats): Users {
+  const names = new Set([READER, ...options.meters.map(({ meterId }) => meterId)]);
+  // A meter can gain a name while the broker runs, when its member is admitted.
+  const isAlias = (name: string) => options.meterOf(readingTopic(name))?.meterId === name;
+  const users = new WeakMap<Client, string>();
+  const refused = new RefusedLogins();
+
+  function findRefusal(user: string | null, password: Uint8Array | undefined): RefusedLogin['cause'] | null {
+    if (user === null || !(names.has(user) || isAlias(user))) return 'unknown-user';
+    if (!password?.length) return 'no-password';
+    if (password.length < SHORT_PASSWORD_CHARS) return 'short-password';
+    return isPassword(password, brokerPassword(options.secret, user)) ? null : 'wrong-password';
+  }
+
+  return {
+    refused,
+    userOf: (client) => users.get(client) ?? null,
+    isDevice: (client) =>
+      options.meters.some(({ map, meterId }) => map !== 'wattmesh' && meterId === users.get(client)),
+    authenticate(client, username, password, done) {
+      const login = { user: username ?? null, clientId: client.id };
+      const cause = findRefusal(login.user, password);
+      if (cause !== null) {
+        stats.refusedLogins += 1;
+        refused.add({ ...login, cause });
+        options.log.warn({ client: client.id, username, cause }, 'MQTT client refused');
+        return done(refusal('bad user name or password', BAD_PASSWORD), false);
+      }
+
+      refused.clear(login);
+      users.set(client, username!);
+      done(null, true);
+    },
+  };
+}
+
+/** A meter receives only its own topic and those below it. */
+function mayReceive(user: string | null, topic: string): boolean {
+  if (user === null) return false;
+  const own = readingTopic(user);
+  return user === READER || topic === own || topic.startsWith(`${own}/`);
+}
+
+/** Zigbee2MQTT has one connection for all its devices, and logs in as the first of them. */
+function mayPublish(user: string | null, owner: MeterSource, meters: readonly MeterSource[]): boolean {
+  const isBridged = ({ map, isFeeder }: MeterSource) => map === 'zigbee2mqtt' && !isFeeder;
+  return owner.meterId === user || (isBridged(owner) && meters.find(isBridged)?.meterId === user);
+}
+
+/** A reading on the wrong topic must not be acknowledged, or the meter would drop it from its queue. */
+function isReading(payload: string | Buffer): boolean {
+  return payload.includes('"meterId"') && payload.includes('"importWh"');
+}
+
+function createAedes(options: BrokerOptions, stats: BrokerStats, users: Users): Aedes {
+  const { receive, log, meterOf, maxClients = MAX_CLIENTS } = options;
+  const { authenticate, userOf, isDevice } = users;
+  return new Aedes({
+    heartbeatInterval: 60_000,
+    connectTimeout: 10_000,
+    queueLimit: 1024,
+    maxClientsIdLength: 128,
+    preConnect(_client, packet, done) {
+      if (stats.connected > maxClients) return done(new Error('too many clients'), false);
+      if (packet.protocolVersion === 5) {
+        users.refused.add({ user: packet.username ?? null, clientId: packet.clientId, cause: 'mqtt-5' });
+        log.warn({ client: packet.clientId }, NO_MQTT_5);
+      }
+      packet.clean = true;
+      done(null, true);
+    },
+    authenticate,
+    // Every subscription is granted and deliveries are filtered: AMS readers and Zigbee2MQTT give up after a refusal.
+    authorizeForward: (client, packet) => (mayReceive(userOf(client), packet.topic) ? packet : null),
+    authorizePublish(client, packet, done) {
+      if (client === null) return done(null);
+      const user = userOf(client);
+      if (user !== null && packet.topic === homeTopic(user)) {
+        packet.retain = false;
+        options.onHome?.(user, Buffer.from(packet.payload));
+        return done(null);
+      }
+      const owner = meterOf(packet.topic);
+      if (owner === null && user !== null && (isDevice(client) || !isReading(packet.payload))) {
+        // Birth, status and discovery messages are discarded: MQTT 3.1.1 can refuse one only by disconnecting.
+        packet.topic = UNREAD;
+        packet.retain = false;
+        return done(null);
+      }
+      if (owner === null || !mayPublish(user, owner, options.meters)) {
+        stats.forbidden += 1;
+        log.warn({ client: client.id, topic: packet.topic.slice(0, 100) }, 'topic belongs to another client');
+        return done(refusal('not authorised for this topic', NOT_AUTHORISED));
+      }
+      packet.retain = false;
+      const payload = typeof packet.payload === 'string' ? Buffer.from(packet.payload) : packet.payload;
+      receive({ topic: packet.topic, payload }).then(
+        () => done(null),
+        (error: Error) => done(error),
+      );
+    },
+  });
+}
+
+/** Fails with METER_BROKER_PORT. */
+export async function startBroker(options: BrokerOptions): Promise<Broker> {
+  const stats: BrokerStats = { connected: 0, refusedLogins: 0, forbidden: 0, oversized: 0 };
+  const users = createUsers(options, stats);
+  const aedes = createAedes(options, stats, users);
+  await aedes.listen();
+  const onClientError = (client: Client, error: Error) =>
+    options.log.info({ client: client.id, err: error.message }, 'MQTT client disconnected');
+  aedes.on('clientError', onClientError).on('connectionError', onClientError);
+  const sockets = new Set<Socket>();
+  const server = createServer({ noDelay: true }, (socket) => {
+    sockets.add(socket);
+    stats.connected = sockets.size;
+    socket.once('close', () => {
+      sockets.delete(socket);
+      stats.connected = sockets.size;
+    });
+    const client = aedes.handle(socket);
+    const maxBytes = () => (users.isDevice(client) ? MAX_DEVICE_PACKET_BYTES : MAX_PACKET_BYTES);
+    limitPackets(socket, client, maxBytes, () => {
+      stats.oversized += 1;
+      options.log.warn({ client: client.id, maxBytes: maxBytes() }, 'MQTT packet too large: disconnecting');
+    });
+  });
+  let port: number;
+  try {
+    port = await listen(server, options);
+  } catch (error) {
+    aedes.close();
+    throw error;
+  }
+  let published = Promise.resolve();
+  return {
+    port,
+    url: listenerUrl('mqtt', options.host, port),
+    publish(topic, payload, { retain = false } = {}) {
+      const packet = { topic, payload: Buffer.from(payload), retain, dup: false };
+      published = new Promise((resolve) =>
+        aedes.publish({ cmd: 'publish', qos: 0, ...packet }, () => resolve()),
+      );
+    },
+    stats: () => ({ ...stats }),
+    refusedLogins: () => users.refused.list(),
+    async close() {
+      // The last message releases the battery, but a stalled subscriber must not block the node.
+      await Promise.race([published, delay(CLOSE_GRACE_MS, null, { ref: false })]);
+      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+      await new Promise<void>((resolve) => aedes.close(resolve));
+      for (const socket of sockets) socket.destroy();
+      await closed;
+    },
+  };
+}

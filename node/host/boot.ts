@@ -1,8 +1,0 @@
-/** `dist/node.mjs`: starts the daemon's bundle, and caches the code that a start needs. */
-import { loadBundle } from '../files/cached-bundle.ts';
-
-const url = new URL('./node-main.cjs', import.meta.url);
-const daemon = loadBundle<typeof import('./daemon.ts')>(url, 'daemon');
-
-await daemon.exports.main();
-if (!process.exitCode) daemon.saveCache();

@@ -1,0 +1,92 @@
+/** A member's car and water heater as written in a community file. */
+import * as z from 'zod';
+import { leastHeaterW, waterHeaterOf } from '../../../home/household/devices.ts';
+import type { FlexibleLoad } from '../../../home/household/flexible.ts';
+import { minuteOf, toMicro } from '../../tariffs/bands.ts';
+import { issueReporter } from './fields.ts';
+
+const DAY_MINUTES = 1440;
+const DEFAULT_LITRES = 80;
+const TIME = /^(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00)$/;
+
+const time = z.string().regex(TIME, 'expected a time such as "18:00"');
+const kw = z.number().min(0.01).max(1000);
+const kwhPerDay = z.number().min(0.001).max(10_000);
+const inconveniencePerKwh = z
+  .number()
+  .min(0)
+  .max(1000)
+  .optional()
+  .describe('The least gain per kWh for which the owner lets it run later; default 0.');
+
+const whole = (kilo: number): number => Math.round(kilo * 1000);
+/** Watts as kW, rounded up to two decimals. */
+const kwAtLeast = (watts: number): number => Math.ceil(watts / 10) / 10 ** 2;
+
+const Ev = z
+  .strictObject({
+    from: time.describe('Local time at which the car is plugged in every day, such as "18:00".'),
+    until: time.describe('Local time at which it leaves, such as "07:00"; may be on the next day.'),
+    kwhPerDay: kwhPerDay.describe('Energy that it takes in every stay, kWh, such as 8.'),
+    kw: kw.describe('Charging power, kW, such as 3.7.'),
+    inconveniencePerKwh,
+  })
+  .superRefine((car, context) => {
+    if (!TIME.test(car.from) || !TIME.test(car.until)) return;
+    const minutes = (minuteOf(car.until) - minuteOf(car.from) + DAY_MINUTES) % DAY_MINUTES || DAY_MINUTES;
+    const mostWh = Math.floor((whole(car.kw) * minutes) / 60);
+    if (whole(car.kwhPerDay) <= mostWh) return;
+    issueReporter(context)(
+      ['kwhPerDay'],
+      `the car needs ${car.kwhPerDay} kWh, but ${car.kw} kW from ${car.from} until ${car.until} give only ${mostWh / 1000} kWh`,
+      `lengthen the stay, lower kwhPerDay, or raise kw to at least ${kwAtLeast((whole(car.kwhPerDay) * 60) / minutes)}`,
+    );
+  });
+
+const WaterHeater = z
+  .strictObject({
+    kwhPerDay: kwhPerDay.describe('Electricity for hot water per day, kWh, such as 4.'),
+    kw: kw.describe('Electric power, kW, such as 1.2.'),
+    litres: z.number().min(0).max(100_000).optional().describe('Size of the tank; default 80.'),
+    cop: z.number().min(1).max(10).optional().describe('Heat per kWh, for a heat pump; default 1.'),
+    inconveniencePerKwh,
+  })
+  .superRefine((heater, context) => {
+    const leastW = leastHeaterW(whole(heater.kwhPerDay));
+    if (whole(heater.kw) >= leastW) return;
+    issueReporter(context)(
+      ['kw'],
+      `${heater.kw} kW cannot keep the water hot in the busiest hour of a day with ${heater.kwhPerDay} kWh`,
+      `raise kw to at least ${kwAtLeast(leastW)}, or lower kwhPerDay`,
+    );
+  });
+
+export const MemberDevices = z.strictObject({
+  ev: Ev.optional().describe(
+    'A car, added to the load: {from: "18:00", until: "07:00", kwhPerDay: 8, kw: 3.7}.',
+  ),
+  waterHeater: WaterHeater.optional().describe(
+    'An electric hot-water tank, added to the load: {kwhPerDay: 4, kw: 1.2, litres: 80}.',
+  ),
+});
+type MemberDevices = z.infer<typeof MemberDevices>;
+
+const deviceOf = (device: NonNullable<MemberDevices['ev' | 'waterHeater']>) => ({
+  dailyWh: whole(device.kwhPerDay),
+  powerW: whole(device.kw),
+  shiftCostMicroEurPerKwh: toMicro(device.inconveniencePerKwh),
+});
+
+/** The car first; undefined without devices. */
+export function flexibleOf({ ev, waterHeater }: MemberDevices): FlexibleLoad[] | undefined {
+  const loads: FlexibleLoad[] = [];
+  if (ev) {
+    const fromMinute = minuteOf(ev.from) % DAY_MINUTES;
+    loads.push({ kind: 'car', ...deviceOf(ev), fromMinute, untilMinute: minuteOf(ev.until) });
+  }
+  if (waterHeater) {
+    const { litres = DEFAULT_LITRES, cop = 1 } = waterHeater;
+    loads.push(waterHeaterOf({ ...deviceOf(waterHeater), litres, cop }));
+  }
+  return loads.length > 0 ? loads : undefined;
+}

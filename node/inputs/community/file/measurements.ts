@@ -1,0 +1,113 @@
+/** Reads the data files that the members of a community file name. */
+import { dirname, relative } from 'node:path';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import type { Allocation } from '../../meter-exports/allocation.ts';
+import { patternFor } from '../../meter-exports/choices.ts';
+import { checkPlausibility, type Finding } from '../../meter-exports/plausibility.ts';
+import { type BillingRules, ProfileReader } from '../../meter-exports/reader.ts';
+import { CHANNELS, type Channel, type Period, type Series } from '../../meter-exports/series.ts';
+import type { ProfileUnit } from '../../meter-exports/units.ts';
+import { fromKilo } from './homes.ts';
+import type { CommunitySource } from './read.ts';
+
+export interface Measurement {
+  readonly member: number;
+  readonly channel: Channel;
+  /** Member, channel and file, for messages. */
+  readonly name: string;
+  readonly series: Series;
+  readonly unit?: ProfileUnit;
+  /** The meter's number as its file states it, or ''. */
+  readonly meter: string;
+  readonly allocation: Allocation | undefined;
+}
+
+export type Warn = (warning: string) => void;
+
+/** Runs a reader of a data file, and adds the community file's line to its error. */
+export function readAt<T>(source: CommunitySource, keyPath: readonly PropertyKey[], read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    if (!(cause instanceof WattmeshError)) throw cause;
+    const { code, remedy, details } = cause;
+    const { message } = source.fail(keyPath, cause.message, remedy);
+    throw new WattmeshError({ code, message, remedy, details, cause });
+  }
+}
+
+/** A reader with the community's time zone and saved choices, for files in `folder`. */
+export function readerOf({ file }: CommunitySource, folder: string, rules: BillingRules = {}): ProfileReader {
+  return new ProfileReader({
+    ...rules,
+    timeZone: file.timeZone,
+    isCommunityZone: true,
+    choices: file.fileChoices,
+    folder,
+    optionName: (key, path) =>
+      `fileChoices: [{files: ${JSON.stringify(patternFor(relative(folder, path)))}, ${key}: ...}]`,
+  });
+}
+
+/**
+ * Reads the measurements of a community and of its variants, each series once. With `assumesStart`, timestamps that may
+ * mark either end of their interval give a warning instead of an error. Throws PROFILE_FILE_MISSING, PROFILE_FILE_INVALID.
+ */
+export function createMeasurementReader(
+  { file: community, path }: CommunitySource,
+  assumesStart: boolean,
+  rules: BillingRules = {},
+) {
+  const { timeZone, fileChoices: choices } = community;
+  const reader = new ProfileReader({
+    timeZone,
+    isCommunityZone: true,
+    choices,
+    assumesStart,
+    ...rules,
+    folder: dirname(path),
+  });
+  const readings = new Map<string, ReturnType<ProfileReader['series']>>();
+  return (source: CommunitySource, warn: Warn): Measurement[] =>
+    source.file.members.flatMap((entry, member) =>
+      CHANNELS.flatMap((channel) => {
+        const given = entry[channel];
+        const file = given?.file;
+        if (file === undefined) return [];
+        const key = JSON.stringify([channel, { ...given, addKwp: undefined }]);
+        const { notices, ...reading } = getOrInsert(readings, key, () =>
+          readAt(source, ['members', member, channel], () =>
+            reader.series({ ...given, file }, channel, channel === 'pv' ? entry.pv?.kwp : undefined),
+          ),
+        );
+        for (const notice of notices) warn(notice);
+        return {
+          member,
+          channel,
+          name: `${channel} of "${entry.name}" (${[file].flat().join(', ')})`,
+          ...reading,
+        };
+      }),
+    );
+}
+
+export const readMeasurements = (source: CommunitySource, warn: Warn, rules?: BillingRules): Measurement[] =>
+  createMeasurementReader(source, false, rules)(source, warn);
+
+/** Checks the measurements against each other and against the members' connections. */
+export function checkMeasurements(
+  { file }: CommunitySource,
+  measurements: readonly Measurement[],
+  period?: Period,
+): Finding[] {
+  const members = file.members.map(({ name, connectionKw, battery }, index) => ({
+    name,
+    connectionW: connectionKw === undefined ? undefined : fromKilo(connectionKw),
+    hasBattery: battery !== undefined,
+    flows: Object.fromEntries(
+      measurements.filter(({ member }) => member === index).map(({ channel, series }) => [channel, series]),
+    ),
+  }));
+  return checkPlausibility(members, file.timeZone, period);
+}

@@ -1,0 +1,92 @@
+/** Reads and validates a community file, without the data files that it names. */
+import type * as z from 'zod';
+import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { JsonTextError, readJsonText } from '../../config/json-text.ts';
+import { offChainKeyOf } from '../../tariffs/schema.ts';
+import { explainIssue, type KeyPath } from './issues.ts';
+import { CommunityFile } from './schema.ts';
+
+interface CheckedFile<T> {
+  readonly path: string;
+  readonly file: T;
+  /** A CONFIG_INVALID error that names the file and the line of a key such as `['members', 2, 'pv']`. */
+  fail(keyPath: KeyPath, problem: string, remedy: string): WattmeshError;
+}
+
+export type CommunitySource = CheckedFile<CommunityFile> & {
+  /** The city whose location stands in for a missing one. */
+  readonly assumedCity?: string | undefined;
+};
+type SchemaOf<T> = (value: unknown) => z.ZodType<T>;
+
+function invalid(path: string, line: number, problem: string, remedy: string): WattmeshError {
+  const message = `${path}, line ${line}: ${problem}`;
+  return new WattmeshError({ code: 'CONFIG_INVALID', message, remedy, details: { path, line } });
+}
+
+/** The line of a key; for an absent key, that of the nearest enclosing object. */
+function lineOf(lines: ReadonlyMap<string, number>, keyPath: KeyPath): number {
+  if (keyPath.length === 0) return 1;
+  const key = keyPath.join('.');
+  const line = lines.get(key) ?? [...lines].find(([other]) => other.startsWith(`${key}.`))?.[1];
+  return line ?? lineOf(lines, keyPath.slice(0, -1));
+}
+
+function parseJson(text: string, path: string) {
+  try {
+    return readJsonText(text);
+  } catch (error) {
+    if (!(error instanceof JsonTextError)) throw error;
+    const remedy = 'check the keys, commas, quotes and brackets on this line and the one before';
+    throw invalid(path, error.line, `invalid JSON5: ${error.message}`, remedy);
+  }
+}
+
+function parseChecked<T>(text: string, path: string, schemaOf: SchemaOf<T>): CheckedFile<T> {
+  const { value, lines } = parseJson(text, path);
+  const fail: CommunitySource['fail'] = (keyPath, problem, remedy) => {
+    const key = keyPath.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
+    return invalid(
+      path,
+      lineOf(lines, keyPath),
+      key === '' ? problem : `${key.slice(1)}: ${problem}`,
+      remedy,
+    );
+  };
+  const schema = schemaOf(value);
+  const result = schema.safeParse(value, { reportInput: true });
+  if (result.success) return { path, file: result.data, fail };
+  const { issues } = result.error;
+  // A misspelt key is also reported as missing, but only the unknown key has a line.
+  throw fail(...explainIssue(schema, issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!));
+}
+
+/** Reads a hand-written JSON5 file. Throws CONFIG_INVALID. */
+export function readCheckedFile<T>(path: string, schemaOf: SchemaOf<T>): CheckedFile<T> {
+  let text: string;
+  try {
+    text = readTextFile(path, MAX_BYTES.settings);
+  } catch (cause) {
+    rethrowTooLarge(cause, 'CONFIG_INVALID');
+    throw new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `cannot read ${path}: ${(cause as Error).message}`,
+      remedy: 'check that the path names a JSON5 file',
+      details: { path },
+      cause,
+    });
+  }
+  return parseChecked(text, path, schemaOf);
+}
+
+export const readCommunityFile = (path: string): CommunitySource =>
+  readCheckedFile(path, () => CommunityFile);
+
+/** For founding. Throws CONFIG_INVALID also for a tariff that a chain cannot hold. */
+export function readChainCommunityFile(path: string): CommunitySource {
+  const source = readCommunityFile(path);
+  const offChain = offChainKeyOf(source.file.tariff);
+  if (offChain !== null) throw source.fail(['tariff', ...offChain.path], offChain.message, offChain.remedy);
+  return source;
+}

@@ -1,0 +1,148 @@
+/** The community file. Manifests store the parsed value and parse it again, so the schema has no transforms. */
+import * as z from 'zod';
+import { OBJECTIVE_RULES } from '../../../chain/market/policies/objectives.ts';
+import { hasMinorUnit } from '../../../chain/protocol/locale.ts';
+import { MAX_ZONES } from '../../../chain/protocol/types.ts';
+import { fileChoiceSchema } from '../../meter-exports/choices.ts';
+import { highPriceOf } from '../../tariffs/currencies.ts';
+import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
+import { bankChoiceSchema } from './bank-choices.ts';
+import { accountKey, BillingSection, meterKey } from './billing-schema.ts';
+import { amount, issueReporter, Location, label, localDate } from './fields.ts';
+import { MemberSection } from './member-schema.ts';
+import { PricesSection } from './prices.ts';
+import { PlanningSection, VariantsSection } from './variant-schema.ts';
+
+const MAX_LISTED_MEMBERS = 2000;
+
+const Period = z
+  .strictObject({
+    from: localDate.optional().describe('First local day, such as "2024-01-01".'),
+    to: localDate.optional().describe('Last local day, inclusive, such as "2024-12-31".'),
+  })
+  .refine(({ from, to }) => from === undefined || to === undefined || from <= to, {
+    path: ['to'],
+    message: 'is before period.from',
+    params: { remedy: 'swap the dates' },
+  });
+
+function checkMeterDates(members: MemberSection[], context: z.RefinementCtx): void {
+  for (const [index, { meter = [], meterDates = [] }] of members.entries()) {
+    const undated = new Set([meter].flat().map(meterKey));
+    for (const [i, dates] of meterDates.entries()) {
+      if (undated.delete(meterKey(dates.meter))) continue;
+      issueReporter(context)(
+        [index, 'meterDates', i, 'meter'],
+        `"${dates.meter}" is not under "meter", or has dates already`,
+        'list former and new meters under "meter", and date each once',
+      );
+    }
+  }
+}
+
+function checkMembers(members: MemberSection[], context: z.RefinementCtx): void {
+  const report = issueReporter(context);
+  const names = new Set<string>();
+  const accounts = new Set<string>();
+  const zones = new Set<string | undefined>();
+  for (const [index, { name, account, neighbourhood }] of members.entries()) {
+    const key = name.normalize().trim();
+    if (names.has(key)) {
+      report([index, 'name'], `duplicate member "${name}"`, 'rename one of the two, or remove it');
+    } else if (accounts.has(accountKey({ name, account }))) {
+      report([index, 'account'], 'another member has the same account', 'give each member its own');
+    }
+    names.add(key);
+    accounts.add(accountKey({ name, account }));
+    if (zones.add(neighbourhood).size > MAX_ZONES) {
+      report([index, 'neighbourhood'], `more than ${MAX_ZONES} neighbourhoods`, 'merge some of them');
+    }
+  }
+}
+
+export const CommunityFile = z
+  .strictObject({
+    $schema: z.string().optional().describe('Path of the JSON Schema, for editors.'),
+    name: label.describe('Name of the community.'),
+    description: z.string().optional().describe('Free text.'),
+    timeZone: timeZoneSchema.describe(
+      'IANA time zone, such as "Europe/Rome". Also applies to timestamps without an offset.',
+    ),
+    location: Location.optional().describe('Centre of the community: {latitude: 45.07, longitude: 7.68}.'),
+    currency: currencySchema
+      .default('EUR')
+      .describe('ISO 4217 code of all prices and amounts, such as "EUR".'),
+    stepMinutes: z.literal([15, 30, 60]).default(60).describe('Length of a market step.'),
+    period: Period.optional().describe('Days to simulate; default: the period that all data cover.'),
+    tariff: tariffSchema,
+    billing: BillingSection.optional().describe('Terms and details of invoices: {model: "own-suppliers"}.'),
+    prices: PricesSection.optional().describe('Prices for a wholesale-indexed tariff: {file: "prices.csv"}.'),
+    policy: z
+      .enum(OBJECTIVE_RULES.map(({ name }) => name))
+      .default('none')
+      .describe("The regulator's objective."),
+    creditLimit: amount.optional().describe('Largest debt of a member; simulations have none by default.'),
+    grant: amount.optional().describe('Opening balance of the community fund; default 0.'),
+    weather: z
+      .strictObject({ file: z.string().min(1).describe('A saved hourly Open-Meteo response (JSON).') })
+      .optional()
+      .describe('Weather for synthetic load and PV: {file: "weather.json"}.'),
+    fileChoices: z
+      .array(fileChoiceSchema)
+      .max(MAX_LISTED_MEMBERS)
+      .optional()
+      .describe('How to read meter exports, by layout or file name: [{layout: "time | kWh", stamp: "end"}].'),
+    bankChoices: z
+      .array(bankChoiceSchema)
+      .max(MAX_LISTED_MEMBERS)
+      .optional()
+      .describe('How to read bank tables, by layout. "billing pay" adds each layout that you confirm.'),
+    members: z
+      .array(MemberSection)
+      .min(1)
+      .max(MAX_LISTED_MEMBERS)
+      .superRefine(checkMembers)
+      .superRefine(checkMeterDates)
+      .describe('The members in order, such as [{name: "Home 1"}]; the first is p-0000.'),
+    variants: VariantsSection.optional().describe(
+      'What "community plan" compares with the community as it is.',
+    ),
+    planning: PlanningSection.optional().describe('Assumptions of "community plan": {discountPercent: 3}.'),
+  })
+  .superRefine(({ tariff, currency, billing, members }, context) => {
+    if (billing?.incentive && !tariff.incentive) {
+      const remedy = 'add incentive: {scheme: "italy", zone: "north"} to the tariff';
+      issueReporter(context)(['billing', 'incentive'], 'needs tariff.incentive', remedy);
+    }
+    const checkCurrency = (spec: typeof tariff | undefined, at: (string | number)[]) => {
+      const problem = spec && currencyProblemOf(spec, currency);
+      if (problem)
+        context.addIssue({ code: 'custom', message: problem.message, path: [...at, ...problem.path] });
+    };
+    checkCurrency(tariff, ['tariff']);
+    const others = { billing, members: members.map(({ battery }) => ({ battery })) };
+    const highPrice = highPriceOf(others, currency);
+    if (highPrice) context.addIssue({ code: 'custom', ...highPrice });
+    const checkFee = (fee: number | undefined, at: (string | number)[]) => {
+      if (fee !== undefined && !hasMinorUnit(currency) && fee % 1 !== 0)
+        issueReporter(context)([...at, 'feePerMonth'], `${currency} has no decimals`, 'round the fee');
+    };
+    checkFee(billing?.feePerMonth, ['billing']);
+    for (const [index, change] of (billing?.changes ?? []).entries()) {
+      const at = ['billing', 'changes', index];
+      checkFee(change.feePerMonth, at);
+      checkCurrency(change.tariff, [...at, 'tariff']);
+      if (change.tariff?.incentive && !tariff.incentive)
+        issueReporter(context)(
+          [...at, 'tariff', 'incentive'],
+          'needs tariff.incentive',
+          "add it to the community's tariff",
+        );
+    }
+    for (const [index, member] of members.entries())
+      checkCurrency(member.tariff, ['members', index, 'tariff']);
+  })
+  .meta({ title: 'Wattmesh community file' });
+export type CommunityFile = z.infer<typeof CommunityFile>;
+
+export const communityJsonSchema = () => z.toJSONSchema(CommunityFile, { io: 'input' });

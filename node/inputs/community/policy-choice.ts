@@ -1,0 +1,57 @@
+/** Interprets `--policy NAME|FILE`. */
+import { OBJECTIVES } from '../../chain/market/regulator.ts';
+import type { Preset } from '../../chain/protocol/presets/interface.ts';
+import { BASE_VERSION } from '../../chain/protocol/versions.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+
+export interface PolicyChoice {
+  /** Name of the built-in policy that replaces the community's. */
+  readonly objective?: string | undefined;
+  readonly policyFile?: string | undefined;
+  /** Whether `maximise-p2p` limits what each member pays. Absent: see `chooseProtection`. */
+  readonly protectMembers?: boolean | undefined;
+}
+
+/** The preset of the course assignment. */
+const ASSIGNMENT_PRESET = 'turin-100';
+
+/**
+ * The setting of a new run's regulator; undefined means on. Under the assignment's narrow margin, a levy that protects
+ * every member moves no energy. Large community files borrow that preset, but describe real members.
+ */
+export function chooseProtection(
+  run: PolicyChoice & { readonly preset: string; readonly community?: object | undefined },
+): boolean | undefined {
+  const isAssignment = run.preset === ASSIGNMENT_PRESET && run.community === undefined;
+  return run.protectMembers ?? (isAssignment ? false : undefined);
+}
+
+/** The number of a built-in policy; throws USAGE. */
+export function objectiveOf(name: string): number {
+  const objective = OBJECTIVES.indexOf(name);
+  if (objective >= 0) return objective;
+  throw new WattmeshError({
+    code: 'USAGE',
+    message: `unknown policy "${name}"`,
+    remedy: `choose from: ${OBJECTIVES.join(', ')}; for a custom policy, give its path: ./file.mjs`,
+    details: { policy: name },
+  });
+}
+
+/** A file turns the built-in policy off. Throws USAGE. */
+export function policyChoiceOf(text: string): PolicyChoice & { objective: string } {
+  if (/[./\\]/.test(text)) return { objective: 'none', policyFile: text };
+  objectiveOf(text);
+  return { objective: text };
+}
+
+/** Throws POLICY_UNSUPPORTED. */
+export function requirePolicySupport({ policyFile }: PolicyChoice, { protocol }: Preset): void {
+  if (policyFile === undefined || protocol > BASE_VERSION) return;
+  throw new WattmeshError({
+    code: 'POLICY_UNSUPPORTED',
+    message: `a policy file needs protocol 6, but this run uses protocol ${protocol}`,
+    remedy:
+      'use --preset turin-100 or --community; to simulate a --config file, add --preset turin-100 --protocol 7',
+  });
+}

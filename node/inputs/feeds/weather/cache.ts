@@ -1,0 +1,64 @@
+/** Response caches for the weather and price services, in memory or on disk. */
+import { createHash } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
+
+export interface CachedAnswer {
+  /** Time of the response, UTC ms. */
+  readonly savedAtMs: number;
+  readonly text: string;
+}
+
+/** Responses by request key. Never throws: a failure is a cache miss. */
+export interface ResponseCache {
+  get(key: string): CachedAnswer | null;
+  put(key: string, answer: CachedAnswer): void;
+}
+
+const KEPT_ANSWERS = 64;
+
+/** Keeps the newest 64 responses in memory. */
+export function createMemoryCache(): ResponseCache {
+  const answers = new Map<string, CachedAnswer>();
+  return {
+    get: (key) => answers.get(key) ?? null,
+    put(key, answer) {
+      answers.delete(key);
+      answers.set(key, answer);
+      if (answers.size > KEPT_ANSWERS) answers.delete(answers.keys().next().value!);
+    },
+  };
+}
+
+const CachedFile = z.object({ key: z.string(), savedAtMs: z.int(), text: z.string() });
+
+/** One file per key, in a folder created on the first write. A corrupt file is a cache miss. */
+export function createFolderCache(folder: string): ResponseCache {
+  const memory = createMemoryCache();
+  const pathOf = (key: string) =>
+    join(folder, `${createHash('sha256').update(key).digest('hex').slice(0, 32)}.json`);
+  return {
+    get(key) {
+      const known = memory.get(key);
+      if (known !== null) return known;
+      try {
+        const file = CachedFile.parse(JSON.parse(readTextFile(pathOf(key), MAX_BYTES.document)));
+        return file.key === key ? { savedAtMs: file.savedAtMs, text: file.text } : null;
+      } catch {
+        return null;
+      }
+    },
+    put(key, answer) {
+      memory.put(key, answer);
+      try {
+        mkdirSync(folder, { recursive: true });
+        writeFileAtomic(pathOf(key), JSON.stringify({ key, ...answer }));
+      } catch {
+        // A failed write, such as on a full disk, only loses the persistent copy.
+      }
+    },
+  };
+}

@@ -1,0 +1,191 @@
+/** HTTP requests to the weather and price services, with retries and rate-limit handling. */
+import pRetry from 'p-retry';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { MINUTE_MS } from '../../../platform/util/time.ts';
+
+/** I/O dependencies of a request. */
+export interface RequestPorts {
+  readonly fetch: (url: string, options: { signal: AbortSignal }) => Promise<Response>;
+  readonly nowMs: () => number;
+  /** Resolves after a time, or when the signal is aborted. */
+  readonly sleep: (durationMs: number, signal: AbortSignal) => Promise<void>;
+}
+
+export interface RetryLimits {
+  /** At least 1. */
+  readonly attempts: number;
+  /** The first retry waits one to two times this long; each further one doubles it. */
+  readonly firstPauseMs: number;
+  readonly longestPauseMs: number;
+  readonly timeoutMs: number;
+  readonly maxBytes: number;
+}
+
+export const RETRY_LIMITS: RetryLimits = {
+  attempts: 4,
+  firstPauseMs: 500,
+  longestPauseMs: 30_000,
+  timeoutMs: 15_000,
+  maxBytes: 4_000_000,
+};
+
+/** The response body, or the failure and the earliest retry time. */
+export type RequestResult =
+  | { readonly text: string }
+  | { readonly problem: WattmeshError; readonly notBeforeMs: number | null };
+
+/** Delay in ms from a Retry-After header (RFC 9110, 10.2.3: seconds or a date); null if absent or invalid. */
+export function retryAfterMs(header: string | null, nowMs: number): number | null {
+  if (header === null) return null;
+  if (/^\d{1,9}$/.test(header.trim())) return Number(header) * 1000;
+  const atMs = Date.parse(header);
+  return Number.isNaN(atMs) ? null : Math.max(0, atMs - nowMs);
+}
+
+const QUOTA_PERIOD_MS: Readonly<Record<string, number>> = {
+  minutely: MINUTE_MS,
+  hourly: 60 * MINUTE_MS,
+  daily: 24 * 60 * MINUTE_MS,
+};
+
+/**
+ * Time until the quota named in a 429 body resets; null if it names none. Open-Meteo sends no Retry-After, and clears
+ * its counters during the first minute of each UTC period.
+ */
+function quotaResetMs(body: string, nowMs: number): number | null {
+  const period = /\b(minutely|hourly|daily) API request limit/i.exec(body)?.[1];
+  if (period === undefined) return null;
+  const periodMs = QUOTA_PERIOD_MS[period.toLowerCase()]!;
+  return periodMs - (nowMs % periodMs) + MINUTE_MS;
+}
+
+/** `fetch` says only "fetch failed", and keeps the reason in `cause`: one for each address that it tried. */
+function describeCause(error: unknown): string {
+  if (error instanceof AggregateError) return describeCause(error.errors[0]);
+  if (!(error instanceof Error)) return String(error);
+  return error.cause === undefined ? error.message.trim() : `${error.message}: ${describeCause(error.cause)}`;
+}
+
+/**
+ * Returns a test for the end of a back-off. A wall clock that is set cannot prolong it, but may end it: a service's
+ * Retry-After date was read against that clock.
+ */
+export function startBackOff({ nowMs }: RequestPorts, waitMs: number): () => boolean {
+  const [wallMs, monoMs] = [nowMs(), performance.now()];
+  return () => performance.now() - monoMs >= waitMs || Math.abs(nowMs() - wallMs) >= waitMs;
+}
+
+function unreachable(url: string, cause: unknown): WattmeshError {
+  return new WattmeshError({
+    code: 'WEATHER_UNREACHABLE',
+    message: `no response from ${new URL(url).host}: ${describeCause(cause)}`,
+    remedy: 'check the connection; cached weather or the built-in climatology is used meanwhile',
+    cause,
+  });
+}
+
+function refused(url: string, status: number, text: string): WattmeshError {
+  const reason = /"reason"\s*:\s*"([^"]{1,200})/.exec(text)?.[1];
+  return new WattmeshError({
+    code: 'WEATHER_REFUSED',
+    message: `${new URL(url).host} returned ${status}${reason === undefined ? '' : `: ${reason}`}`,
+    remedy: 'check the location, dates and weather service address; 429 means its rate limit was reached',
+    details: { status },
+  });
+}
+
+async function textOf(response: Response, maxBytes: number): Promise<string> {
+  if (Number(response.headers.get('content-length') ?? 0) > maxBytes) {
+    await response.body?.cancel();
+    throw new Error(`the response exceeds ${maxBytes} bytes`);
+  }
+  if (response.body === null) return '';
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  // Leaving the loop by an error cancels the stream.
+  for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
+    bytes += chunk.byteLength;
+    if (bytes > maxBytes) throw new Error(`the response exceeds ${maxBytes} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString('utf8');
+}
+
+class FailedAttempt extends Error {
+  readonly problem: WattmeshError;
+  readonly isRetryable: boolean;
+  /** The delay that the service requested. */
+  readonly waitMs: number | null;
+
+  constructor(problem: WattmeshError, isRetryable: boolean, waitMs: number | null) {
+    super(problem.message);
+    this.problem = problem;
+    this.isRetryable = isRetryable;
+    this.waitMs = waitMs;
+  }
+}
+
+/** Returns the response body; throws FailedAttempt. */
+async function attempt(
+  url: string,
+  ports: RequestPorts,
+  limits: RetryLimits,
+  signal: AbortSignal,
+): Promise<string> {
+  let response: Response;
+  let text: string;
+  // Node 20 may garbage-collect an AbortSignal.timeout that only AbortSignal.any refers to, and it then never fires.
+  const timeout = new AbortController();
+  const expire = () => timeout.abort(new Error(`timeout after ${limits.timeoutMs / 1000} s`));
+  const timer = setTimeout(expire, limits.timeoutMs).unref();
+  try {
+    response = await ports.fetch(url, { signal: AbortSignal.any([signal, timeout.signal]) });
+    text = await textOf(response, limits.maxBytes);
+  } catch (cause) {
+    throw new FailedAttempt(unreachable(url, cause), true, null);
+  } finally {
+    clearTimeout(timer);
+  }
+  if (response.ok) return text;
+  const { status, headers } = response;
+  const nowMs = ports.nowMs();
+  const waitMs = retryAfterMs(headers.get('retry-after'), nowMs) ?? quotaResetMs(text, nowMs);
+  const isTransient = status === 408 || status >= 500 || (status === 429 && waitMs !== null);
+  const isRetryable = isTransient && (waitMs ?? 0) <= limits.longestPauseMs;
+  throw new FailedAttempt(refused(url, status, text), isRetryable, waitMs);
+}
+
+/**
+ * Requests `url` up to `attempts` times with exponential backoff, on top of any delay that the service requests. A
+ * delay beyond `longestPauseMs` is returned as `notBeforeMs`. Failures and an aborted signal are returned, not thrown.
+ */
+export async function requestWithRetry(
+  url: string,
+  ports: RequestPorts,
+  limits: RetryLimits,
+  signal: AbortSignal,
+): Promise<RequestResult> {
+  try {
+    const text = await pRetry(() => attempt(url, ports, limits, signal), {
+      retries: limits.attempts - 1,
+      minTimeout: limits.firstPauseMs,
+      maxTimeout: limits.longestPauseMs,
+      randomize: true,
+      unref: true,
+      signal,
+      async shouldRetry({ error }) {
+        if (!(error instanceof FailedAttempt && error.isRetryable)) return false;
+        if (error.waitMs !== null) await ports.sleep(error.waitMs, signal);
+        return true;
+      },
+    });
+    return { text };
+  } catch (error) {
+    if (signal.aborted) return { problem: unreachable(url, 'stopped'), notBeforeMs: null };
+    if (!(error instanceof FailedAttempt)) throw error;
+    return {
+      problem: error.problem,
+      notBeforeMs: error.waitMs === null ? null : ports.nowMs() + error.waitMs,
+    };
+  }
+}

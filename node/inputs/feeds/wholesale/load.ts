@@ -1,0 +1,80 @@
+/** Reads a file of wholesale prices in any supported format; docs/guides/prices.md lists them. */
+
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { readDataFile, readGrid } from '../../tables/read.ts';
+import { TableError, type TableOption } from '../../tables/table.ts';
+import { entsoePrices } from './entsoe.ts';
+import { type EpfHour, epfHours } from './epf.ts';
+import { gmeGrid } from './gme.ts';
+import type { PriceFileContent, WholesalePrice } from './interface.ts';
+import { OMIE, omieGrid } from './omie.ts';
+import { optionName, type PriceReadOptions } from './options.ts';
+import { tablePrices } from './table-prices.ts';
+import { children, parseXml } from './xml.ts';
+
+const TABLE_OPTIONS: Readonly<Record<TableOption, keyof PriceReadOptions>> = {
+  timeZone: 'priceTimeZone',
+  timeFormat: 'priceTimeFormat',
+  dateOrder: 'priceDateOrder',
+  decimalMark: 'priceDecimalMark',
+  sheet: 'priceSheet',
+  column: 'priceColumn',
+  unit: 'priceUnit',
+  series: 'price',
+};
+
+const fileOptions = (path: string, { priceSheet, priceTimeFormat }: PriceReadOptions) => ({
+  sheet: priceSheet,
+  timeFormat: priceTimeFormat,
+  defaultSheet: 'Prezzi-Prices',
+  missing: (cause: unknown) =>
+    new WattmeshError({
+      code: 'PRICE_FILE_MISSING',
+      message: `cannot read the price file ${path} (${(cause as NodeJS.ErrnoException).code})`,
+      remedy: 'check the path given with --prices, in feeds.prices or as the argument',
+      details: { path },
+      cause,
+    }),
+});
+
+function withFileErrors<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error;
+    const { line, message: problem, remedy, option } = error;
+    throw new WattmeshError({
+      code: 'PRICE_FILE_FORMAT',
+      message: `${path}${line > 0 ? `, line ${line}` : ''}: ${problem}`,
+      remedy: option === undefined ? remedy : `${remedy} with ${optionName(TABLE_OPTIONS[option])}`,
+      details: { path, line },
+    });
+  }
+}
+
+/** The prices of a file and how they were read. Throws PRICE_FILE_MISSING, PRICE_FILE_FORMAT. */
+export function readPriceFile(path: string, options: PriceReadOptions = {}): PriceFileContent {
+  return withFileErrors(path, () => {
+    const content = readDataFile(path, fileOptions(path, options));
+    if ('xml' in content) {
+      const document = parseXml(content.xml);
+      const [dataSet] = children(document, 'NewDataSet');
+      return dataSet === undefined ? entsoePrices(document, options) : tablePrices(gmeGrid(dataSet), options);
+    }
+    const omie = omieGrid(content);
+    return omie === null ? tablePrices(content, options) : tablePrices(omie, options, OMIE);
+  });
+}
+
+/** The prices of `readPriceFile`. */
+export async function loadWholesaleFile(
+  path: string,
+  options: PriceReadOptions = {},
+): Promise<WholesalePrice[]> {
+  return readPriceFile(path, options).prices;
+}
+
+/** Hours of a file in the epftoolbox layout; throws like `readPriceFile`. */
+export function loadEpfFile(path: string, options: PriceReadOptions = {}): EpfHour[] {
+  return withFileErrors(path, () => epfHours(readGrid(path, fileOptions(path, options)), options));
+}

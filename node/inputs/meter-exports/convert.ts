@@ -1,0 +1,243 @@
+/** Converts the values of a column to energy per interval. */
+
+import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../platform/util/time.ts';
+import { TableError } from '../tables/table.ts';
+import { ChoiceError } from './choices.ts';
+import { isCumulative, trendOf } from './cumulative.ts';
+import type { Column, ProfileFile } from './file.ts';
+import { isIrregular, type RegisterReading, rebin, registerIntervals } from './registers.ts';
+import { type Interval, isoTime, type Series, seriesOf } from './series.ts';
+import { findSign, type SignRequest } from './signs.ts';
+import type { ProfileSource } from './source.ts';
+import { usualDistance } from './timeline.ts';
+import { isPerKwp, isPower, PROFILE_UNITS, type ProfileUnit, scaleOf } from './units.ts';
+
+export interface Conversion extends SignRequest, Pick<ProfileSource, 'unit' | 'cumulative'> {
+  readonly kwp: number | undefined;
+  /** Treats timestamps as interval starts, with a notice, if their meaning is unknown. */
+  readonly assumesStart?: boolean | undefined;
+  /** Whether other columns are added to this one, so that its empty cells may be theirs. */
+  readonly isSummand?: boolean;
+}
+
+/** Values without a unit that are usually above this are more likely W or Wh than kWh. */
+const MAX_ASSUMED_KWH = 20;
+const MAX_INTERVAL_WH = 1e9;
+const SET_UNIT = `name the unit in the heading, or set one of ${PROFILE_UNITS.join(', ')}`;
+
+function valuesOf({ values }: Column): Float64Array {
+  if (values instanceof TableError) throw values;
+  return values;
+}
+
+function unitOf(
+  file: ProfileFile,
+  column: Column,
+  cumulative: boolean,
+  { unit, notify, isRequested }: Conversion,
+): ProfileUnit {
+  if (unit !== undefined && column.unit !== undefined && unit !== column.unit) {
+    notify(`"${column.name}" is read in ${unit} as requested, although the file suggests ${column.unit}`);
+  }
+  if (unit === undefined && column.unitDoubt !== undefined) {
+    const problem = `the unit of "${column.name}" is in doubt: ${column.unitDoubt}`;
+    throw new TableError(
+      file.headerLine,
+      problem,
+      'compare a value with the portal, and set the unit',
+      'unit',
+    );
+  }
+  const stated = unit ?? column.unit;
+  if (stated !== undefined) return stated;
+  if (column.unknownUnit !== undefined) {
+    throw new TableError(
+      file.headerLine,
+      `"${column.name}" has ${column.unknownUnit === '?' ? 'no unit' : `the unknown unit "${column.unknownUnit}"`}`,
+      SET_UNIT,
+      'unit',
+    );
+  }
+  const { known, rises } = trendOf(column);
+  const sizes = cumulative ? rises : known.map(Math.abs).filter((value) => value > 0);
+  const isLarge = sizes.length > 0 && nearestRankQuantile(sizes, 0.5) > MAX_ASSUMED_KWH;
+  const mayBePower =
+    !cumulative && (file.layout.states || /power|leistung|potenza|puissance/i.test(column.name));
+  // An unknown word without a unit may name anything, such as a temperature.
+  const mayBeOther =
+    !isRequested && column.role === 'unnamed' && column.meter === '' && /^\D+$/.test(column.owner);
+  if (isLarge || mayBePower || mayBeOther || column.role === 'other') {
+    throw new TableError(file.headerLine, `the unit of "${column.name}" is unknown`, SET_UNIT, 'unit');
+  }
+  notify(`"${column.name}" names no unit and is read as kWh`);
+  return 'kWh';
+}
+
+/** Throws TableError if it matters whether timestamps mark interval starts or ends, and that is unknown. */
+function checkStamp(file: ProfileFile, { timeline }: Column, power: boolean, conversion: Conversion): void {
+  if (file.stamp.marks !== 'unknown') return;
+  const times = [...timeline.startMs];
+  const stepMs = usualDistance(times);
+  // Power at short or odd times is sampled at an instant, so there is no interval to place.
+  const isSampled = power && (stepMs <= 5 * MINUTE_MS || times[0]! % Math.min(stepMs, QUARTER_MS) !== 0);
+  if (isSampled || stepMs < 5 * MINUTE_MS || file.layout.states || isIrregular(times)) return;
+  const problem = `nothing shows whether a timestamp marks the start or the end of its interval: ${file.stamp.reason}`;
+  if (!conversion.assumesStart)
+    throw new ChoiceError(
+      timeline.line[0]!,
+      problem,
+      (nameOf) => `compare a value with the portal, and choose start or end with ${nameOf('stamp')}`,
+    );
+  conversion.notify(`${problem}; starts are assumed, so set "stamp" if they are ends`);
+}
+
+function secondReading({ name, timeline }: Column, atMs: number, first: number, second: number): TableError {
+  return new TableError(
+    timeline.line[second]!,
+    `"${name}" has a second, different reading for ${isoTime(atMs)}; the first is on line ${timeline.line[first]}`,
+    'remove one of the rows, or add a column that names the meter of each; if the clocks changed then, set the time zone',
+    'timeZone',
+  );
+}
+
+/** Two values at one instant belong to two registers. Throws TableError. */
+function checkOneRegister(column: Column): void {
+  const { stampMs } = column.timeline;
+  const values = valuesOf(column);
+  let previous = -1;
+  for (const [i, value] of values.entries()) {
+    if (Number.isNaN(value)) continue;
+    if (stampMs[i] === stampMs[previous] && value !== values[previous])
+      throw secondReading(column, stampMs[i]!, previous, i);
+    previous = i;
+  }
+}
+
+function intervalEnergy(
+  file: ProfileFile,
+  column: Column,
+  power: boolean,
+  scale: number,
+  { notify, isSummand }: Conversion,
+): Interval[] {
+  const { timeline } = column;
+  const values = valuesOf(column);
+  const isSampled =
+    power &&
+    timeline.stampMs === timeline.startMs &&
+    (file.layout.states || isIrregular([...timeline.startMs]));
+  const intervals: Interval[] = [];
+  let [previous, repeats] = [-1, 0];
+  for (const [i, value] of values.entries()) {
+    const startMs = timeline.startMs[i]!;
+    const nextMs = timeline.startMs[i + 1] ?? timeline.endMs[i]!;
+    const endMs =
+      isSampled && (file.layout.states || nextMs - startMs <= HOUR_MS) ? nextMs : timeline.endMs[i]!;
+    if (Number.isNaN(value) || endMs === startMs) continue;
+    const last = intervals.at(-1);
+    if (last?.startMs === startMs && last.endMs === endMs && values[previous] === value) {
+      repeats++;
+      continue;
+    }
+    if (last !== undefined && startMs < last.endMs) throw secondReading(column, startMs, previous, i);
+    intervals.push({
+      startMs,
+      endMs,
+      wh: Math.max(0, value * scale * (power ? (endMs - startMs) / HOUR_MS : 1)),
+    });
+    previous = i;
+  }
+  const outside =
+    values.findIndex((value) => !Number.isNaN(value)) +
+    values.length -
+    1 -
+    values.findLastIndex((value) => !Number.isNaN(value));
+  if (outside > 0 && !isSummand)
+    notify(`"${column.name}" is empty in ${outside} rows at its start or end, which shortens its period`);
+  if (repeats > 0) notify(`repeated rows counted once: ${repeats}`);
+  return isSampled ? rebin(intervals, QUARTER_MS) : intervals;
+}
+
+const registerReadings = (column: Column, scale: number): RegisterReading[] =>
+  Array.from(valuesOf(column), (value, i) => ({
+    atMs: column.timeline.stampMs[i]!,
+    wh: value * scale,
+  })).filter(({ wh }) => !Number.isNaN(wh));
+
+/** A register's readings, up to the end of its file or the first reading of the next. */
+function continuedReadings(
+  file: ProfileFile,
+  column: Column,
+  scale: number,
+  sequels: readonly Column[],
+): RegisterReading[] {
+  const readings = registerReadings(column, scale);
+  if (file.layout.states && !Number.isNaN(valuesOf(column).at(-1))) {
+    // An idle sensor, such as export at night, keeps its state until the file ends.
+    const atMs = Math.max(...file.columns.map(({ timeline }) => timeline.stampMs.at(-1) ?? 0));
+    readings.push({ atMs, wh: readings.at(-1)!.wh });
+  }
+  const [next] = sequels
+    .filter(
+      (sequel) =>
+        sequel.values instanceof Float64Array &&
+        sequel.timeline.stampMs.at(-1)! > column.timeline.stampMs.at(-1)!,
+    )
+    .sort((a, b) => a.timeline.stampMs[0]! - b.timeline.stampMs[0]!);
+  const bridge = next && registerReadings(next, scale)[0];
+  if (bridge !== undefined && bridge.atMs > readings.at(-1)!.atMs) readings.push(bridge);
+  return readings;
+}
+
+/** `sequels` are the same column in other files of the meter; a register runs on to the next of them. Throws TableError. */
+export function convert(
+  file: ProfileFile,
+  column: Column,
+  conversion: Conversion,
+  sequels: readonly Column[],
+): { series: Series; unit: ProfileUnit; cumulative: boolean } {
+  const { kwp, notify } = conversion;
+  const values = valuesOf(column);
+  const cumulative =
+    conversion.cumulative ??
+    [column, ...sequels.slice(0, 2)].some((part) => isCumulative(file, part, conversion.unit));
+  const unit = unitOf(file, column, cumulative, conversion);
+  const refusal = (problem: string, remedy: string) =>
+    new TableError(file.headerLine, `"${column.name}" ${problem}`, remedy);
+  if (isPerKwp(unit) && kwp === undefined)
+    throw refusal(`is in ${unit}, but the plant has no size`, 'use it as "pv" and set "kwp"');
+  if (cumulative && isPower(unit))
+    throw refusal(`cannot be a cumulative register in ${unit}`, 'set the unit Wh, kWh or MWh');
+  const scale = scaleOf(unit) * (isPerKwp(unit) ? kwp! : 1);
+  const huge = values.findIndex(
+    (value) => Math.abs(value * scale) > MAX_INTERVAL_WH * (cumulative ? 1000 : 1),
+  );
+  if (huge >= 0) {
+    throw new TableError(
+      column.timeline.line[huge]!,
+      `${values[huge]} ${unit} is too large for a meter`,
+      'correct the cell, or set the unit',
+      'unit',
+    );
+  }
+  if (!cumulative) {
+    const intervals = intervalEnergy(
+      file,
+      column,
+      isPower(unit),
+      scale * findSign(file, column, conversion, sequels),
+      conversion,
+    );
+    if (intervals.length === 0) throw refusal('has no readings', 'export a period that has data');
+    checkStamp(file, column, isPower(unit), conversion);
+    return { series: { ...seriesOf(intervals), estimated: column.estimated }, unit, cumulative };
+  }
+  if (conversion.cumulative === undefined) notify(`"${column.name}" is read as a cumulative register`);
+  if (!file.layout.states) checkOneRegister(column);
+  const readings = continuedReadings(file, column, scale, sequels);
+  const { intervals, interpolated } = registerIntervals(readings, file.layout.states === true, notify);
+  if (intervals.length === 0)
+    throw refusal('has fewer than two usable register readings', 'export a longer period');
+  return { series: seriesOf(intervals, interpolated), unit, cumulative };
+}

@@ -1,0 +1,327 @@
+/** Finds the meters in a folder of exports, and the files that belong to each. */
+import { readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
+import { monthOf } from '../tables/calendar-names.ts';
+import { listOf, wordsOf } from '../tables/table.ts';
+import type { Allocation } from './allocation.ts';
+import type { ColumnUse } from './column-uses.ts';
+import type { Stamp } from './file.ts';
+import { roleNamedIn, withoutDirection } from './headings.ts';
+import type { Meter, ProfileReader } from './reader.ts';
+import { CHANNELS, type Channel, mergeSeries, periodOf, type Series } from './series.ts';
+import type { ProfileSource } from './source.ts';
+import { isPerKwp } from './units.ts';
+
+export interface FoundMeter {
+  /** Unique within the folder. */
+  readonly name: string;
+  /** The meter's number, or ''. */
+  readonly id: string;
+  /** The name that its files give its holder. */
+  readonly holder: string | undefined;
+  readonly layout: string;
+  /** The same for files whose names differ only by a date or a direction; '' for one of several meters in a file. */
+  readonly fileKey: string;
+  /** Import and export, or load and PV. */
+  readonly flows: readonly {
+    readonly channel: Channel;
+    readonly source: ProfileSource;
+    readonly series: Series;
+    readonly allocation: Allocation | undefined;
+    readonly needsKwp: boolean;
+  }[];
+}
+
+/** How a file was read. Its path is relative to the folder. */
+export interface ReadFile {
+  readonly file: string;
+  readonly stamp: Stamp;
+  readonly columns: readonly ColumnUse[];
+}
+
+/** A file that gave no meter. */
+export interface LeftOutFile {
+  readonly file: string;
+  readonly message: string;
+  readonly remedy: string;
+}
+
+/** One meter in one file. */
+interface Download extends Meter {
+  /** Relative to the folder. */
+  readonly file: string;
+  readonly layout: string;
+  readonly isAlone: boolean;
+}
+
+type ReadOptions = Omit<ProfileSource, 'file'>;
+
+const DATA_FILE = /(?:\.(?:csv|tsv|txt|xlsx?|xml|edi|mscons|gz|zip))+$/i;
+const NOT_METER_DATA = /^(?:readme|licen[cs]e|notes?|prices|weather|tariffs?)\b/i;
+const FEED_IN = /imm[ei]ss|einspeis|inje[ck]t|feed in|teruglever/;
+const DATE_OR_COPY =
+  /(?<!\d)(?:(?:\d\d[-_.]?){0,2}20[1-3]\d(?:[-_.]?\d\d?){0,2})(?!\d)|\(\d+\)|(?<![a-z])(?:q[1-4]|(?:part|week|day|month)[-_ ]?\d+|copy)(?![a-z\d])/gi;
+const MAX_DEPTH = 4;
+const MAX_NAME_LENGTH = 60;
+
+function listFiles(folder: string, below = '', depth = 0): string[] {
+  return readdirSync(join(folder, below))
+    .filter((name) => !/^(?:\.|~\$|__MACOSX$|node_modules$)/.test(name))
+    .sort(new Intl.Collator('en', { numeric: true }).compare)
+    .map((name) => join(below, name))
+    .flatMap((file) =>
+      statSync(join(folder, file)).isDirectory() && depth < MAX_DEPTH
+        ? listFiles(folder, file, depth + 1)
+        : [file],
+    );
+}
+
+const stemOf = (file: string): string => basename(file).replace(DATA_FILE, '');
+const undated = (name: string): string =>
+  withoutDirection(
+    name.replace(DATE_OR_COPY, '').replace(/\p{L}{3,}/gu, (word) => (monthOf(word) > 0 ? '' : word)),
+  );
+
+const fileKeyOf = (file: string): string =>
+  `file ${undated(dirname(file))}/${undated(stemOf(file))}`.toLowerCase();
+
+/** Downloads with the same key may be of one meter. */
+function keyOf({ id, isStated, isAlone, file }: Download): string {
+  if (isStated || (!isAlone && id !== '')) return `meter ${id}`;
+  return fileKeyOf(file);
+}
+
+/** "Export" or "PV" in a file name is a direction only beside a file of the same meter without that word. */
+function directed(download: Download, siblings: readonly Download[], notices: Set<string>): Download {
+  const { file, channels } = download;
+  if (Object.keys(channels).length > 1) return download;
+  const role = roleNamedIn(stemOf(file));
+  // The sun shows generation, but not on which side of the meter it was measured.
+  if (channels.export?.isInferred && (role === 'pv' || siblings.some((other) => other.channels.load)))
+    return { ...download, channels: { pv: channels.export } };
+  if (channels.import?.isDirected !== false) return download;
+  const isMeant =
+    FEED_IN.test(wordsOf(stemOf(file))) || siblings.some((other) => roleNamedIn(stemOf(other.file)) !== role);
+  const channel = isMeant ? CHANNELS.find((name) => name === role) : undefined;
+  notices.add(
+    `${file} names no direction and is read as ${channel === undefined ? 'import' : `${channel}, after its file name`}`,
+  );
+  return { ...download, channels: { [channel ?? 'import']: channels.import } };
+}
+
+/**
+ * Whether two downloads differ in more of their common intervals than corrections would explain. `isExact`: or in any,
+ * if both end together, so that nothing shows which is the newer.
+ */
+function contradict(a: Download, b: Download, isExact: boolean): boolean {
+  return CHANNELS.some((channel) => {
+    const [x, y] = [a.channels[channel]?.series, b.channels[channel]?.series];
+    if (x === undefined || y === undefined) return false;
+    if (periodOf(x).endMs <= periodOf(y).startMs || periodOf(y).endMs <= periodOf(x).startMs) return false;
+    const { conflicts, overlaps } = mergeSeries([x, y]);
+    if (isExact && conflicts > 0 && periodOf(x).endMs === periodOf(y).endMs) return true;
+    return conflicts > 1 && 5 * conflicts > overlaps;
+  });
+}
+
+const unnumbered = (name: string): string => name.replace(/[-_ ]*(?<!\d)\d{1,3}$/, '');
+
+/** Numbered files are parts of one series if each starts where the one before it ends. */
+function areConsecutive(downloads: readonly Download[]): boolean {
+  const periods = downloads.map(({ channels }) => periodOf(Object.values(channels)[0]!.series));
+  return (
+    periods.length > 1 &&
+    periods
+      .slice(1)
+      .every(
+        ({ startMs }, i) => Math.abs(startMs - periods[i]!.endMs) <= HOUR_MS && startMs > periods[i]!.startMs,
+      )
+  );
+}
+
+function groupBy(downloads: readonly Download[], key: (download: Download) => string): Download[][] {
+  const groups = new Map<string, Download[]>();
+  for (const download of downloads) getOrInsert(groups, key(download), () => []).push(download);
+  return [...groups.values()];
+}
+
+function groupDownloads(
+  downloads: readonly Download[],
+  notices: Set<string>,
+  isExact: boolean,
+): Download[][] {
+  const alike = groupBy(downloads, (download) =>
+    download.isStated || !download.isAlone ? keyOf(download) : unnumbered(keyOf(download)),
+  );
+  const candidates = alike.flatMap((group) => (areConsecutive(group) ? [group] : groupBy(group, keyOf)));
+  return candidates.flatMap((siblings) => {
+    const groups: Download[][] = [];
+    for (const download of siblings.map((sibling) => directed(sibling, siblings, notices))) {
+      const group = groups.find((others) => !others.some((other) => contradict(download, other, isExact)));
+      if (group === undefined) groups.push([download]);
+      else group.push(download);
+    }
+    if (groups.length > 1) {
+      notices.add(
+        `${groups.map(([first]) => first!.file).join(', ')} differ for the same times and are read as different meters`,
+      );
+    }
+    return groups;
+  });
+}
+
+function flowsOf(
+  group: readonly Download[],
+  reader: ProfileReader,
+  options: ReadOptions,
+  notices: Set<string>,
+): FoundMeter['flows'] {
+  const having = (...names: Channel[]) =>
+    group.filter(({ channels }) => names.some((name) => channels[name]));
+  const has = (channel: Channel) => having(channel).length > 0;
+  const isGridImport = group.some(({ channels }) => channels.import?.role === 'import');
+  const isNet = group.some(
+    ({ channels }) => channels.export && channels.export.columns[0] === channels.import?.columns[0],
+  );
+  // Load less PV is not the flow at the grid if there is a battery, so measured flows come first.
+  const isGross =
+    (has('load') && has('pv') && !(has('import') && has('export'))) ||
+    (!has('export') && !isGridImport && (has('load') || has('pv')));
+  const draw = having(has('load') && (isGross || !has('import')) ? 'load' : 'import');
+  const downloads: [Channel, Download[]][] = isGross
+    ? [
+        ['load', draw],
+        ['pv', having('pv')],
+      ]
+    : [
+        ['import', draw],
+        ['export', isNet ? having('import', 'export') : having('export')],
+      ];
+  if (!isGross && has('pv'))
+    notices.add(
+      `${having('pv')[0]!.file}: load and PV are not used, because the flows to and from the grid are measured`,
+    );
+  return downloads
+    .filter(([, parts]) => parts.length > 0)
+    .map(([channel, parts]) => {
+      const files = parts.map(({ file }) => file);
+      const meter = parts.find(({ isAlone }) => !isAlone)?.id;
+      const source = {
+        file: files.length === 1 ? files[0]! : files,
+        ...(meter === undefined ? {} : { meter }),
+        ...options,
+      };
+      const read = reader.series(source, channel, 1);
+      for (const notice of read.notices) notices.add(notice);
+      return {
+        channel,
+        source,
+        series: read.series,
+        allocation: read.allocation,
+        needsKwp: isPerKwp(parts[0]!.channels[channel]?.unit),
+      };
+    });
+}
+
+/** For each meter the first of its folder, file name and number that no other meter shares. */
+function namesOf(groups: readonly Download[][]): string[] {
+  const choices = groups.map((group) => {
+    const { file, id, isAlone } = group[0]!;
+    const stem = stemOf(file);
+    const short = group.length > 1 ? undated(stem) : stem;
+    const isNumbered = new Set(group.map(keyOf)).size > 1;
+    return (
+      isAlone
+        ? [undated(dirname(file)), isNumbered ? unnumbered(short) : short, id, stem]
+        : [id, `${stem} ${id}`]
+    ).map((name) => name.normalize().replace(/\p{C}/gu, ' ').slice(0, MAX_NAME_LENGTH).trim());
+  });
+  const taken = new Set<string>();
+  return choices.map((own) => {
+    const isUnique = (name: string) =>
+      name !== '' && choices.every((other) => other === own || !other.includes(name));
+    const base = own.find(isUnique) ?? (own.at(-1) || 'meter');
+    let name = base;
+    for (let count = 2; taken.has(name); count++) name = `${base} ${count}`;
+    taken.add(name);
+    return name;
+  });
+}
+
+/** Runs `read`; if a file is invalid, records its error and returns nothing. */
+function unlessInvalid<T>(file: string, errors: Map<string, WattmeshError>, read: () => T[]): T[] {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof WattmeshError) || error.code !== 'PROFILE_FILE_INVALID') throw error;
+    errors.set(file, error);
+    return [];
+  }
+}
+
+/**
+ * `reader` must resolve paths against `folder`. Files that cannot be read are in `leftOut`, each with a notice.
+ * `isExact`, for invoices, never chooses between two versions of a download. Throws PROFILE_FILE_MISSING, and
+ * PROFILE_FILE_INVALID if no file can be read.
+ */
+export function findFolderMeters(
+  folder: string,
+  reader: ProfileReader,
+  { isExact = false, ...options }: ReadOptions & { isExact?: boolean } = {},
+) {
+  const missing = (problem: string) =>
+    new WattmeshError({
+      code: 'PROFILE_FILE_MISSING',
+      message: `${folder} ${problem}`,
+      remedy: 'name a folder of CSV, .xlsx or XML files',
+    });
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) throw missing('is not a folder');
+  const notices = new Set<string>();
+  const errors = new Map<string, WattmeshError>();
+  const files: ReadFile[] = [];
+  const downloads = listFiles(folder).flatMap((file): Download[] => {
+    if (!DATA_FILE.test(file) || NOT_METER_DATA.test(basename(file))) {
+      notices.add(`${file} is skipped: its name is not that of a meter export`);
+      return [];
+    }
+    return unlessInvalid(file, errors, () => {
+      const { meters, layout, stamp, columns, notices: own } = reader.meters({ file, ...options });
+      for (const notice of own) notices.add(notice);
+      files.push({ file, stamp, columns });
+      return meters.map((meter) => ({ ...meter, file, layout, isAlone: meters.length === 1 }));
+    });
+  });
+  if (downloads.length === 0) throw [...errors.values()][0] ?? missing('holds no meter exports');
+  const groups = groupDownloads(downloads, notices, isExact);
+  const names = namesOf(groups);
+  const meters = groups.map((group, i): FoundMeter => {
+    const { id, isStated, layout, file, isAlone } = group[0]!;
+    if (
+      isStated &&
+      isAlone &&
+      !/\d/.test(id) &&
+      group.some((other) => fileKeyOf(other.file) !== fileKeyOf(file))
+    )
+      notices.add(
+        `${listOf(group.map((part) => part.file))} are read as one meter, because each calls it "${id}"; if they are several, replace that text with each meter's number`,
+      );
+    const flows = flowsOf(group, reader, options, notices);
+    return {
+      name: names[i]!,
+      id: isStated ? id : '',
+      holder: group
+        .findLast(({ holder }) => holder)
+        ?.holder?.slice(0, MAX_NAME_LENGTH - 10)
+        .trim(),
+      layout,
+      fileKey: isAlone ? fileKeyOf(file) : '',
+      flows,
+    };
+  });
+  const leftOut = [...errors].map(([file, { message, remedy }]): LeftOutFile => ({ file, message, remedy }));
+  for (const { message, remedy } of leftOut) notices.add(`left out: ${message}; ${remedy}`);
+  return { meters, files, leftOut, notices: [...notices] };
+}

@@ -1,0 +1,273 @@
+/** Decides which columns of a file make up which meter. */
+
+import { getOrInsert } from '../../platform/util/maps.ts';
+import { listOf, TableError } from '../tables/table.ts';
+import { narrow } from '../tables/time-columns.ts';
+import { areParts, CHOSEN, type ChannelColumns, channelsOf } from './channels.ts';
+import { ChoiceError } from './choices.ts';
+import {
+  isDraw,
+  isUnnamed,
+  keep,
+  namesOf,
+  type ReadContext,
+  unknownDirection,
+  withoutRepetitions,
+} from './directions.ts';
+import type { Column, ProfileFile } from './file.ts';
+import { namesPart, namesPlace, namesSubflow, namesTotal } from './headings.ts';
+import { isZero } from './relations.ts';
+import { CHANNELS, type Channel } from './series.ts';
+import type { ProfileSource } from './source.ts';
+import { isPerKwp } from './units.ts';
+
+type Selection = Omit<ProfileSource, 'file'>;
+
+/** More numbered columns than a meter has phases. */
+const MIN_NUMBERED = 4;
+
+/** Such a column is some meter's, so it is never left out for want of a unit. */
+const hasOwnNumber = ({ meter, heading }: Column): boolean => meter === '' && /\d{6}/.test(heading);
+
+function groupBy(columns: readonly Column[], keyOf: (column: Column) => string): Map<string, Column[]> {
+  const groups = new Map<string, Column[]>();
+  for (const column of columns) getOrInsert(groups, keyOf(column), () => []).push(column);
+  return groups;
+}
+
+export function columnsNamed(file: ProfileFile, wanted: string, option: keyof Selection): readonly Column[] {
+  const plain = (text: string) => text.normalize().trim().toLowerCase();
+  const named = file.columns.filter(({ name, heading }) =>
+    [name, heading, `${name} ${heading}`].map(plain).includes(plain(wanted)),
+  );
+  if (named.length > 0)
+    return narrow(
+      named,
+      ({ name }) => name === wanted,
+      ({ role }) => role !== 'other',
+      ({ unit }) => unit !== undefined,
+    );
+  throw new ChoiceError(
+    file.headerLine,
+    `there is no column "${wanted}" with readings`,
+    (nameOf) => `choose among ${namesOf(file.columns)} with ${nameOf(option)}`,
+  );
+}
+
+function noElectricity(file: ProfileFile): TableError {
+  const reasons = [...groupBy(file.columns, ({ reason }) => reason)].slice(0, 3);
+  return new ChoiceError(
+    file.headerLine,
+    `no column holds electrical energy (${reasons.map(([reason, columns]) => `${namesOf(columns)}: ${reason}`).join('; ')})`,
+    (nameOf) =>
+      `download the electricity meter's readings; if a column does hold them, choose it with ${nameOf('column')}`,
+  );
+}
+
+/** The columns that may hold electrical energy, with the roles that the user chose. */
+function candidates(inquiry: ReadContext, selection: Selection): readonly Column[] {
+  const { file } = inquiry;
+  const chosen = CHANNELS.flatMap((role) =>
+    [selection[`${role}Column`] ?? []]
+      .flat()
+      .flatMap((name) => columnsNamed(file, name, `${role}Column`))
+      .map((column): Column => ({ ...column, role, reason: CHOSEN, owner: '' })),
+  );
+  const twice = chosen.find((column, i) => chosen.findIndex(({ index }) => index === column.index) < i);
+  if (twice !== undefined)
+    throw new TableError(file.headerLine, `"${twice.name}" is chosen twice`, 'give each column once');
+  const selected =
+    selection.column === undefined ? undefined : columnsNamed(file, selection.column, 'column');
+  const columns = file.columns.map((column) => chosen.find(({ index }) => index === column.index) ?? column);
+  const energy = keep(inquiry, columns, (column) => {
+    if (selected !== undefined)
+      return !selected.some(({ index }) => index === column.index) && 'another column was chosen';
+    if (chosen.includes(column)) return false;
+    const isReplaced = chosen.some(({ role }) => role === column.role);
+    return isReplaced ? 'another column was chosen' : column.role === 'other' && column.reason;
+  });
+  if (energy.length === 0) throw noElectricity(file);
+  const headingsWithUnit = new Set(
+    energy.flatMap(({ heading, unit }) => (unit === undefined ? [] : heading)),
+  );
+  const metersWithUnit = new Set(energy.flatMap(({ meter, unit }) => (unit === undefined ? [] : meter)));
+  const hasUnits = ({ meter }: Column) =>
+    !file.layout.states && (meter === '' ? metersWithUnit.size > 0 : metersWithUnit.has(meter));
+  return keep(
+    inquiry,
+    energy,
+    (column) =>
+      hasUnits(column) &&
+      isUnnamed(column) &&
+      !hasOwnNumber(column) &&
+      !headingsWithUnit.has(column.heading) &&
+      'it has no unit of energy',
+  );
+}
+
+/** The owners that name a meter by their form: `house 3`, or one of `b01` to `b17`. */
+function identifiedOwners(columns: readonly Column[]): Set<string> {
+  const numbered = groupBy(
+    columns.filter(({ owner, name }) => /\d/.test(owner) && !namesPart(name)),
+    ({ owner }) => owner.replace(/\d+/g, ''),
+  );
+  const series = [...numbered.values()].filter(
+    (group) => new Set(group.map(({ owner }) => owner)).size >= MIN_NUMBERED,
+  );
+  return new Set(
+    [...series.flat(), ...columns.filter(({ owner }) => namesPlace(owner))].map(({ owner }) => owner),
+  );
+}
+
+const isTotal = ({ owner, name }: Column): boolean => owner === '' && namesTotal(name);
+
+/** Whether directed columns belong to several meters, rather than to one site with tariffs, strings and appliances. */
+function areSeveralMeters(inquiry: ReadContext, all: readonly Column[]): boolean {
+  const columns = all.filter((column) => !isUnnamed(column) && !namesSubflow(column.name));
+  const ownersOf = (some: readonly Column[]) => new Set(some.map(({ owner }) => owner));
+  const owned = columns.filter(({ owner }) => owner !== '');
+  const rivals = [
+    ...groupBy(owned, (column) =>
+      isDraw(column) && column.role !== 'import' ? 'load' : column.role,
+    ).values(),
+  ].filter((group) => ownersOf(group).size > 1 && !areParts(inquiry, group));
+  const hasSiteFlow = columns.some(
+    (column) => column.owner === '' && column.role !== 'pv' && !isTotal(column),
+  );
+  if (hasSiteFlow || rivals.length === 0) return false;
+  const shareOwners = [...groupBy(owned, ({ owner }) => owner).values()].some(
+    (group) => group.some(isDraw) && !group.every(isDraw),
+  );
+  const gridFlows = columns.filter(({ role }) => role === 'import' || role === 'export');
+  // Next to an import column, an export column with no matching heading belongs to the same connection.
+  const isOneConnection =
+    (gridFlows.some(({ role }) => role === 'export') &&
+      columns.some(isDraw) &&
+      rivals.flat().some(({ role }) => role === 'export')) ||
+    (gridFlows.length > 0 && !rivals.flat().some((column) => gridFlows.includes(column)));
+  return (
+    shareOwners ||
+    (!isOneConnection && (rivals.flat().some(({ role }) => role !== 'pv') || !columns.some(isDraw)))
+  );
+}
+
+/** Splits columns by the rest of their headings, if that names meters. */
+function byOwner(inquiry: ReadContext, all: readonly Column[]): Map<string, Column[]> | undefined {
+  const identified = identifiedOwners(all);
+  if (inquiry.file.layout.states || (identified.size < 2 && !areSeveralMeters(inquiry, all)))
+    return undefined;
+
+  // "column 3" is our own name for a column without a heading, and no sign of a meter.
+  const nameless = all.filter(({ owner }) => /^column \d+$/.test(owner));
+  if (nameless.length > 0)
+    throw new ChoiceError(
+      inquiry.file.headerLine,
+      `nothing shows what the columns without headings hold: ${nameless.map(({ name, examples }) => `"${name}" (${examples})`).join(', ')}`,
+      (nameOf) =>
+        `choose with ${nameOf('importColumn')} and ${nameOf('exportColumn')}, and give the unit with ${nameOf('unit')}`,
+    );
+
+  const groups = groupBy(
+    keep(inquiry, all, (column) => isTotal(column) && 'it is the total of the meters'),
+    ({ owner }) => owner,
+  );
+  const unknown = [...groups].flatMap(([owner, group]) =>
+    !identified.has(owner) && group.every(isUnnamed) ? group : [],
+  );
+  const doubtful = unknown.filter(
+    (column) => (column.unit !== undefined || hasOwnNumber(column)) && !isZero(column),
+  );
+  if (doubtful.length > 0 && inquiry.wanted === undefined) throw unknownDirection(inquiry, doubtful);
+  for (const { owner } of unknown) groups.delete(owner);
+  keep(inquiry, unknown, () => 'nothing shows what it measures');
+  return groups;
+}
+
+function directed({ direction }: ReadContext, columns: readonly Column[]): readonly Column[] {
+  return columns.map((column) => {
+    if (isPerKwp(column.unit) && column.reason !== CHOSEN) return { ...column, role: 'pv' };
+    const isOpen = isUnnamed(column) || column.role === 'other';
+    return direction !== undefined && isOpen
+      ? { ...column, role: direction, reason: 'its direction was chosen' }
+      : column;
+  });
+}
+
+function selectMeter(
+  inquiry: ReadContext,
+  columns: readonly Column[],
+  wanted: string | undefined,
+): readonly Column[] {
+  if (wanted === undefined) return columns;
+  const idOf = ({ meter, owner }: Column) => meter || owner;
+  const key = [idOf, ({ owner }: Column) => owner].find((keyOf) =>
+    columns.some((column) => keyOf(column) === wanted),
+  );
+  if (key !== undefined)
+    return keep(inquiry, columns, (column) => key(column) !== wanted && 'another meter was chosen');
+  const ids = listOf([...new Set(columns.map(idOf))]);
+  throw new TableError(
+    inquiry.file.headerLine,
+    `there is no meter "${wanted}"`,
+    `choose among ${ids}`,
+    'series',
+  );
+}
+
+/** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
+export function findMeters(file: ProfileFile, selection: Selection, wanted?: Channel) {
+  const isChosen = CHANNELS.some((channel) => selection[`${channel}Column`] !== undefined);
+  const inquiry: ReadContext = { file, direction: selection.direction, wanted, isChosen, leftOut: new Map() };
+  const selected = selectMeter(inquiry, candidates(inquiry, selection), selection.meter);
+  const meters = new Map<string, ChannelColumns>();
+  for (const [stated, all] of groupBy(selected, ({ meter }) => meter)) {
+    const columns = directed(inquiry, file.layout.roles || isChosen ? all : withoutRepetitions(inquiry, all));
+    const owners = stated === '' && !isChosen ? byOwner(inquiry, columns) : undefined;
+    for (const [id, group] of owners ?? [[stated, columns]]) {
+      const channels = channelsOf(inquiry, group);
+      const [owner, ...others] = new Set(
+        Object.values(channels).flatMap((used) => used.map((column) => column.owner)),
+      );
+      meters.set(
+        id || (others.length === 0 && !owners && !file.layout.states && !file.layout.roles ? owner! : ''),
+        channels,
+      );
+    }
+  }
+  return { meters, leftOut: inquiry.leftOut };
+}
+
+const COUNTERPARTS = { import: 'load', load: 'import', export: 'pv', pv: 'export' } as const;
+
+/** The columns of one channel of one meter. Throws TableError. */
+export function findChannel(file: ProfileFile, selection: Selection, channel: Channel): readonly Column[] {
+  const meters = narrow(
+    [...findMeters(file, selection, channel).meters],
+    ([, columns]) => columns[channel].length > 0,
+  );
+  if (meters.length > 1) {
+    throw new TableError(
+      file.headerLine,
+      `the file holds ${meters.length} meters`,
+      `choose among ${listOf(meters.map(([id]) => id))}`,
+      'series',
+    );
+  }
+  const columns = meters[0]![1];
+  if (columns[channel].length > 0) return columns[channel];
+  const present = CHANNELS.filter((name) => columns[name].length > 0);
+  const all = [...new Set(present.flatMap((name) => columns[name]))];
+  const isChosen =
+    all.length === 1 && (selection.column !== undefined || isUnnamed(all[0]!) || all[0]!.isInferred);
+  // Without generation, load and import are the same; so are PV and export without load.
+  if (isChosen || (present.length === 1 && present[0] === COUNTERPARTS[channel])) return all;
+  // Load and PV that are measured at the grid are still a pair.
+  if (all.every(({ isInferred }) => isInferred)) return columns[COUNTERPARTS[channel]];
+  const problem = `there is no column for ${channel}; the file holds ${present.join(' and ')}`;
+  throw new TableError(
+    file.headerLine,
+    problem,
+    `use it as ${present.join(' and ')}, or choose among ${namesOf(file.columns)}`,
+    'column',
+  );
+}

@@ -1,0 +1,280 @@
+/** Parses a meter export into compact columns. The text of the file is not retained. */
+
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { dayRowsToTimes } from '../tables/day-rows.ts';
+import { findTable, type Table } from '../tables/layout.ts';
+import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
+import { isMissing, readNumbers } from '../tables/numbers.ts';
+import { readDataFile } from '../tables/read.ts';
+import { type Grid, listOf, TableError, textAt } from '../tables/table.ts';
+import { findStatedZone } from '../tables/time-axis.ts';
+import type { TimeColumns } from '../tables/time-columns.ts';
+import { applyTimeFormat } from '../tables/time-format.ts';
+import { describeColumn } from './describe.ts';
+import type { Column, ProfileFile, Stamp } from './file.ts';
+import { carryDays, joinBlocks } from './layouts/blocks.ts';
+import { detectLayout, type Layout, xmlGrid } from './layouts/layouts.ts';
+import { msconsGrid } from './layouts/mscons.ts';
+import { splitCellUnits, stackTables } from './layouts/reshape.ts';
+import { readQuality } from './quality.ts';
+import { isGasEnergy } from './relations.ts';
+import { groupRows, type ValueColumn } from './row-groups.ts';
+import { joinPeriods, type Period } from './series.ts';
+import type { ParseOptions } from './source.ts';
+import { inferStamp } from './stamps.ts';
+import { findWrongTotal } from './stated-totals.ts';
+import { clockColumn, namesStart, timeColumnsOf, withSerialDates } from './time-cells.ts';
+import { readTimeline, type Timeline } from './timeline.ts';
+import { namesUnit } from './units.ts';
+
+export interface UsualZone {
+  /** Of timestamps without an offset, unless the source or a heading names a zone. */
+  readonly timeZone?: string | undefined;
+  /** Whether `timeZone` is a community-wide default, which a known portal's own zone overrides. */
+  readonly isCommunityZone?: boolean;
+}
+
+export interface QualityRule {
+  /** Uses values marked as L3 or invalid and finds meter ids as did the calculation that closed earlier months. */
+  readonly keepsUnreliable?: boolean | undefined;
+  /** Ids in use, which count even if they only name the quantity. */
+  readonly knownIds?: readonly string[] | undefined;
+}
+
+interface Content {
+  readonly path: string;
+  readonly layoutName: string;
+  /** The cells before and after they were reshaped into one header and a row per time. */
+  readonly raw: Grid;
+  readonly grid: Grid;
+  readonly table: Table;
+  readonly layout: Layout;
+  /** Units found in the cells, by column. */
+  readonly units?: ReadonlyMap<number, string>;
+  readonly times: TimeColumns;
+  readonly rows: ReturnType<typeof groupRows>;
+  /** Collects what the user should know about the reading. */
+  readonly notices: Set<string>;
+}
+
+function readValues(
+  whole: Table,
+  part: Table,
+  column: ValueColumn,
+  timeline: Timeline,
+  options: ParseOptions & QualityRule,
+) {
+  try {
+    const numbers = readNumbers(part, column.index, options.decimalMark, whole);
+    // Exports pad the hour that daylight saving skips with zeros or empty cells.
+    for (const [index, error] of timeline.invalid) if (numbers[index]) throw error;
+    const quality = readQuality(part, column.statusColumns, numbers, options.keepsUnreliable);
+
+    const values = new Float64Array(timeline.rowIndex.length);
+    const estimated: Period[] = [];
+    for (let i = 0; i < values.length; i++) {
+      const index = timeline.rowIndex[i]!;
+      values[i] = quality.missing.has(index) ? Number.NaN : (numbers[index] ?? Number.NaN);
+      if (quality.estimated.has(index))
+        estimated.push({ startMs: timeline.startMs[i]!, endMs: timeline.endMs[i]! });
+    }
+
+    const isSigned = values.some((value) => value < 0);
+    return { values, estimated: joinPeriods(estimated), isSigned, notices: quality.notices };
+  } catch (error) {
+    if (error instanceof TableError) return { values: error, estimated: [], isSigned: false, notices: [] };
+    throw error;
+  }
+}
+
+/** A heading that occurs again gets a number, so that `column` can select it. */
+function headingOf({ names }: Table, column: number): string {
+  const earlier = names.slice(0, column).filter((name) => name === names[column]).length;
+  return names[column] ? `${names[column]}${earlier > 0 ? ` #${earlier + 1}` : ''}` : `column ${column + 1}`;
+}
+
+function readColumns(
+  content: Content,
+  options: ParseOptions & QualityRule,
+  timeZone: string | undefined,
+): Column[] {
+  const { table, layout, times, rows } = content;
+  const source = { ...content, width: rows.valueColumns.length };
+  const columns = rows.groups.flatMap((group) => {
+    const part = { ...table, rows: group.rows };
+    const timeline = readTimeline(part, times, options, { ...layout, timeZone: timeZone ?? layout.timeZone });
+    return rows.valueColumns.flatMap((column) => {
+      const { index, unitColumn } = column;
+      const { notices, ...read } = readValues(table, part, column, timeline, options);
+      for (const notice of [...timeline.notices, ...notices]) content.notices.add(notice);
+      if (read.values instanceof Float64Array && read.values.every(Number.isNaN)) return [];
+      const withUnit =
+        unitColumn < 0 ? undefined : group.rows.find((row) => !isMissing(textAt(row, unitColumn)));
+      const unitText = content.units?.get(index) ?? (withUnit ? textAt(withUnit, unitColumn) : '');
+      const isStated = content.units?.has(index) || namesUnit(table.names[unitColumn] ?? '');
+      const found: Column = {
+        index,
+        ...describeColumn(source, group, headingOf(table, index), { text: unitText, isStated }),
+        ...read,
+        examples: listExamples(group.rows, index),
+        timeline,
+      };
+      const isAlone = rows.groups.length === 1;
+      return {
+        ...found,
+        wrongTotal: isAlone ? findWrongTotal(content, found, index, source.width === 1) : undefined,
+      };
+    });
+  });
+  if (columns.length > 0) return columns.map((column, index) => ({ ...column, index }));
+  throw new TableError(
+    table.headerLine,
+    `no column has readings; ${[...content.notices][0] ?? `the columns are ${listOf(table.names)}`}`,
+    'export a period that has data, with a column of energy or power',
+  );
+}
+
+function readCells(path: string, sheet: string | undefined) {
+  return readDataFile(path, {
+    sheet,
+    parseEdifact: msconsGrid,
+    defaultSheet: 'Energiedaten',
+    missing: (cause) =>
+      new WattmeshError({
+        code: 'PROFILE_FILE_MISSING',
+        message: `${path}: cannot open the meter export (${(cause as NodeJS.ErrnoException).code})`,
+        remedy: 'give the path of a readable file; in a community file, paths are relative to that file',
+        details: { path },
+        cause,
+      }),
+  });
+}
+
+const nameCells = (data: ReturnType<typeof readCells>): string =>
+  'xml' in data ? 'XML' : nameEnergyLayout(data);
+
+/** The key of saved choices. Throws TableError, PROFILE_FILE_MISSING. */
+export const readLayoutName = (path: string, sheet: string | undefined): string =>
+  nameCells(readCells(path, sheet));
+
+function readContent(
+  path: string,
+  { sheet, timeFormat, keepsUnreliable, knownIds }: ParseOptions & QualityRule,
+): Content {
+  const cells = readCells(path, sheet);
+  const data = 'xml' in cells || timeFormat === undefined ? cells : applyTimeFormat(cells, timeFormat);
+  const { layout, grid: raw } =
+    'xml' in data ? xmlGrid(data.xml) : { layout: detectLayout(data), grid: data };
+  const { grid, units } = splitCellUnits(
+    layout.reshape?.(raw) ?? joinBlocks(stackTables(dayRowsToTimes(carryDays(withSerialDates(raw))))),
+  );
+  const table = findTable(grid);
+  const times = timeColumnsOf(table);
+  const rows = groupRows(table, times.all, keepsUnreliable, knownIds);
+  return {
+    path,
+    layoutName: nameCells(cells),
+    raw,
+    grid,
+    table,
+    layout,
+    units,
+    times,
+    rows,
+    notices: new Set(rows.notices),
+  };
+}
+
+/** The timestamp convention stated by the user, the layout or the file's text. */
+function statedStamp(
+  { table, layout, times }: Content,
+  { marks }: Timeline,
+  options: ParseOptions,
+): Stamp | undefined {
+  if (marks === 'period') return { marks, reason: 'each row gives its interval' };
+  if (options.stamp !== undefined) return { marks, reason: 'it was chosen' };
+  if (layout.stamp !== undefined) return { marks, reason: `the ${layout.name} layout says so` };
+  const heading = table.names[clockColumn(times)]!;
+  if (times.marksEnd || (marks === 'start' && namesStart(heading)))
+    return { marks, reason: `"${heading}" says so` };
+  return marks === 'end' ? { marks, reason: 'the days end with 24:00' } : undefined;
+}
+
+/** Gas is billed in kWh too, beside its volume. */
+function withGasMarked(file: ProfileFile): ProfileFile {
+  const volumes = file.columns
+    .filter(({ name, unknownUnit }) => /m[3³]/.test(`${name} ${unknownUnit}`))
+    .slice(0, 4);
+  const isGas = (column: Column) =>
+    column.role !== 'other' &&
+    volumes.some((volume) => volume.meter === column.meter && isGasEnergy(file, column, volume));
+  const reason = 'it is gas: a volume in the file times a calorific value';
+  return {
+    ...file,
+    columns: file.columns.map((column) => (isGas(column) ? { ...column, role: 'other', reason } : column)),
+  };
+}
+
+function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[] {
+  const totals = [...new Set(columns.map(({ timeline }) => timeline))].flatMap(({ totals: rows }) =>
+    rows.map(({ line }) => line),
+  );
+  const lines = [...skippedLines, ...totals].sort((a, b) => a - b);
+  return lines.length > 0
+    ? [`rows of totals or remarks skipped: ${lines.length}, from line ${lines[0]}`]
+    : [];
+}
+
+/** The usual zone applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
+export function parseProfile(
+  path: string,
+  options: ParseOptions & QualityRule,
+  usual: UsualZone,
+): ProfileFile {
+  const content = readContent(path, options);
+  const { table, layout, times } = content;
+  const isForeign =
+    usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
+  const timeZone = isForeign ? layout.timeZone : usual.timeZone;
+  const columns = readColumns(content, options, timeZone);
+  // Only some of a table's registers may have the rows that end with 24:00.
+  const { timeline } = columns.find((column) => column.timeline.marks === 'end') ?? columns[0]!;
+  const stated = statedStamp(content, timeline, options);
+  const heading = table.names[clockColumn(times)]!;
+  const file: ProfileFile = {
+    path,
+    layout,
+    layoutName: content.layoutName,
+    format: table.description,
+    headerLine: table.headerLine,
+    localZone:
+      timeZone ??
+      options.timeZone ??
+      layout.timeZone ??
+      timeline.timeZone ??
+      zoneOfOffset(timeline.offsetsMs[0]),
+    stamp: stated ?? { marks: 'unknown', reason: '' },
+    stated: {
+      stamp: times.marksEnd ? 'end' : namesStart(heading) && times.end < 0 ? 'start' : undefined,
+      timeZone: findStatedZone(table, times),
+    },
+    holders: layout.holders?.(content.raw),
+    headings: table.names,
+    columns,
+    ignored: content.rows.ignored,
+    notices: [...noticesOf(table, columns), ...content.notices],
+  };
+  const stamp = stated ?? inferStamp(file, heading);
+  const isMisplaced = stamp.marks === 'end' && columns.some((column) => column.timeline.marks === 'start');
+  return withGasMarked({
+    ...file,
+    stamp,
+    columns: isMisplaced ? readColumns(content, { ...options, stamp: 'end' }, timeZone) : columns,
+  });
+}
+
+/** The fixed zone nearest to a UTC offset. Its name has the opposite sign. */
+function zoneOfOffset(offsetMs: number): string {
+  const hours = Math.max(-12, Math.min(14, Math.round(offsetMs / 3_600_000)));
+  return `Etc/GMT${hours > 0 ? '-' : '+'}${Math.abs(hours)}`;
+}

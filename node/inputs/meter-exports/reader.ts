@@ -1,0 +1,415 @@
+/** Reads measured series from meter exports. */
+import { basename, isAbsolute, join } from 'node:path';
+import { isTimeZone } from '../../platform/time/time-zone.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
+import { listOf, TableError } from '../tables/table.ts';
+import { type Allocation, findWrongSplit, mergeAllocations, readAllocation } from './allocation.ts';
+import { markAllocation } from './allocation-columns.ts';
+import {
+  ChoiceError,
+  type ChoiceKey,
+  type FileChoice,
+  mergeOptions,
+  patternFor,
+  selectChoices,
+} from './choices.ts';
+import { columnUses } from './column-uses.ts';
+import { findContradictions } from './contradictions.ts';
+import { type Conversion, convert } from './convert.ts';
+import type { Column, ProfileFile, Stamp } from './file.ts';
+import type { Role } from './headings.ts';
+import { namesOnlyQuantity } from './headings.ts';
+import { findChannel, findMeters } from './meters.ts';
+import { parseProfile, type QualityRule, readLayoutName, type UsualZone } from './parse.ts';
+import type { ReadingLog } from './reading-log.ts';
+import {
+  CHANNELS,
+  type Channel,
+  isoTime,
+  measure,
+  mergeSeries,
+  resolutionsOf,
+  type Series,
+  sumSeries,
+  totalWh,
+} from './series.ts';
+import type { ProfileSource } from './source.ts';
+import type { ProfileUnit } from './units.ts';
+
+/** How invoices read files. */
+export interface BillingRules extends QualityRule {
+  /** Refuses a file that contradicts a choice or its own totals. Otherwise that gives a notice. */
+  readonly isStrict?: boolean | undefined;
+  /** Reads allocations only in built-in layouts and chosen columns, as did the calculation that closed earlier months. */
+  readonly ignoresSuffixes?: boolean | undefined;
+  readonly log?: ReadingLog | undefined;
+}
+
+interface ReaderOptions extends UsualZone, BillingRules {
+  /** Base of relative paths. */
+  readonly folder?: string;
+  /** How remedies name an option; by default as a key of the community file. */
+  readonly optionName?: (option: ChoiceKey, path: string) => string;
+  /** Options for the files whose names or layouts match. Those of a source come first. */
+  readonly choices?: readonly FileChoice[] | undefined;
+  /** Treats timestamps as interval starts, with a notice, if their meaning is unknown. Not for invoices. */
+  readonly assumesStart?: boolean | undefined;
+}
+
+interface MeterChannel {
+  readonly series: Series;
+  readonly unit: ProfileUnit;
+  readonly cumulative: boolean;
+  readonly columns: readonly string[];
+  readonly role: Role;
+  /** False if the file names no direction. */
+  readonly isDirected: boolean;
+  /** Whether the direction was inferred from the values alone. */
+  readonly isInferred: boolean;
+}
+
+export interface Meter {
+  /** '' if the file names none. */
+  readonly id: string;
+  /** Whether the file states the id, as opposed to a heading suggesting it. */
+  readonly isStated: boolean;
+  /** The name that the file gives its holder. */
+  readonly holder?: string | undefined;
+  readonly channels: Partial<Record<Channel, MeterChannel>>;
+  /** Undefined unless the file has columns for the grid operator's allocation. */
+  readonly allocation?: Allocation | undefined;
+}
+
+interface ChannelReading {
+  readonly series: Series;
+  readonly unit: ProfileUnit;
+  readonly meter: string;
+  readonly allocation: Allocation | undefined;
+  readonly notices: string[];
+}
+
+interface Part {
+  readonly file: ProfileFile;
+  readonly options: ProfileSource & { readonly isRequested?: true };
+  /** The saved choices that name its layout. */
+  readonly confirmed: readonly FileChoice[];
+  readonly columns: readonly Column[];
+}
+
+const INSTANT: Stamp = { marks: 'instant', reason: 'the values are registers or samples' };
+
+/** Tariff registers alternate, and phases run in parallel. Anything in between suggests missing readings. */
+function addColumns({ file, columns }: Part, summands: readonly Series[], notices: Set<string>): Series {
+  const sum = sumSeries(summands);
+  const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
+  const layers = summands.reduce((ms, series) => ms + coveredMs(series), 0) / coveredMs(sum);
+  if (layers > 1 && layers < summands.length) {
+    notices.add(
+      `${file.path}: ${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`,
+    );
+  }
+  return sum;
+}
+
+/** A net flow remains a net flow in a month without export. */
+function withSharedSigns(files: readonly ProfileFile[]): ProfileFile[] {
+  const keyOf = ({ meter, name }: Column) => `${meter}\n${name}`;
+  const signed = new Set(
+    files.flatMap(({ columns }) => columns.filter(({ isSigned }) => isSigned).map(keyOf)),
+  );
+  return files.map((file) => ({
+    ...file,
+    columns: file.columns.map((column) => ({ ...column, isSigned: signed.has(keyOf(column)) })),
+  }));
+}
+
+/** A choice stands against the file only if it was saved for this very layout. Throws TableError. */
+function refuseStaleChoice({ file, options, confirmed }: Part, column: Column): void {
+  const stale = findContradictions(file, column, options).find(
+    ({ option }) => !confirmed.some((choice) => choice[option] === options[option]),
+  );
+  if (stale === undefined) return;
+
+  const { option, evidence } = stale;
+  const entry = {
+    files: patternFor(basename(file.path)),
+    layout: file.layoutName,
+    [option]: options[option],
+  };
+  throw new TableError(
+    file.headerLine,
+    `the saved choice ${option}: ${JSON.stringify(options[option])} contradicts the file: ${evidence}`,
+    `remove that choice from the community file. If the file is wrong, add to fileChoices: ${JSON.stringify(entry)}`,
+  );
+}
+
+/** Parses each file once. Methods throw PROFILE_FILE_MISSING and PROFILE_FILE_INVALID. */
+export class ProfileReader {
+  readonly #options: ReaderOptions;
+  readonly #files = new Map<string, ProfileFile>();
+  readonly #layouts = new Map<string, string>();
+
+  constructor(options: ReaderOptions) {
+    this.#options = options;
+  }
+
+  /** One channel of one meter, and its stated number or ''. `kwp` scales units per kWp only. */
+  series(source: ProfileSource, channel: Channel, kwp?: number): ChannelReading {
+    const parts = this.#open(source).map(({ file, options, confirmed }) => ({
+      file,
+      confirmed,
+      options: { ...options, isRequested: true as const },
+      columns: this.#within(file.path, () => findChannel(file, options, channel)),
+    }));
+    const notices = new Set<string>();
+    const { series, unit } = this.#read(parts, channel, kwp, notices);
+    const allocation = mergeAllocations(
+      parts.map(({ file, options, columns: [column] }) =>
+        this.#within(file.path, () =>
+          column!.role === 'export'
+            ? readAllocation(file, options, undefined, column)
+            : readAllocation(file, options, column),
+        ),
+      ),
+    );
+    return { series, unit, meter: parts[0]!.columns[0]!.meter, allocation, notices: [...notices] };
+  }
+
+  /** Every meter that the source selects, and how each column was read. Units per kWp are read for 1 kWp. */
+  meters(source: ProfileSource) {
+    const notices = new Set<string>();
+    const files = this.#open(source).map((opened) => ({
+      ...opened,
+      ...this.#within(opened.file.path, () => findMeters(opened.file, opened.options)),
+    }));
+    const meters = [...new Set(files.flatMap(({ meters: found }) => [...found.keys()]))].map((id): Meter => {
+      const channels: Meter['channels'] = {};
+      let isStated = false;
+      for (const channel of CHANNELS) {
+        const parts = files
+          .map(({ meters: found, ...opened }) => ({
+            ...opened,
+            columns: found.get(id)?.[channel] ?? [],
+          }))
+          .filter(({ columns }) => columns.length > 0);
+        if (parts.length > 0) channels[channel] = this.#read(parts, channel, 1, notices);
+        isStated ||= parts.some(({ columns }) => columns[0]!.meter !== '');
+      }
+      const allocation = mergeAllocations(
+        files.map(({ file, options, meters: found }) =>
+          this.#within(file.path, () =>
+            readAllocation(file, options, found.get(id)?.import[0], found.get(id)?.export[0]),
+          ),
+        ),
+      );
+      return { id, isStated, holder: files[0]!.file.holders?.get(id), channels, allocation };
+    });
+    const uses = files.map(({ file, meters: found, leftOut }) => columnUses(file, found, leftOut, meters));
+    for (const [i, { file, options }] of files.entries()) {
+      const isOpen =
+        /^table$|history$/.test(file.layout.name) && (options.column ?? options.meter) === undefined;
+      const unused = new Set(
+        uses[i]!.filter(
+          (use) =>
+            use.hasReadings &&
+            use.channels.length === 0 &&
+            !file.columns.some(({ name, part }) => part && name === use.name),
+        ).map(({ name }) => name),
+      );
+      if (isOpen && unused.size > 0) notices.add(`${file.path}: not used: ${listOf([...unused])}`);
+    }
+    const { layout, format, columns, stamp } = files[0]!.file;
+    // Interval values with an unknown timestamp convention were already rejected.
+    const isInstant =
+      stamp.marks === 'unknown' || uses[0]!.every(({ form }) => form === null || form === 'register');
+    return {
+      layout: layout.name,
+      layoutName: files[0]!.file.layoutName,
+      format,
+      timeZone: columns[0]!.timeline.timeZone,
+      localZone: files[0]!.file.localZone,
+      stamp: isInstant ? INSTANT : stamp,
+      meters,
+      columns: uses.flat(),
+      notices: [...notices],
+    };
+  }
+
+  #read(
+    parts: readonly Part[],
+    channel: Channel,
+    kwp: number | undefined,
+    notices: Set<string>,
+  ): MeterChannel {
+    const all = parts.flatMap(({ columns }) => columns);
+    const converted = parts.map((part) => {
+      const notify = (notice: string) => notices.add(`${part.file.path}: ${notice}`);
+      for (const notice of part.file.notices) notify(notice);
+      return part.columns.map((column) => {
+        const sequels = all.filter(
+          (other) => other !== column && other.name === column.name && other.unit === column.unit,
+        );
+        return this.#within(part.file.path, () =>
+          this.#convert(part, column, { channel, kwp, notify }, sequels),
+        );
+      });
+    });
+    const { series, conflicts } = mergeSeries(
+      converted.map((summands, i) =>
+        addColumns(
+          parts[i]!,
+          summands.map((summand) => summand.series),
+          notices,
+        ),
+      ),
+    );
+    const paths = `${parts[0]!.file.path}${parts.length > 1 ? ` and ${parts.length - 1} more` : ''}`;
+    if (conflicts > 0)
+      notices.add(`${paths}: the files disagree in ${conflicts} intervals; the file that ends later counts`);
+    if (resolutionsOf(series)[0]!.lengthMs > HOUR_MS) {
+      notices.add(`${paths}: intervals longer than an hour are spread evenly, which distorts shared energy`);
+    }
+    if (series.estimated?.length) {
+      const hours = series.estimated.reduce(
+        (sum, { startMs, endMs }) => sum + (endMs - startMs) / HOUR_MS,
+        0,
+      );
+      const first = isoTime(series.estimated[0]!.startMs);
+      notices.add(
+        `${paths}: ${channel} that the operator marks as estimated is used as given: ${Number(hours.toFixed(2))} h, from ${first}`,
+      );
+    }
+    const { unit, cumulative } = converted[0]![0]!;
+    const columns = [...new Set(all.map(({ name }) => name))];
+    return {
+      series,
+      unit,
+      cumulative,
+      columns,
+      role: all[0]!.role,
+      isInferred: all[0]!.isInferred === true,
+      isDirected: all.some(({ role }) => role !== 'unnamed'),
+    };
+  }
+
+  #convert(
+    part: Part,
+    column: Column,
+    request: Pick<Conversion, 'kwp' | 'notify'> & { channel: Channel },
+    sequels: readonly Column[],
+  ) {
+    const { file, options, confirmed, columns } = part;
+    const { assumesStart, isStrict, log } = this.#options;
+    const { channel, notify } = request;
+    if (column.isInferred && column.role === channel)
+      notify(`"${column.name}" is read as ${channel}: ${column.reason}`);
+    if (isStrict) refuseStaleChoice(part, column);
+
+    const read = convert(
+      file,
+      column,
+      { ...options, ...request, assumesStart, isSummand: columns.length > 1 },
+      sequels,
+    );
+    const isSplit = columns.length === 1 && (channel === 'import' || channel === 'export');
+    const problem = read.cumulative
+      ? undefined
+      : (column.wrongTotal ?? (isSplit ? findWrongSplit(file, column, channel === 'import') : undefined));
+    if (problem !== undefined && options.checkTotals !== false) {
+      if (isStrict)
+        throw new ChoiceError(
+          0,
+          problem,
+          (nameOf) =>
+            `download the file again; if its values are right, set false with ${nameOf('checkTotals')}`,
+        );
+      notify(problem);
+    }
+
+    log?.add(
+      file,
+      confirmed,
+      column,
+      `${channel} in ${read.unit}${read.cumulative ? ' (register)' : ''}`,
+      totalWh(read.series),
+    );
+    return read;
+  }
+
+  #selectChoices(path: string, source: ProfileSource): FileChoice[] {
+    const { choices = [] } = this.#options;
+    const byName = choices
+      .filter(({ files }) => files !== undefined)
+      .map(({ layout: _, ...choice }) => choice);
+    const { sheet } = mergeOptions(source, selectChoices(path, byName, String));
+
+    return selectChoices(path, choices, () =>
+      getOrInsert(this.#layouts, JSON.stringify([path, sheet]), () =>
+        this.#within(path, () => readLayoutName(path, sheet)),
+      ),
+    );
+  }
+
+  #open(source: ProfileSource): Omit<Part, 'columns'>[] {
+    const {
+      folder = '.',
+      timeZone: usualZone,
+      ignoresSuffixes,
+      keepsUnreliable,
+      knownIds = [],
+    } = this.#options;
+    const paths = [source.file].flat().map((name) => (isAbsolute(name) ? name : join(folder, name)));
+    const choices = paths.map((path) => this.#selectChoices(path, source));
+    const options = choices.map((own) => mergeOptions(source, own));
+    const files = paths.map((path, i) =>
+      this.#within(path, () => {
+        if (usualZone !== undefined && !isTimeZone(usualZone)) {
+          throw new TableError(
+            0,
+            `"${usualZone}" is not a time zone`,
+            'give a name such as Europe/Rome',
+            'timeZone',
+          );
+        }
+        const { stamp, timeZone, timeFormat, dateOrder, decimalMark, sheet, meter = '' } = options[i]!;
+        const chosen = [meter].filter(namesOnlyQuantity);
+        const parsing = { stamp, timeZone, timeFormat, dateOrder, decimalMark, sheet };
+        return getOrInsert(this.#files, JSON.stringify([path, parsing, chosen]), () =>
+          parseProfile(
+            path,
+            { ...parsing, keepsUnreliable, knownIds: [...knownIds, ...chosen] },
+            this.#options,
+          ),
+        );
+      }),
+    );
+    return withSharedSigns(files).map((file, i) => ({
+      file: this.#within(file.path, () => markAllocation(file, options[i]!, ignoresSuffixes)),
+      options: options[i]!,
+      confirmed: choices[i]!.filter(({ layout }) => layout !== undefined),
+    }));
+  }
+
+  #within<T>(path: string, read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      if (!(error instanceof TableError)) throw error;
+      const { line, message, option } = error;
+      const { optionName = (key) => `"${key}"` } = this.#options;
+      const nameOf = (key: ChoiceKey) => optionName(key, path);
+      const remedy =
+        option === undefined
+          ? error.remedy
+          : `${error.remedy} with ${nameOf(option === 'series' ? 'meter' : option)}`;
+      throw new WattmeshError({
+        code: 'PROFILE_FILE_INVALID',
+        message: `${path}${line > 0 ? `, line ${line}` : ''}: ${message}`,
+        remedy: error instanceof ChoiceError ? error.remedyWith(nameOf) : remedy,
+        details: { path, line },
+      });
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/** Records how files were read, so that a guessed layout can be shown before it is billed. */
+
+import { getOrInsert } from '../../platform/util/maps.ts';
+import type { GuessedLayout } from '../tables/layout-name.ts';
+import { wordsOf } from '../tables/table.ts';
+import type { FileChoice } from './choices.ts';
+import { stampText } from './column-uses.ts';
+import type { Column, ProfileFile } from './file.ts';
+
+interface LoggedFile {
+  readonly file: ProfileFile;
+  /** The saved choices that name its layout. */
+  readonly choices: readonly FileChoice[];
+  /** By column index and then by use, such as "import in kWh", its energy in Wh. */
+  readonly uses: Map<number, Map<string, number>>;
+}
+
+/** The headings that the manual gives for a table written by hand. */
+const PLAIN_HEADING = /^(?:meter|time|timestamp|start|end|(?:import|export|load|pv) +k?wh?)$/;
+
+const PARTS = {
+  received: 'received from the community',
+  supplied: 'supplied to the community',
+  residual: 'import left after sharing',
+  surplus: 'export left after sharing',
+  offered: 'export offered to the community',
+};
+
+function describeFile({ file, uses }: LoggedFile): GuessedLayout {
+  const byName = new Map<string, { column: Column; wh: Map<string, number> }>();
+  for (const column of file.columns) {
+    const { wh } = getOrInsert(byName, column.name, () => ({ column, wh: new Map<string, number>() }));
+    for (const [use, own] of uses.get(column.index) ?? []) wh.set(use, (wh.get(use) ?? 0) + own);
+  }
+
+  const columns = [...byName].map(([name, { column, wh }]) => ({
+    name,
+    examples: column.examples,
+    role: [...wh.keys()].join(', ') || (column.part ? PARTS[column.part] : 'not used'),
+    total: [...wh.values()].map((own) => `${(own / 1000).toFixed(3)} kWh`).join(', '),
+  }));
+  const zone = file.columns[0]!.timeline.timeZone ?? 'the UTC offset of each row';
+  const marks = file.stamp.marks === 'unknown' ? 'instant' : file.stamp.marks;
+  const readAs = [...columns.map(({ role }) => role), `times: ${marks}`].join('; ');
+  const choice = { layout: file.layoutName, readAs };
+  return {
+    path: file.path,
+    columns,
+    notes: [`Times: ${stampText({ ...file.stamp, marks })}, in ${zone}.`],
+    choice,
+  };
+}
+
+export class ReadingLog {
+  readonly #files = new Map<string, LoggedFile>();
+
+  add(file: ProfileFile, choices: readonly FileChoice[], column: Column, use: string, wh: number): void {
+    const { uses } = getOrInsert(this.#files, file.path, () => ({ file, choices, uses: new Map() }));
+    getOrInsert(uses, column.index, () => new Map<string, number>()).set(use, wh);
+  }
+
+  /** The files without a built-in layout, unless a saved choice confirms that layout with the same reading. */
+  listGuesses(): GuessedLayout[] {
+    return [...this.#files.values()].flatMap((logged) => {
+      const { file, choices } = logged;
+      if (
+        file.layout.name !== 'table' ||
+        file.headings.every((heading) => PLAIN_HEADING.test(wordsOf(heading)))
+      )
+        return [];
+
+      const guess = describeFile(logged);
+      return choices.some(({ readAs = guess.choice.readAs }) => readAs === guess.choice.readAs) ? [] : guess;
+    });
+  }
+}

@@ -1,0 +1,176 @@
+/** Energy per interval in integer Wh, and operations that conserve it. */
+import { partitionPoint } from '../../platform/util/binary-search.ts';
+
+export const CHANNELS = ['import', 'export', 'load', 'pv'] as const;
+export type Channel = (typeof CHANNELS)[number];
+
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export interface Interval extends Period {
+  readonly wh: number;
+}
+
+/** At least one interval; sorted and disjoint. Time between intervals is a gap. */
+export interface Series {
+  readonly startMs: Float64Array;
+  readonly endMs: Float64Array;
+  readonly wh: Float64Array;
+  /** Periods between distant register readings: the total is measured, its distribution is not. */
+  readonly interpolated: readonly Period[];
+  /** Intervals whose values the grid operator marks as its own estimates. */
+  readonly estimated?: readonly Period[];
+  /** The merged downloads, if they disagree. A later one overrules an earlier one. */
+  readonly versions?: readonly Series[];
+}
+
+export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');
+export const periodText = ({ startMs, endMs }: Period): string => `${isoTime(startMs)} to ${isoTime(endMs)}`;
+export const periodOf = (series: Series): Period => ({
+  startMs: series.startMs[0]!,
+  endMs: series.endMs.at(-1)!,
+});
+export const totalWh = ({ wh }: Pick<Series, 'wh'>): number => wh.reduce((sum, value) => sum + value, 0);
+
+export const intervalsOf = ({ startMs, endMs, wh }: Series): Interval[] =>
+  Array.from(wh, (value, i) => ({ startMs: startMs[i]!, endMs: endMs[i]!, wh: value }));
+
+const MICRO = 1_000_000;
+
+/** Rounds to whole Wh, carrying each remainder forward so that the total is rounded only once. */
+export function seriesOf(intervals: readonly Interval[], interpolated: readonly Period[] = []): Series {
+  const column = (pick: (interval: Interval) => number) => new Float64Array(intervals.map(pick));
+  let carryMicroWh = MICRO / 2;
+  const wh = column((interval) => {
+    const microWh = carryMicroWh + Math.round(interval.wh * MICRO);
+    carryMicroWh = microWh % MICRO;
+    return Math.round((microWh - carryMicroWh) / MICRO);
+  });
+  return { startMs: column(({ startMs }) => startMs), endMs: column(({ endMs }) => endMs), wh, interpolated };
+}
+
+export function gapsOf({ startMs, endMs }: Series): Period[] {
+  const gaps: Period[] = [];
+  for (let i = 1; i < startMs.length; i++) {
+    if (endMs[i - 1]! < startMs[i]!) gaps.push({ startMs: endMs[i - 1]!, endMs: startMs[i]! });
+  }
+  return gaps;
+}
+
+/** The parts of a period without a reading, including those before the first reading and after the last. */
+export function missingIn(series: Series, { startMs, endMs }: Period): Period[] {
+  const covered = periodOf(series);
+  return [{ startMs, endMs: covered.startMs }, ...gapsOf(series), { startMs: covered.endMs, endMs }]
+    .map((gap) => ({ startMs: Math.max(startMs, gap.startMs), endMs: Math.min(endMs, gap.endMs) }))
+    .filter((gap) => gap.startMs < gap.endMs);
+}
+
+/** The intervals that overlap a period, uncut; undefined if there is none. */
+export function sliceSeries(series: Series, period: Period): Series | undefined {
+  const { startMs, endMs, wh } = series;
+  const from = partitionPoint(0, wh.length, (i) => endMs[i]! <= period.startMs);
+  const to = partitionPoint(0, wh.length, (i) => startMs[i]! < period.endMs);
+  if (to <= from) return undefined;
+  return {
+    ...series,
+    startMs: startMs.subarray(from, to),
+    endMs: endMs.subarray(from, to),
+    wh: wh.subarray(from, to),
+  };
+}
+
+/** Sorts periods and joins those that touch. */
+export function joinPeriods(periods: readonly Period[]): Period[] {
+  const joined: Period[] = [];
+  for (const { startMs, endMs } of periods.toSorted((a, b) => a.startMs - b.startMs)) {
+    const open = startMs <= (joined.at(-1)?.endMs ?? Number.NEGATIVE_INFINITY) ? joined.pop() : undefined;
+    joined.push({ startMs: open?.startMs ?? startMs, endMs: Math.max(endMs, open?.endMs ?? endMs) });
+  }
+  return joined;
+}
+
+/** Interval lengths with their counts, the most frequent first. */
+export function resolutionsOf({ startMs, endMs }: Series): { lengthMs: number; count: number }[] {
+  const counts = new Map<number, number>();
+  for (let first = 0, i = 1; first < endMs.length; i++) {
+    const lengthMs = endMs[first]! - startMs[first]!;
+    if (i < endMs.length && endMs[i]! - startMs[i]! === lengthMs) continue;
+    counts.set(lengthMs, (counts.get(lengthMs) ?? 0) + i - first);
+    first = i;
+  }
+  return [...counts].map(([lengthMs, count]) => ({ lengthMs, count })).sort((a, b) => b.count - a.count);
+}
+
+/** The energy and measured time in a window, at constant power within each interval. Adjacent windows add up exactly. */
+export function measure(series: Series, fromMs: number, toMs: number): { wh: number; coveredMs: number } {
+  const { startMs, endMs } = series;
+  let wh = 0;
+  let coveredMs = 0;
+  const first = partitionPoint(0, endMs.length, (i) => endMs[i]! <= fromMs);
+  for (let i = first; i < startMs.length && startMs[i]! < toMs; i++) {
+    const lengthMs = endMs[i]! - startMs[i]!;
+    const from = Math.max(0, fromMs - startMs[i]!);
+    const to = Math.min(lengthMs, toMs - startMs[i]!);
+    wh += Math.round(series.wh[i]! * (to / lengthMs)) - Math.round(series.wh[i]! * (from / lengthMs));
+    coveredMs += to - from;
+  }
+  return { wh, coveredMs };
+}
+
+/** Cuts at every boundary of every part. `join` gets the energy of each part, null where it has no reading. */
+export function combine(parts: readonly Series[], join: (wh: (number | null)[]) => number): Series {
+  const cuts = Float64Array.from(
+    new Set(parts.flatMap(({ startMs, endMs }) => [...startMs, ...endMs])),
+  ).sort();
+  const periods = parts.map(periodOf);
+  const intervals: Interval[] = [];
+  for (let i = 1; i < cuts.length; i++) {
+    const [startMs, endMs] = [cuts[i - 1]!, cuts[i]!];
+    const values = parts.map((part, k) => {
+      if (periods[k]!.endMs <= startMs || periods[k]!.startMs >= endMs) return null;
+      const { wh, coveredMs } = measure(part, startMs, endMs);
+      return coveredMs > 0 ? wh : null;
+    });
+    if (values.some((wh) => wh !== null)) intervals.push({ startMs, endMs, wh: join(values) });
+  }
+  return {
+    ...seriesOf(
+      intervals,
+      parts.flatMap(({ interpolated }) => interpolated),
+    ),
+    estimated: joinPeriods(parts.flatMap(({ estimated = [] }) => estimated)),
+  };
+}
+
+export const sumSeries = (parts: readonly Series[]): Series =>
+  parts.length === 1
+    ? parts[0]!
+    : combine(parts, (values) => values.reduce<number>((sum, wh) => sum + (wh ?? 0), 0));
+
+/** Joins downloads of one meter. Where they overlap, the one that ends later counts. */
+export function mergeSeries(parts: readonly Series[]): {
+  series: Series;
+  overlaps: number;
+  conflicts: number;
+} {
+  if (parts.length === 1) return { series: parts[0]!, overlaps: 0, conflicts: 0 };
+  let [overlaps, conflicts] = [0, 0];
+  const oldestFirst = parts.toSorted((a, b) => periodOf(a).endMs - periodOf(b).endMs);
+  const series = combine(oldestFirst, (values) => {
+    const known = values.filter((wh) => wh !== null);
+    if (known.length > 1) overlaps++;
+    // Rounding alone can differ by 1 Wh.
+    if (Math.max(...known) - Math.min(...known) > 1) conflicts++;
+    return known.at(-1)!;
+  });
+  // An estimate that a later download covers has been replaced, or is marked there again.
+  const estimated = oldestFirst.flatMap((part, i) =>
+    oldestFirst
+      .slice(i + 1)
+      .reduce((left, later) => left.flatMap((period) => missingIn(later, period)), part.estimated ?? []),
+  );
+  const disputed = conflicts > 0 && { versions: oldestFirst };
+  return { series: { ...series, ...disputed, estimated: joinPeriods(estimated) }, overlaps, conflicts };
+}

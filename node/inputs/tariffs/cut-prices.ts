@@ -1,0 +1,32 @@
+/** Reports steps that are billed at other prices than the tariff states, because of a limit of the protocol. */
+import { stepPrices, uncutPrices } from '../../chain/market/tariff.ts';
+import { calendarMs, type StepCalendar } from '../../chain/market/windows.ts';
+import { localeOf } from '../../chain/protocol/locale.ts';
+import type { Tariff } from '../../chain/protocol/types.ts';
+import { perKwhText } from './describe.ts';
+
+interface PricedStep {
+  readonly step: number;
+  readonly tariff: Tariff;
+  readonly wholesaleMicroEurPerKwh: number;
+}
+
+/** The number of such steps and the first of them, in one sentence; null if there is none. */
+export function cutPricesNotice(calendar: StepCalendar, steps: Iterable<PricedStep>): string | null {
+  const cuts = [...steps].filter((priced) => uncutPrices(calendar, priced.tariff, priced) !== null);
+  const [first] = cuts;
+  if (first === undefined) return null;
+  const { tariff } = first;
+  const stated = uncutPrices(calendar, tariff, first)!;
+  const billed = stepPrices(calendar, { tariff, aggregatorFeeBps: 0 }, first);
+  const isBuy = stated.buyMicroEurPerKwh !== billed.buyMicroEurPerKwh;
+  const field = isBuy ? 'buyMicroEurPerKwh' : 'sellMicroEurPerKwh';
+  const [used, due] = [billed, stated].map((prices) =>
+    perKwhText(prices[field], localeOf({ tariff }).currency),
+  );
+  const start = new Date(calendarMs(calendar, first.step)).toISOString().slice(0, 16).replace('T', ' ');
+  return (
+    `a price limit changed the tariff in ${cuts.length} ${cuts.length === 1 ? 'step' : 'steps'}: ` +
+    `at ${start} UTC the ${isBuy ? 'purchase' : 'feed-in'} price was ${used} instead of ${due}`
+  );
+}

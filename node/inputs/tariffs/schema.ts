@@ -1,0 +1,226 @@
+/** The `tariff` of a community file. Prices are in the community's currency; a missing component is zero. */
+import * as z from 'zod';
+import { Tariff } from '../../chain/protocol/types.ts';
+import { BPS_ONE, scalePriceUp } from '../../chain/protocol/units.ts';
+import { isTimeZone } from '../../platform/time/time-zone.ts';
+import { coverageOf, parseDays, percentToBps, toMicro, weekOfBands } from './bands.ts';
+import { highPriceOf, scaleOfCurrency } from './currencies.ts';
+import { parseHolidayRule, placeOfRule } from './holidays.ts';
+import { bandsOfMonth, hasSeasons, MONTH_NAMES, parseMonths } from './seasons.ts';
+
+export const currencySchema = z
+  .string()
+  .regex(/^[A-Z]{3}$/, 'expected a three-letter currency code, such as EUR or GBP');
+
+export const timeZoneSchema = z
+  .string()
+  .max(64)
+  .refine(isTimeZone, 'unknown time zone; use an IANA name, such as Europe/Dublin');
+
+const price = z
+  .number()
+  .min(0, 'a price cannot be negative')
+  .max(1000, 'the highest supported price is 1000 per kWh');
+const percent = z.number().min(0).max(100);
+const factor = z.number().min(0).max(2);
+const time = z.string().regex(/^(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00)$/, 'expected a time such as "07:30"');
+
+const charges = {
+  networkPerKwh: price.optional().describe('network charge, before VAT'),
+  leviesPerKwh: price.optional().describe('taxes and levies, before VAT'),
+  vatPercent: percent.refine((vat) => vat === 0 || vat >= 1, 'write 22 % as 22, not as 0.22').optional(),
+};
+
+const band = z.strictObject({
+  name: z.string().max(64).optional().describe('for the reader; not stored on the chain'),
+  days: z
+    .union([z.string(), z.array(z.string())])
+    .refine((days) => parseDays(days) !== null, 'expected days such as "mon-fri" or "sat,sun"')
+    .optional()
+    .describe('such as "mon-fri" or "sat,sun"; default: every day'),
+  months: z
+    .union([z.string(), z.array(z.string())])
+    .refine((months) => parseMonths(months) !== null, 'expected months such as "nov-mar" or "jul,aug"')
+    .optional()
+    .describe('such as "nov-mar" or "jul,aug"; default: all year'),
+  from: time.optional().describe('local time; default 00:00'),
+  until: time.optional().describe('exclusive, and may lie before "from"; default 24:00'),
+  buyPerKwh: price,
+});
+
+/** 64 yearly rules fit into the chain's list of holidays. */
+export const holidaysSchema = z
+  .array(
+    z
+      .string()
+      .refine(
+        (rule) => placeOfRule(rule) !== null || parseHolidayRule(rule) !== null,
+        'expected a country or region such as "IT" or "DE-BY", or a day such as "12-25", "2027-03-17", "easter+1" or "05-last-mon"',
+      ),
+  )
+  .max(64)
+  .describe('days priced as Sundays: "IT", "DE-BY", "12-25", "2027-03-17", "easter+1", "05-last-mon"');
+
+const perMwh = z.number().min(0).max(10_000);
+
+export const incentiveSchema = z.strictObject({
+  scheme: z.literal('italy'),
+  zone: z.enum(['north', 'centre', 'south']).describe('sets the PV supplement; "south" has none'),
+  plantKw: z.number().positive().max(1000).optional().describe('size of a plant; default: up to 200'),
+  grantPercent: percent.optional().describe('share of the investment paid by capital grants'),
+  exemptPercent: percent.optional().describe('share of shared energy exempt from the reduction for grants'),
+  producersPercent: percent.optional().describe("exporters' part of the payment; default 50"),
+  zonalPricePerMwh: perMwh.optional().describe('fixed zonal price; default: the hourly wholesale price'),
+  valorisationPerMwh: z
+    .record(z.string().regex(/^\d{4}$/), perMwh)
+    .optional()
+    .describe('by year; adds to or replaces the built-in rates'),
+});
+
+const monthly = z.number().min(0).max(1_000_000);
+
+const supplierFields = z.strictObject({
+  buyPerKwh: price.optional().describe('energy price outside all bands; with "wholesale", the mark-up'),
+  feedInPerKwh: price.optional().describe('paid for exported energy'),
+  feedInAtNegativePrices: z
+    .boolean()
+    .optional()
+    .describe('false: exports earn and cost nothing while the wholesale price is negative; default true'),
+  ...charges,
+  bands: z.array(band).max(16).optional().describe("the first band that contains a step's start applies"),
+  holidays: holidaysSchema.optional(),
+  wholesale: z
+    .strictObject({
+      buyFactor: factor.optional().describe('multiple added to the energy price; default 1'),
+      feedInFactor: factor.optional().describe('multiple added to the feed-in price; default 0'),
+      exchangeRate: z.number().min(0.01).max(5000).optional().describe('units of the currency per EUR'),
+      feedInFeePerKwh: price.optional().describe('subtracted from the feed-in price'),
+    })
+    .optional()
+    .describe('indexes the prices to the wholesale price'),
+  standingPerMonth: monthly.optional().describe("the supplier's fixed charge per member, before VAT"),
+  peakPerKwMonth: monthly.optional().describe("per kW of the month's highest import in a step, before VAT"),
+});
+
+const fields = supplierFields.extend({
+  shared: z.strictObject(charges).optional().describe('charges on energy received from other members'),
+  incentive: incentiveSchema.optional().describe('paid from outside the community; reported separately'),
+});
+
+export type TariffSpec = z.infer<typeof fields>;
+export type IncentiveSpec = z.infer<typeof incentiveSchema>;
+
+/** The wholesale index in the chain's units. */
+export function indexOf({ wholesale = { buyFactor: 0 } }: TariffSpec) {
+  const oneBps = (wholesale.exchangeRate ?? 1) * BPS_ONE;
+  return {
+    buyIndexBps: Math.round((wholesale.buyFactor ?? 1) * oneBps),
+    feedInIndexBps: Math.round((wholesale.feedInFactor ?? 0) * oneBps),
+    feedInFeeMicroEurPerKwh: toMicro(wholesale.feedInFeePerKwh),
+  };
+}
+
+/** Whether a study's results depend on wholesale prices. */
+export function needsWholesalePrices(spec: TariffSpec): boolean {
+  const { buyIndexBps, feedInIndexBps } = indexOf(spec);
+  const needsZonalPrice = spec.incentive !== undefined && spec.incentive.zonalPricePerMwh === undefined;
+  return buyIndexBps > 0 || feedInIndexBps > 0 || needsZonalPrice || spec.feedInAtNegativePrices === false;
+}
+
+interface Problem {
+  path: (string | number)[];
+  message: string;
+}
+
+const hiddenBand = (index: number): Problem => ({
+  path: ['bands', index],
+  message: 'earlier bands cover all of this one; move it before them',
+});
+
+function inconsistencyOf(spec: TariffSpec): Problem | null {
+  if (!hasSeasons(spec)) return weekInconsistencyOf(spec);
+  const seasons = MONTH_NAMES.map((_, index) => bandsOfMonth(spec.bands!, index + 1));
+  const hidden = spec.bands!.findIndex((each) => !seasons.some((bands) => bands.includes(each)));
+  if (hidden >= 0) return hiddenBand(hidden);
+  for (const [index, bands] of seasons.entries()) {
+    const problem = weekInconsistencyOf({ ...spec, bands });
+    if (problem !== null) return { ...problem, message: `in ${MONTH_NAMES[index]}, ${problem.message}` };
+  }
+  return null;
+}
+
+function weekInconsistencyOf(spec: TariffSpec): Problem | null {
+  const { gap, hidden } = coverageOf(spec.bands ?? []);
+  if (hidden !== null) return hiddenBand(hidden);
+  const bands = weekOfBands(spec.bands, spec.buyPerKwh);
+  const { limit } = Tariff.fields.bands;
+  if (bands.length > limit) {
+    const message = `more than ${limit} bands (one across midnight counts twice, buyPerKwh once); merge some`;
+    return { path: ['bands'], message };
+  }
+  if (indexOf(spec).buyIndexBps > 0) return null;
+  if (gap !== null && spec.buyPerKwh === undefined) {
+    return spec.bands === undefined
+      ? { path: [], message: 'no purchase price; set buyPerKwh, bands or wholesale' }
+      : { path: ['bands'], message: `no band covers ${gap}; add one, or set buyPerKwh for all other times` };
+  }
+  const energy = Math.min(...bands.map((each) => each.energyMicroEurPerKwh));
+  const net = energy + toMicro(spec.networkPerKwh) + toMicro(spec.leviesPerKwh);
+  const lowest = scalePriceUp(net, BPS_ONE + percentToBps(spec.vatPercent));
+  if (toMicro(spec.feedInPerKwh) <= lowest) return null;
+  const message = `feed-in above the lowest purchase price is not supported; use at most ${lowest / 1_000_000}`;
+  return { path: ['feedInPerKwh'], message };
+}
+
+function checkConsistency(spec: TariffSpec, context: z.RefinementCtx): void {
+  const problem = context.issues.length === 0 ? inconsistencyOf(spec) : null;
+  if (problem !== null) context.addIssue({ code: 'custom', ...problem });
+}
+
+export const tariffSchema = fields.superRefine(checkConsistency);
+
+/** A member's own tariff; the terms of sharing are the community's. */
+export const memberTariffSchema = supplierFields.superRefine(checkConsistency);
+
+/** The first key whose terms a chain cannot hold, with the operator's workaround. */
+export function offChainKeyOf(spec: TariffSpec): (Problem & { remedy: string }) | null {
+  const season = spec.bands?.findIndex(({ months }) => months !== undefined) ?? -1;
+  if (season >= 0) {
+    return {
+      path: ['bands', season, 'months'],
+      message: 'a chain holds one season at a time',
+      remedy: 'write the bands of one season, and schedule each change with "wattmesh regulator set-tariff"',
+    };
+  }
+  const charge = (['standingPerMonth', 'peakPerKwMonth'] as const).find((key) => (spec[key] ?? 0) > 0);
+  if (charge === undefined) return null;
+  return {
+    path: [charge],
+    message: 'a chain bills energy only',
+    remedy: 'remove the key; billing.feePerMonth puts a fixed charge on the invoices',
+  };
+}
+
+/** Checks the parts of a tariff that depend on its currency. */
+export function currencyProblemOf(spec: TariffSpec, currency: string): Problem | null {
+  const highPrice = highPriceOf(spec, currency);
+  if (highPrice !== null) return highPrice;
+  const path = ['wholesale', 'exchangeRate'];
+  const rate = spec.wholesale?.exchangeRate;
+  if (currency === 'EUR') {
+    return (rate ?? 1) === 1 ? null : { path, message: 'the currency is EUR; remove the exchange rate' };
+  }
+  if (spec.incentive !== undefined) {
+    return { path: ['incentive'], message: `Italy's incentive is paid in EUR, not ${currency}; remove it` };
+  }
+  const highestRate = 50 * Math.min(scaleOfCurrency(currency), 100);
+  if (rate !== undefined) {
+    return rate <= highestRate
+      ? null
+      : { path, message: `the highest supported rate for ${currency} is ${highestRate}` };
+  }
+  const { buyIndexBps, feedInIndexBps } = indexOf(spec);
+  return buyIndexBps + feedInIndexBps > 0
+    ? { path, message: `wholesale prices are in EUR; set exchangeRate to the ${currency} per EUR` }
+    : null;
+}

@@ -1,0 +1,59 @@
+/** Builds a simulated node's core and store from its disk, with the daemon's loaders. */
+import { finalityOf } from '../../../chain/consensus/finality.ts';
+import { type Core, createCore } from '../../../chain/core/node.ts';
+import type { Archive } from '../../../daemon/store/chain/archive/archive.ts';
+import { loadWithArchive } from '../../../daemon/store/chain/archive/open.ts';
+import { withWindow } from '../../../daemon/store/chain/archive/window.ts';
+import { type ChainStore, createChainStore } from '../../../daemon/store/chain/chain-store.ts';
+import { type LoadedChain, loadChain, mayHaveLost } from '../../../daemon/store/chain/load-chain.ts';
+import { rebuildState } from '../../../daemon/store/chain/rebuild-state.ts';
+import { restoreChain } from '../../../daemon/store/chain/restore.ts';
+import type { RetryingStore } from '../../../platform/storage/retrying-store.ts';
+import { type Machine, wallMs } from './world.ts';
+
+interface Restored {
+  loaded: LoadedChain;
+  store: ChainStore;
+  core: Core;
+}
+
+export function restoreMachine(machine: Machine, raw: RetryingStore): Promise<Restored> {
+  const { world, options } = machine;
+  if (!options.archives) return load(machine, raw);
+  const kind = options.keepBlocks == null ? 'full' : 'pruning';
+  const origin = { genesis: world.rules.genesis, genesisHeader: world.beginning.block.signedHeader };
+  return loadWithArchive(raw, { ...origin, kind }, async (archive) => {
+    const { loaded, store, core } = await load(machine, raw, archive);
+    return { loaded, core, store: withWindow(store, { archive, chain: core.chain, kind }) };
+  });
+}
+
+async function load(machine: Machine, raw: RetryingStore, archive?: Archive): Promise<Restored> {
+  const { world, options } = machine;
+  const loaded = await loadChain(raw, world.beginning.block.signedHeader, {
+    finality: finalityOf(world.rules.genesis),
+    member: options.miner?.member ?? null,
+    ...(archive && {
+      archived: {
+        top: archive.top(),
+        baseHeight: archive.extent.baseHeight,
+        rebuildState: (snapshots) => rebuildState(world.rules, archive, snapshots),
+      },
+    }),
+  });
+  const core = createCore({
+    rules: world.rules,
+    ...restoreChain(world.beginning, loaded.stored, archive),
+    snapshotHeights: loaded.snapshotHeights,
+    damagedHeights: loaded.damagedHeights,
+    miner: options.miner && { ...options.miner, ownBlocks: loaded.ownBlocks, signedUpTo: loaded.signedUpTo },
+    mining: world.eager,
+    isDamaged: mayHaveLost(loaded, { genesis: world.rules.genesis, nowMs: wallMs(machine) }),
+    rng: machine.rng,
+    limits: world.limits,
+    keepBlocks: options.keepBlocks ?? null,
+    fromSnapshot: options.fromSnapshot ?? false,
+    execute: world.executions.of(machine.index),
+  });
+  return { loaded, core, store: createChainStore(raw, loaded.sequence) };
+}

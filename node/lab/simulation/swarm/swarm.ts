@@ -1,0 +1,112 @@
+/** Runs many seeds in sequence and summarises the results. */
+
+import { upperRankQuantile } from '../../../platform/util/statistics.ts';
+import type { Violation } from './checker-types.ts';
+import { type Coverage, noCoverage, SITUATIONS } from './coverage.ts';
+import { type DrawOptions, drawPlan } from './draw-plan.ts';
+import { FAULT_CLASSES, type FaultClass, type FaultCounts, noFaults, plannedClasses } from './faults.ts';
+import type { Plan } from './plan.ts';
+import { runPlan } from './run-plan.ts';
+
+export interface SwarmOptions extends DrawOptions {
+  from: bigint;
+  /** Inclusive. */
+  to: bigint;
+  signal?: AbortSignal | undefined;
+  /** CPU time of this process, ms. */
+  cpuMs: () => number;
+  onSeed?(result: SeedResult): void;
+}
+
+export interface SeedResult {
+  plan: Plan;
+  nodeHours: number;
+  violations: readonly Violation[];
+}
+
+export interface SwarmReport {
+  seeds: number;
+  nodeHours: number;
+  nodeHoursPerCpuMinute: number;
+  blocks: number;
+  transactions: number;
+  deepestReorganisation: number;
+  faults: FaultCounts;
+  coverage: Coverage;
+  /** Classes that never occurred. */
+  missing: FaultClass[];
+  /** Missing classes that a plan contained: a defect of the simulation. */
+  overdue: FaultClass[];
+  /** Spacings from healing until the core shared a new block; null if no run got that far. */
+  healingSpacings: { p50: number; p99: number; max: number } | null;
+  violations: (Violation & { seed: string })[];
+}
+
+/** One in this many seeds is run twice and must produce the same trace. */
+const REPEAT_ONE_IN = 100n;
+
+export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
+  const report: SwarmReport = {
+    seeds: 0,
+    nodeHours: 0,
+    nodeHoursPerCpuMinute: 0,
+    blocks: 0,
+    transactions: 0,
+    deepestReorganisation: 0,
+    faults: noFaults(),
+    coverage: noCoverage(),
+    missing: [],
+    overdue: [],
+    healingSpacings: null,
+    violations: [],
+  };
+  const healings: number[] = [];
+  const planned = noFaults();
+  const startMs = options.cpuMs();
+  for (let seed = options.from; seed <= options.to; seed++) {
+    if (options.signal?.aborted) break;
+    const plan = drawPlan(seed, options);
+    const result = await runPlan(plan);
+    const violations = [...result.violations];
+    if (seed % REPEAT_ONE_IN === 0n) violations.push(...(await compareTwice(plan, result.traceHash)));
+    report.seeds++;
+    report.nodeHours += result.nodeHours;
+    report.blocks += result.blocks;
+    report.transactions += result.transactions;
+    report.deepestReorganisation = Math.max(report.deepestReorganisation, result.deepestReorganisation);
+    if (result.healingSpacings !== null) healings.push(result.healingSpacings);
+    for (const name of FAULT_CLASSES) report.faults[name] += result.faults[name];
+    for (const name of SITUATIONS) report.coverage[name] += result.coverage[name];
+    for (const name of plannedClasses(plan)) planned[name]++;
+    report.violations.push(...violations.map((violation) => ({ seed: plan.seed, ...violation })));
+    options.onSeed?.({ plan, nodeHours: result.nodeHours, violations });
+  }
+  const cpuMinutes = (options.cpuMs() - startMs) / 60_000;
+  report.nodeHoursPerCpuMinute = cpuMinutes > 0 ? Math.round(report.nodeHours / cpuMinutes) : 0;
+  report.nodeHours = Math.round(report.nodeHours * 10) / 10;
+  report.missing = FAULT_CLASSES.filter((name) => report.faults[name] === 0);
+  report.overdue = overdueClasses(planned, report.faults);
+  report.healingSpacings = spread(healings);
+  return report;
+}
+
+function spread(values: number[]): SwarmReport['healingSpacings'] {
+  if (values.length === 0) return null;
+  values.sort((a, b) => a - b);
+  return { p50: upperRankQuantile(values, 0.5), p99: upperRankQuantile(values, 0.99), max: values.at(-1)! };
+}
+
+/**
+ * Classes that executed plans contained but that never occurred, so the swarm does not test what it claims. The number
+ * of seeds needed for the plans to contain every class depends on how they are drawn.
+ */
+export function overdueClasses(planned: Readonly<FaultCounts>, faults: Readonly<FaultCounts>): FaultClass[] {
+  return FAULT_CLASSES.filter((name) => planned[name] > 0 && faults[name] === 0);
+}
+
+async function compareTwice(plan: Plan, traceHash: string): Promise<Violation[]> {
+  const again = await runPlan(plan);
+  if (again.traceHash === traceHash) return [];
+  const detail = `trace hashes differ: ${traceHash} in the first run, ${again.traceHash} in the second`;
+  return [{ checker: 'determinism', atMs: 0, node: null, detail }];
+}

@@ -1,0 +1,338 @@
+/** Simulates a community of full nodes and builds its result files. */
+
+import { FLOOR_TARGET, workOf } from '../../../chain/consensus/target.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
+import type { Preset } from '../../../chain/protocol/presets/interface.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import type { FileStrategy } from '../../../daemon/roles/member/strategy-file.ts';
+import { createSyntheticObservations } from '../../../daemon/roles/oracle/oracle.ts';
+import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
+import { type CommunityFlows, tallyFlows } from '../../../home/analytics/kpi/regulation.ts';
+import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
+import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';
+import type { HomeModel } from '../../../home/household/model.ts';
+import { hashesPerSecondFor } from '../../../inputs/community/difficulty.ts';
+import { type LoadedCommunity, memberNames } from '../../../inputs/community/file/plan.ts';
+import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
+import type { PriceReplay } from '../../../inputs/community/prices.ts';
+import type { RunStart } from '../../../inputs/community/run-start.ts';
+import { blockchainCsv, type MinerPower } from '../../../outputs/reports/chain/blockchain-csv.ts';
+import { type ChainData, collectFrom } from '../../../outputs/reports/chain/collect.ts';
+import { prosumerCsv } from '../../../outputs/reports/chain/csv.ts';
+import { askCalendar } from '../../../outputs/reports/chain/export.ts';
+import { kpisCsv, pricedSteps, runKpis } from '../../../outputs/reports/chain/kpis.ts';
+import { auditProofs } from '../../../outputs/reports/chain/kpis-proofs.ts';
+import { askReferences } from '../../../outputs/reports/chain/kpis-queries.ts';
+import { findMissing, lostCheck } from '../../../outputs/reports/chain/lost.ts';
+import type { FlowsOf } from '../../../outputs/reports/chain/steps.ts';
+import { type Summary, summarise } from '../../../outputs/reports/chain/summary.ts';
+import { type Check, settlementCheck } from '../../../outputs/reports/chain/verdict.ts';
+import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
+import { outcomeOf, withUnusedEnergy } from '../../../outputs/reports/outcome.ts';
+import { policyWarnings } from '../../../outputs/reports/policy.ts';
+import { regulatorReportOf, sumPayments } from '../../../outputs/reports/regulator.ts';
+import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { deriveSeed } from '../../../platform/util/rng.ts';
+import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
+import type { HouseholdNode } from '../../simulation/engine/members.ts';
+import { type CompanionStudy, startCompanionStudy } from '../objectives/companion.ts';
+import { modelsOf, withBaseline } from '../savings/chain-baseline.ts';
+import { createSavingsReporter } from '../savings/reporter.ts';
+import { savingsFiles } from '../savings/text.ts';
+import type { SavingsReport } from '../savings/types.ts';
+import { checksOf, type RunLimits, verdictsOf } from './checks.ts';
+import { runRegulated } from './regulated-run.ts';
+import { type Community, communityOf } from './simulated-community.ts';
+
+/** A testnet run's summary plus the simulation-only fields. */
+export interface SimulationSummary extends Summary {
+  /** Present with `--prices`. */
+  priceSource?: PriceReplay['source'];
+  savings: SavingsReport;
+  simulation: {
+    /** Elapsed virtual time. */
+    durationMs: number;
+    /** Digest over every event on every node, in order. */
+    traceHash: string;
+    /** Hash rate of all miners together. */
+    hashesPerSecond: number;
+    /** Hashes actually computed: only those of searches that found a block. */
+    hashes: number;
+    /** Blocks that a node executed first, reused from another node, or re-executed and compared. */
+    executions: { executed: number; shared: number; repeated: number };
+    residualWh: number;
+    residualNanoEur: string;
+  };
+}
+/** Fraction of a spacing before the next block is allowed, and the hash rate as a multiple of what the floor needs. */
+const SPACING_LEFT = 0.9;
+const ABOVE_FLOOR = 2;
+
+export interface MemberStrategy {
+  readonly use: FileStrategy;
+  /** Null: every member. */
+  readonly member: number | null;
+}
+
+export function noMember(name: string | number): WattmeshError {
+  return new WattmeshError({
+    code: 'USAGE',
+    message: `${name} is not a member of this community`,
+    remedy: 'use a member ID such as p-0003; IDs start at p-0000',
+  });
+}
+
+function withStrategy(nodes: HouseholdNode[], strategy: MemberStrategy | null): HouseholdNode[] {
+  if (strategy === null) return nodes;
+  const { use, member } = strategy;
+  const uses = (node: HouseholdNode) => member === null || node.config.member === member;
+  if (!nodes.some(uses)) throw noMember(member!);
+  return nodes.map((node) => (uses(node) ? { ...node, strategy: use } : node));
+}
+
+/** Oracles report the file's prices and the seeded climate. */
+function withPrices(nodes: HouseholdNode[], prices: PriceReplay | null): HouseholdNode[] {
+  if (prices === null) return nodes;
+  return nodes.map((node) => {
+    const synthetic = createSyntheticObservations(BigInt(node.config.feeds.seed));
+    return { ...node, observations: { ...synthetic, wholesaleMicroEurPerKwhAt: prices.stepPriceAt } };
+  });
+}
+
+/** The decisions of a member with a custom strategy, with their reasons. */
+async function decisionsOf(run: HouseholdRun, nodes: readonly HouseholdNode[], member: number) {
+  const { call } = run.nodes[nodes.findIndex(({ config }) => config.member === member)]!;
+  const { steps, negotiations } = await call('prosumer_getDecisions', { limit: 500 });
+  return { 'decisions.json': `${JSON.stringify({ steps, negotiations }, null, 2)}\n` };
+}
+
+/** Hash rate of all miners at which the target stays close to the floor. */
+export function floorHashesPerSecond({ params, minHashZeros }: Preset): number {
+  if (minHashZeros !== undefined) return hashesPerSecondFor(minHashZeros, params);
+
+  const atFloor = Number(workOf(FLOOR_TARGET)) / ((SPACING_LEFT * params.spacingMs) / 1000);
+  return Math.round(ABOVE_FLOOR * atFloor);
+}
+
+async function minersOf(run: HouseholdRun, { params }: Preset) {
+  const infos = await Promise.all(run.nodes.map(({ call }) => call('mining_getInfo')));
+  const miners = infos.filter((info) => info.declaredHashesPerSecond !== null);
+  const powers = miners.flatMap(({ member, declaredHashesPerSecond }): MinerPower[] => {
+    if (member === null || declaredHashesPerSecond === null) return [];
+    return [{ member, hashPower: Math.round((1000 * declaredHashesPerSecond) / params.hashUnit) / 1000 }];
+  });
+  return {
+    powers,
+    mined: miners.reduce((sum, info) => sum + info.blocksMined, 0),
+    stale: miners.reduce((sum, info) => sum + info.blocksStale, 0),
+  };
+}
+
+/** Behind-the-meter flows, known because this run simulates the households. */
+function flowsOf({ deliveries }: HouseholdRun, nodes: readonly HouseholdNode[]): FlowsOf {
+  const known = new Map(
+    nodes.flatMap(({ config: { member } }, i) =>
+      member === null
+        ? []
+        : deliveries[i]!.map((delivered) => [`${accountName(member)} ${delivered.step}`, delivered] as const),
+    ),
+  );
+  return (member, step) => known.get(`${member} ${step}`) ?? null;
+}
+
+export interface SimulatedBooks {
+  summary: SimulationSummary;
+  kpis: KpiTable;
+  flows: CommunityFlows;
+  /** Contents by file name. */
+  files: Record<string, string>;
+}
+
+export interface SimulationOptions extends PolicyChoice, RunStart, Pick<RunLimits, 'onProgress'> {
+  preset: string;
+  /** Text of a configuration file. */
+  config?: string | null;
+  protocol?: number | undefined;
+  steps: number | undefined;
+  seed: string;
+  strategy?: MemberStrategy | null;
+  prices?: PriceReplay | null;
+  community?: LoadedCommunity | null;
+  /** Default: true. */
+  optimum?: boolean | undefined;
+  /** Also studies the homes with and without the policy. Default: false. */
+  effect?: boolean | undefined;
+  /** The flows of a full run without the policy, which take the place of that study. */
+  baseline?: CommunityFlows | undefined;
+}
+
+/** The homes' flows with their stand-alone baselines. */
+export function homesOf(
+  run: HouseholdRun,
+  { document, nodes }: Community,
+  data: ChainData,
+  given: Pick<SimulationOptions, 'community'>,
+) {
+  const { genesis } = document;
+  const finished = { genesis, nodes, plan: given.community?.plan, flowsOf: flowsOf(run, nodes) };
+  return { genesis, models: modelsOf(finished), flowsOf: withBaseline(data, finished) };
+}
+
+async function savingsOf(
+  name: string,
+  data: ChainData,
+  homes: { genesis: Genesis; flowsOf: FlowsOf; models: readonly HomeModel[] },
+  { community = null, optimum, steps }: SimulationOptions & { steps: number },
+): Promise<SavingsReport> {
+  const { genesis, models } = homes;
+  const batteries = homeBatteries(genesis, undefined, models);
+  const reporter = await createSavingsReporter({
+    name,
+    genesis,
+    batteries,
+    community,
+    models,
+    steps,
+    optimum,
+  });
+  for (const settled of pricedSteps(data, homes)) reporter.add(settled, communityStepOf(settled));
+  return reporter.report();
+}
+
+async function referencesOf(run: HouseholdRun, data: ChainData, period: { steps: number; stepMs: number }) {
+  const { call } = run.nodes[0]!;
+  const audit = await auditProofs(call, data, null);
+  return {
+    ...(await askReferences(call, period)),
+    ...(audit === null ? {} : { audit }),
+    negotiation: run.negotiation(),
+  };
+}
+
+/** Reads the final chain from the first node, and checks it. */
+async function inspectChain(
+  run: HouseholdRun,
+  genesis: Genesis,
+  finished: Check,
+  { steps, policyFile }: PolicyChoice & { steps: number },
+) {
+  const verdicts = await verdictsOf(run);
+  const { name, call } = run.nodes[0]!;
+  const data = await collectFrom({ url: name, call }, { height: verdicts[0]!.height, steps });
+  const { residualWh, balances } = await call('community_getKpis', {});
+  const { residualNanoEur } = balances;
+
+  const missing = await findMissing(call, run.expired(), {
+    ...data,
+    hasPolicyFile: policyFile !== undefined,
+  });
+
+  const checks: Check[] = [
+    finished,
+    ...checksOf(run, verdicts),
+    {
+      name: 'energy and money balance',
+      ok: residualWh === 0 && residualNanoEur === '0',
+      detail: `residual ${residualWh} Wh, ${residualNanoEur} nanoEUR`,
+    },
+    settlementCheck(data, steps),
+    lostCheck(genesis, data.blocks, missing),
+  ];
+  return { data, verdict: { nodes: verdicts, checks }, residualWh, residualNanoEur };
+}
+
+async function findEffect(
+  { baseline, effect }: SimulationOptions,
+  study: CompanionStudy,
+  metered: CommunityFlows,
+): Promise<PolicyEffect | null> {
+  if (baseline !== undefined) return { baseline: 'full', withPolicy: metered, withoutPolicy: baseline };
+  return effect ? study.measureEffect() : null;
+}
+
+/** Simulates a preset's community until its steps are settled and final. Deterministic for given arguments. */
+export async function simulateCommunity(
+  given: SimulationOptions,
+  signal: AbortSignal,
+): Promise<SimulatedBooks> {
+  await installHasher();
+  const { config = null } = given;
+  const study = await startCompanionStudy({ ...given, config }, signal);
+  const community = communityOf(given.preset, given.seed, config, { ...given, models: study.models });
+  const { preset, document, manifest, nodes: plain } = community;
+  const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
+  const steps = given.steps ?? preset.steps;
+  const hashesPerSecond = floorHashesPerSecond(preset);
+  const seed = deriveSeed(BigInt(given.seed), 'simulation');
+  const untilLastStep = nodes.map((node) => ({ ...node, steps }));
+  const run = await createHouseholdRun({ seed, document, nodes: untilLastStep, hashesPerSecond });
+  const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });
+
+  const inspected = await inspectChain(run, document.genesis, finished, { ...given, steps });
+  const { data, verdict, residualWh, residualNanoEur } = inspected;
+  const miners = await minersOf(run, preset);
+  const calendar = await askCalendar(run.nodes[0]!.call);
+  const homes = homesOf(run, community, data, given);
+  const references = await referencesOf(run, data, { steps, stepMs: preset.params.stepNominalMs });
+  const measured = runKpis(data, { ...homes, references });
+  const settled = pricedSteps(data, homes);
+  const metered = tallyFlows(homes.genesis, homes.models, settled);
+  const effect = await findEffect(given, study, metered);
+  const savings = await savingsOf(preset.name, data, homes, { ...given, steps });
+  const summary: SimulationSummary = {
+    ...summarise({
+      customPolicy,
+      regulator: regulatorReportOf({
+        ...homes,
+        customPolicy,
+        ...sumPayments(settled),
+        steps,
+        protectMembers: manifest.protectMembers,
+        effect,
+        metered,
+        sanctions: data.sanctions,
+      }),
+      priceForecasts: references.priceForecasts,
+      kpis: measured.kpis,
+      outcome: withUnusedEnergy(outcomeOf(measured.kpis, localeOf(preset.policy)), savings.members),
+      preset: preset.name,
+      seed: given.seed,
+      steps,
+      warmUpDays: given.warmUpDays,
+      verdict,
+      data,
+      blocksMined: miners.mined,
+      blocksStale: miners.stale,
+    }),
+    ...(given.prices && { priceSource: given.prices.source }),
+    savings,
+    simulation: {
+      durationMs: run.simulation.nowMs(),
+      traceHash: run.simulation.traceHash(),
+      hashesPerSecond,
+      hashes: run.hashes(),
+      executions: run.simulation.counts(),
+      residualWh,
+      residualNanoEur,
+    },
+  };
+  summary.savings.warnings.push(...policyWarnings(customPolicy));
+  return {
+    summary,
+    kpis: measured.kpis,
+    flows: metered,
+    files: {
+      'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
+      'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
+        ...homes,
+        names: memberNames(given.community?.plan),
+      }),
+      ...savingsFiles(summary.savings),
+      'kpis.csv': kpisCsv(measured),
+      'blockchain_stats.csv': blockchainCsv(data, calendar, miners.powers),
+      ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),
+    },
+  };
+}

@@ -1,0 +1,77 @@
+/** Figures of a comparison: intervals of the main measures, and how savings are spread over the members. */
+
+import { currencyOf } from '../../../chain/protocol/locale.ts';
+import type { IntervalRow } from '../../../outputs/charts/spec.ts';
+import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
+import { type CompareDocument, readable, type SchemeTable } from './table.ts';
+
+const PLOTTED: readonly { key: string; title: string }[] = [
+  { key: 'membersSavingsNanoEur', title: "Members' savings versus stand-alone" },
+  { key: 'communitySavingsNanoEur', title: 'Community savings versus grid-only, including the fund' },
+  { key: 'localShare', title: 'Local purchases' },
+  { key: 'welfareEfficiencyShare', title: 'Welfare relative to the optimum' },
+  { key: 'valueTappingShare', title: 'Savings relative to the optimum' },
+  { key: 'participationShare', title: 'Members paying no more than their stand-alone cost' },
+  { key: 'savingsEqualityShare', title: 'Equality of savings' },
+  { key: 'tradesGoodForBothShare', title: 'Trades at least as good as the tariff for both sides' },
+  { key: 'selfConsumptionShare', title: 'Self-consumption' },
+  { key: 'selfSufficiencyShare', title: 'Self-sufficiency' },
+  { key: 'peakWh', title: 'Peak grid exchange per step' },
+];
+
+function rowsOf(document: CompareDocument, key: string): { unit: string; rows: IntervalRow[] } {
+  let unit = '';
+  const rows = document.schemes.flatMap(({ name, measures }): IntervalRow[] => {
+    const row = measures.find((measure) => measure.key === key)!;
+    const { unit: text, divisor } = readable(row.unit, document.currency);
+    unit = text;
+    const { mean, ci95Low, ci95High } = row.summary;
+    if (mean === null) return [];
+    const scaled = (value: number | null) => (value === null ? null : value / divisor);
+    return [{ name, low: scaled(ci95Low), middle: scaled(mean), high: scaled(ci95High) }];
+  });
+  return { unit, rows };
+}
+
+/** Mean over the seeds of a quantile of the members' savings, EUR; null where it is not defined. */
+function quantile({ measures }: SchemeTable, key: string): number | null {
+  const mean = measures.find((measure) => measure.key === key)?.summary.mean ?? null;
+  return mean === null ? null : mean / 1e9;
+}
+
+function spreadFigure(document: CompareDocument): Figure {
+  const title = 'Distribution of member savings';
+  const rows = document.schemes.map((scheme): IntervalRow => {
+    const [low, quarter, middle, threeQuarters, high] = [
+      'savingP05NanoEur',
+      'savingP25NanoEur',
+      'savingP50NanoEur',
+      'savingP75NanoEur',
+      'savingP95NanoEur',
+    ].map((key) => quantile(scheme, key));
+    const inner =
+      quarter == null || threeQuarters == null ? {} : { inner: { low: quarter, high: threeQuarters } };
+    return { name: scheme.name, low: low ?? null, middle: middle ?? null, high: high ?? null, ...inner };
+  });
+  const caption =
+    'Stand-alone cost minus actual cost per member, averaged over seeds. Line: 5th to 95th percentile; bar: interquartile range; dot: median.';
+  return figure('compare-savings-spread', title, caption, {
+    kind: 'intervals',
+    unit: currencyOf(document),
+    rows,
+  });
+}
+
+function kebab(key: string): string {
+  return key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}
+
+export function compareFigures(document: CompareDocument): Figure[] {
+  // A comparison from an earlier release has fewer measures.
+  const known = new Set(document.schemes[0]?.measures.map(({ key }) => key));
+  const plotted = PLOTTED.filter(({ key }) => known.has(key)).map(({ key, title }): Figure => {
+    const caption = `Mean over ${document.seeds.length} communities with its 95 % confidence interval.`;
+    return figure(`compare-${kebab(key)}`, title, caption, { kind: 'intervals', ...rowsOf(document, key) });
+  });
+  return [...plotted, spreadFigure(document)];
+}

@@ -1,0 +1,262 @@
+/** Runs the schemes of a comparison over its seeds. */
+
+import { payAsBid } from '../../../chain/market/clearing/pay-as-bid.ts';
+import { stepsPerDay } from '../../../chain/market/windows.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import type { SizingName } from '../../../home/agent/sizing.ts';
+import { BASELINES, type BaselineName } from '../../../home/analytics/baselines/baselines.ts';
+import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
+import {
+  type SchemeResult,
+  schemeOfBaseline,
+  schemeOfRun,
+  schemeReferenceOf,
+} from '../../../home/analytics/kpi/schemes.ts';
+import type { StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts';
+import { createStoreTally } from '../../../home/analytics/kpi/stores.ts';
+import { policyChoiceOf } from '../../../inputs/community/policy-choice.ts';
+import type { FigureData } from '../../../outputs/reports/html/data.ts';
+import type { PolicyReport } from '../../../outputs/reports/policy.ts';
+import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
+import {
+  type DispatcherName,
+  genesisUnder,
+  knowledgeOf,
+  type PricingName,
+  pricingOf,
+  type RuleName,
+  type StudiedCommunity,
+  studyCommunity,
+} from '../market/community.ts';
+import type { CommunityOptions } from '../market/drawn-community.ts';
+import { figureDataOf } from '../market/figures.ts';
+import { createPredictionTracker } from '../market/prediction-accuracy.ts';
+import { schemeOfRule } from '../market/replica.ts';
+import { runStudy, type SettledStep } from '../market/run.ts';
+import { warmUp } from '../objectives/warm-up.ts';
+import { withPolicyFile } from '../policy.ts';
+import type { RuleFile } from './rule-file.ts';
+
+/** The reference for paired differences and replicas; it runs without a policy. */
+export const REFERENCE_RULE: RuleName = 'kda';
+
+export type SchemePolicyReport = PolicyReport & { scheme: string; seed: string };
+
+export interface CompareChoice extends CommunityOptions {
+  readonly preset: string;
+  readonly config: string | null;
+  readonly seeds: readonly string[];
+  readonly steps: number | undefined;
+  readonly rules: readonly RuleName[];
+  readonly policies: readonly string[];
+  readonly file: RuleFile | null;
+  readonly onPolicyReport?: (report: SchemePolicyReport) => void;
+  /** Undefined: the preset's study default. */
+  readonly forecast: 'own' | 'perfect' | undefined;
+  readonly pricing: PricingName | null;
+  readonly sizing: SizingName | undefined;
+  readonly battery: DispatcherName | undefined;
+}
+
+export interface Scheme {
+  /** Unique. */
+  readonly name: string;
+  /** An on-chain rule, an off-chain rule on the same order books, or a published baseline on the same net loads. */
+  readonly kind: 'rule' | 'replica' | 'baseline';
+  readonly policy: string | null;
+}
+
+/** One member of one community that paid more than with the aggregator alone. */
+export interface WorseOff extends SavingParts {
+  readonly seed: string;
+  readonly member: number;
+  readonly savingsNanoEur: bigint;
+}
+
+export interface SchemeRuns {
+  readonly scheme: Scheme;
+  /** One per seed. */
+  readonly results: SchemeResult[];
+  readonly worseOff: WorseOff[];
+}
+
+export interface Comparison {
+  readonly schemes: readonly SchemeRuns[];
+  /** Figure data from the reference run of the first seed. */
+  readonly figures: FigureData;
+  readonly steps: number;
+  readonly members: number;
+  readonly pricing: string;
+  readonly forecast: 'own' | 'perfect';
+  readonly sizing: SizingName;
+  readonly battery: DispatcherName;
+  /** The preset's study label if its assumptions differ from real nodes; otherwise null. */
+  readonly study: string | null;
+}
+
+interface SeedRun {
+  readonly community: StudiedCommunity;
+  readonly genesis: Genesis;
+  readonly steps: SettledStep[];
+  readonly priceForecasts: readonly PricePair[];
+}
+
+function nameOf(rule: string, policy: string): string {
+  return policy === 'none' ? rule : `${rule} + ${policy}`;
+}
+
+/** Rules under every policy, then rules off the chain, then baselines. */
+export function schemesOf(choice: CompareChoice): Scheme[] {
+  const { rules, policies, file } = choice;
+  return [
+    ...rules.flatMap((rule) =>
+      policies.map((policy): Scheme => ({ name: nameOf(rule, policy), kind: 'rule', policy })),
+    ),
+    ...(file === null ? [] : [{ name: `file ${file.name}`, kind: 'replica', policy: 'none' } as const]),
+    { name: 'pay-as-bid', kind: 'replica', policy: 'none' },
+    ...Object.keys(BASELINES).map(
+      (name): Scheme => ({ name: `baseline ${name}`, kind: 'baseline', policy: null }),
+    ),
+  ];
+}
+
+async function runSeed(
+  drawn: StudiedCommunity,
+  given: {
+    rule: RuleName;
+    policy: string;
+    choice: CompareChoice;
+    signal: AbortSignal;
+    standAlone: StandAloneFlow[][];
+  },
+): Promise<SeedRun> {
+  const { rule, policy, choice, signal, standAlone } = given;
+  const { objective, policyFile } = policyChoiceOf(policy);
+  // No external subsidy: the fund pays out only what members paid in.
+  const genesis = genesisUnder(drawn, { rule, policy: objective, grantNanoEur: 0n });
+  const community = await warmUp({ ...drawn, genesis }, { ...choice, objective, policyFile }, signal);
+
+  const steps: SettledStep[] = [];
+  const pricing = pricingOf(community, choice.pricing);
+  const { forecast, sizing, battery } = knowledgeOf(community, choice);
+  const onStep = (step: SettledStep) => steps.push(step);
+  const predicted = createPredictionTracker(stepsPerDay(genesis));
+  const { seed, exogenous } = community;
+  const { customPolicy } = await withPolicyFile(
+    policyFile,
+    { genesis, seed, steps: exogenous.steps, protectMembers: community.protectMembers },
+    (file) =>
+      runStudy(
+        {
+          ...community,
+          genesis,
+          forecast,
+          pricing,
+          sizing,
+          battery,
+          replay: false,
+          standAlone,
+          onStep,
+          regulator: file.regulator,
+          onReceipts: predicted.add,
+        },
+        signal,
+      ),
+  );
+  if (customPolicy) choice.onPolicyReport?.({ scheme: nameOf(rule, policy), seed, ...customPolicy });
+  return { community, genesis, steps, priceForecasts: predicted.pairs() };
+}
+
+function worseOffOf(seed: string, { steps, genesis }: SeedRun, { bills }: SchemeResult): WorseOff[] {
+  const book = createSavingsTracker(genesis.members.length);
+  for (const settled of steps) book.add(settled);
+  const parts = book.parts();
+  return bills.flatMap(({ member, savingsNanoEur }) =>
+    savingsNanoEur >= 0n ? [] : [{ seed, member, savingsNanoEur, ...parts[member]! }],
+  );
+}
+
+/** Adds the gains of the stores in the run whose flows the scheme prices. */
+function countStores(result: SchemeResult, { community, genesis, steps }: SeedRun): SchemeResult {
+  const stores = createStoreTally(genesis, community.models);
+  for (const settled of steps) stores.add(settled);
+
+  return {
+    ...result,
+    storeGainsNanoEur: result.bills.map(({ member }) => stores.gain(member).storedDifferenceNanoEur),
+  };
+}
+
+/** All schemes on one community, by name. */
+async function compareSeed(
+  choice: CompareChoice,
+  community: StudiedCommunity,
+  signal: AbortSignal,
+): Promise<{ results: Map<string, { result: SchemeResult; worseOff: WorseOff[] }>; reference: SeedRun }> {
+  const { seed } = community;
+  const shared = { choice, signal, standAlone: [] };
+  const reference = await runSeed(community, { ...shared, rule: REFERENCE_RULE, policy: 'none' });
+  const { genesis, steps } = reference;
+  const yardstick = schemeReferenceOf(steps);
+  const results = new Map<string, { result: SchemeResult; worseOff: WorseOff[] }>();
+  for (const rule of choice.rules) {
+    for (const policy of choice.policies) {
+      const isReference = rule === REFERENCE_RULE && policy === 'none';
+      const run = isReference ? reference : await runSeed(reference.community, { ...shared, rule, policy });
+      const result = schemeOfRun(run.genesis, run.steps, { yardstick, priceForecasts: run.priceForecasts });
+      results.set(nameOf(rule, policy), {
+        result: countStores(result, run),
+        worseOff: worseOffOf(seed, run, result),
+      });
+    }
+  }
+  const replicas = [
+    ...(choice.file === null ? [] : [{ name: `file ${choice.file.name}`, rule: choice.file.rule }]),
+    { name: 'pay-as-bid', rule: payAsBid },
+  ];
+  for (const { name, rule } of replicas) {
+    const result = schemeOfRule(genesis, steps, { rule, yardstick });
+    results.set(name, { result: countStores(result, reference), worseOff: [] });
+  }
+  for (const name of Object.keys(BASELINES) as BaselineName[]) {
+    const result = schemeOfBaseline(genesis, steps, { name, seed: BigInt(seed) });
+    const counted = name === 'grid-only' ? result : countStores(result, reference);
+    results.set(`baseline ${name}`, { result: counted, worseOff: [] });
+  }
+  return { results, reference };
+}
+
+/** Throws PRESET_UNKNOWN, CONFIG_*, RULE_INVARIANT, RULE_FAILED, and the signal's reason. */
+export async function runComparison(
+  choice: CompareChoice,
+  signal: AbortSignal,
+  onSeed: (seed: string) => void,
+): Promise<Comparison> {
+  const schemes = schemesOf(choice).map((scheme): SchemeRuns => ({ scheme, results: [], worseOff: [] }));
+  let first: SeedRun | null = null;
+  for (const seed of choice.seeds) {
+    const community = studyCommunity({ ...choice, seed });
+    const { results, reference } = await compareSeed(choice, community, signal);
+    for (const { scheme, results: list, worseOff } of schemes) {
+      const held = results.get(scheme.name)!;
+      list.push(held.result);
+      worseOff.push(...held.worseOff);
+    }
+    first ??= reference;
+    onSeed(seed);
+  }
+  const { community, genesis, steps } = first!;
+  const { forecast, sizing, battery, label } = knowledgeOf(community, choice);
+  const title = `${community.preset.name}, seed ${community.seed}, ${REFERENCE_RULE} without a policy`;
+  return {
+    schemes,
+    figures: figureDataOf({ genesis, preset: community.preset, seed: community.seed }, steps, title),
+    steps: community.exogenous.steps,
+    members: genesis.members.length,
+    pricing: pricingOf(community, choice.pricing).name,
+    forecast,
+    sizing,
+    battery: battery.dispatcher,
+    study: label,
+  };
+}

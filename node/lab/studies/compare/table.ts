@@ -1,0 +1,382 @@
+/** The table of a comparison: every measure of every scheme with its confidence interval, and paired differences. */
+
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import type { SizingName } from '../../../home/agent/sizing.ts';
+import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
+import { KPI_CATALOGUE, KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
+import { type Summary, summarise, summarisePairs } from '../../../home/analytics/kpi/statistics.ts';
+import { numberText } from '../../../outputs/charts/text.ts';
+import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import type { DispatcherName } from '../market/community.ts';
+import {
+  type CompareChoice,
+  type Comparison,
+  REFERENCE_RULE,
+  type Scheme,
+  type SchemeRuns,
+  type WorseOff,
+} from './run.ts';
+
+type SchemeResult = SchemeRuns['results'][number];
+
+interface Measure {
+  readonly key: string;
+  readonly unit: string;
+  readonly better: 'higher' | 'lower' | null;
+  of(result: SchemeResult): number | null;
+}
+
+const share = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
+
+/** Measures beyond the KPIs: trades between members versus the tariff without penalties, including fees and bonuses. */
+const TRADE_MEASURES: readonly Measure[] = [
+  {
+    key: 'tradesGoodForBothShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForBoth, quality.trades),
+  },
+  {
+    key: 'tradesGoodForSellerShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForSeller, quality.trades),
+  },
+  {
+    key: 'tradesGoodForBuyerShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForBuyer, quality.trades),
+  },
+  {
+    key: 'energyGoodForBothShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ quality }) => share(quality.goodForBothWh, quality.energyWh),
+  },
+];
+
+const savingsWithStores = ({ bills, storeGainsNanoEur = [] }: SchemeResult): bigint[] =>
+  bills.map(({ savingsNanoEur }, i) => savingsNanoEur + (storeGainsNanoEur[i] ?? 0n));
+
+/** What a regulator is judged by. Savings count the energy in members' stores at both ends of the run. */
+const EFFECT_MEASURES: readonly Measure[] = [
+  {
+    key: 'gridImportWh',
+    unit: 'Wh',
+    better: 'lower',
+    of: ({ kpis }) => Number(kpis.importWh) - Number(kpis.sharedWh),
+  },
+  {
+    key: 'meteredLocalShare',
+    unit: 'share',
+    better: 'higher',
+    of: ({ kpis }) => share(Number(kpis.sharedWh), Number(kpis.importWh)),
+  },
+  {
+    key: 'savingsWithStoresNanoEur',
+    ...KPI_CATALOGUE.membersSavingsNanoEur,
+    of: (result) => Number(savingsWithStores(result).reduce((sum, saving) => sum + saving, 0n)),
+  },
+  {
+    key: 'membersWorseOffWithStores',
+    ...KPI_CATALOGUE.membersWorseOff,
+    of: (result) => savingsWithStores(result).filter((saving) => saving < 0n).length,
+  },
+];
+
+const MEASURES: readonly Measure[] = [
+  ...KPI_KEYS.map((key): Measure => {
+    const { unit, better } = KPI_CATALOGUE[key];
+    return { key, unit, better, of: ({ kpis }) => (kpis[key] === null ? null : Number(kpis[key])) };
+  }),
+  ...TRADE_MEASURES,
+  ...EFFECT_MEASURES,
+];
+
+/** One measure of one scheme over the seeds, in the unit of the catalogue. */
+export interface MeasureRow {
+  key: string;
+  unit: string;
+  better: 'higher' | 'lower' | null;
+  summary: Summary;
+  /** Differences from the grid-only baseline and from the reference rule, paired by seed. */
+  lessGridOnly: Summary;
+  lessReference: Summary;
+}
+
+export interface SchemeTable extends Scheme {
+  measures: MeasureRow[];
+  /** Seeds in which the community, fund included, paid more than stand-alone. */
+  seedsDearerThanGrid: number;
+  worseOff: WorseOffRow[];
+}
+
+export interface WorseOffRow {
+  seed: string;
+  member: string;
+  savingsNanoEur: string;
+  marketGainNanoEur: string;
+  forecastLossNanoEur: string;
+  bonusNanoEur: string;
+  penaltyNanoEur: string;
+  nettingGainNanoEur: string;
+  chargesNanoEur: string;
+  lossProtectionNanoEur: string;
+  refundNanoEur: string;
+  batteryCostNanoEur: string;
+  /** The largest cause of the loss. */
+  reason: 'forecast' | 'penalties' | 'prices' | 'battery';
+}
+
+export interface CompareDocument {
+  kind: 'compare';
+  /** Absent: EUR. */
+  currency?: string;
+  preset: string;
+  seeds: string[];
+  steps: number;
+  members: number;
+  /** Missing in comparisons of earlier releases, which had no warm-up. */
+  warmUpDays?: number;
+  forecast: 'own' | 'perfect';
+  sizing: SizingName;
+  battery: DispatcherName;
+  /** The study's label if its assumptions differ from real nodes. */
+  study: string | null;
+  pricing: string;
+  grantNanoEur: '0';
+  reference: string;
+  schemes: SchemeTable[];
+}
+
+function reasonOf({
+  marketGainNanoEur,
+  forecastLossNanoEur,
+  penaltyNanoEur,
+  batteryCostNanoEur,
+}: WorseOff): WorseOffRow['reason'] {
+  const bad = marketGainNanoEur < 0n ? -marketGainNanoEur : 0n;
+  if ([bad, forecastLossNanoEur, penaltyNanoEur].every((loss) => batteryCostNanoEur > loss)) return 'battery';
+  if (penaltyNanoEur >= forecastLossNanoEur && penaltyNanoEur >= bad) return 'penalties';
+  return forecastLossNanoEur >= bad ? 'forecast' : 'prices';
+}
+
+function worseOffRow(worse: WorseOff): WorseOffRow {
+  return {
+    seed: worse.seed,
+    member: accountName(worse.member),
+    savingsNanoEur: String(worse.savingsNanoEur),
+    marketGainNanoEur: String(worse.marketGainNanoEur),
+    forecastLossNanoEur: String(worse.forecastLossNanoEur),
+    bonusNanoEur: String(worse.bonusNanoEur),
+    penaltyNanoEur: String(worse.penaltyNanoEur),
+    nettingGainNanoEur: String(worse.nettingGainNanoEur),
+    chargesNanoEur: String(worse.chargesNanoEur),
+    lossProtectionNanoEur: String(worse.lossProtectionNanoEur),
+    refundNanoEur: String(worse.refundNanoEur),
+    batteryCostNanoEur: String(worse.batteryCostNanoEur),
+    reason: reasonOf(worse),
+  };
+}
+
+function differences(
+  measure: Measure,
+  from: readonly SchemeResult[] | undefined,
+  to: readonly SchemeResult[],
+): Summary {
+  const pairs = to.flatMap((result, i) => {
+    const a = from?.[i] === undefined ? null : measure.of(from[i]);
+    const b = measure.of(result);
+    return a === null || b === null ? [] : [{ a, b }];
+  });
+  return summarisePairs(pairs);
+}
+
+export function compareDocument(
+  given: Pick<CompareChoice, 'preset' | 'seeds' | 'community' | 'warmUpDays'>,
+  comparison: Comparison,
+): CompareDocument {
+  const { schemes, steps, members, pricing, forecast, sizing, battery, study } = comparison;
+  const resultsOf = (name: string) => schemes.find(({ scheme }) => scheme.name === name)?.results;
+  const gridOnly = resultsOf('baseline grid-only');
+  const reference = resultsOf(REFERENCE_RULE);
+  return {
+    kind: 'compare',
+    warmUpDays: given.warmUpDays ?? 0,
+    ...(given.community && { currency: given.community.plan.file.currency }),
+    preset: given.community?.plan.file.name ?? given.preset,
+    seeds: [...given.seeds],
+    steps,
+    members,
+    forecast,
+    sizing,
+    battery,
+    study,
+    pricing,
+    grantNanoEur: '0',
+    reference: REFERENCE_RULE,
+    schemes: schemes.map(({ scheme, results, worseOff }) => ({
+      ...scheme,
+      seedsDearerThanGrid: results.filter(
+        ({ kpis }) => kpis.communityCostNanoEur! > kpis.standAloneCostNanoEur!,
+      ).length,
+      worseOff: worseOff.map(worseOffRow),
+      measures: MEASURES.map((measure) => {
+        const values = results.map(measure.of).filter((value) => value !== null);
+        return {
+          key: measure.key,
+          unit: measure.unit,
+          better: measure.better,
+          summary: summarise(values),
+          lessGridOnly: differences(measure, gridOnly, results),
+          lessReference: differences(measure, reference, results),
+        };
+      }),
+    })),
+  };
+}
+
+const CSV_COLUMNS = [
+  'scheme',
+  'kind',
+  'policy',
+  'measure',
+  'unit',
+  'better',
+  'seeds',
+  'mean',
+  'standard_deviation',
+  'ci95_low',
+  'ci95_high',
+  'less_grid_only_mean',
+  'less_grid_only_ci95_low',
+  'less_grid_only_ci95_high',
+  'less_reference_mean',
+  'less_reference_ci95_low',
+  'less_reference_ci95_high',
+  'note',
+] as const;
+
+/** One line per scheme and measure; a note explains each missing mean. */
+export function compareCsv({ schemes }: CompareDocument): string {
+  const ends = ({ mean, ci95Low, ci95High }: Summary): CsvCell[] => [mean, ci95Low, ci95High];
+  const rows = schemes.flatMap(({ name, kind, policy, measures }) =>
+    measures.map(({ key, unit, better, summary, lessGridOnly, lessReference }): CsvCell[] => [
+      name,
+      kind,
+      policy,
+      key,
+      unit,
+      better,
+      summary.count,
+      summary.mean,
+      summary.standardDeviation,
+      summary.ci95Low,
+      summary.ci95High,
+      ...ends(lessGridOnly),
+      ...ends(lessReference),
+      summary.mean === null ? whyEmpty(key) : null,
+    ]),
+  );
+  return csvText(CSV_COLUMNS, rows);
+}
+
+/** Display units: kWh and the community's currency. */
+export function readable(
+  unit: string,
+  currency = DEFAULT_LOCALE.currency,
+): { unit: string; divisor: number } {
+  if (unit === 'nanoEUR') return { unit: currency, divisor: 1e9 };
+  return unit === 'Wh' ? { unit: 'kWh', divisor: 1000 } : { unit, divisor: 1 };
+}
+
+/** `mean ± half of the interval` in display units; `n/a` without a mean. */
+export function summaryText({ mean, ci95Low, ci95High }: Summary, unit: string): string {
+  if (mean === null) return 'n/a';
+  const { divisor } = readable(unit);
+  const middle = numberText(mean / divisor);
+  if (ci95Low === null || ci95High === null) return middle;
+  return `${middle} ± ${numberText((ci95High - ci95Low) / 2 / divisor)}`;
+}
+
+function markdownTable({ schemes, currency }: CompareDocument, of: (row: MeasureRow) => Summary): string[] {
+  const names = schemes.map(({ name }) => name);
+  const rows = schemes[0]!.measures.map(({ key, unit }, i) => {
+    const cells = schemes.map(({ measures }) => summaryText(of(measures[i]!), unit));
+    return `| ${key} (${readable(unit, currency).unit}) | ${cells.join(' | ')} |`;
+  });
+  return [`| measure | ${names.join(' | ')} |`, `|---|${names.map(() => '---:').join('|')}|`, ...rows];
+}
+
+/** Explains missing values: one line per reason, with the affected measures. */
+export function emptyNotes({ schemes }: CompareDocument): string[] {
+  const reasons = new Map<string, string[]>();
+  for (const [i, { key }] of schemes[0]!.measures.entries()) {
+    if (schemes.every(({ measures }) => measures[i]!.summary.mean !== null)) continue;
+    getOrInsert(reasons, whyEmpty(key), () => []).push(key);
+  }
+  return Array.from(reasons, ([why, keys]) => `${keys.join(', ')}: ${why}`);
+}
+
+export const REASONS = [
+  'forecast',
+  'penalties',
+  'prices',
+  'battery',
+] as const satisfies readonly WorseOffRow['reason'][];
+
+/** Counts the members who pay more than stand-alone under the chain's rules, by cause. */
+function worseOffTable({ schemes, seeds, members }: CompareDocument): string[] {
+  const all = seeds.length * members;
+  const rows = schemes
+    .filter(({ kind }) => kind === 'rule')
+    .map(({ name, worseOff }) => {
+      const counts = REASONS.map((reason) => worseOff.filter((row) => row.reason === reason).length);
+      return `| ${[name, worseOff.length, all, ...counts].join(' | ')} |`;
+    });
+  return [
+    `| scheme | worse off | of | ${REASONS.join(' | ')} |`,
+    '|---|---:|---:|---:|---:|---:|---:|',
+    ...rows,
+  ];
+}
+
+/** The comparison as Markdown: one row per measure, one column per scheme. */
+export function compareMarkdown(document: CompareDocument): string {
+  const { preset, seeds, steps, members, forecast, sizing, battery, pricing, reference, study } = document;
+  const title = preset.replace(/[\\`*_[\]<>&]/g, '\\$&');
+  const range = `${seeds[0]} to ${seeds.at(-1)}`;
+  return `${[
+    `# ${title}: ${document.schemes.length} schemes on ${seeds.length} communities`,
+    '',
+    `${members} members, ${steps} steps; seeds ${range}; forecasts ${forecast}, orders ${sizing}, batteries ${battery}, pricing ${pricing}; the fund starts at zero.`,
+    ...(study === null ? [] : [`Study mode "${study}": not available on real nodes.`]),
+    'Mean over the seeds ± half of its 95 % confidence interval (Student). Cells marked n/a are explained below the table.',
+    '"Baseline" schemes trade the metered net loads of the reference run; off-chain rules clear the same orders.',
+    '',
+    '## Metrics',
+    '',
+    ...markdownTable(document, ({ summary }) => summary),
+    '',
+    'Not available for some schemes:',
+    '',
+    ...emptyNotes(document).map((note) => `- ${note}`),
+    '',
+    '## Members paying more than their stand-alone cost, by main cause',
+    '',
+    "Forecast: energy contracted but not needed or not delivered. Penalties: the regulator's surcharge. Prices: trades worse than the tariff. Battery: it was run differently than stand-alone.",
+    '',
+    ...worseOffTable(document),
+    '',
+    '## Difference from baseline grid-only, paired by seed',
+    '',
+    ...markdownTable(document, ({ lessGridOnly }) => lessGridOnly),
+    '',
+    `## Difference from ${reference}, paired by seed`,
+    '',
+    ...markdownTable(document, ({ lessReference }) => lessReference),
+  ].join('\n')}\n`;
+}

@@ -1,0 +1,112 @@
+/** `forecast evaluate --market pun|epf`: backtests price forecasts against naive ones, without look-ahead. */
+
+import { type Evaluation, evaluate } from '../../../home/forecast/prices/evaluate.ts';
+import { holidaysOf } from '../../../home/forecast/prices/holidays.ts';
+import {
+  centralEuropeanClock,
+  type PricePeriod,
+  type PriceTable,
+  regularClock,
+  tableOf,
+} from '../../../home/forecast/prices/market-days.ts';
+import {
+  createPriceModel,
+  DAY_AHEAD_OPTIONS,
+  EXOGENOUS_OPTIONS,
+  FIRST_FORECAST_ROW,
+  HOUR_AHEAD_OPTIONS,
+} from '../../../home/forecast/prices/model.ts';
+import { loadEpfFile, loadWholesaleFile } from '../../../inputs/feeds/wholesale/load.ts';
+import type { PriceReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
+import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
+
+export interface EvaluatePricesOptions extends PriceReadOptions {
+  readonly market: 'pun' | 'epf';
+  readonly prices: string;
+  /** First and last local market day, YYYY-MM-DD, both included. */
+  readonly from: string;
+  readonly to: string;
+  /** 1: from the prices up to the hour before; 24: a whole day from the prices up to the end of the day before. */
+  readonly horizon: 1 | 24;
+}
+
+async function tableFor({ market, prices, ...options }: EvaluatePricesOptions): Promise<PriceTable> {
+  if (market === 'pun') {
+    const loaded = await loadWholesaleFile(prices, options);
+    const periods = loaded.map(
+      ({ startUtcMs, lengthMs, priceMicroEurPerKwh }): PricePeriod => ({
+        startUtcMs,
+        lengthMs,
+        eurPerMwh: priceMicroEurPerKwh / 1000,
+      }),
+    );
+    return tableOf({ periods, clock: centralEuropeanClock });
+  }
+  const hours = loadEpfFile(prices, options);
+  const periods = hours.map(({ startMs, priceMicroEurPerKwh }) => ({
+    startUtcMs: startMs,
+    lengthMs: HOUR_MS,
+    eurPerMwh: priceMicroEurPerKwh / 1000,
+  }));
+  const exogenous = new Map(hours.map((hour) => [hour.startMs, hour.exogenous]));
+  return tableOf({ periods, clock: regularClock, exogenous });
+}
+
+const dateOf = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);
+
+/** Rows of the period; throws DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT. */
+function rowsOf(table: PriceTable, { from, to, prices }: EvaluatePricesOptions): [number, number] {
+  const [fromRow, toRow] = [from, to].map(
+    (date) => localDayStartUtcMs(date, 'UTC') / DAY_MS - table.firstDay,
+  ) as [number, number];
+  const [first, last] = [dateOf(table.firstDay), dateOf(table.firstDay + table.days - 1)];
+  if (fromRow > toRow || fromRow < 0 || toRow >= table.days) {
+    throw new WattmeshError({
+      code: 'FORECAST_PERIOD',
+      message: `${from} to ${to} is not a period within ${prices}, which runs from ${first} to ${last}`,
+      remedy: 'choose --from and --to, in this order, within the file',
+      details: { from, to, first, last },
+    });
+  }
+  if (fromRow < FIRST_FORECAST_ROW) {
+    throw new WattmeshError({
+      code: 'FORECAST_HISTORY_SHORT',
+      message: `insufficient training history: ${fromRow} days before ${from}`,
+      remedy: `choose --from ${dateOf(table.firstDay + FIRST_FORECAST_ROW)} or later, or use a file that begins earlier`,
+      details: { from, days: fromRow, needed: FIRST_FORECAST_ROW },
+    });
+  }
+  return [fromRow, toRow];
+}
+
+/**
+ * Forecasts every period from the data available at the time, and compares with the actual prices. Throws
+ * PRICE_FILE_MISSING, PRICE_FILE_FORMAT, DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT.
+ */
+export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Evaluation> {
+  const table = await tableFor(options);
+  const [fromRow, toRow] = rowsOf(table, options);
+  const holidays = holidaysOf(options.market === 'pun' ? 'italy' : 'europe');
+  const dayAhead = table.exogenous.length > 0 ? EXOGENOUS_OPTIONS : DAY_AHEAD_OPTIONS;
+  const settings = options.horizon === 1 ? HOUR_AHEAD_OPTIONS : dayAhead;
+  const evaluation = evaluate({
+    table,
+    model: createPriceModel(table, holidays, settings),
+    horizon: options.horizon,
+    fromRow,
+    toRow,
+    cpuSeconds: () => {
+      const { user, system } = process.cpuUsage();
+      return (user + system) / 1e6;
+    },
+  });
+  if (evaluation !== null) return evaluation;
+  throw new WattmeshError({
+    code: 'FORECAST_PERIOD',
+    message: `${options.prices} has no prices from ${options.from} to ${options.to}`,
+    remedy: 'choose a period for which the file has prices',
+    details: { from: options.from, to: options.to },
+  });
+}

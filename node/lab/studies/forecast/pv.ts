@@ -1,0 +1,228 @@
+/** `forecast evaluate --market pv`: backtests PV forecasts against naive ones, without look-ahead. */
+
+import { LEVELS, type Metrics, metricsOf } from '../../../home/forecast/prices/metrics.ts';
+import { type Backtest, backtestPv, MIN_HISTORY_DAYS } from '../../../home/forecast/pv/backtest.ts';
+import type { WeatherOutlook } from '../../../home/forecast/pv/day-ahead.ts';
+import { DAY_HOURS } from '../../../home/forecast/pv/history.ts';
+import { type NaiveForecasts, naiveForecasts } from '../../../home/forecast/pv/naive.ts';
+import { DEFAULT_PLACE } from '../../../home/forecast/pv/site.ts';
+import type { Place } from '../../../home/forecast/solar.ts';
+import { readWeatherFile } from '../../../inputs/feeds/weather/file.ts';
+import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
+import { type PvFile, readPvFile } from './pv-file.ts';
+import { outlookOf } from './pv-weather.ts';
+
+export interface EvaluatePvOptions {
+  /** File of hourly output, see `readPvFile`. */
+  readonly pv: string;
+  /** Format of its times, such as `DD.MM.YYYY HH:mm`. Default: detected. */
+  readonly timeFormat?: string | undefined;
+  /** First and last day, UTC, YYYY-MM-DD, both included. */
+  readonly from: string;
+  readonly to: string;
+  /** 1: from the values up to the hour before; 24: a whole day from the values up to the day before. */
+  readonly horizon: 1 | 24;
+  /** Degrees, north and east positive. Default: a known column's site, else Turin. Tilt and azimuth are estimated. */
+  readonly latitude?: number | undefined;
+  readonly longitude?: number | undefined;
+  /**
+   * Saved Open-Meteo response (JSON) covering the period and some history; horizon 24 only. Day-before forecasts give a
+   * realistic score; archive data gives the score of a perfect weather forecast.
+   */
+  readonly weather?: string | undefined;
+  /** Clock in ms for timing refits; default: `performance.now`. */
+  readonly nowMs?: (() => number) | undefined;
+}
+
+/** Point forecasts have no quantiles. */
+export type NaiveScores = Pick<Metrics, 'MAE' | 'RMSE' | 'R2' | 'sMAPE' | 'rMAE'>;
+
+/** Errors in kW per kW peak, pooled over all roofs and all hours of the period, night included. */
+export interface PvEvaluation {
+  /** Hours times roofs that have a value. */
+  readonly n: number;
+  /** Coverage and width count only daylight hours, as night output is certain; pinball loss counts all hours. */
+  readonly model: Metrics;
+  readonly naive: Readonly<Record<string, NaiveScores>>;
+  /** Mean time to add one day, refit, and forecast the next 24 hours of every roof with quantiles. */
+  readonly secondsPerRefit: number;
+  /** The roofs' names, and the number of daylight samples. */
+  readonly roofs: readonly string[];
+  readonly nDaylight: number;
+}
+
+/** The places of the published Turin series (PVGIS), degrees north and east. */
+const KNOWN_PLACES: Readonly<Record<string, readonly [latitude: number, longitude: number]>> = {
+  barriera_di_milano: [45.1107, 7.6838],
+  lingotto: [45.0195, 7.6613],
+  centro: [45.0739, 7.6769],
+  vanchiglia: [45.0748, 7.7098],
+};
+
+const microDegrees = (degrees: number): number => Math.round(degrees * 1e6);
+
+function placeOf(name: string, { latitude, longitude }: EvaluatePvOptions): Place {
+  const known = KNOWN_PLACES[name];
+  const place =
+    known === undefined
+      ? DEFAULT_PLACE
+      : { latitudeMicroDeg: microDegrees(known[0]), longitudeMicroDeg: microDegrees(known[1]) };
+  return {
+    latitudeMicroDeg: latitude === undefined ? place.latitudeMicroDeg : microDegrees(latitude),
+    longitudeMicroDeg: longitude === undefined ? place.longitudeMicroDeg : microDegrees(longitude),
+  };
+}
+
+function checkOptions({ latitude, longitude, weather, horizon }: EvaluatePvOptions): void {
+  if (weather !== undefined && horizon === 1) {
+    throw new WattmeshError({
+      code: 'USAGE',
+      message: '--weather applies only to day-ahead forecasts',
+      remedy: 'omit it, or add --horizon 24',
+    });
+  }
+  const wrong = [
+    { name: 'latitude', degrees: latitude, most: 90 },
+    { name: 'longitude', degrees: longitude, most: 180 },
+  ].find(({ degrees, most }) => degrees !== undefined && !(Math.abs(degrees) <= most));
+  if (wrong === undefined) return;
+  throw new WattmeshError({
+    code: 'USAGE',
+    message: `--${wrong.name} ${wrong.degrees} is outside -${wrong.most}..${wrong.most} degrees`,
+    remedy: 'use decimal degrees, north and east positive',
+  });
+}
+
+interface Period {
+  readonly firstDay: number;
+  readonly lastDay: number;
+}
+
+/** The period in days of the file; throws DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT. */
+function periodOf({ from, to, pv }: EvaluatePvOptions, { history }: PvFile): Period {
+  const dayOf = (date: string) =>
+    Math.floor((localDayStartUtcMs(date, 'UTC') - history.startMs) / (DAY_HOURS * HOUR_MS));
+  const dateOf = (day: number) =>
+    new Date(history.startMs + day * DAY_HOURS * HOUR_MS).toISOString().slice(0, 10);
+  const days = history.roofs[0]!.length / DAY_HOURS;
+  const period = { firstDay: dayOf(from), lastDay: dayOf(to) };
+  const span = `${dateOf(0)} to ${dateOf(days - 1)}`;
+  if (period.firstDay > period.lastDay || period.firstDay < 0 || period.lastDay >= days) {
+    throw new WattmeshError({
+      code: 'FORECAST_PERIOD',
+      message: `${from} to ${to} is not a period within ${pv}, which runs from ${span} (UTC)`,
+      remedy: 'choose --from and --to, in this order, within the file',
+      details: { from, to, first: dateOf(0), last: dateOf(days - 1) },
+    });
+  }
+  if (period.firstDay < MIN_HISTORY_DAYS) {
+    throw new WattmeshError({
+      code: 'FORECAST_HISTORY_SHORT',
+      message: `insufficient training history: ${period.firstDay} days before ${from}`,
+      remedy: `choose --from ${dateOf(MIN_HISTORY_DAYS)} or later, or use a file that begins earlier`,
+      details: { from, days: period.firstDay, needed: MIN_HISTORY_DAYS },
+    });
+  }
+  return period;
+}
+
+/** Uses the first roof's weather for all roofs. Throws WEATHER_PERIOD if the file has no data for the period. */
+function weatherOf(
+  options: EvaluatePvOptions,
+  { history, names }: PvFile,
+  { firstDay, lastDay }: Period,
+): WeatherOutlook | undefined {
+  const { weather: path, from, to } = options;
+  if (path === undefined) return undefined;
+  const outlook = outlookOf(readWeatherFile(path), history, placeOf(names[0]!, options));
+  const [first, end] = [firstDay * DAY_HOURS, (lastDay + 1) * DAY_HOURS];
+  const hasValues = (values: Float64Array) =>
+    values.subarray(first, end).some((value) => !Number.isNaN(value));
+  if (hasValues(outlook.cloudCover) || hasValues(outlook.clearness)) return outlook;
+  throw new WattmeshError({
+    code: 'WEATHER_PERIOD',
+    message: `${path} has no cloud or radiation data from ${from} to ${to}`,
+    remedy: 'use a response with cloud_cover or shortwave_radiation for the period and some months before it',
+    details: { path, from, to },
+  });
+}
+
+interface ScoredHour {
+  readonly roof: number;
+  readonly index: number;
+  readonly value: number;
+  readonly forecast: number;
+  readonly daylight: boolean;
+  readonly quantiles: readonly number[];
+}
+
+function scoresOf(hours: readonly ScoredHour[], naive: readonly NaiveForecasts[]) {
+  const score = (these: readonly ScoredHour[], pointOf: (hour: ScoredHour) => number): Metrics =>
+    metricsOf(
+      these.map((hour) => ({
+        price: hour.value,
+        point: pointOf(hour),
+        quantiles: hour.quantiles,
+        lastWeek: naive[hour.roof]!.sameHourLastWeek[hour.index]!,
+      })),
+    );
+  const daylight = hours.filter((hour) => hour.daylight);
+  const model = score(hours, (hour) => hour.forecast);
+  const { coverage80, width80 } = daylight.length > 0 ? score(daylight, (hour) => hour.forecast) : model;
+  const ofNaive = (name: string): NaiveScores => {
+    const { MAE, RMSE, R2, sMAPE, rMAE } = score(hours, ({ roof, index }) => naive[roof]![name]![index]!);
+    return { MAE, RMSE, R2, sMAPE, rMAE };
+  };
+  return {
+    n: hours.length,
+    model: { ...model, coverage80, width80 },
+    naive: Object.fromEntries(Object.keys(naive[0]!).map((name) => [name, ofNaive(name)])),
+    nDaylight: daylight.length,
+  };
+}
+
+/**
+ * Forecasts every hour of the period from the data available at the time, and compares with the actual output. Throws
+ * PV_FILE_MISSING, PV_FILE_FORMAT, DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT, USAGE, WEATHER_FILE_MISSING,
+ * WEATHER_FILE_FORMAT, WEATHER_PERIOD.
+ */
+export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
+  checkOptions(options);
+  const file = readPvFile(options.pv, options.timeFormat);
+  const { history, names } = file;
+  const period = periodOf(options, file);
+  const nowMs = options.nowMs ?? (() => performance.now());
+  let [began, spentMs] = [0, 0];
+  const backtest: Backtest = backtestPv({
+    history,
+    sites: names.map((name) => placeOf(name, options)),
+    ...period,
+    horizon: options.horizon,
+    shares: LEVELS,
+    weather: weatherOf(options, file, period),
+    onDay: (phase) => {
+      if (phase === 'begin') began = nowMs();
+      else spentMs += nowMs() - began;
+    },
+  });
+  const hours = backtest.forecasts.flatMap(({ roof, index, clear, forecast, quantiles }): ScoredHour[] => {
+    const value = history.roofs[roof]![index]!;
+    return Number.isNaN(value) ? [] : [{ value, forecast, daylight: clear > 0, quantiles, roof, index }];
+  });
+  if (hours.length === 0) {
+    throw new WattmeshError({
+      code: 'FORECAST_PERIOD',
+      message: `${options.pv} has no values from ${options.from} to ${options.to}`,
+      remedy: 'choose a period for which the file has values',
+      details: { from: options.from, to: options.to },
+    });
+  }
+  const tableEnd = period.firstDay * DAY_HOURS;
+  const naive = names.map((_, roof) =>
+    naiveForecasts({ history, clear: backtest.clear, roof, tableEnd }, options.horizon),
+  );
+  const days = period.lastDay - period.firstDay + 1;
+  return { ...scoresOf(hours, naive), roofs: names, secondsPerRefit: spentMs / 1000 / days };
+}

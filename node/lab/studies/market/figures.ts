@@ -1,0 +1,161 @@
+/** Aggregates the settled steps of a study for the figures of a report. */
+
+import { levyNanoEur, rewardsNanoEur, sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
+import { calendarMs, stepsPerDay } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { localeOf } from '../../../chain/protocol/locale.ts';
+import type { Preset } from '../../../chain/protocol/presets/interface.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import { createBillTotals, type MemberBill } from '../../../home/analytics/kpi/bills.ts';
+import type { CommunityStep, MemberStep } from '../../../home/analytics/kpi/community-step.ts';
+import { policyTotal } from '../../../home/analytics/kpi/policy.ts';
+import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
+import { communityStepOf, isBetweenMembers } from '../../../home/analytics/kpi/settled-step.ts';
+import type { FigureData, FigureMember, FigureStep } from '../../../outputs/reports/html/data.ts';
+import { type FigureLink, rankLinks } from '../../../outputs/reports/html/data.ts';
+import { meanBy } from '../../../platform/util/statistics.ts';
+import { raceForBlocks } from './mining.ts';
+import type { SettledStep } from './run.ts';
+
+export interface FigureCollector {
+  add(settled: SettledStep, community: CommunityStep): FigureStep;
+  data(title: string): Omit<FigureData, 'steps'>;
+}
+
+/** The community, and the seed that it was drawn from. */
+export interface FigureSource {
+  readonly genesis: Genesis;
+  readonly preset: Preset;
+  readonly seed: string;
+}
+
+export function createFigureCollector({ genesis, preset, seed }: FigureSource): FigureCollector {
+  const numbers = [...new Set(genesis.members.map(({ neighbourhood }) => neighbourhood))].sort(
+    (a, b) => a - b,
+  );
+  const nameOf = (number: number) => preset.community.pool[number]?.name ?? `zone ${number}`;
+  const rowOf = (member: number) => numbers.indexOf(genesis.members[member]!.neighbourhood);
+  const betweenWh = numbers.map(() => numbers.map(() => 0));
+  const firstDay: SettledStep[] = [];
+  const bills = createBillTotals();
+  const members = genesis.members.map(
+    ({ neighbourhood, pvWp, batteryWh, latitudeMicroDeg, longitudeMicroDeg }, account): FigureMember => ({
+      id: accountName(account),
+      neighbourhood: nameOf(neighbourhood),
+      place: { latitude: latitudeMicroDeg / 1e6, longitude: longitudeMicroDeg / 1e6 },
+      pvWp,
+      batteryWh,
+      balanceNanoEur: 0,
+      gridOnlyNanoEur: 0,
+      savingNanoEur: 0,
+      nettedBoughtWh: 0,
+      localBoughtWh: 0,
+      gridBoughtWh: 0,
+      gridSoldWh: 0,
+    }),
+  );
+  return {
+    add(settled, community) {
+      if (firstDay.length < stepsPerDay(genesis)) firstDay.push(settled);
+      for (const line of community.members) addMember(members[line.member]!, line, community);
+      bills.add(community);
+      for (const trade of settled.trades) {
+        if (isBetweenMembers(trade)) betweenWh[rowOf(trade.seller)]![rowOf(trade.buyer)]! += trade.energyWh;
+      }
+
+      const figure = stepOf(settled, community, calendarMs(genesis, settled.step));
+      const ownWh = community.members.reduce(
+        (sum, { loadWh, importWh }) => sum + Math.max(0, loadWh - importWh),
+        0,
+      );
+      // A study has no negotiation.
+      return { ...figure, tiers: { ownWh, p2pWh: usesSeedLabels(preset.name) ? figure.localWh : 0 } };
+    },
+    data: (title) => ({
+      title,
+      locale: localeOf(genesis.policy),
+      stepMs: genesis.params.stepNominalMs,
+      members: withSavings(members, bills.result()),
+      neighbourhoods: numbers.map(nameOf),
+      betweenWh,
+      blocks: raceForBlocks(genesis, firstDay, BigInt(seed), preset.minHashZeros),
+      links: rankLinks(firstDay.flatMap(listTrades)),
+      areBlocksRaced: true,
+    }),
+  };
+}
+
+function listTrades({ trades }: SettledStep): FigureLink[] {
+  return trades
+    .filter(isBetweenMembers)
+    .map(({ seller, buyer, energyWh }) => ({ members: [accountName(seller), accountName(buyer)], energyWh }));
+}
+
+function withSavings(members: readonly FigureMember[], bills: readonly MemberBill[]): FigureMember[] {
+  const savings = new Map(bills.map(({ member, savingsNanoEur }) => [member, Number(savingsNanoEur)]));
+  return members.map((member, account) => ({ ...member, savingNanoEur: savings.get(account) ?? 0 }));
+}
+
+function addMember(member: FigureMember, line: MemberStep, community: CommunityStep): void {
+  const netWh = line.importWh - line.exportWh;
+  const price = netWh > 0 ? community.gridBuyMicroEurPerKwh : community.gridSellMicroEurPerKwh;
+  member.balanceNanoEur -= Number(line.costNanoEur);
+  member.gridOnlyNanoEur! -= netWh * price;
+  member.localBoughtWh += line.boughtContractWh + line.boughtAuctionWh;
+  member.nettedBoughtWh! += line.nettedBoughtWh;
+  member.gridBoughtWh += line.boughtGridWh;
+  member.gridSoldWh += line.soldGridWh;
+}
+
+function stepOf(settled: SettledStep, community: CommunityStep, startMs: number): FigureStep {
+  const { step, clearing, prices, trades, flows, lines } = settled;
+  const sharings = lines.flatMap(({ sharing }) => sharing ?? []);
+  const local = trades.filter(isBetweenMembers);
+  const sum = <T>(values: readonly T[], of: (value: T) => number) =>
+    values.reduce((total, value) => total + of(value), 0);
+  const storedMean = meanBy(flows, ({ storedWh }) => storedWh);
+  const variance = meanBy(flows, ({ storedWh }) => (storedWh - storedMean) ** 2);
+  return {
+    step,
+    startMs,
+    localWh: sum(local, ({ energyWh }) => energyWh),
+    gridBoughtWh: sum(community.members, ({ boughtGridWh }) => boughtGridWh),
+    gridSoldWh: sum(community.members, ({ soldGridWh }) => soldGridWh),
+    localValueNanoEur: sum(local, ({ energyWh, priceMicroEurPerKwh }) => energyWh * priceMicroEurPerKwh),
+    wholesaleMicroEurPerKwh: clearing.wholesaleMicroEurPerKwh,
+    gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
+    gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
+    bonusNanoEur:
+      sum(trades, (trade) => Number(trade.sellerBonusNanoEur + trade.buyerBonusNanoEur)) +
+      sum(lines, (line) => Number(rewardsNanoEur(line))) +
+      Number(policyTotal(lines, 'policyRewardNanoEur')),
+    penaltyNanoEur:
+      sum(trades, (trade) => Number(trade.penaltyNanoEur)) +
+      sum(lines, (line) => Number(levyNanoEur(line))) +
+      Number(policyTotal(lines, 'policyPenaltyNanoEur')),
+    refundNanoEur: sum(sharings, (each) => Number(each.refundNanoEur)),
+    nettedWh: sum(sharings, (each) => each.nettedBoughtWh),
+    poolMicroEurPerKwh: sharings[0]?.poolMicroEurPerKwh ?? null,
+    balance: {
+      loadWh: sum(flows, (flow) => flow.loadWh),
+      pvWh: sum(flows, (flow) => flow.pvWh),
+      batteryWh: sum(flows, (flow) => flow.dischargedWh - flow.chargedWh),
+      sharedWh: sharedEnergyWh(lines),
+      gridWh: sum(lines, (line) => line.importWh - line.exportWh),
+    },
+    storedWh: {
+      mean: storedMean,
+      deviation: Math.sqrt(variance),
+      total: sum(flows, (flow) => flow.storedWh),
+    },
+    pvMeanWh: meanBy(flows, ({ pvWh }) => pvWh),
+    loadMeanWh: meanBy(flows, ({ loadWh }) => loadWh),
+  };
+}
+
+/** Aggregates settled steps that are already in memory. */
+export function figureDataOf(source: FigureSource, steps: readonly SettledStep[], title: string): FigureData {
+  const book = createFigureCollector(source);
+  const added = steps.map((settled) => book.add(settled, communityStepOf(settled)));
+  return { ...book.data(title), steps: added };
+}

@@ -1,0 +1,155 @@
+/** Compares each of the regulator's objectives with no policy, over the same seeds. */
+
+import { findPreset } from '../../../chain/protocol/presets/presets.ts';
+import { type Summary, summarise } from '../../../home/analytics/kpi/statistics.ts';
+import { CONFIGURED_PRESET } from '../../../inputs/community/configured.ts';
+import { meanBy } from '../../../platform/util/statistics.ts';
+import { POLICY_NAMES, type StudyChoice, studyCommunity } from '../market/community.ts';
+import { type ObjectiveRun, runObjective } from './run.ts';
+
+/** Up to this many member-steps, the objectives share one stand-alone baseline in memory. */
+const MAX_RECORDED_FLOWS = 200_000;
+
+/** The metered quantity that each objective targets, and the intended direction. */
+export const OWN_KPI = {
+  'maximise-p2p': { kpi: 'tradedWh', intended: 'higher' },
+  'maximise-renewables': { kpi: 'selfConsumptionShare', intended: 'higher' },
+  'maximise-community-profit': { kpi: 'communityCostNanoEur', intended: 'lower' },
+  'maximum-chaos': { kpi: 'sharedWh', intended: 'lower' },
+} as const satisfies Record<string, { kpi: keyof ObjectiveRun; intended: 'higher' | 'lower' }>;
+
+/** Paired differences to no policy: mean over the seeds and its 95 % interval (Student). */
+export interface ObjectiveRow {
+  objective: string;
+  kpi: keyof ObjectiveRun;
+  intended: 'higher' | 'lower';
+  none: number;
+  mean: number;
+  difference: Summary;
+  /** The whole interval lies on the intended side of 0. */
+  moved: boolean;
+  /** All figures. */
+  figures: Record<keyof ObjectiveRun, { mean: number; difference: Summary }>;
+}
+
+export interface ObjectivesDocument {
+  /** A preset, or 'model': 30 homes under the terms of turin-100. */
+  community: string;
+  seeds: readonly string[];
+  steps: number;
+  members: number;
+  /** Echoes the option; it has no effect. */
+  patience: number;
+  none: Record<keyof ObjectiveRun, Summary>;
+  rows: readonly ObjectiveRow[];
+}
+
+const MODEL = { preset: 'turin-100', config: JSON.stringify({ community: { num_prosumers: 30 } }) };
+const DEFAULT_STEPS = 24;
+
+const KEYS: readonly (keyof ObjectiveRun)[] = [
+  'localShare',
+  'selfConsumptionShare',
+  'communityCostNanoEur',
+  'participationShare',
+  'peakWh',
+  'suspensions',
+  'bonusesNanoEur',
+  'penaltiesNanoEur',
+  'sharedWh',
+  'membersSavingsNanoEur',
+  'gridImportWh',
+  'leviesNanoEur',
+  'rewardsNanoEur',
+  'tradedWh',
+];
+
+const meanOf = (runs: readonly ObjectiveRun[], key: keyof ObjectiveRun): number =>
+  meanBy(runs, (run) => run[key]);
+
+/** Compares an objective's runs with those of no policy, seed by seed. */
+export function rowOf(
+  objective: keyof typeof OWN_KPI,
+  { runs, none }: { runs: readonly ObjectiveRun[]; none: readonly ObjectiveRun[] },
+): ObjectiveRow {
+  const { kpi, intended } = OWN_KPI[objective];
+  const figures = Object.fromEntries(
+    KEYS.map((key) => [
+      key,
+      { mean: meanOf(runs, key), difference: summarise(runs.map((run, i) => run[key] - none[i]![key])) },
+    ]),
+  ) as ObjectiveRow['figures'];
+  const { mean, difference } = figures[kpi];
+  const { ci95Low, ci95High } = difference;
+  const moved = intended === 'higher' ? (ci95Low ?? 0) > 0 : (ci95High ?? 0) < 0;
+  return { objective, kpi, intended, none: meanOf(none, kpi), mean, difference, moved, figures };
+}
+
+/** The communities of the experiment, one per seed: the model, or the homes of a preset. */
+export interface ObjectivesStudy {
+  preset: string | undefined;
+  /** Text of a configuration file. */
+  config: string | null;
+  protocol?: number | undefined;
+  seeds: string[];
+  steps: number | undefined;
+  protectMembers?: boolean | undefined;
+  patience: number;
+  onProgress(line: string): void;
+}
+
+function communityOf({ preset, config }: ObjectivesStudy): Pick<StudyChoice, 'preset' | 'config'> {
+  return preset === undefined && config === null ? MODEL : { preset: preset ?? CONFIGURED_PRESET, config };
+}
+
+async function runAll(
+  args: ObjectivesStudy,
+  signal: AbortSignal,
+): Promise<{ runs: Map<string, ObjectiveRun[]>; members: number; steps: number }> {
+  const { seeds, steps = DEFAULT_STEPS, protectMembers } = args;
+  const choice = communityOf(args);
+  // A configuration file alone would select the rules of the Prosumers project.
+  const protocol = args.protocol ?? (choice === MODEL ? findPreset(MODEL.preset)!.protocol : undefined);
+  const runs = new Map<string, ObjectiveRun[]>(POLICY_NAMES.map((name) => [name, []]));
+  let members = 0;
+  for (const [done, seed] of seeds.entries()) {
+    const community = studyCommunity({
+      ...choice,
+      seed,
+      protocol,
+      steps,
+      protectMembers,
+      keepsLoadModel: choice === MODEL,
+    });
+    members = community.genesis.members.length;
+    const standAlone = members * steps <= MAX_RECORDED_FLOWS ? [] : undefined;
+    for (const objective of POLICY_NAMES) {
+      runs.get(objective)!.push(await runObjective(community, objective, signal, standAlone));
+    }
+    args.onProgress(`seed ${seed}: ${done + 1} of ${seeds.length} communities`);
+  }
+  return { runs, members, steps };
+}
+
+export async function compareObjectives(
+  args: ObjectivesStudy,
+  signal: AbortSignal,
+): Promise<ObjectivesDocument> {
+  const { seeds } = args;
+  const { runs, members, steps } = await runAll(args, signal);
+  const none = runs.get('none')!;
+  const community = communityOf(args);
+  return {
+    community: community === MODEL ? 'model' : community.preset,
+    seeds,
+    steps,
+    members,
+    patience: args.patience,
+    none: Object.fromEntries(
+      KEYS.map((key) => [key, summarise(none.map((run) => run[key]))]),
+    ) as ObjectivesDocument['none'],
+    rows: (Object.keys(OWN_KPI) as (keyof typeof OWN_KPI)[]).map((objective) =>
+      rowOf(objective, { runs: runs.get(objective)!, none }),
+    ),
+  };
+}

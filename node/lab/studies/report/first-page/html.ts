@@ -1,0 +1,102 @@
+/** A report as one offline HTML file: the page for neighbours, then a technical appendix in English. */
+import { createHash } from 'node:crypto';
+import type { Language } from '../../../../inputs/community/file/billing-schema.ts';
+import { escaped, row, table } from '../../../../outputs/reports/statement/markup.ts';
+import type { FirstPage } from '../../savings/first-page-types.ts';
+import { firstPageView } from './view.ts';
+import type { TableView } from './writer.ts';
+
+const STYLE = `body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#222;background:#fff;overflow-wrap:break-word}
+figure{margin:2rem 0;break-inside:avoid}figcaption{color:#555;font-size:.9rem}svg{max-width:100%;height:auto}
+table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid #ccc;padding:.2rem .5rem;text-align:right}tr{break-inside:avoid}
+td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}.totals tr:last-child{font-weight:bold}h1,h2{break-after:avoid}
+.outcome{border-left:4px solid #0072b2;padding-left:1rem}.outcome p{margin:.25rem 0}.outcome p:nth-child(-n+3){font-weight:bold}
+.sums{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(22rem,100%),1fr));gap:1rem;break-inside:avoid}.sums table{width:100%}
+.cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));gap:.6rem}.cards b{display:block;font-size:1.4rem;color:#222}
+.cards p{margin:0;padding:.6rem .8rem;border:1px solid #ccc;border-radius:6px;font-size:.85rem;color:#555}
+.fold{border-top:1px solid #ccc;padding:.6rem 0}.fold>summary{font-weight:bold}summary{cursor:pointer}.whole{break-inside:avoid}.whole p{margin:.4rem 0}
+.first h1{font-size:1.6rem;line-height:1.25;margin-bottom:.25rem}.first h2{font-size:1.15rem;margin:1.25rem 0 .4rem}
+.first p,.first ul{margin:.4rem 0}.first ul{padding-left:1.2rem;font-size:.9rem}.first .note{color:#555;font-size:.85rem}.first .headline{font-size:1.25rem;font-weight:bold}
+.result,.caution{border-left:4px solid #0072b2;padding:.1rem 0 .1rem 1rem;margin:1rem 0}.caution{border-color:#d55e00}
+.first table{width:100%;font-variant-numeric:tabular-nums}.first td,.first th{border-width:0 0 1px;text-align:left;vertical-align:top}
+.first th{vertical-align:bottom}.first .n{text-align:right}.sum{font-weight:bold}.loss{color:#a33a00}
+.first+.appendix{margin-top:3rem;break-before:page}@page{size:A4;margin:15mm}
+@media screen{.plot+svg{display:none}}
+@media print{html{font-size:12px}body{font-size:1rem;margin:0;padding:0;max-width:none}.plot,details:not([open]){display:none}.wide{overflow:visible}.first+.appendix{margin-top:0}}`;
+
+export const paragraphs = (texts: readonly string[]): string =>
+  texts.map((text) => `<p>${escaped(text)}</p>`).join('\n');
+
+export const list = (items: readonly string[]): string =>
+  `<ul>${items.map((item) => `<li>${escaped(item)}</li>`).join('\n')}</ul>`;
+
+function tableHtml({ title, lead, columns, rows, notes }: TableView): string {
+  const cells = (texts: readonly string[]) =>
+    texts.map((text, i) => [escaped(text), columns[i]!.isNumber] as const);
+  const body = rows.map(({ cells: texts, mark }) => row('td', cells(texts), mark));
+  return `<h2>${escaped(title)}</h2>${paragraphs(lead ? [lead] : [])}
+<div class="wide" tabindex="0">${table(cells(columns.map((column) => column.title)), body)}</div>
+${notes.length === 0 ? '' : `<p class="note">${escaped(notes.join(' '))}</p>`}`;
+}
+
+interface ReportDocument {
+  /** Without it, `appendixHtml` is the whole report and `title` its heading. */
+  readonly firstPage?: FirstPage | undefined;
+  readonly language?: Language | undefined;
+  readonly title: string;
+  /** Trusted markup: the caller escapes users' text. */
+  readonly appendixHtml: string;
+  /** The bundled script that adds tooltips and zoom to charts; the page's CSP allows no other. */
+  readonly viewer?: string | undefined;
+}
+
+function bodyOf({ firstPage, language = 'en', title, appendixHtml }: ReportDocument) {
+  if (firstPage === undefined)
+    return { language: 'en', title, html: `<h1>${escaped(title)}</h1>\n${appendixHtml}` };
+  const view = firstPageView(firstPage, language);
+
+  // The assumptions come before the tables of members, which can fill several pages.
+  const sections = view.tables.map(tableHtml);
+  const { title: heading, items } = view.assumptions;
+  if (items.length > 0)
+    sections.splice(firstPage.variants?.length ? 1 : 0, 0, `<h2>${escaped(heading)}</h2>${list(items)}`);
+
+  const html = `<section class="first">
+<h1>${escaped(view.title)}</h1>
+<p class="note">${escaped(view.basis)}</p>
+<div class="result"><p class="headline">${escaped(view.headline)}</p>
+${paragraphs(view.summary)}</div>
+${view.cautions.length === 0 ? '' : `<div class="caution">${paragraphs(view.cautions)}</div>`}
+${sections.join('\n')}
+</section>
+<section class="appendix">
+<h2>${escaped(view.appendix)}</h2>
+<div lang="en">
+<p>${escaped(title)}</p>
+${appendixHtml}
+</div>
+</section>`;
+  return { language, title: view.title, html };
+}
+
+export function reportDocument(document: ReportDocument): string {
+  const { viewer = '' } = document;
+  const { language, title, html } = bodyOf(document);
+  const hash = createHash('sha256').update(viewer).digest('base64');
+  return `<!doctype html>
+<html lang="${language}">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
+<title>${escaped(title)}</title>
+<style>${STYLE}</style>
+</head>
+<body>
+${html}
+<!-- Includes Apache ECharts (Apache-2.0, The Apache Software Foundation), ZRender (BSD-3-Clause, Baidu Inc.) and @date-fns/tz (MIT). -->
+<script>${viewer}</script>
+</body>
+</html>
+`;
+}

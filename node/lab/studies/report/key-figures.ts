@@ -1,0 +1,76 @@
+/** The top of a run's report: its period and up to five figures, none of them scaled. */
+
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import type { Language } from '../../../inputs/community/file/billing-schema.ts';
+import { escapeText } from '../../../outputs/charts/text.ts';
+import { countStores, type RunResult } from '../../../outputs/reports/closing.ts';
+import { computeLocalShare, findOwnChange, isEstimate, shareText } from '../../../outputs/reports/effect.ts';
+import { kwhText } from '../../../outputs/reports/format.ts';
+import { type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
+import { amountText } from '../../../outputs/reports/regulator.ts';
+
+/** German and Italian are model-translated. */
+const LABELS = {
+  gridImport: { en: 'grid import', de: 'Netzbezug', it: 'prelievo dalla rete' },
+  localShare: {
+    en: "of homes' imports came from neighbours",
+    de: 'des Bezugs kamen von Nachbarn',
+    it: 'dei prelievi proviene dai vicini',
+  },
+  effect: { en: 'through the policy', de: 'durch die Regulierung', it: 'per effetto della regolazione' },
+  'grid-import': { en: 'grid import', de: 'Netzbezug', it: 'di prelievo' },
+  'local-share': { en: 'local share', de: 'lokaler Anteil', it: 'di quota locale' },
+  'traded-energy': {
+    en: 'energy traded between members',
+    de: 'Handel zwischen Mitgliedern',
+    it: 'di scambi tra membri',
+  },
+  'peak-import': { en: 'peak import', de: 'Spitzenbezug', it: 'di picco di prelievo' },
+  'self-consumption': { en: 'self-consumption', de: 'Eigenverbrauch', it: 'di autoconsumo' },
+  cost: { en: 'cost', de: 'Kosten', it: 'di costo' },
+  estimate: { en: 'estimate', de: 'Schätzung', it: 'stima' },
+  saving: {
+    en: 'saving against stand-alone',
+    de: 'Ersparnis durch die Gemeinschaft',
+    it: 'risparmio grazie alla comunità',
+  },
+  worseOff: { en: 'members worse off', de: 'Mitglieder schlechter gestellt', it: 'membri che ci perdono' },
+};
+
+const LOCALES = { en: 'en-GB', de: 'de-DE', it: 'it-IT' };
+
+function formatPeriod({ steps, stepMs, locale = DEFAULT_LOCALE }: FigureData, language: Language): string {
+  const format = new Intl.DateTimeFormat(LOCALES[language], {
+    dateStyle: 'medium',
+    timeStyle: 'short',
+    timeZone: locale.timeZone,
+  });
+  return `${format.formatRange(steps[0]!.startMs, steps.at(-1)!.startMs + stepMs)} (${locale.timeZone})`;
+}
+
+/** Empty for a run without an outcome. */
+export function keyFiguresHtml(
+  { outcome, regulator }: RunResult,
+  data: FigureData,
+  language: Language,
+): string {
+  if (!outcome || data.steps.length === 0) return '';
+
+  const say = (key: keyof typeof LABELS) => LABELS[key][language];
+  const card = (value: string, label: string) =>
+    `<p><b>${escapeText(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeText(label)}</p>`;
+  const { savingsNanoEur, membersWorseOff, members, locale } = countStores(outcome);
+  const flows = regulator?.metered ?? sumFlows(data);
+  const own = regulator && findOwnChange(regulator);
+  const estimate = regulator && isEstimate(regulator) ? ` (${say('estimate')})` : '';
+
+  const cards = [
+    own ? card(own.change, `${say(own.measure)} ${say('effect')}${estimate}`) : '',
+    card(`${kwhText(flows.gridImportWh, { decimals: 1 })} kWh`, say('gridImport')),
+    card(shareText(computeLocalShare(flows)), say('localShare')),
+    card(`${amountText(savingsNanoEur)} ${locale.currency}`, say('saving')),
+    card(`${membersWorseOff} / ${members}`, say('worseOff')),
+  ];
+  return `<section lang="${language}"><p>${escapeText(formatPeriod(data, language))}</p>
+<div class="cards">${cards.join('\n')}</div></section>`;
+}

@@ -1,0 +1,362 @@
+/** The HTML report: one offline file with a summary, figures and metrics. Figures also display without script. */
+
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
+import { KPI_CATALOGUE, KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
+import type { Language } from '../../../inputs/community/file/billing-schema.ts';
+import { escapeText, numberText } from '../../../outputs/charts/text.ts';
+import { minedText } from '../../../outputs/reports/chain/summary.ts';
+import { explainSeedLosses, periodText } from '../../../outputs/reports/closing.ts';
+import { tabulateEffect } from '../../../outputs/reports/effect.ts';
+import { withCurrency, withKwh } from '../../../outputs/reports/format.ts';
+import { currencyOf, type FigureData } from '../../../outputs/reports/html/data.ts';
+import { type Figure, notebookFigures } from '../../../outputs/reports/html/figures.ts';
+import {
+  drawBatteries,
+  drawMap,
+  drawMiners,
+  drawPrices,
+  drawTiers,
+} from '../../../outputs/reports/html/run-figures.ts';
+import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
+import { type RegulatorReport, regulatorSentences } from '../../../outputs/reports/regulator.ts';
+import { tabulateSanctions } from '../../../outputs/reports/sanctions.ts';
+import { localTimeAt } from '../../../platform/time/local-time.ts';
+import { compareFigures } from '../compare/figures.ts';
+import {
+  type CompareDocument,
+  emptyNotes,
+  REASONS,
+  readable,
+  type SchemeTable,
+  summaryText,
+} from '../compare/table.ts';
+import { effectFigures } from '../objectives/figure.ts';
+import { energyTables } from '../savings/balance.ts';
+import { sharedEnergyFigures, withNames } from '../savings/figures.ts';
+import { firstPageOf } from '../savings/first-page.ts';
+import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
+import type { SavingsReport } from '../savings/types.ts';
+import { figureHtml, foldHtml, tableHtml } from './elements.ts';
+import { paragraphs, reportDocument } from './first-page/html.ts';
+import { keyFiguresHtml } from './key-figures.ts';
+import type { KpiRow, ReportInput } from './read.ts';
+
+const money = (nanoEur: number, data: FigureData): string =>
+  withCurrency(String(Math.round(nanoEur)), currencyOf(data));
+const unitText = (unit: string, data: FigureData): string => readable(unit, currencyOf(data)).unit;
+const percent = (part: number, whole: number): string =>
+  whole === 0 ? 'none' : `${((100 * part) / whole).toFixed(1)} %`;
+
+const HOMES_UNKNOWN =
+  'Load, PV and battery figures are unavailable: behind-the-meter data is not on the chain. Use wattmesh simulate run to include them.';
+
+/** Summary derived from the figure data. */
+function energySentences(data: FigureData, withTotals = true): string[] {
+  const { steps, members, blocks, areBlocksRaced } = data;
+  const sum = (of: (step: FigureData['steps'][number]) => number) =>
+    steps.reduce((total, step) => total + of(step), 0);
+  const localWh = sum(({ localWh: wh }) => wh);
+  const nettedWh = sum((step) => step.nettedWh ?? 0);
+  const insideWh = localWh + nettedWh;
+  const gridWh = sum(({ gridBoughtWh }) => gridBoughtWh);
+  const soldWh = sum(({ gridSoldWh }) => gridSoldWh);
+  const value = sum(({ localValueNanoEur }) => localValueNanoEur);
+  const balances = members.map(({ balanceNanoEur }) => balanceNanoEur).sort((a, b) => a - b);
+  const total = balances.reduce((all, balance) => all + balance, 0);
+  const never = members.filter(
+    ({ localBoughtWh, nettedBoughtWh = 0 }) => localBoughtWh + nettedBoughtWh === 0,
+  ).length;
+  const price =
+    localWh === 0 ? '' : ` at ${(value / localWh / 1e6).toFixed(4)} ${currencyOf(data)}/kWh on average`;
+  const miners = new Set(blocks.map(({ winner }) => winner)).size;
+  const mined =
+    blocks.length === 0 || areBlocksRaced
+      ? []
+      : [`The settlement blocks of the ${blocks.length} steps were mined by ${miners} miners.`];
+  const isHomeKnown = steps.some(({ loadMeanWh }) => loadMeanWh !== null);
+  const traded = `${members.length} members traded ${withKwh(localWh)} with each other${price}`;
+  const totals = [
+    `${traded}, netted ${withKwh(nettedWh)} after metering, bought ${withKwh(gridWh)} from the grid and sold ${withKwh(soldWh)} to it.`,
+    `${percent(insideWh, insideWh + gridWh)} of purchased energy came from members; ${percent(insideWh, insideWh + soldWh)} of sold energy went to members.`,
+  ];
+  return [
+    ...(withTotals ? totals : [`${traded}.`]),
+    `Member balances total ${money(total, data)} and range from ${money(balances[0] ?? 0, data)} to ${money(balances.at(-1) ?? 0, data)}; ${never} members made no local purchases.`,
+    ...mined,
+    ...(isHomeKnown ? [] : [HOMES_UNKNOWN]),
+  ];
+}
+
+function runSentences(input: ReportInput): string[] {
+  if (input.kind === 'run') {
+    const { preset, seed, steps, ok, checks, blocks, meanBlockMs } = input.summary;
+    const failed = checks.filter((check) => !check.ok).map(({ name }) => name);
+    const spacing = meanBlockMs === null ? '' : `, one every ${(meanBlockMs / 1000).toFixed(2)} s`;
+    return [
+      `Preset ${preset}, seed ${seed}, ${steps} steps: ${ok ? `all ${checks.length} checks passed` : `failed: ${failed.join(', ')}`}.`,
+      `The chain has ${blocks} blocks${spacing}; ${minedText(input.summary)}.`,
+    ];
+  }
+  if (input.kind === 'compare') return compareSentences(input.document, input.figures);
+  const { summary } = input;
+  const { trades } = summary;
+  const again =
+    summary.replayedBlocks === 0 ? '' : `; replaying ${summary.replayedBlocks} blocks gave the same result`;
+  return [
+    `Community ${summary.preset}, seed ${summary.seed}, ${summary.steps} steps: rule ${summary.rule}, policy ${summary.policy}, pricing ${summary.pricing}, forecast ${summary.forecast}, orders ${summary.sizing}; single node, without mining or networking.`,
+    `${trades.goodForBoth} of ${trades.trades} trades between members were at least as good as the tariff for both sides.`,
+    `The state root after ${summary.blocks} blocks is ${summary.stateRoot}${again}.`,
+  ];
+}
+
+function measureOf({ measures }: SchemeTable, key: string) {
+  return measures.find((measure) => measure.key === key)!;
+}
+
+function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument, data: FigureData): string {
+  const text = (key: string) => {
+    const { summary, unit } = measureOf(scheme, key);
+    return `${summaryText(summary, unit)} ${unitText(unit, data)}`;
+  };
+  // A comparison of release 0.1.0 has only the saving against the metered flows.
+  const saved = scheme.measures.some(({ key }) => key === 'membersSavingsNanoEur')
+    ? `members saved ${text('membersSavingsNanoEur')} against stand-alone, with ${text('sharedWh')} of shared energy`
+    : `the community saved ${text('communitySavingsNanoEur')}`;
+  const worse = scheme.worseOff.length;
+  const reasons = REASONS.map((reason) => ({
+    reason,
+    count: scheme.worseOff.filter((row) => row.reason === reason).length,
+  }))
+    .filter(({ count }) => count > 0)
+    .map(({ reason, count }) => `${count} due to ${reason}`);
+  const losers =
+    scheme.kind !== 'rule'
+      ? ''
+      : ` ${worse} of ${seeds.length * members} members paid more than their stand-alone cost${reasons.length === 0 ? '' : ` (${reasons.join(', ')})`}.`;
+  return `${scheme.name}: ${saved}; costs including the fund exceeded the baseline in ${scheme.seedsDearerThanGrid} of ${seeds.length} communities.${losers}`;
+}
+
+function compareSentences(document: CompareDocument, data: FigureData): string[] {
+  const { preset, seeds, steps, members, schemes, forecast, sizing, pricing } = document;
+  return [
+    `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${steps} steps; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
+    ...schemes.map((scheme) => schemeSentence(scheme, document, data)),
+  ];
+}
+
+/** These metrics compare bills, whereas the first row of figures also counts the energy in stores. */
+const BILLED_KPIS = ['membersSavingsNanoEur', 'membersWorseOff', 'leastSavingNanoEur', 'participationShare'];
+
+/** A metric's name, with its meaning where the name alone suggests another figure of the report. */
+function labelKpi(kpi: string, countsStores: boolean): string {
+  if (kpi === 'localShare') return 'local purchases: localShare';
+  return countsStores && BILLED_KPIS.includes(kpi) ? `bills only, stores not counted: ${kpi}` : kpi;
+}
+
+function compareTable(document: CompareDocument, data: FigureData): string {
+  const { schemes } = document;
+  const columns = ['metric', ...schemes.map(({ name }) => name)];
+  const rows = schemes[0]!.measures.map(({ key, unit }) => [
+    `${labelKpi(key, true)} (${unitText(unit, data)})`,
+    ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
+  ]);
+  const notes = emptyNotes(document).map((note) => `<li>${escapeText(note)}</li>`);
+  return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
+}
+
+function checksTable(input: ReportInput): string {
+  if (input.kind !== 'run') return '';
+  const rows = input.summary.checks.map(({ name, ok, detail }) => [name, ok ? 'ok' : 'failed', detail]);
+  return tableHtml({ columns: ['check', 'result', 'detail'], rows });
+}
+
+function kpiRows(input: ReportInput): KpiRow[] {
+  if (input.kind === 'compare') return [];
+  if (input.kind === 'run') return input.kpis;
+  const { kpis } = input.summary;
+  return KPI_KEYS.filter((kpi) => kpi in kpis).map((kpi) => ({
+    kpi,
+    value: String(kpis[kpi] ?? ''),
+    unit: KPI_CATALOGUE[kpi].unit,
+  }));
+}
+
+/** Runs of release 0.1.0 recorded no outcome, but their KPIs give the saving on metered flows. */
+function headline(input: ReportInput): string[] {
+  if (input.kind === 'compare') return [];
+  if (input.summary.outcome !== undefined) return outcomeSentences(input.summary.outcome);
+  const kpis = new Map(kpiRows(input).map(({ kpi, value }) => [kpi, Number(value)]));
+  const members = kpis.get('members');
+  if (members === undefined) return [];
+  return [
+    `Members saved ${money(kpis.get('gridOnlyCostNanoEur')! - kpis.get('membersCostNanoEur')!, input.figures)} against the same metered flows at the aggregator's prices.`,
+    `Worse off than stand-alone: ${Math.round(members * (1 - kpis.get('participationShare')!))} of ${members} members.`,
+  ];
+}
+
+function kpisTable(input: ReportInput): string {
+  const kpis = kpiRows(input);
+  if (kpis.length === 0) return '';
+
+  const countsStores = input.kind !== 'compare' && input.summary.outcome?.withUnusedEnergy !== undefined;
+  const rows = kpis.map(({ kpi, value, unit }) => {
+    const { divisor } = readable(unit);
+    const text = value === '' ? whyEmpty(kpi) : numberText(Number(value) / divisor);
+    return [`${labelKpi(kpi, countsStores)} (${unitText(unit, input.figures)})`, text];
+  });
+  return tableHtml({ columns: ['metric', 'value'], rows });
+}
+
+function energyHtml(savings: SavingsReport): string {
+  if (!('energy' in savings)) return '';
+  const tables = energyTables(savings).map((table) => `<div class="totals">${tableHtml(table)}</div>`);
+  const unseen = savings.total.isLoadKnown
+    ? ''
+    : ' Solar output and consumption omit what homes with only import and export data use of their own.';
+  return `<h2>Energy</h2>
+<div class="sums">${tables.join('\n')}</div>
+<p>Members trade on forecasts. Only what the meters show flowing out of one home and into another in the same step counts as shared.${unseen}</p>`;
+}
+
+/** Returns the markup of charts, and notes them for saving. */
+type Show = (figures: readonly Figure[]) => string;
+type RunInput = Exclude<ReportInput, { kind: 'compare' }>;
+
+function savingsHtml(savings: SavingsReport): string {
+  return `<div class="totals">${tableHtml(savingsTable(savings))}</div>
+<p>Negative costs are income. Self-sufficiency is the share of the load covered from within the community.</p>
+${paragraphs(savingsSentences(savings))}`;
+}
+
+function regulatorHtml(
+  regulator: RegulatorReport | undefined,
+  { steps, locale = DEFAULT_LOCALE }: FigureData,
+  show: Show,
+): string {
+  const sentences = regulatorSentences(regulator);
+  if (regulator === undefined || sentences.length === 0) return '';
+
+  const table = tabulateEffect(regulator);
+  const firstHour = steps[0] && localTimeAt(steps[0].startMs, locale.timeZone).hour;
+  return `<section class="whole"><h2>Regulator: ${escapeText(regulator.policy)}</h2>
+${table ? tableHtml(table) : ''}
+${paragraphs(sentences)}</section>
+${show(effectFigures(regulator, firstHour))}`;
+}
+
+/** What a reader must know before the charts. */
+function leadSentences(input: RunInput): string[] {
+  const { summary } = input;
+  const failed = input.kind === 'run' ? input.summary.checks.filter(({ ok }) => !ok) : [];
+  const counted = summary.outcome?.withUnusedEnergy
+    ? ' Savings count the energy in stores at both ends.'
+    : '';
+
+  return [
+    `All figures are for the run's ${periodText(summary)}.${counted}`,
+    ...explainSeedLosses(summary),
+    ...failed.map(({ name, detail }) => `Failed check: ${name}: ${detail}`),
+  ];
+}
+
+/** Gives the charts the savings of the first row of figures. */
+function countStoresInFigures({ summary, figures }: RunInput): FigureData {
+  const savings = summary.outcome?.withUnusedEnergy?.memberSavingsNanoEur;
+  if (savings === undefined) return figures;
+
+  const members = figures.members.map((member) => ({
+    ...member,
+    savingNanoEur: Number(savings[member.id] ?? 0),
+  }));
+  return { ...figures, members, countsStores: true };
+}
+
+/** A long run can have thousands. */
+const MAX_LISTED_SANCTIONS = 500;
+
+function sanctionsHtml({ summary: { regulator, savings } }: RunInput): string {
+  if (regulator?.sanctions === undefined) return '';
+
+  const { items, steps } = regulator.sanctions;
+  const nameOf = (member: string) => savings?.members.find(({ id }) => id === member)?.name ?? member;
+  const table = tabulateSanctions(items.slice(0, MAX_LISTED_SANCTIONS), steps, nameOf);
+  const more =
+    items.length > MAX_LISTED_SANCTIONS
+      ? [`These are the first ${MAX_LISTED_SANCTIONS}; summary.json has all.`]
+      : [];
+  return `<h2>Sanctions</h2>\n${tableHtml(table)}\n${paragraphs(more)}`;
+}
+
+function composeRun(input: RunInput, show: Show, language: Language | undefined) {
+  const { savings, regulator } = input.summary;
+  const counted = countStoresInFigures(input);
+  const data = savings === undefined ? counted : withNames(counted, savings);
+  // Only a community file names its members, and only its study is scaled to a year.
+  const isStudy = savings?.members.some(({ id, name }) => id !== name);
+  const firstPage = savings && isStudy ? firstPageOf(savings) : undefined;
+
+  const sections = [
+    keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),
+    paragraphs(leadSentences(input)),
+    show(drawTiers(data)),
+    regulatorHtml(regulator, data, show),
+    sanctionsHtml(input),
+    '<h2>Market and chain</h2>',
+    show([...drawMap(data), ...drawPrices(data), ...drawBatteries(data), ...drawMiners(data)]),
+    savings && isStudy ? show(sharedEnergyFigures(savings)) : '',
+    savings?.warnings.length ? `<h2>Notes on the input</h2>${paragraphs(savings.warnings)}` : '',
+    foldHtml('The outcome in detail', outcomeHtml(input, data)),
+    foldHtml('More charts', show(notebookFigures(data))),
+    foldHtml('Checks', checksTable(input)),
+    savings ? foldHtml(savingsTitle(savings), savingsHtml(savings)) : '',
+    foldHtml('All metrics', kpisTable(input)),
+  ];
+  return {
+    firstPage,
+    language: language ?? savings?.language,
+    title: `Run: ${data.title}`,
+    appendixHtml: sections.join('\n'),
+  };
+}
+
+function outcomeHtml(input: RunInput, data: FigureData): string {
+  const { savings } = input.summary;
+  const energy = savings ? energyHtml(savings) : '';
+  return `<section class="outcome">${paragraphs(headline(input))}</section>
+${paragraphs([...runSentences(input), ...energySentences(data, energy === '')])}
+${energy}`;
+}
+
+function composeComparison(input: Extract<ReportInput, { kind: 'compare' }>, show: Show) {
+  const { document, figures } = input;
+  const sections = [
+    paragraphs(runSentences(input)),
+    show(compareFigures(document)),
+    `<h2>Sample run: ${escapeText(figures.title)}</h2>`,
+    paragraphs(energySentences(figures)),
+    show(notebookFigures(figures)),
+    compareTable(document, figures),
+  ];
+  return { title: `Comparison: ${document.preset}`, appendixHtml: sections.join('\n') };
+}
+
+/**
+ * The page and its charts. `viewer` is the bundled script that adds tooltips and zoom; `language` is that of a study's
+ * first page, or of a run's key figures.
+ */
+export function renderReport(
+  input: ReportInput,
+  viewer: string,
+  language?: Language,
+): { html: string; figures: Figure[] } {
+  const figures: Figure[] = [];
+  const show: Show = (shown) => {
+    figures.push(...shown);
+    return shown.map(figureHtml).join('\n');
+  };
+
+  const content =
+    input.kind === 'compare' ? composeComparison(input, show) : composeRun(input, show, language);
+  return { html: reportDocument({ ...content, viewer }), figures };
+}

@@ -1,0 +1,44 @@
+/** Charts of the savings report. */
+import type { FigureData, FigureLink } from '../../../outputs/reports/html/data.ts';
+import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
+import type { SavingsReport } from './types.ts';
+
+export function sharedEnergyFigures({ sharedEnergy, timeZone }: SavingsReport): Figure[] {
+  const months = sharedEnergy.map(({ month }) => month);
+  const values = sharedEnergy.map(({ byHourWh }) => byHourWh.map((wh) => wh / 1000));
+  const points = values.map((hours, x) => ({ x, y: hours.reduce((sum, kwh) => sum + kwh, 0) }));
+  const darkest = Math.max(0, ...values.flat()).toFixed(1);
+  return [
+    figure('shared-by-month', 'Shared energy by month', 'The first and last month may be incomplete.', {
+      kind: 'xy',
+      x: { name: 'month', categories: months },
+      y: { name: 'kWh' },
+      series: [{ name: 'shared', shape: 'bar', colour: '#0072b2', points }],
+      zero: true,
+    }),
+    figure(
+      'shared-by-hour',
+      'Shared energy by month and hour',
+      `White is none; the darkest cell is ${darkest} kWh.`,
+      {
+        kind: 'heat-map',
+        x: `hour (${timeZone})`,
+        y: 'month',
+        names: months,
+        columns: Array.from({ length: 24 }, (_, hour) => String(hour)),
+        values,
+      },
+    ),
+  ];
+}
+
+/** Labels members by name and leaves out those without a household. */
+export function withNames(data: FigureData, savings: SavingsReport): FigureData {
+  const names = new Map(savings.members.map(({ id, name }) => [id, name]));
+  const members = data.members.filter(({ id }) => names.has(id));
+  const rename = (id: string) => names.get(id) ?? id;
+  const links = data.links?.map(
+    ({ members: [a, b], energyWh }): FigureLink => ({ members: [rename(a), rename(b)], energyWh }),
+  );
+  return { ...data, links, members: members.map((member) => ({ ...member, id: names.get(member.id)! })) };
+}

@@ -1,0 +1,81 @@
+/**
+ * Reprices settled steps under terms that the chain does not hold: members' own tariffs, seasons and monthly charges.
+ * Shared energy is allocated by the key regardless of trades, and each member's supplier bills the rest.
+ */
+import { netCostNanoEur } from '../../../chain/accounting/member-step.ts';
+import { poolPrices } from '../../../chain/market/sharing/terms.ts';
+import { isInverted } from '../../../chain/market/tariff.ts';
+import type { Genesis } from '../../../chain/protocol/types.ts';
+import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import type { OffChain } from '../../../home/analytics/kpi/community-step.ts';
+import { policyOfStep, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
+import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
+import { supplierOf } from '../../../inputs/community/file/suppliers.ts';
+import { createSupplierBill, type SupplierTerms, supplierTermsOf } from '../../../inputs/tariffs/supplier.ts';
+
+type OwnCosts = Omit<OffChain, 'incentiveNanoEur'>;
+
+/** A member's cost above the chain's prices for one series of flows. `sharedWh` is a magnitude. */
+function createDifference(terms: SupplierTerms) {
+  const bill = createSupplierBill(terms);
+  let billedNanoEur = 0n;
+  return ({ step, clearing, prices }: SettledStep, netWh: number, sharedWh = 0): bigint => {
+    const before = billedNanoEur;
+    bill.add(step, clearing.wholesaleMicroEurPerKwh, netWh, sharedWh);
+    billedNanoEur = bill.result().totalNanoEur;
+    return billedNanoEur - before - netCostNanoEur(netWh - Math.sign(netWh) * sharedWh, prices);
+  };
+}
+
+/** The shared part of each net flow under the dynamic key. */
+function proRata(netsWh: readonly number[]): number[] {
+  const side = (sign: number) => netsWh.reduce((sum, wh) => sum + Math.max(0, sign * wh), 0);
+  const [importWh, exportWh] = [side(1), side(-1)];
+  const sharedWh = Math.min(importWh, exportWh);
+  return netsWh.map((wh) => (wh === 0 ? 0 : Math.round((sharedWh * wh) / (wh > 0 ? importWh : -exportWh))));
+}
+
+/** Null if all members use the chain's tariff. Otherwise takes the settled steps in order; results are by member. */
+export function createOwnTerms(
+  genesis: Genesis,
+  { plan, models }: Pick<LoadedCommunity, 'plan' | 'models'>,
+): ((settled: SettledStep) => (OwnCosts | undefined)[]) | null {
+  if (models.every(({ supplier }) => supplier === undefined)) return null;
+  const community = supplierTermsOf(supplierOf(plan.file), genesis);
+  const members = models.map(({ supplier }) => {
+    if (supplier === undefined) return undefined;
+    const terms = supplierTermsOf(supplier, genesis);
+    const column = () => createDifference(terms);
+    return { cost: column(), gridOnly: column(), alone: column(), uncontrolled: column(), netted: column() };
+  });
+  return (settled) => {
+    const { step, lines, flows, clearing } = settled;
+    const chain = poolPrices(policyOfStep(genesis, settled).tariff, settled.prices);
+    const season = poolPrices(
+      community.tariffAt(step),
+      community.pricesAt(step, clearing.wholesaleMicroEurPerKwh),
+    );
+    const pool = season.poolMicroEurPerKwh - chain.poolMicroEurPerKwh;
+    const charges = season.chargesMicroEurPerKwh - chain.chargesMicroEurPerKwh;
+    const seasonal = (netWh: number, sharedWh: number) =>
+      valueNanoEur(sharedWh, netWh > 0 ? pool + charges : -pool);
+    const uncontrolledWh = lines.map(
+      ({ member, importWh, exportWh }) => flows[member]?.standAlone?.uncontrolledWh ?? importWh - exportWh,
+    );
+    const nettedWh = isInverted(settled.prices) ? lines.map(() => 0) : proRata(uncontrolledWh);
+    const costs: (OwnCosts | undefined)[] = [];
+    for (const [i, { member, importWh, exportWh, sharing }] of lines.entries()) {
+      const own = members[member];
+      if (own === undefined) continue;
+      const [netWh, sharedWh, simpleWh] = [importWh - exportWh, sharing?.sharedWh ?? 0, uncontrolledWh[i]!];
+      costs[member] = {
+        costNanoEur: own.cost(settled, netWh, sharedWh) + seasonal(netWh, sharedWh),
+        gridOnlyNanoEur: own.gridOnly(settled, netWh),
+        standAloneNanoEur: own.alone(settled, flows[member]?.standAlone?.netWh ?? netWh),
+        uncontrolledNanoEur: own.uncontrolled(settled, simpleWh),
+        nettedNanoEur: own.netted(settled, simpleWh, nettedWh[i]) + seasonal(simpleWh, nettedWh[i]!),
+      };
+    }
+    return costs;
+  };
+}

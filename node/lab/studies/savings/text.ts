@@ -1,0 +1,207 @@
+/** The savings report as a table, sentences and CSV files. */
+import type { Table } from '../../../outputs/charts/spec.ts';
+import { eurText } from '../../../outputs/reports/chain/csv.ts';
+import { kwhText } from '../../../outputs/reports/format.ts';
+import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { csvText } from '../../../platform/files/csv-output.ts';
+import type { MemberSavings, SavingsReport, SavingsRow } from './types.ts';
+
+const money = (nanoEur: string): string => (Number(nanoEur) / 1e9).toFixed(2).replace('-0.00', '0.00');
+const isCent = (nanoEur: string | undefined): boolean => money(nanoEur ?? '0') !== '0.00';
+const printable = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
+
+/** One row per member, then the total. */
+export function savingsTable({ members, total, currency }: SavingsReport): Table {
+  const percent = (share: number | null, { isLoadKnown }: SavingsRow) =>
+    share === null ? '-' : `${isLoadKnown ? '' : '≥ '}${Math.round(100 * share)} %`;
+  const cells: Record<string, (row: SavingsRow) => string> = {
+    [`stand-alone ${currency}`]: (row) => money(row.standAloneCostNanoEur),
+    [`community ${currency}`]: (row) => money(row.costNanoEur),
+    ...(total.incentiveNanoEur !== null && {
+      [`incentive ${currency}`]: (row: SavingsRow) => money(row.incentiveNanoEur!),
+    }),
+    [`saving ${currency}`]: (row) => money(row.savingNanoEur),
+    ...(isCent(total.storedDifferenceNanoEur) && {
+      'with stores': (row: SavingsRow) =>
+        money(String(BigInt(row.savingNanoEur) + BigInt(row.storedDifferenceNanoEur))),
+    }),
+    ...(members.some((member) => isCent(member.ownDevicesGainNanoEur)) && {
+      [`own devices ${currency}`]: (row: SavingsRow) => money(row.ownDevicesGainNanoEur),
+    }),
+    'self-sufficiency': (row) => percent(row.selfSufficiency, row),
+    'received kWh': (row) => kwhText(row.receivedWh, { decimals: 1 }),
+    'supplied kWh': (row) => kwhText(row.suppliedWh, { decimals: 1 }),
+    ...(total.curtailedWh > 0 && {
+      'curtailed kWh': (row: SavingsRow) => kwhText(row.curtailedWh, { decimals: 1 }),
+    }),
+  };
+  return {
+    columns: ['member', ...Object.keys(cells)],
+    rows: [...members, { ...total, name: 'Total' }].map((row) => [
+      row.name,
+      ...Object.values(cells).map((cell) => cell(row)),
+    ]),
+  };
+}
+
+/** The largest losses first; those that the energy left in a battery makes up for are named apart. */
+function loserSentences({ members, currency }: SavingsReport, most: number): string[] {
+  const losers = members
+    .filter(({ savingNanoEur }) => savingNanoEur.startsWith('-'))
+    .sort((a, b) => Number(a.savingNanoEur) - Number(b.savingNanoEur));
+  const amount = (nanoEur: string) =>
+    `${isCent(nanoEur) ? money(nanoEur.replace('-', '')) : 'under 0.01'} ${currency}`;
+  const describe = ({ name, savingNanoEur, storedDifferenceWh, storedDifferenceNanoEur }: MemberSavings) => {
+    const stored =
+      Math.abs(storedDifferenceWh) >= 50
+        ? `, ${storedDifferenceWh > 0 === savingNanoEur.startsWith('-') ? 'but' : 'and'} ${kwhText(Math.abs(storedDifferenceWh), { decimals: 1 })} kWh ${storedDifferenceWh > 0 ? 'more' : 'less'} in its stores, worth ${amount(storedDifferenceNanoEur)}`
+        : '';
+    return `${name} (${amount(savingNanoEur)}${stored})`;
+  };
+  const sentence = (lead: string, named: readonly MemberSavings[]): string[] => {
+    const more = named.length > most ? `, and ${named.length - most} more in savings.csv` : '';
+    return named.length === 0 ? [] : [`${lead}: ${named.slice(0, most).map(describe).join(', ')}${more}.`];
+  };
+  // Results of earlier releases have no stored difference.
+  const remains = (row: SavingsRow) =>
+    Number(row.savingNanoEur) + Number(row.storedDifferenceNanoEur ?? 0) < 0;
+  return [
+    ...sentence('Would lose by joining', losers.filter(remains)),
+    ...sentence(
+      'Show a loss only because their stores gained energy',
+      losers.filter((row) => !remains(row)),
+    ),
+    ...sentence(
+      'Avoid a loss only because their stores lost energy',
+      members.filter((row) => remains(row) && !losers.includes(row)),
+    ),
+  ];
+}
+
+function flexibilitySentences(report: SavingsReport): string[] {
+  const { optimum, capture, currency, total, nettedCostNanoEur, actualCostNanoEur } = report;
+  const bound = optimum?.isLowerBound ? 'at least ' : '';
+  const less = total.incentiveNanoEur === null ? '' : ' less the incentive';
+  const best = optimum && `${bound}${money(optimum.costNanoEur)} ${currency}`;
+  // Earlier releases recorded no netted cost, and measured capture from the stand-alone cost.
+  if (nettedCostNanoEur === undefined) return best ? [`Optimum: ${best}.`] : [];
+  const costs = [
+    `Netted cost${less}: ${money(nettedCostNanoEur)} ${currency}, with batteries following their own home and devices charging at once.`,
+    `Actual cost${less}: ${money(actualCostNanoEur)} ${currency}, for members and fund together.`,
+  ];
+  if (best === null) return costs;
+  if (Number(money(optimum!.costNanoEur)) > Number(money(nettedCostNanoEur))) {
+    return [
+      ...costs,
+      `Optimum${less}: ${best}. It starts with this run's stores and the netted cost with its own, so capture needs a longer run.`,
+    ];
+  }
+  const suppliers = new Set(report.members.map(({ supplierPrices }) => JSON.stringify(supplierPrices))).size;
+  const meritOrder =
+    suppliers > 1 && money(nettedCostNanoEur) !== money(optimum!.costNanoEur)
+      ? ' The optimum is lower because it shares first where supplier prices differ most, instead of pro rata.'
+      : '';
+  return [
+    ...costs,
+    `Optimum${less}: ${best}, with perfect foresight and all devices coordinated.`,
+    capture === null
+      ? `Flexibility capture: nothing to capture, as no device can improve on netting.${meritOrder}`
+      : `Flexibility capture: ${capture > 0 ? bound : ''}${capture.toFixed(3)} = (netted - actual) / (netted - optimum).`,
+  ];
+}
+
+export function savingsSentences(report: SavingsReport, mostLosers = Infinity): string[] {
+  const { total, members, currency, incentiveNotes } = report;
+  const sentences = loserSentences(report, mostLosers);
+  if (members.some((member) => isCent(member.ownDevicesGainNanoEur))) {
+    sentences.push(
+      '"Own devices" is the gain from planning them alone. It needs no community, and is not part of the saving.',
+    );
+  }
+  if (isCent(total.storedDifferenceNanoEur)) {
+    const [sign, value] = total.storedDifferenceWh < 0 ? ['less', 'lower'] : ['more', 'raise'];
+    const amount = money(total.storedDifferenceNanoEur.replace('-', ''));
+    sentences.push(
+      `Stores gained ${sign} energy than stand-alone; at the mean pool price that would ${value} the saving by ${amount} ${currency}.`,
+    );
+  }
+  sentences.push(...flexibilitySentences(report));
+  if (total.incentiveNanoEur !== null) {
+    const counted = 'days' in report ? 'included in' : 'in addition to';
+    sentences.push(
+      `Incentive: ${money(total.incentiveNanoEur)} ${currency}, ${counted} the saving.`,
+      ...incentiveNotes,
+    );
+  }
+  if (!total.isLoadKnown)
+    sentences.push(
+      '≥ marks a lower bound: import and export data omit the PV energy that a home uses itself.',
+    );
+  return sentences;
+}
+
+export const savingsTitle = ({ from, to, timeZone }: SavingsReport): string =>
+  `Savings from ${from} to ${to} (${timeZone})`;
+
+/** Maximum number of losers named in terminal output that omits the member list. */
+const UNLISTED_LOSERS = 5;
+
+/** The savings report as lines for the terminal. */
+export function savingsLines(report: SavingsReport, { listMembers }: { listMembers: boolean }): string[] {
+  const { columns, rows } = savingsTable(report);
+  const titles = columns.map((column, i) => (i === 0 ? column : `>${column}`));
+  const cells = rows.map((row) => row.map(printable));
+  const lines = [
+    ...tableLines(titles, listMembers ? cells : cells.slice(-1)),
+    ...savingsSentences(report, listMembers ? Infinity : UNLISTED_LOSERS).map(printable),
+  ];
+  return [savingsTitle(report), ...lines.map((line) => `  ${line}`)];
+}
+
+const SAVINGS_COLUMNS = [
+  'member',
+  'name',
+  'currency',
+  'stand_alone_cost',
+  'community_cost',
+  'saving',
+  'incentive',
+  'self_sufficiency',
+  'stand_alone_self_sufficiency',
+  'load_known',
+  'load_kwh',
+  'pv_kwh',
+  'received_kwh',
+  'supplied_kwh',
+  'uncontrolled_cost',
+  'own_devices_gain',
+  'stored_difference_kwh',
+  'curtailed_kwh',
+  'stored_difference_value',
+];
+
+/** Contents by file name. */
+export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport): Record<string, string> {
+  const rows = members.map((row) => [
+    row.id,
+    row.name,
+    currency,
+    ...[row.standAloneCostNanoEur, row.costNanoEur, row.savingNanoEur, row.incentiveNanoEur].map((amount) =>
+      amount === null ? null : eurText(BigInt(amount)),
+    ),
+    ...[row.selfSufficiency, row.standAloneSelfSufficiency].map((share) => share?.toFixed(4) ?? null),
+    row.isLoadKnown,
+    ...[row.loadWh, row.pvWh, row.receivedWh, row.suppliedWh].map((wh) => kwhText(wh)),
+    ...[row.uncontrolledCostNanoEur, row.ownDevicesGainNanoEur].map((amount) => eurText(BigInt(amount))),
+    kwhText(row.storedDifferenceWh),
+    kwhText(row.curtailedWh),
+    eurText(BigInt(row.storedDifferenceNanoEur)),
+  ]);
+  const shared = sharedEnergy.flatMap(({ month, byHourWh }) =>
+    byHourWh.map((wh, hour) => [month, hour, kwhText(wh)]),
+  );
+  return {
+    'savings.csv': csvText(SAVINGS_COLUMNS, rows),
+    'shared_energy.csv': csvText(['month', 'hour', 'shared_kwh'], shared),
+  };
+}

@@ -1,0 +1,231 @@
+/** Runs a market-only study and summarises it without keeping its steps. */
+
+import { stepsPerDay } from '../../chain/market/windows.ts';
+import { localeOf } from '../../chain/protocol/locale.ts';
+import type { SizingName } from '../../home/agent/sizing.ts';
+import { emptyKpis } from '../../home/analytics/kpi/empty-kpis.ts';
+import { type KpiTable, kpisOfTotals } from '../../home/analytics/kpi/kpi-table.ts';
+import { createReferenceBook } from '../../home/analytics/kpi/references.ts';
+import { addPayments, createFlowTally, noPayments } from '../../home/analytics/kpi/regulation.ts';
+import { createRunTotals } from '../../home/analytics/kpi/run-totals.ts';
+import { recordSanctions, type Sanction } from '../../home/analytics/kpi/sanctions.ts';
+import { labelKpis } from '../../home/analytics/kpi/seed-labels.ts';
+import {
+  addTradeQuality,
+  breakEvenPrices,
+  communityStepOf,
+  emptyTradeQuality,
+  type TradeQuality,
+} from '../../home/analytics/kpi/settled-step.ts';
+import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
+import type { PriceReplay } from '../../inputs/community/prices.ts';
+import { type Outcome, outcomeOf, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
+import { type PolicyReport, policyWarnings } from '../../outputs/reports/policy.ts';
+import { type RegulatorReport, regulatorReportOf } from '../../outputs/reports/regulator.ts';
+import {
+  type DispatcherName,
+  knowledgeOf,
+  POLICY_NAMES,
+  pricingOf,
+  RULE_NAMES,
+  type StudiedCommunity,
+} from './market/community.ts';
+import { jsonText, type WriteResult } from './market/files.ts';
+import { createPredictionTracker, type HorizonAccuracy } from './market/prediction-accuracy.ts';
+import { createResultFiles } from './market/result-files.ts';
+import { runStudy, type StudyOptions, type StudyResult } from './market/run.ts';
+import { hasMeasurableEffect, measureEffect } from './objectives/effect.ts';
+import { warmUp } from './objectives/warm-up.ts';
+import { withPolicyFile } from './policy.ts';
+import { createSavingsReporter } from './savings/reporter.ts';
+import { savingsFiles } from './savings/text.ts';
+import type { SavingsReport, StudyProgress } from './savings/types.ts';
+
+export interface MarketOnlyOptions {
+  /** Undefined: the preset's study default. */
+  forecast: 'own' | 'perfect' | undefined;
+  sizing: SizingName | undefined;
+  battery: DispatcherName | undefined;
+  replay: boolean;
+  /** Default: true. */
+  optimum?: boolean | undefined;
+}
+
+/** The contents of summary.json; money is decimal nanoEUR. */
+export interface MarketOnlySummary {
+  kind: 'market-only';
+  outcome: Outcome | null;
+  /** Missing in summaries of earlier releases. */
+  regulator?: RegulatorReport;
+  preset: string;
+  seed: string;
+  steps: number;
+  members: number;
+  /** Missing in summaries of earlier releases, which had no warm-up. */
+  warmUpDays?: number;
+  /** Present with `--prices`. */
+  priceSource?: PriceReplay['source'];
+  forecast: 'own' | 'perfect';
+  sizing: SizingName;
+  battery: DispatcherName;
+  /** The study's label if its assumptions differ from real nodes. */
+  study: string | null;
+  pricing: string;
+  rule: string;
+  policy: string;
+  /** Present with a policy file. */
+  customPolicy?: PolicyReport;
+  blocks: number;
+  transactions: number;
+  /** By code. */
+  refused: Record<string, number>;
+  stateRoot: string;
+  dailyRoots: StudyResult['dailyRoots'];
+  /** Blocks that were executed again with the same state root; 0 without `--replay`. */
+  replayedBlocks: number;
+  kpis: KpiTable;
+  /** The reason for each null KPI, by key. */
+  emptyKpis: Record<string, string>;
+  /** The chain's price predictions of the community, by horizon. */
+  predictions: HorizonAccuracy[];
+  trades: TradeQuality;
+  /** Members whose bill is at most their stand-alone cost. */
+  membersNotWorse: number;
+  savings: SavingsReport;
+}
+
+export interface StudyRun extends MarketOnlyOptions, Pick<StudyOptions, 'reached'> {
+  policyFile?: string | undefined;
+  /** Repeats the study without its policy. Default: false. */
+  effect?: boolean | undefined;
+  /** Absent: no files. */
+  write?: WriteResult | undefined;
+  prices?: PriceReplay | null | undefined;
+  onProgress?: ((progress: StudyProgress) => void) | undefined;
+}
+
+async function measureStudy(
+  community: StudiedCommunity,
+  options: StudyRun & Pick<StudyOptions, 'regulator'>,
+  signal: AbortSignal,
+) {
+  const { genesis, preset, models, source, exogenous } = community;
+  const knowledge = knowledgeOf(community, options);
+  const totals = createRunTotals();
+  const quality = emptyTradeQuality();
+  const payments = noPayments();
+  const netPaid = new Map<number, bigint>();
+  const sanctions: Sanction[] = [];
+  const { steps, heldSteps } = exogenous;
+  const hasEffect =
+    options.effect && heldSteps === steps && hasMeasurableEffect(genesis, { ...options, steps });
+  const tally = hasEffect ? createFlowTally(genesis, models) : null;
+  const standAlone = hasEffect ? [] : undefined;
+  const references = createReferenceBook(genesis);
+  const predicted = createPredictionTracker(stepsPerDay(genesis));
+  const files = options.write && createResultFiles(community, options.write, sanctions);
+  const savings = await createSavingsReporter({
+    name: preset.name,
+    genesis,
+    batteries: homeBatteries(genesis, knowledge.battery, models),
+    community: source,
+    models,
+    steps: exogenous.steps,
+    optimum: options.optimum,
+  });
+  const result = await runStudy(
+    {
+      ...options,
+      ...community,
+      ...knowledge,
+      pricing: pricingOf(community, null),
+      standAlone,
+      onReceipts(receipts) {
+        predicted.add(receipts);
+        recordSanctions(sanctions, receipts);
+      },
+      skipsMemberPredictions: true,
+      onStep(settled) {
+        const step = communityStepOf(settled);
+        totals.add(step);
+        addPayments(payments, settled, netPaid);
+        tally?.add(settled, step);
+        addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled));
+        references.add(settled);
+        savings.add(settled, step);
+        files?.add(settled, step);
+        options.onProgress?.({ completedSteps: settled.step + 1, steps: exogenous.steps });
+      },
+    },
+    signal,
+  );
+  files?.finish(totals.bills(), predicted.pairs());
+  const kpis = kpisOfTotals(totals, { ...references.references(), priceForecasts: predicted.pairs() });
+  const effect = tally && (await measureEffect(community, { ...options, standAlone }, signal, tally.flows()));
+  return {
+    result,
+    kpis: labelKpis(genesis, kpis),
+    quality,
+    payments,
+    netPaid,
+    sanctions,
+    effect,
+    predictions: predicted.accuracy(),
+    savings: savings.report(),
+  };
+}
+
+export async function summariseStudy(
+  drawn: StudiedCommunity,
+  options: StudyRun,
+  signal: AbortSignal,
+): Promise<MarketOnlySummary> {
+  // The warm-up reads the homes' past, which is drawn with the first step.
+  await options.reached?.(1);
+  const community = await warmUp(drawn, options, signal);
+
+  const { genesis, preset, seed, exogenous, protectMembers } = community;
+  const { steps } = exogenous;
+  const { forecast, sizing, battery, label } = knowledgeOf(community, options);
+  const { result: measured, customPolicy } = await withPolicyFile(
+    options.policyFile,
+    { genesis, seed, steps, protectMembers },
+    (policy) => measureStudy(community, { ...options, regulator: policy.regulator }, signal),
+  );
+  const { result, kpis, quality, predictions, savings } = measured;
+  savings.warnings.push(...policyWarnings(customPolicy));
+  const summary: MarketOnlySummary = {
+    kind: 'market-only',
+    outcome: withUnusedEnergy(outcomeOf(kpis, localeOf(genesis.policy)), savings.members),
+    regulator: regulatorReportOf({ ...measured, genesis, customPolicy, steps, protectMembers }),
+    preset: preset.name,
+    seed,
+    steps,
+    members: genesis.members.length,
+    warmUpDays: community.warmUpDays,
+    forecast,
+    sizing,
+    battery: battery.dispatcher,
+    study: label,
+    pricing: pricingOf(community, null).name,
+    rule: RULE_NAMES[genesis.params.clearingRule]!,
+    policy: customPolicy?.name ?? POLICY_NAMES[genesis.policy.objective]!,
+    ...(customPolicy && { customPolicy }),
+    blocks: result.blocks,
+    transactions: result.transactions,
+    refused: result.refused,
+    stateRoot: result.stateRoot,
+    dailyRoots: result.dailyRoots,
+    replayedBlocks: result.replayedBlocks,
+    kpis,
+    emptyKpis: emptyKpis(kpis),
+    predictions,
+    trades: quality,
+    membersNotWorse: Number(kpis.members) - Number(kpis.membersWorseOff),
+    ...(options.prices && { priceSource: options.prices.source }),
+    savings,
+  };
+  const files = { 'summary.json': jsonText(summary), ...savingsFiles(savings) };
+  for (const [name, text] of Object.entries(files)) options.write?.(name, text);
+  return summary;
+}

@@ -1,0 +1,120 @@
+/** Reads and adds up the pages of `billing_getActivity`. Also runs in the browser. */
+
+import type { ParamsInput, Result } from '../../daemon/rpc/schema/methods.ts';
+import type { Statement } from '../reports/statement/rows.ts';
+import { finalSteps, type Period } from './period.ts';
+import { monthOutcome } from './statements/outcome.ts';
+
+export type Activity = Result<'billing_getActivity'>['items'][number];
+
+export interface Caller {
+  call(
+    method: 'billing_getActivity',
+    params: ParamsInput<'billing_getActivity'>,
+  ): Promise<Result<'billing_getActivity'>>;
+}
+
+/** Adds counts and amounts field by field; null (unknown) stays null. Other fields are those of `b`. */
+function addFields<T extends Record<string, unknown>>(a: T, b: T): T {
+  const sums = Object.entries(b).map(([key, value]) => {
+    if (typeof value === 'number') return [key, Number(a[key]) + value];
+    if (!key.endsWith('NanoEur')) return [key, value];
+    return [
+      key,
+      a[key] === null || value === null ? null : String(BigInt(String(a[key])) + BigInt(String(value))),
+    ];
+  });
+  return Object.fromEntries(sums);
+}
+
+function addTotals(a: Activity['totals'], b: Activity['totals']): Activity['totals'] {
+  const kinds = new Map(a.kinds.map((row) => [row.kind, row]));
+  for (const row of b.kinds) {
+    const before = kinds.get(row.kind);
+    kinds.set(row.kind, before ? addFields(before, row) : row);
+  }
+  const tariff = a.tariff && b.tariff ? addFields(a.tariff, b.tariff) : (a.tariff ?? b.tariff);
+  return { ...addFields(a, b), kinds: [...kinds.values()], tariff };
+}
+
+function addOutcomes(a: Activity['outcome'], b: Activity['outcome']): Activity['outcome'] {
+  const sum = addFields(a, b);
+  const membersWorseOff = sum.savingNanoEur === null ? null : Number(BigInt(sum.savingNanoEur) < 0n);
+  return { ...sum, members: Math.min(1, sum.members), membersWorseOff };
+}
+
+function addPage(a: Activity, b: Activity): Activity {
+  return {
+    ...addFields(a, b),
+    totals: addTotals(a.totals, b.totals),
+    outcome: addOutcomes(a.outcome, b.outcome),
+    simulated: a.simulated || b.simulated,
+    joinedStep: a.joinedStep ?? b.joinedStep,
+    firstReadingStep: a.firstReadingStep ?? b.firstReadingStep,
+    departedStep: a.departedStep ?? b.departedStep,
+    balanceNanoEur: b.balanceNanoEur,
+    postings: a.postings.concat(b.postings),
+    lines: a.lines.concat(b.lines),
+    readings: a.readings.concat(b.readings),
+    metered: a.metered.concat(b.metered),
+  };
+}
+
+export async function readActivity(client: Caller, params: ParamsInput<'billing_getActivity'>) {
+  const accounts = new Map<string, Activity>();
+  let cursor: string | undefined;
+  for (;;) {
+    const { items, genesisRoot, nextCursor, asOf } = await client.call('billing_getActivity', {
+      ...params,
+      cursor,
+    });
+    for (const item of items) {
+      const before = accounts.get(item.member);
+      accounts.set(item.member, before ? addPage(before, item) : item);
+    }
+    if (nextCursor === null) return { accounts: [...accounts.values()], genesisRoot, asOf };
+    cursor = nextCursor;
+  }
+}
+
+/** Derived backwards from the ledger's balance, so that no earlier period has to be read. */
+export function balancesOf({ balanceNanoEur, laterNanoEur, totals }: Activity) {
+  const closing = BigInt(balanceNanoEur) - BigInt(laterNanoEur);
+  return { openingNanoEur: String(closing - BigInt(totals.amountNanoEur)), closingNanoEur: String(closing) };
+}
+
+/** The final steps of a month in the form of `prosumer_getStatement`, without its line limit. */
+export async function itemisedStatement(client: Caller, period: Period, id: string): Promise<Statement> {
+  const { fromStep, untilStep } = finalSteps(period);
+  const { accounts, genesisRoot, asOf } = await readActivity(client, {
+    fromStep,
+    untilStep,
+    member: id,
+    detail: 'lines',
+  });
+  const { member, laterNanoEur, balanceNanoEur, simulated, lines, readings, totals } = accounts[0]!;
+  const { community, genesisHash, timeZone, currency } = period;
+  const derived = balancesOf(accounts[0]!);
+  const opening = fromStep === 0 ? 0n : BigInt(derived.openingNanoEur);
+  const closing = lines.reduce((sum, line) => sum + BigInt(line.amountNanoEur), opening);
+  return {
+    member,
+    community,
+    genesisHash,
+    timeZone,
+    currency,
+    fromStep,
+    toStep: untilStep - 1,
+    outcome: monthOutcome(genesisRoot, accounts[0]!, { fromStep, untilStep }).outcome,
+    openingNanoEur: String(opening),
+    closingNanoEur: derived.closingNanoEur,
+    residualNanoEur: String(BigInt(derived.closingNanoEur) - closing),
+    laterNanoEur,
+    balanceNanoEur,
+    simulated,
+    lines: lines.sort((a, b) => a.step - b.step),
+    readings,
+    totals,
+    asOf,
+  };
+}

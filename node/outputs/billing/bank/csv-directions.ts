@@ -1,0 +1,96 @@
+/** Decides whether the unsigned amounts of a bank's table came in or went out. */
+import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
+import { listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { isCurrency } from './csv-headings.ts';
+import { type BankTable, listPositions, nameColumn } from './csv-table.ts';
+
+const IS_DEBIT = /^(?:s|soll|d|dr|d[eé]bito?|debet|dbit|dare|af|belastung|ausgang|addebito|uscita)$/i;
+const IS_CREDIT = /^(?:h|haben|c|cr|cr[eé]dito?|crdt|a|avere|bij|gutschrift|eingang|accredito|entrata)$/i;
+/** Money out for the payer, but money in for the community that collects it. */
+const IS_UNCLEAR = /^lastschrift$/i;
+
+/** Headings as `wordsOf` gives them. */
+const DIRECTION_HEADING =
+  /^(?:[dc] ?[dck]|s ?h|soll haben|af bij|in out|deb\w+ credit\w*(?: indicator)?|credit debit(?: indicator)?|sign|segno|sens|direction|richtung)$/;
+const KIND_HEADING = /^$|\b(?:typ\w?|tipo|art|kind|soort)\b/;
+const TEXT_HEADING =
+  /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
+
+export const hasSign = (text: string): boolean => /[-−–(]/.test(text);
+
+/** Whether a text is one of an option's values, which commas separate. */
+export const isListed = (list: string | undefined, text: string): boolean =>
+  list
+    ?.split(',')
+    .some((item) => item.trim().normalize().toLowerCase() === text.normalize().toLowerCase()) === true;
+
+/** 1 for money in, -1 for money out, and 0 for an unknown mark. */
+export function readMark(cell: string, { debitMarks, creditMarks }: BankOptions): number {
+  const text = cell || 'empty';
+  if (isListed(debitMarks, text)) return -1;
+  if (isListed(creditMarks, text)) return 1;
+  return IS_DEBIT.test(text) ? -1 : Number(IS_CREDIT.test(text));
+}
+
+const listValues = (rows: readonly Row[], column: number): string[] => [
+  ...new Set(rows.map((row) => textAt(row, column))),
+];
+
+function askForMarks(
+  { header }: BankTable,
+  rows: readonly Row[],
+  column: number,
+  options: BankOptions,
+): TableError {
+  const unknown = rows.filter((row) => readMark(textAt(row, column), options) === 0);
+  const name = nameColumn(header, column);
+  return new TableError(
+    unknown[0]!.line,
+    `"${name}" does not say whether this amount came in or went out: it has ${listOf(listValues(unknown, column).map((text) => text || 'empty'))}`,
+    `give --direction-column "${name}" with --debit-marks and --credit-marks. If all of it is money in, give --credit-sign positive`,
+  );
+}
+
+/** A column that marks unsigned amounts as credit or debit; -1 if there is none. Throws if it marks only some. */
+export function findDirectionColumn(table: BankTable, all: readonly Row[], options: BankOptions): number {
+  const { amount, direction } = table.columns;
+  const rows = all.filter((row) => /[1-9]/.test(textAt(row, amount)));
+  const isComplete = (column: number) => rows.every((row) => readMark(textAt(row, column), options) !== 0);
+  if (direction >= 0 && !isComplete(direction)) throw askForMarks(table, rows, direction, options);
+  if (options.directionColumn !== undefined) return direction;
+  if (rows.some((row) => hasSign(textAt(row, amount)))) return -1;
+
+  const columns = listPositions(rows);
+  const hasDebit = (column: number) => rows.some((row) => readMark(textAt(row, column), options) < 0);
+  const complete = columns.filter(isComplete);
+  const decided = complete.find(hasDebit);
+  if (decided !== undefined || options.creditSign !== undefined) return decided ?? -1;
+
+  const isUnclear = (column: number) => rows.some((row) => IS_UNCLEAR.test(textAt(row, column)));
+  const partial = columns.find((column) => hasDebit(column) || (complete.length === 0 && isUnclear(column)));
+  if (partial === undefined) return -1;
+  throw askForMarks(table, rows, partial, options);
+}
+
+/**
+ * For amounts without a sign or a known mark, which are read as money in. Throws TableError if a column looks like
+ * marks in another language: its heading says so, or it switches between two words.
+ */
+export function checkUnmarked(table: BankTable, rows: readonly Row[], options: BankOptions): void {
+  const columns = listPositions(rows);
+  const isMarked = (column: number) => rows.every((row) => readMark(textAt(row, column), options) > 0);
+  if (columns.some(isMarked)) return;
+
+  const suspect = columns.find((column) => {
+    const heading = table.header.line > 0 ? wordsOf(textAt(table.header, column)) : '';
+    const values = listValues(rows, column);
+    if (DIRECTION_HEADING.test(heading) || values.toSorted().join() === ',CR') return true;
+
+    const areMarks =
+      values.length === 2 && values.every((text) => /^(?:\p{L}+\.?|[+-])$/u.test(text) && !isCurrency(text));
+    const areLikely =
+      KIND_HEADING.test(heading) || rows.length > 3 || values.every(({ length }) => length <= 3);
+    return areMarks && areLikely && !TEXT_HEADING.test(heading);
+  });
+  if (suspect !== undefined) throw askForMarks(table, rows, suspect, options);
+}

@@ -1,0 +1,246 @@
+/** Reads a bank's CSV or spreadsheet export. Every cell but the date, amount and currency is searched as text. */
+import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
+import { detectDateOrder } from '../../../inputs/tables/date-order.ts';
+import { isMissing } from '../../../inputs/tables/numbers.ts';
+import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { parseTimeCell } from '../../../inputs/tables/timestamps.ts';
+import { centsIn } from '../lists.ts';
+import { checkRunningBalance, checkTotal, isBalanceRow, type ReadRow } from './csv-balances.ts';
+import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from './csv-directions.ts';
+import { describeReading, type TableReading } from './csv-guess.ts';
+import { isDate } from './csv-headerless.ts';
+import { type Columns, currencyInHeading } from './csv-headings.ts';
+import { type BankTable, findBankTable } from './csv-table.ts';
+import { validIban } from './identifiers.ts';
+import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
+import type { BankStatement, BankTransaction } from './transaction.ts';
+
+const NOT_BOOKED =
+  /^(?:pending|reverted|declined|(?:umsatz )?vorgemerkt|non contabilizzato|da contabilizzare)$/i;
+const IBAN = /\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}){2,7}(?: ?[A-Z\d]{1,3})?\b/g;
+const ACCOUNT_LABEL = /^(?:iban|(?:giro)?konto(?:nummer)?|account(?: number)?|conto(?: corrente)?|compte)$/;
+
+function findOwnAccounts({ above, below, columns }: BankTable): string[] {
+  const labelled = above.filter((row) => ACCOUNT_LABEL.test(wordsOf(textAt(row, 0))));
+  const texts = [
+    ...labelled.map((row) => textAt(row, 1).replace(/^=/, '')),
+    ...below.map((row) => textAt(row, columns.ownAccount)),
+  ];
+  return [...new Set(texts.flatMap((text) => validIban(text) ?? []))];
+}
+
+/** The factor from the number in the amount column to the money received. */
+const signOf = (row: Row, { direction }: Columns, options: BankOptions): number =>
+  direction >= 0
+    ? readMark(textAt(row, direction), options) || 1
+    : options.creditSign === 'negative'
+      ? -1
+      : 1;
+
+function signedCents(row: Row, columns: Columns, options: BankOptions, currency: string): number {
+  const { amount, credit, debit, direction } = columns;
+  const read = (column: number) =>
+    isMissing(textAt(row, column)) ? 0 : centsIn(row, textAt(row, column), currency);
+  if (amount < 0) return read(credit) - Math.abs(read(debit));
+
+  const [cents, sign] = [read(amount), signOf(row, columns, options)];
+  if (direction < 0 || cents >= 0) return sign * cents + 0;
+  if (sign < 0) return cents;
+  throw new TableError(
+    row.line,
+    `"${textAt(row, amount)}" has a minus, but "${textAt(row, direction)}" marks it as money in`,
+    'if the signs are right, give --direction-column none',
+  );
+}
+
+/** A total has no date. A row with anything else in that cell may be a payment, and is not skipped. */
+function isBooking(row: Row, columns: Columns): boolean {
+  const text = textAt(row, columns.date);
+  if (isDate(text)) return true;
+  const hasAmount = [columns.amount, columns.credit, columns.debit].some((column) =>
+    /\d/.test(textAt(row, column)),
+  );
+  if (!hasAmount || !/\d/.test(text)) return false;
+  throw new TableError(
+    row.line,
+    `"${text}" is not a date`,
+    'write it as 2027-04-15, or give a format such as DDMMYYYY',
+    'timeFormat',
+  );
+}
+
+function readReturn(
+  row: Row,
+  columns: Columns,
+  { text, cents }: BankTransaction,
+  currency: string,
+): ReturnDetails {
+  const readSize = (column: number): number =>
+    /[1-9]/.test(textAt(row, column)) ? Math.abs(centsIn(row, textAt(row, column), currency)) : 0;
+  const inText = readReturnText(text, cents);
+  const reason = textAt(row, columns.returnReason);
+  const [returnedCents, feeCents] = [readSize(columns.returnedAmount), readSize(columns.returnFee)];
+  if (!inText.isReturn && isMissing(reason) && returnedCents + feeCents === 0) return {};
+
+  const returnReason = findReasonCode(reason.toUpperCase());
+  const originalSizeCents =
+    returnedCents || readSize(columns.originalAmount) || Math.sign(cents) * (cents + feeCents);
+  return {
+    ...inText,
+    isReturn: true,
+    ...(returnReason && { returnReason }),
+    ...splitFee(cents, originalSizeCents),
+  };
+}
+
+function describe(row: Row, usedColumns: readonly number[]): Pick<BankTransaction, 'text' | 'ibans'> {
+  const cells = row.cells.filter((cell, column) => cell !== '' && !usedColumns.includes(column)).map(String);
+  return {
+    text: cells.join(' | '),
+    ibans: cells
+      .flatMap((cell) => [cell, ...(cell.match(IBAN) ?? [])])
+      .flatMap((text) => validIban(text) ?? []),
+  };
+}
+
+/** The undated rows that itemise a collective entry, by that entry's row. */
+function findParts({ below, columns }: BankTable): Map<Row, Row[]> {
+  const byEntry = new Map<Row, Row[]>();
+  let parts: Row[] = [];
+  for (const row of below) {
+    if (textAt(row, columns.date) !== '') {
+      parts = [];
+      byEntry.set(row, parts);
+    } else if (textAt(row, columns.partAmount) !== '') parts.push(row);
+  }
+  return byEntry;
+}
+
+function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string, options: BankOptions) {
+  const { header, columns } = table;
+  const dates = rows.map((row) => parseTimeCell(textAt(row, columns.date))!.start.date!);
+  const order = detectDateOrder(
+    { rows, column: columns.date, name: textAt(header, columns.date), dates },
+    options.dateOrder,
+  );
+  const tableCurrency = currencyInHeading(
+    textAt(header, columns.amount < 0 ? columns.credit : columns.amount),
+  );
+
+  const entries = rows.map((row, i): ReadRow => {
+    const currency =
+      textAt(row, columns.currency)
+        .replace(/^(?:€|euro)$/i, 'EUR')
+        .toUpperCase() || tableCurrency;
+    const date = new Date(dates[i]![order]).toISOString().slice(0, 10);
+    return { row, date, cents: signedCents(row, columns, options, currency ?? usualCurrency), currency };
+  });
+  const isOrderShown =
+    /^\d\d?[/-]/.test(textAt(rows[0] ?? header, columns.date)) && dates.some(({ dmy, mdy }) => dmy !== mdy);
+  return { entries, dateOrder: isOrderShown ? order : undefined };
+}
+
+function listTransactions(
+  table: BankTable,
+  entries: readonly ReadRow[],
+  usualCurrency: string,
+): BankTransaction[] {
+  const { columns } = table;
+  const used = [
+    columns.date,
+    columns.amount,
+    columns.credit,
+    columns.debit,
+    columns.currency,
+    columns.direction,
+  ];
+  const partRows = findParts(table);
+
+  return entries.flatMap(({ row, ...read }) => {
+    const unit = read.currency ?? usualCurrency;
+    const entry = { ...read, ...describe(row, used) };
+
+    const parts = partRows.get(row)!.map((part) => ({
+      ...entry,
+      cents: Math.sign(entry.cents) * Math.abs(centsIn(part, textAt(part, columns.partAmount), unit)),
+      ...describe(part, [columns.partAmount]),
+    }));
+    if (parts.length > 0 && parts.reduce((sum, { cents }) => sum + cents, 0) === entry.cents) return parts;
+    return { ...entry, ...readReturn(row, columns, entry, unit) };
+  });
+}
+
+/** `others` are the booked rows that are no entries. Throws TableError if the table contradicts its reading. */
+function checkReading(
+  table: BankTable,
+  entries: readonly ReadRow[],
+  others: readonly Row[],
+  options: BankOptions,
+) {
+  const { date, amount, credit, debit, direction } = table.columns;
+  const rows = entries.map(({ row }) => row);
+  const warnings: string[] = [];
+  const warnOf = (some: readonly Row[], what: string) => {
+    if (some.length > 0)
+      warnings.push(`${some.length} dated row(s) ${what} are not booked, from line ${some[0]!.line}`);
+  };
+
+  const isChecked = options.checkBalance !== false;
+  const hasTotal =
+    isChecked && checkTotal(table, entries, others, (row) => signOf(row, table.columns, options));
+  const isProven = (isChecked && checkRunningBalance(table, entries, warnings)) || hasTotal;
+  if (!hasTotal)
+    warnOf(
+      others.filter((row) => isDate(textAt(row, date)) && isBalanceRow(row)),
+      'that state a balance',
+    );
+  warnOf(
+    rows.filter((row) => [amount, credit, debit].every((column) => isMissing(textAt(row, column)))),
+    'without an amount',
+  );
+
+  const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
+  const isAssumed =
+    amount >= 0 && direction < 0 && !isSigned && !isProven && options.creditSign === undefined;
+  if (isAssumed) checkUnmarked(table, rows, options);
+
+  const notes = [
+    isProven ? "The statement's balances confirm the amounts." : 'No balances confirm the amounts.',
+    ...(isAssumed ? ['No amount has a sign, so all are read as money in.'] : []),
+  ];
+  return { warnings, notes, isSigned };
+}
+
+/** `usualCurrency` applies to rows that name none. Throws TableError. */
+export function parseCsvStatement(
+  grid: Grid,
+  usualCurrency: string,
+  options: BankOptions = {},
+): BankStatement & { readonly reading: TableReading } {
+  const found = findBankTable(grid, options);
+  const booked = found.below.filter(({ cells }) => !cells.some((cell) => NOT_BOOKED.test(String(cell))));
+  const isSkipped = (row: Row) =>
+    isBalanceRow(row) || row.cells.some((cell) => isListed(options.skipRows, String(cell)));
+  const rows = new Set(booked.filter((row) => !isSkipped(row) && isBooking(row, found.columns)));
+
+  const direction = findDirectionColumn(found, [...rows], options);
+  const table = { ...found, columns: { ...found.columns, direction } };
+  const { entries, dateOrder } = readRows(table, [...rows], usualCurrency, options);
+  const others = booked.filter((row) => !rows.has(row));
+  const { warnings, notes, isSigned } = checkReading(table, entries, others, options);
+
+  const reading = describeReading(table, entries, notes);
+  const shown: BankOptions = {
+    ...(dateOrder && { dateOrder }),
+    ...(isSigned && direction < 0 && { creditSign: 'positive' }),
+  };
+  const warning = [table.warning ?? [], warnings].flat().join('; ');
+  return {
+    layout: table.layout,
+    accounts: findOwnAccounts(table),
+    transactions: listTransactions(table, entries, usualCurrency),
+    pending: table.below.length - booked.length,
+    ...(warning && { warning }),
+    reading: { ...reading, options: { ...shown, ...options, ...reading.options } },
+  };
+}

@@ -1,0 +1,159 @@
+/** Finds the rows and columns of a bank's table: by the user's options, then by its headings, then by its values. */
+import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
+import { BANK_ROLES } from '../../../inputs/community/file/bank-columns.ts';
+import { findHeadingRow, listExamples } from '../../../inputs/tables/layout-name.ts';
+import { type Grid, listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { findKnownLayout, isDate, nameByPositions, recogniseLayout } from './csv-headerless.ts';
+import { type Columns, findColumns, findHeader, HEADING_SETS, hasEntries } from './csv-headings.ts';
+
+export interface BankTable {
+  /** Entries with the same text here are compared word for word, so it must not change between releases. */
+  readonly layout: string;
+  readonly warning?: string | undefined;
+  /** Its line is 0 if the file has none. */
+  readonly header: Row;
+  readonly columns: Columns;
+  readonly above: readonly Row[];
+  readonly below: readonly Row[];
+}
+
+const MAX_COLUMNS = 100;
+const POSITION = /^(?:column )?(\d{1,3})$/i;
+const NO_HEADER: Row = { line: 0, cells: [] };
+
+export const listPositions = (rows: readonly Row[]): number[] => [
+  ...Array(
+    Math.min(
+      MAX_COLUMNS,
+      rows.reduce((most, { cells }) => Math.max(most, cells.length), 0),
+    ),
+  ).keys(),
+];
+
+/** Its heading if that is unique, or else its number. */
+export function nameColumn(header: Row, column: number): string {
+  const heading = header.line > 0 ? textAt(header, column) : '';
+  return heading !== '' && locate(header, heading) === column ? heading : `column ${column + 1}`;
+}
+
+/** -1 for "none", and undefined for a heading that the row lacks. */
+function locate({ cells }: Row, name: string): number | undefined {
+  if (name === 'none') return -1;
+  const position = POSITION.exec(name)?.[1];
+  if (position !== undefined) return Number(position) - 1;
+
+  const plain = (text: string) => text.normalize().trim().toLowerCase();
+  const column = cells.findIndex((cell) => plain(String(cell)) === plain(name));
+  return column < 0 ? undefined : column;
+}
+
+/** The chosen columns, and for the other roles what is `found`. Null if the row lacks a chosen heading. */
+function applyChoices(header: Row, found: Columns, options: BankOptions): Columns | null {
+  const chosen = BANK_ROLES.flatMap((role) => {
+    const name = options[`${role}Column`];
+    return name === undefined ? [] : [[role, locate(header, name)] as const];
+  });
+  if (chosen.some(([, column]) => column === undefined)) return null;
+
+  const taken = chosen.map(([, column]) => column);
+  const isSplit = chosen.some(([role, column]) => (role === 'credit' || role === 'debit') && column! >= 0);
+  const rest = BANK_ROLES.map((role) => {
+    const isReplaced = taken.includes(found[role]) || (role === 'amount' && isSplit);
+    return [role, isReplaced ? -1 : found[role]];
+  });
+  return Object.fromEntries([...rest, ...chosen]);
+}
+
+function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null {
+  const likely = findHeader(rows) ?? findHeadingRow(rows);
+  const isNamed = BANK_ROLES.some((role) => locate(NO_HEADER, options[`${role}Column`] ?? '1') === undefined);
+
+  for (const header of [...(likely ? [likely] : []), ...(isNamed ? rows : [])]) {
+    const columns = HEADING_SETS.map((known) =>
+      applyChoices(header, findColumns(header, known), options),
+    ).find((found) => found !== null && hasEntries(found));
+    if (!columns) continue;
+
+    const position = rows.indexOf(header);
+    const layout = header.cells.map((cell) => wordsOf(String(cell))).join('|');
+    return { layout, header, columns, above: rows.slice(0, position), below: rows.slice(position + 1) };
+  }
+  return null;
+}
+
+function findWithoutHeader({ rows }: Grid, options: BankOptions): BankTable | null {
+  const chosen = applyChoices(NO_HEADER, findColumns(NO_HEADER), options);
+  if (chosen === null) return null;
+
+  const known = findKnownLayout(rows);
+  const byChoice =
+    known?.headings[chosen.date] === 'datum' ? known : nameByPositions(chosen.date, chosen.amount);
+  const layout = hasEntries(chosen) ? byChoice : recogniseLayout(rows);
+  if (layout === null) return null;
+
+  const header = { line: 0, cells: layout.headings };
+  const columns = applyChoices(NO_HEADER, findColumns(header), options)!;
+  if (!hasEntries(columns)) return null;
+  return { layout: layout.name, warning: layout.warning, header, columns, above: [], below: rows };
+}
+
+/** Lists the columns with examples, and asks for everything that is missing at once. */
+function askForColumns({ rows }: Grid, options: BankOptions): TableError {
+  const header = findHeader(rows) ?? findHeadingRow(rows) ?? NO_HEADER;
+  const below = rows.slice(rows.indexOf(header) + 1);
+  const dated = below.filter(({ cells }) => cells.some((cell) => isDate(String(cell))));
+  const listed = listPositions([header, ...below])
+    .map(
+      (column) =>
+        `${column + 1} "${textAt(header, column)}": ${listExamples(dated.length > 0 ? dated : below, column)}`,
+    )
+    .map((line) => line.replace(' "":', ':'))
+    .join('\n  ');
+
+  const found = applyChoices(header, findColumns(header, HEADING_SETS.at(-1)), options);
+  if (found === null) {
+    const names = BANK_ROLES.flatMap((role) => options[`${role}Column`] ?? []);
+    const unknown = names.filter((name) => locate(header, name) === undefined);
+    const problem = `there is no column ${listOf(unknown)}. The columns are:\n  ${listed}`;
+    return new TableError(header.line, problem, 'give one of these headings or numbers');
+  }
+
+  const missing = [
+    found.date < 0 && ['date', '--date-column'],
+    !hasEntries({ ...found, date: 0 }) && [
+      'amount',
+      '--amount-column (or --credit-column and --debit-column)',
+    ],
+  ].filter((need) => need !== false);
+  return new TableError(
+    header.line,
+    `nothing shows which is the ${missing.map(([what]) => what).join(' and which the ')} column. The columns are:\n  ${listed}`,
+    `give a heading or a number with ${missing.map(([, flags]) => flags).join(' and ')}, or download CAMT.053`,
+  );
+}
+
+/** An unquoted separator shifts the cells after it. Only Livebank's last column runs on by design. */
+function checkWidths({ header, below }: BankTable, { separator }: Grid): void {
+  if (separator !== ',' && wordsOf(String(header.cells.at(-1))) === 'umsatztext') return;
+
+  const wide = below.find(({ cells }) => cells.length > (header.fields ?? Number.POSITIVE_INFINITY));
+  if (wide)
+    throw new TableError(
+      wide.line,
+      'the row has more cells than the header',
+      'quote cells that contain the separator',
+    );
+}
+
+/** Throws TableError. */
+export function findBankTable(grid: Grid, options: BankOptions): BankTable {
+  const table = findWithHeader(grid, options) ?? findWithoutHeader(grid, options);
+  if (table === null) throw askForColumns(grid, options);
+  checkWidths(table, grid);
+
+  const width = listPositions(grid.rows).length;
+  const { date, amount, direction } = table.columns;
+  const absent = [date, amount, direction].find((column) => column >= width);
+  if (absent === undefined) return table;
+  throw new TableError(0, `there is no column ${absent + 1}`, `give a number from 1 to ${width}`);
+}

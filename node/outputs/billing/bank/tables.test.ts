@@ -1,0 +1,181 @@
+/** Column roles, marks and balances of bank tables. All statements are invented. */
+import { describe, expect, it } from 'vitest';
+import { tempFiles } from '../../../inputs/tables/testing/temp-files.ts';
+import { readPaymentFile } from './read.ts';
+
+const write = tempFiles();
+
+function read(text, options = {}, saved = []) {
+  const { statement, guess } = readPaymentFile(write(text), 'EUR', options, saved);
+  return { cents: statement.transactions.map(({ cents }) => cents), guess, ...statement };
+}
+
+const refusal = (message, remedy = '') =>
+  expect.objectContaining({ message: expect.stringMatching(message), remedy: expect.stringMatching(remedy) });
+
+const BALANCES = (closing) => `Buchungstag;Empfänger;Zweck;Referenz;Währung;Umsatz;
+07.04.2025;Wohnung 1;Strom;;EUR;41,30;H
+09.04.2025;;Entgelt;;EUR;4,90;S
+01.04.2025;;;Anfangssaldo;EUR;10,00;S
+30.04.2025;;;Endsaldo;EUR;${closing};H`;
+const ITALIAN = (closing) => `Saldo Iniziale,"900,00 EUR",,Saldo Finale,"${closing} EUR"
+Data Op.,Data Val.,Descrizione,Importo,Div.
+14/04/2025,14/04/2025,Bonifico,30.00,EUR
+16/04/2025,15/04/2025,Commissioni,-2.50,EUR`;
+const POLISH = 'Dzień;Opis;Kwota;Typ\n14.04.2025;Prąd;52,10;Uznanie\n15.04.2025;Dach;18,60;Obciążenie';
+const POLISH_ROLES = { dateColumn: 'Dzień', amountColumn: 'kwota' };
+const POLISH_MARKS = {
+  ...POLISH_ROLES,
+  directionColumn: '4',
+  debitMarks: 'Obciążenie',
+  creditMarks: 'Uznanie',
+};
+
+describe('without options', () => {
+  it.each([
+    ['marks without a heading, and dated balances', BALANCES('26,40'), [4130, -490]],
+    ['Debet', 'date,amount,type\n14-04-2025,"18,60",Debet\n15-04-2025,"52,10",Credit', [-1860, 5210]],
+    ['balances above the header', ITALIAN('927,50'), [3000, -250]],
+    [
+      'French headings',
+      'Date de comptabilisation;Debit;Credit\n14/4/2025;;36.2\n22/4/2025;-6.5;',
+      [3620, -650],
+    ],
+    ['a payment in full, in Italian', 'date,amount,text\n2027-04-14,5,Saldo 2027-00004', [500]],
+    [
+      'two payers in turn',
+      `Datum;Mitglied;Betrag${'\n14.04.2025;Loft;5\n15.04.2025;Barn;6'.repeat(2)}`,
+      [500, 600, 500, 600],
+    ],
+    ['a payer who writes a label', 'date,amount,name,text\n2025-04-14,5,Loft,Endsaldo', [500]],
+    [
+      'quotes that are not escaped',
+      '"date","text","amount",\n"2025-04-14","The "Loft" flat","-5.00",',
+      [-500],
+    ],
+    [
+      'a fee beside the amount',
+      'Date,Amount,Fee,Balance\n2025-04-01,5,0,5\n2025-04-02,-2,1,2\n2025-04-03,1,0,3',
+      [500, -200, 100],
+    ],
+  ])('reads %s', (_, text, cents) => {
+    expect(read(text)).toMatchObject({ cents });
+    expect(read(text).warning).toBeUndefined();
+  });
+
+  it('lists the columns and asks for all missing roles at once', () => {
+    expect(() => read(POLISH)).toThrow(
+      refusal(/3 "Kwota": 52,10 \| 18,60/, /--date-column and --amount-column/),
+    );
+    expect(() => read(POLISH, { dateColumn: 'Data' })).toThrow('there is no column "Data"');
+  });
+
+  it('does not take unknown marks for money in', () => {
+    expect(() => read(POLISH, POLISH_ROLES)).toThrow(
+      refusal(/"Uznanie", "Obciążenie"/, /--direction-column "Typ"/),
+    );
+  });
+
+  it('does not take rows beside one marked CR for money in', () => {
+    expect(() => read('Date,Amount,\n2025-04-14,5,CR\n2025-04-15,2,')).toThrow('it has "empty"');
+  });
+
+  it('names a dated row without an amount', () => {
+    expect(read('date,amount,text\n2025-04-14,,Loft').warning).toMatch(/without an amount.*line 2/);
+  });
+
+  it.each([
+    ['MT940', ':20:STARTUMS\r\n:25:00000000/0000000001\r\n:28C:4/1'],
+    ['MT940', '{1:F01TEST}{2:O940}{4:\n:20:1\n:25:AT00\n'],
+    ['OFX', 'OFXHEADER:100\nDATA:OFXSGML'],
+    ['OFX', '<?xml version="1.0"?>\n<OFX></OFX>'],
+    ['QIF', '!Type:Bank\nD04/14/2025'],
+    ['PDF', '%PDF-1.4'],
+  ])('names the format %s', (name, text) => expect(() => read(text)).toThrow(refusal(name, 'CAMT.053')));
+});
+
+describe('balances', () => {
+  const running = (...rows) => ['Date,Amount,Balance', ...rows.map((row) => `2025-04-0${row}`)].join('\n');
+
+  it.each([BALANCES('26,41'), ITALIAN('927,00')])('stop a statement that does not add up', (text) => {
+    expect(() => read(text)).toThrow('but the entries add up to');
+    expect(read(text, { checkBalance: false }).cents).toHaveLength(2);
+  });
+
+  it.each([
+    ['oldest first', ['1,5,105', '2,-2,103', '3,4,107']],
+    ['newest first', ['3,4,107', '2,-2,103', '1,5,105']],
+    ['once a day', ['1,5,105', '2,-2,', '2,4,107']],
+    ['repeated within a day', ['1,5,105', '2,-2,107', '2,4,107']],
+    ['in another order within a day', ['1,-2,103', '1,5,105', '2,4,107']],
+  ])('confirm amounts %s', (_, rows) => {
+    expect(read(running(...rows)).guess.notes).toContain("The statement's balances confirm the amounts.");
+  });
+
+  it('stop a debit without a sign, and a changed amount', () => {
+    expect(() => read(running('1,5,105', '2,2,103'))).toThrow(refusal('line 3', '--direction-column'));
+    expect(() => read(running('1,5,105', '2,-20,103', '3,4,107'))).toThrow(
+      refusal('line 3', 'missing or changed'),
+    );
+  });
+
+  it('only warn of a filtered download', () => {
+    expect(read(running('1,5,105', '2,3,90', '3,4,70')).warning).toContain('rows may be missing');
+  });
+});
+
+describe('options and saved layouts', () => {
+  it.each([
+    [POLISH, POLISH_MARKS, [5210, -1860]],
+    [
+      '2025-04-14,Loft,,5.00\n2025-04-15,Fee,2.00,',
+      { dateColumn: '1', debitColumn: '3', creditColumn: '4' },
+      [500, -200],
+    ],
+    ['Date,Amount\n2025-04-14,-5\n2025-04-15,2', { creditSign: 'negative' }, [500, -200]],
+    [
+      'Date,Amount,\n2025-04-14,5,CR\n2025-04-15,2,',
+      { directionColumn: '3', debitMarks: 'empty' },
+      [500, -200],
+    ],
+    ['Date,Amount,Text\n2025-04-01,90,Likutis\n2025-04-15,-2,Fee', { skipRows: 'Likutis' }, [-200]],
+    ['Date,Amount\n14042025,-5', { timeFormat: 'DDMMYYYY' }, [-500]],
+    ['02.03.2027;Loft;01.03.2027;-12,50;EUR', {}, [-1250]],
+  ])('read %j alike with %j and once it is saved', (text, options, cents) => {
+    const first = read(text, options);
+    const { transactions, layout, guess } = read(text, {}, [first.guess.choice]);
+
+    expect(first.cents).toEqual(cents);
+    expect([transactions, layout, guess]).toEqual([first.transactions, first.layout, undefined]);
+  });
+
+  it('shows each column with its role and total', () => {
+    expect(read(POLISH, POLISH_MARKS).guess.columns[2]).toEqual({
+      name: 'Kwota',
+      examples: '52,10 | 18,60',
+      role: 'the amount',
+      total: '33.50',
+    });
+  });
+
+  it('stop at a file that contradicts them, and do not apply to other headings', () => {
+    const saved = [read(POLISH, POLISH_MARKS).guess.choice];
+
+    expect(() => read(POLISH.replace('Uznanie', 'Zwrot'), {}, saved)).toThrow('"Zwrot"');
+    expect(() => read(POLISH.replace('52,10', '-52,10'), {}, saved)).toThrow('has a minus');
+    expect(() => read(POLISH.replace('Opis', 'Saldo'), {}, saved)).toThrow('nothing shows');
+  });
+
+  it('apply whatever the payers write', () => {
+    const saved = [read(POLISH, POLISH_MARKS).guess.choice];
+    expect(read(POLISH.replace('Dach', '93 kWh'), {}, saved)).toMatchObject({
+      cents: [5210, -1860],
+      guess: undefined,
+    });
+  });
+
+  it('keep the order of dates that a later statement leaves open', () => {
+    const saved = [read('Date,Amount\n04/14/2025,-5').guess.choice];
+    expect(read('Date,Amount\n05/06/2025,-5', {}, saved).transactions[0].date).toBe('2025-05-06');
+  });
+});

@@ -1,0 +1,99 @@
+/** Keeps each member's id and account when the community file is sorted, shortened or edited. */
+
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { accountKey, meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { centsText } from '../cents.ts';
+import type { Invoice } from '../model/invoice.ts';
+import { balanceCents } from './account.ts';
+import { type Books, issuesOf } from './journal.ts';
+import { buildLedger } from './ledger.ts';
+
+interface Community {
+  readonly source: CommunitySource;
+  readonly books: Books;
+}
+
+const listInvoices = (books: Books, month?: string): Invoice[] =>
+  issuesOf(books, month).flatMap(({ invoices }) => invoices);
+
+/** Ids by account: that of its latest document. A new member gets its position in the file, or the next unused id. */
+export function memberIds({ source, books }: Community): Map<string, string> {
+  const ids = new Map<string, string>();
+  const used = new Set<string>();
+  const invoices = listInvoices(books);
+  for (const { account, member } of invoices.toReversed()) {
+    // Books of format 1 may have given one id to several accounts. Its latest holder keeps it.
+    if (!ids.has(account) && !used.has(member)) ids.set(account, member);
+    used.add(member);
+  }
+
+  const accounts = new Set([
+    ...source.file.members.map(accountKey),
+    ...invoices.map(({ account }) => account),
+  ]);
+  for (const [position, account] of [...accounts].entries()) {
+    if (ids.has(account)) continue;
+    let number = position;
+    while (used.has(accountName(number))) number++;
+    ids.set(account, accountName(number));
+    used.add(accountName(number));
+  }
+  return ids;
+}
+
+/** The member that seems to be the recipient of `last` under another name. */
+function findRenamed(members: readonly MemberSection[], last: Invoice, invoices: readonly Invoice[]) {
+  const meters = new Set(last.meters.map(meterKey));
+  const contemporaries = new Set(
+    invoices.filter(({ from }) => from <= last.to).map(({ account }) => account),
+  );
+  return members.find((member) => {
+    if (last.isFinal || contemporaries.has(accountKey(member)) || (member.joined ?? '') > last.to)
+      return false;
+    return (
+      member.meter === undefined ||
+      meters.size === 0 ||
+      [member.meter].flat().some((id) => meters.has(meterKey(id)))
+    );
+  });
+}
+
+/** A renamed or deleted member would lose its balance, get a second account, or be billed twice. Throws BILLING_MISMATCH. */
+export function checkAccounts({ source, books }: Community, month: string): void {
+  const { members } = source.file;
+  const listed = new Set(members.map(accountKey));
+  const billed = new Set(listInvoices(books, month).map(({ account }) => account));
+  const invoices = listInvoices(books).sort((a, b) => a.to.localeCompare(b.to));
+  const lastInvoices = new Map(invoices.map((invoice) => [invoice.account, invoice]));
+
+  for (const [key, account] of buildLedger(books).accounts) {
+    if (listed.has(key)) continue;
+    const last = lastInvoices.get(key);
+    const renamed = last && findRenamed(members, last, invoices);
+    const former = `{name: ${JSON.stringify(key)}, left: "${last?.to ?? 'YYYY-MM-DD'}"}`;
+    const rename = `account: ${JSON.stringify(key)}`;
+    if (renamed && last.to === invoices.at(-1)!.to)
+      throw new WattmeshError({
+        code: 'BILLING_MISMATCH',
+        message: `"${renamed.name}" is new in ${source.path}, and seems to be "${key}" (${last.member}), who is missing`,
+        remedy: `if so, give it ${rename}; otherwise give it "joined", and keep the former member as ${former}`,
+      });
+
+    if (balanceCents(account) === 0 && !billed.has(key)) continue;
+    const reason = billed.has(key)
+      ? `an invoice for ${month}`
+      : `a balance of ${centsText(balanceCents(account))}`;
+    const otherwise =
+      renamed && lastInvoices.has(accountKey(renamed))
+        ? `"${renamed.name}" has its own account by now, and keeps it`
+        : `give a renamed one ${rename}`;
+    throw new WattmeshError({
+      code: 'BILLING_MISMATCH',
+      message: `"${key}" has ${reason} in ${books.dir}, but is not in ${source.path}`,
+      remedy: `keep a former member in the file as ${former}; ${otherwise}`,
+    });
+  }
+}

@@ -1,0 +1,213 @@
+/** Accounts, orders and bank entries, derived from the journal. An undone decision is treated as never made. */
+import { createHash } from 'node:crypto';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { batchId, ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
+import type { Invoice, Issue } from '../model/invoice.ts';
+import type { Payment } from '../model/totals.ts';
+import { type Account, emptyAccount, fileOpeningCents, type IssuedDocument, type Order } from './account.ts';
+import { upgradePayment } from './format-1.ts';
+import type { Books } from './journal.ts';
+import type { BankEntry, Booking, Doubt, MoneyRecord, OrderEvent } from './records.ts';
+
+/** The parts of a bank entry, which add up to it. A repeated part is money that another entry already states. */
+type EntryParts = Record<`${'assigned' | 'fee' | 'ignored' | 'repeated' | 'suspense'}Cents`, number>;
+
+export interface EntryState extends Omit<BankEntry, 'feeCents'>, EntryParts {
+  /** Ids of the decisions that stand. */
+  readonly decisions: string[];
+  /** The payments that it shows. */
+  readonly payments: Booking[];
+  doubt: Doubt | null;
+  /** May come from a later statement of another format. */
+  returnReason?: string;
+  /** The bookkeeper allows further orders despite this return. */
+  isStopLifted?: boolean;
+}
+
+export interface Ledger {
+  readonly accounts: Map<string, Account>;
+  /** By invoice number, like `orders`. */
+  readonly documents: Map<string, IssuedDocument>;
+  readonly orders: Map<string, Order>;
+  /** The orders of each SEPA file, by its id. */
+  readonly batches: Map<string, Order[]>;
+  readonly entries: Map<string, EntryState>;
+  readonly payments: Map<string, Booking>;
+  /** Of every payment and decision, undone ones included. */
+  readonly bookedIds: Set<string>;
+}
+
+export const shortId = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
+
+/** The id by which the operator names a booking. */
+export const handleOf = ({ source, entry, id }: Booking): string =>
+  source === 'bank' ? entry! : shortId(id);
+
+export const accountIn = ({ accounts }: Ledger, key: string): Account =>
+  getOrInsert(accounts, key, emptyAccount);
+
+/** Whether an entry is a chain's payment that awaited a decision, and no line of a bank statement. */
+export const isFromChain = (entry: Pick<BankEntry, 'layout'> | undefined): boolean =>
+  entry?.layout === 'chain';
+
+export const isInSuspense = ({ suspenseCents, decisions }: EntryState): boolean =>
+  suspenseCents !== 0 || decisions.length === 0;
+
+export const suspenseList = ({ entries }: Ledger): EntryState[] => [...entries.values()].filter(isInSuspense);
+
+/** The payments, the write-offs, and the records that an order was not executed. */
+export const listBookings = ({ payments, orders, accounts }: Ledger): Booking[] => [
+  ...payments.values(),
+  ...[...accounts.values()].flatMap(({ writeOffs }) => writeOffs),
+  ...[...orders.values()].flatMap(({ events }) =>
+    events.flatMap(({ state, booking }) => (state === 'not-executed' ? booking : [])),
+  ),
+];
+
+function allot(entry: EntryState, part: keyof EntryParts, cents: number, decision: string): void {
+  entry[part] += cents;
+  entry.suspenseCents -= cents;
+  entry.decisions.push(decision);
+}
+
+function applyEvent(ledger: Ledger, event: OrderEvent | null, booking: Booking, entry?: EntryState): void {
+  if (event === null) return;
+  ledger.orders.get(event.number)!.events.push({ state: event.state, booking, entry });
+}
+
+function applyBooking(ledger: Ledger, booking: Booking): void {
+  const entry = booking.entry === null ? undefined : ledger.entries.get(booking.entry)!;
+  ledger.bookedIds.add(booking.id);
+  applyEvent(ledger, booking.order, booking, entry);
+  if (booking.cents === 0) return;
+
+  const account = accountIn(ledger, booking.account);
+  if (booking.source === 'write-off') {
+    account.writeOffs.push(booking);
+    return;
+  }
+
+  account.payments.push(booking);
+  account.unprinted.push(booking);
+  ledger.payments.set(booking.id, booking);
+
+  if (entry === undefined) return;
+  allot(entry, 'assignedCents', booking.cents, booking.id);
+  entry.payments.push(booking);
+}
+
+function applyTie(ledger: Ledger, entry: EntryState, tie: Extract<MoneyRecord, { type: 'tie' }>): void {
+  // Undoing a payment undoes its ties.
+  const payment = ledger.payments.get(tie.payment);
+  if (payment === undefined) return;
+
+  allot(entry, payment.entry === null ? 'assignedCents' : 'repeatedCents', payment.cents, tie.id);
+  entry.payments.push(payment);
+  Object.assign(payment, { entry: payment.entry ?? entry.id, order: payment.order ?? tie.order });
+  applyEvent(ledger, payment.order, payment, entry);
+}
+
+export function applyRecord(ledger: Ledger, record: Exclude<MoneyRecord, { type: 'undo' }>): void {
+  if (record.type === 'entry') {
+    const { type: _, ...entry } = record;
+    const parts = { assignedCents: 0, feeCents: 0, ignoredCents: 0, repeatedCents: 0 };
+    const state = { ...parts, suspenseCents: entry.cents, decisions: [], payments: [], doubt: null };
+    ledger.entries.set(entry.id, { ...entry, ...state });
+    return;
+  }
+
+  if (record.type === 'booking') {
+    const { type: _, ...booking } = record;
+    applyBooking(ledger, booking);
+    return;
+  }
+
+  const entry = ledger.entries.get(record.entry)!;
+  ledger.bookedIds.add(record.id);
+  if (record.type === 'tie') applyTie(ledger, entry, record);
+  else if (record.type === 'doubt') entry.doubt = record.doubt;
+  else if (record.type === 'return-reason') entry.returnReason = record.code;
+  else if (record.type === 'lift-stop') entry.isStopLifted = true;
+  else allot(entry, record.type === 'fee' ? 'feeCents' : 'ignoredCents', record.cents, record.id);
+}
+
+/** Books those payments of format 1 or of a chain that the ledger lacks. */
+export function adoptPayments(ledger: Ledger, account: string, payments: readonly Payment[]): void {
+  for (const payment of payments) {
+    if (ledger.bookedIds.has(payment.id)) continue;
+    applyBooking(ledger, upgradePayment(accountIn(ledger, account), { account, number: null, ...payment }));
+  }
+}
+
+function listChainRepeats(ledger: Ledger, { account, listedPayments = [] }: Invoice): void {
+  for (const { id, date, cents, twinDate } of listedPayments) {
+    const [entry, text] = [shortId(id), `recorded on the chain for "${account}"`];
+    const reason = `the same amount is booked on ${twinDate}. Ignore this entry unless it is a second payment`;
+
+    applyRecord(ledger, {
+      type: 'entry',
+      id: entry,
+      layout: 'chain',
+      date,
+      cents,
+      currency: null,
+      text,
+      ibans: [],
+    });
+    // With the payment's id, so that no later document takes it from the chain again.
+    applyRecord(ledger, { type: 'doubt', id, entry, doubt: { reason, hint: ['member', account] } });
+  }
+}
+
+function applyIssue(ledger: Ledger, issue: Issue): void {
+  for (const invoice of issue.invoices) {
+    const account = accountIn(ledger, invoice.account);
+    if (account.documents.length === 0) account.openingCents = invoice.previousCents;
+    else if (invoice.openingCents !== undefined)
+      account.openingCents += invoice.openingCents - fileOpeningCents(account);
+
+    adoptPayments(ledger, invoice.account, invoice.payments);
+    listChainRepeats(ledger, invoice);
+    account.unprinted = [];
+    account.documents.push({ issue, invoice });
+    ledger.documents.set(invoice.number, { issue, invoice });
+  }
+
+  for (const kind of ORDER_KINDS) {
+    for (const invoice of ordersOf(issue, kind)) {
+      const order = { issue, invoice, number: invoice.number, cents: orderedCents(invoice), events: [] };
+      accountIn(ledger, invoice.account).orders.push(order);
+      ledger.orders.set(order.number, order);
+      getOrInsert(ledger.batches, batchId(issue, kind), () => []).push(order);
+    }
+  }
+}
+
+export function buildLedger({ entries }: Pick<Books, 'entries'>): Ledger {
+  const undone = new Set(
+    entries
+      .flatMap((entry) => (entry.kind === 'money' ? entry.records : []))
+      .flatMap(({ type, id }) => (type === 'undo' ? id : [])),
+  );
+  const ledger: Ledger = {
+    accounts: new Map(),
+    documents: new Map(),
+    orders: new Map(),
+    batches: new Map(),
+    entries: new Map(),
+    payments: new Map(),
+    bookedIds: new Set(undone),
+  };
+
+  for (const entry of entries) {
+    if (entry.kind === 'issue') applyIssue(ledger, entry);
+    else if (entry.kind === 'payments') {
+      for (const payment of entry.payments) adoptPayments(ledger, payment.account, [payment]);
+    } else {
+      for (const record of entry.records)
+        if (record.type !== 'undo' && !undone.has(record.id)) applyRecord(ledger, record);
+    }
+  }
+
+  return ledger;
+}

@@ -1,0 +1,41 @@
+/** The issuer and recipients of invoices, with their bank details checked. */
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import { validCreditorId, validIban } from '../bank/identifiers.ts';
+import type { Issuer, Party } from '../model/invoice.ts';
+
+const addressLines = (address: string | string[] = []): string[] => [address].flat();
+
+/** Throws CONFIG_INVALID for a wrong IBAN or creditor identifier, which every invoice would print. */
+export function issuerOf({ file, fail }: CommunitySource): Issuer {
+  const { name = file.name, address, vatId, email, bic, ...given } = file.billing?.issuer ?? {};
+  const checked = (key: 'iban' | 'creditorId', validate: (text: string) => string | null) => {
+    const text = given[key];
+    if (text === undefined) return null;
+    const valid = validate(text);
+    if (valid !== null) return valid;
+    throw fail(
+      ['billing', 'issuer', key],
+      `"${text}" has a wrong length or check digits`,
+      'copy it from a bank document',
+    );
+  };
+  return {
+    name,
+    address: addressLines(address),
+    vatId: vatId ?? null,
+    email: email ?? null,
+    iban: checked('iban', validIban),
+    bic: bic ?? null,
+    creditorId: checked('creditorId', validCreditorId),
+  };
+}
+
+export function recipientOf({ name, address, vatId, iban }: MemberSection): Party {
+  return {
+    name,
+    address: addressLines(address),
+    vatId: vatId ?? null,
+    iban: iban === undefined ? null : validIban(iban),
+  };
+}

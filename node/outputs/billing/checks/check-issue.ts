@@ -1,0 +1,69 @@
+/** The one check of the community file against the books, before `preview`, `close` or a revision numbers anything. */
+import { unusedKeyWarnings } from '../../../inputs/community/file/unused-keys.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { changedYearWarnings } from '../export/exported-years.ts';
+import type { IssueRequest } from '../invoices/issue.ts';
+import type { Issue } from '../model/invoice.ts';
+import { termsWarnings } from '../model/terms.ts';
+import { vatWarnings } from '../model/vat.ts';
+import { checkFirstNumber, checkLostMonths, checkSecondBooks } from './books.ts';
+import { editWarnings } from './edits.ts';
+import { type Finding, findingText } from './finding.ts';
+import {
+  checkBankDetails,
+  checkCopiedOpenings,
+  checkDroppedMeters,
+  checkMoves,
+  checkOneOffs,
+  checkSuccessors,
+} from './members.ts';
+import { checkIssuer, checkPrices } from './terms.ts';
+
+interface Verdict {
+  readonly stops: readonly Finding[];
+  /** Whether a warning needs the confirmation of a user at a terminal. */
+  readonly hasDoubts: boolean;
+  readonly warnings: readonly string[];
+}
+
+/** `issue` comes from `prepareIssue`, which has already refused a file that lacks a member of the books. */
+export function checkIssue(request: IssueRequest, issue: Issue): Verdict {
+  const { file } = request.source;
+  const findings = [
+    checkSecondBooks,
+    checkLostMonths,
+    checkFirstNumber,
+    checkSuccessors,
+    checkBankDetails,
+    checkCopiedOpenings,
+    checkDroppedMeters,
+    checkMoves,
+    checkOneOffs,
+    checkPrices,
+    checkIssuer,
+  ].flatMap((check) => check(request, issue));
+
+  return {
+    stops: findings.filter(({ level }) => level === 'stop'),
+    hasDoubts: findings.some(({ level }) => level === 'doubt'),
+    warnings: [
+      ...findings.filter(({ level }) => level !== 'stop').map(findingText),
+      ...termsWarnings(file, issue.month),
+      ...editWarnings(request, issue),
+      ...vatWarnings(issue),
+      ...unusedKeyWarnings(file, 'billing'),
+      ...changedYearWarnings(request),
+    ],
+  };
+}
+
+/** Throws BILLING_MISMATCH for the first stop, and lists the others with it. */
+export function requireNoStops({ stops: [first, ...others] }: Verdict): void {
+  if (first === undefined) return;
+
+  throw new WattmeshError({
+    code: 'BILLING_MISMATCH',
+    message: `${first.message}; nothing was written`,
+    remedy: [first.remedy, ...others.map((stop) => `Also, ${findingText(stop)}`)].join('\n'),
+  });
+}

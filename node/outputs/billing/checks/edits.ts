@@ -1,0 +1,84 @@
+/** Warns where the community file gives a closed month other terms than the books hold. */
+import { isDeepStrictEqual } from 'node:util';
+import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
+import { addMonths } from '../../../platform/util/time.ts';
+import { issuesOf } from '../books/journal.ts';
+import { type IssueRequest, latestInvoices, updatedMembers } from '../invoices/issue.ts';
+import type { Issue } from '../model/invoice.ts';
+import {
+  billingTermsOf,
+  fileRatesOn,
+  fileSupplyVatOn,
+  lastDayOf,
+  type Rates,
+  ratePeriods,
+  ratesOn,
+  supplyVatOn,
+} from '../model/terms.ts';
+
+const RATE_NAMES: [keyof Rates, string][] = [
+  ['prices', 'prices'],
+  ['feeCents', 'fee'],
+  ['vatBps', 'VAT'],
+  ['feeVatBps', 'VAT'],
+  ['tariff', 'tariff'],
+];
+
+/** The names of the rates, and the members, whose values in the file differ from the month's on one of `days`. */
+function findEdits(
+  { source: { file }, books }: IssueRequest,
+  { month, terms }: Issue,
+  days: readonly string[],
+) {
+  const rates = RATE_NAMES.filter(([key]) =>
+    days.some((day) => !isDeepStrictEqual(ratesOn(terms, day)[key], fileRatesOn(file, day)[key])),
+  );
+
+  const invoices = latestInvoices(books, month);
+  const members = file.members.filter((member) => {
+    const invoice = invoices.get(accountKey(member));
+    return (
+      invoice &&
+      invoice.exportWh > 0 &&
+      days.some((day) => supplyVatOn(terms, invoice, day) !== fileSupplyVatOn(member, day))
+    );
+  });
+  return { rates: [...new Set(rates.map(([, name]) => name))].join(' and '), members };
+}
+
+function undatedWarnings(request: IssueRequest, month: string): string[] {
+  const before = issuesOf(request.books, addMonths(month, -1)).at(-1);
+  if (before === undefined) return [];
+
+  const { rates, members } = findEdits(request, before, [lastDayOf(before.month)]);
+  const warning = (what: string, key: string) =>
+    `the ${what} changed without a date since ${before.month} was closed, so all of ${month} has the new values. If they start later, restore the old ones and add ${key}: [{from: "${addMonths(month, 1)}-01", ...}]`;
+  return [
+    ...(rates === '' ? [] : [warning(rates, 'billing.changes')]),
+    ...members.map(({ name }) => warning(`VAT of "${name}"`, 'its changes')),
+  ];
+}
+
+export function editWarnings(request: IssueRequest, issue: Issue): string[] {
+  const { month, terms, revision } = issue;
+  if (revision === 1) return undatedWarnings(request, month);
+  if (request.reprice) return [];
+
+  const periods = [terms, billingTermsOf(request.source.file, month)].flatMap((own) =>
+    ratePeriods(own, month),
+  );
+  const days = periods.map(({ from }) => from);
+  const { rates, members } = findEdits(request, issue, days);
+  const updated = updatedMembers(request);
+  return [
+    ...(rates === ''
+      ? []
+      : [`${month} keeps the ${rates} that it was closed with; --reprice applies the file's`]),
+    ...members
+      .filter((member) => !updated.includes(member))
+      .map(
+        ({ name }) =>
+          `"${name}" keeps its VAT of ${month}; --update ${JSON.stringify(name)} applies the file's`,
+      ),
+  ];
+}

@@ -1,0 +1,232 @@
+/** Checks the members of the community file against their accounts and the closed months. */
+import { isDeepStrictEqual } from 'node:util';
+import { accountKey, meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import { listOf } from '../../../inputs/tables/table.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { validIban } from '../bank/identifiers.ts';
+import { balanceCents, fileOpeningCents, uncoveredCents } from '../books/account.ts';
+import { type Books, issuesOf } from '../books/journal.ts';
+import { accountIn, buildLedger } from '../books/ledger.ts';
+import { centsText } from '../cents.ts';
+import { type IssueRequest, latestInvoices } from '../invoices/issue.ts';
+import { listCharges } from '../invoices/lines.ts';
+import { type Invoice, type Issue, isCancellation } from '../model/invoice.ts';
+import { lastDayOf } from '../model/terms.ts';
+import { addDays } from '../period.ts';
+import type { Finding } from './finding.ts';
+
+/** By month, oldest first: the latest document of each account that the month bills. */
+type Billed = ReadonlyMap<string, ReadonlyMap<string, Invoice>>;
+
+function listBilled(books: Books): Billed {
+  const months = [...new Set(issuesOf(books).map(({ month }) => month))].sort();
+  return new Map(
+    months.map((month) => [
+      month,
+      new Map([...latestInvoices(books, month)].filter(([, invoice]) => !isCancellation(invoice))),
+    ]),
+  );
+}
+
+const invoicesOf = (billed: Billed, member: MemberSection): Invoice[] =>
+  [...billed.values()].flatMap((invoices) => invoices.get(accountKey(member)) ?? []);
+
+const withIssue = ({ books }: IssueRequest, issue: Issue): Books => ({
+  ...books,
+  entries: [...books.entries, issue],
+});
+
+/** A newcomer under a former member's name would get that member's balance. An explicit `account` says who is meant. */
+export function checkSuccessors({ source, books }: IssueRequest, issue: Issue): Finding[] {
+  const [billed, ledger] = [listBilled(books), buildLedger(books)];
+
+  return source.file.members.flatMap((member): Finding[] => {
+    const { name, joined = '', account, iban = '' } = member;
+    const older = invoicesOf(billed, member).findLast(({ from }) => from < joined);
+    const key = accountKey(member);
+    if (older === undefined || !issue.invoices.some((invoice) => invoice.account === key)) return [];
+
+    // An unconfirmed order can still fail, and would then be the newcomer's.
+    const state = accountIn(ledger, key);
+    const openCents = uncoveredCents(state) || balanceCents(state);
+
+    // A revision may rightly move "joined", but must not refund one person's money to another's account.
+    const isPassedOn = issue.revision === 1 ? openCents !== 0 : older.recipient.iban !== validIban(iban);
+    if (!isPassedOn || account !== undefined) return [];
+
+    const own = `account: ${JSON.stringify(key)}`;
+    return [
+      {
+        level: 'stop',
+        message: `"${name}" joined on ${joined}, but its account has the earlier invoice ${older.number} and a balance of ${centsText(openCents)}`,
+        remedy: `if it is a successor, give it account: ${JSON.stringify(`${key} from ${joined}`)}, and keep the former member under another name with ${own} and left: "${addDays(joined, -1)}". If it is the same person, give it ${own}`,
+      },
+    ];
+  });
+}
+
+const meterKeys = ({ meter = [] }: MemberSection): string[] => [meter].flat().map(meterKey);
+
+const isSuccessor = (member: MemberSection, former: MemberSection): boolean =>
+  former.left !== undefined &&
+  former.left < (member.joined ?? '') &&
+  meterKeys(former).some((key) => meterKeys(member).includes(key));
+
+/** A copied entry keeps the bank details of its original. One person may pay for several members, as `accountHolder`. */
+export function checkBankDetails({ source, books }: IssueRequest, issue: Issue): Finding[] {
+  const { members } = source.file;
+  const ledger = buildLedger(books);
+  const holder = ({ accountHolder, name }: MemberSection) => accountHolder ?? name;
+
+  return issue.invoices.flatMap(({ account, recipient, mandate, settledBy }): Finding[] => {
+    const member = members.find((entry) => accountKey(entry) === account)!;
+    if (settledBy !== 'debit' && settledBy !== 'payout') return [];
+
+    const sharesMandate = (other: MemberSection) => mandate !== null && other.mandate?.id === mandate.id;
+    const sharing = members.filter(
+      (other) => other !== member && (sharesMandate(other) || validIban(other.iban ?? '') === recipient.iban),
+    );
+    const isNew = accountIn(ledger, account).orders.length === 0;
+    const former = sharing.find((other) => isNew && isSuccessor(member, other));
+    const other = former ?? sharing.find((entry) => sharesMandate(entry) && holder(entry) !== holder(member));
+    if (other === undefined) return [];
+
+    const names = members.filter((entry) => entry === member || entry === other).map(({ name }) => name);
+    const isStatedPayer = holder(other) === holder(member);
+    return [
+      {
+        level: former === undefined ? 'warning' : isStatedPayer ? 'doubt' : 'stop',
+        message: `"${names.join('" and "')}" have the same ${sharesMandate(other) ? `mandate ${mandate!.id}` : 'iban'}`,
+        remedy:
+          'give each its own iban and mandate or, if one person pays for both, that name as accountHolder',
+      },
+    ];
+  });
+}
+
+/** A copied entry also keeps the opening balance, which would be billed a second time. */
+export function checkCopiedOpenings({ source }: IssueRequest, issue: Issue): Finding[] {
+  const { members } = source.file;
+
+  return issue.invoices.flatMap(({ account, openingCents }): Finding[] => {
+    const member = members.find((entry) => accountKey(entry) === account)!;
+    const former = members.find(
+      (other) => isSuccessor(member, other) && other.openingBalance === member.openingBalance,
+    );
+    if (!openingCents || former === undefined) return [];
+
+    return [
+      {
+        level: 'stop',
+        message: `"${member.name}" has the openingBalance of "${former.name}", who had its meter before`,
+        remedy: 'keep it only for the one who owes it or is owed it',
+      },
+    ];
+  });
+}
+
+/** A revision that leaves out the present holder of a billed meter would move its energy to the other members. */
+export function checkDroppedMeters(request: IssueRequest, issue: Issue): Finding[] {
+  const { month } = issue;
+  const before = [...(listBilled(request.books).get(month)?.values() ?? [])];
+  const after = listBilled(withIssue(request, issue)).get(month) ?? new Map<string, Invoice>();
+  const shortened = before.filter(({ account, from, to }) => {
+    const now = after.get(account);
+    return now === undefined || now.from > from || now.to < to;
+  });
+
+  return request.source.file.members.flatMap((member): Finding[] => {
+    const { name, joined = '', left = '9999' } = member;
+    const dropped = shortened.find(({ meters }) =>
+      meters.some((id) => meterKeys(member).includes(meterKey(id))),
+    );
+    if (!dropped || after.has(accountKey(member)) || joined > dropped.to || left < dropped.from) return [];
+
+    return [
+      {
+        level: 'stop',
+        message: `this revision takes days of a meter from "${dropped.recipient.name}", but leaves out "${name}", who has that meter`,
+        remedy: `give "${name}" its first day as "joined"`,
+      },
+    ];
+  });
+}
+
+/** Names the closed months that bill other days than `joined` and `left` say. */
+export function checkMoves(request: IssueRequest, issue: Issue): Finding[] {
+  // In a month from a chain, the chain says who is a member.
+  if (issue.calculation === undefined) return [];
+
+  const books = withIssue(request, issue);
+  const billed = listBilled(books);
+  const start =
+    issuesOf(books)[0]!
+      .invoices.map(({ from }) => from)
+      .sort()[0] ?? '';
+
+  return [...billed].flatMap(([month, invoices]): Finding[] => {
+    const contradicted = request.source.file.members.filter((member) => {
+      const { joined = invoicesOf(billed, member)[0]?.from ?? '9999', left = '9999' } = member;
+      const [from, to] = [[joined, start, `${month}-01`].sort()[2]!, [left, lastDayOf(month)].sort()[0]!];
+      const invoice = invoices.get(accountKey(member));
+      return invoice ? invoice.from !== from || invoice.to !== to : from <= to;
+    });
+    if (contradicted.length === 0 || month === issue.month) return [];
+
+    return [
+      {
+        level: 'warning',
+        message: `${month} was billed for other days than "joined" and "left" of ${listOf(contradicted.map(({ name }) => name))} now say`,
+        remedy: `correct the file, or run "billing close --month ${month} --revise"`,
+      },
+    ];
+  });
+}
+
+/** Names the one-off charges and opening balances of the file that no invoice shows. */
+export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
+  const books = withIssue(request, issue);
+  const [billed, ledger] = [listBilled(books), buildLedger(books)];
+  const months = [...billed.keys()];
+  const stated = (lines: Invoice['lines']) =>
+    lines.flatMap(({ kind, text, netCents }) => (kind === 'charge' ? [[text, netCents]] : []));
+
+  return request.source.file.members.flatMap((member) => {
+    const { name, charges = [], openingBalance = 0, left = '9999' } = member;
+    const key = accountKey(member);
+    const warn = (message: string, month: string | undefined, otherwise: string): Finding => ({
+      level: 'warning',
+      message,
+      remedy: month
+        ? `correct the file, or run "billing close --month ${month} --revise --update ${shellWord(name)}"`
+        : otherwise,
+    });
+
+    const hasEnded = (month: string) => month <= months.at(-1)! || left < month;
+    const unbilled = [...new Set([...months, ...charges.map(({ month }) => month).filter(hasEnded)])].flatMap(
+      (month) => {
+        const invoice = billed.get(month)?.get(key);
+        if (isDeepStrictEqual(stated(listCharges(member, issue.terms, month)), stated(invoice?.lines ?? [])))
+          return [];
+        return warn(
+          `the charges of "${name}" for ${month} differ from what was invoiced`,
+          invoice && month,
+          'give them a month in which the member is billed',
+        );
+      },
+    );
+
+    const [account, last] = [accountIn(ledger, key), invoicesOf(billed, member).at(-1)];
+    const isAwaited = account.documents.length === 0 && left >= issue.month;
+    if (isAwaited || Math.round(openingBalance * 100) === fileOpeningCents(account)) return unbilled;
+    return [
+      ...unbilled,
+      warn(
+        `the books have an opening balance of ${centsText(fileOpeningCents(account))} for "${name}", not ${openingBalance.toFixed(2)}`,
+        last?.to.slice(0, 7),
+        'it needs an invoice; settle the balance of a former member in your old books',
+      ),
+    ];
+  });
+}

@@ -1,0 +1,35 @@
+/** Remembers the closing balances of each exported year in `DIR/exported/`, and notices when they change. */
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { listOf } from '../../../inputs/tables/table.ts';
+import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { centsText } from '../cents.ts';
+import type { IssueRequest } from '../invoices/issue.ts';
+import { collectYear, type Year } from './year.ts';
+
+const balanceLines = ({ members }: Year): string[] =>
+  members
+    .filter(({ closingCents }) => closingCents !== 0)
+    .map(({ account, closingCents }) => `${centsText(closingCents)} ${account}`);
+
+export function rememberExport(dir: string, year: Year): void {
+  mkdirSync(join(dir, 'exported'), { recursive: true });
+  writeFileAtomic(join(dir, 'exported', `${year.year}.txt`), balanceLines(year).join('\n'), { mode: 0o600 });
+}
+
+export function changedYearWarnings(request: Pick<IssueRequest, 'source' | 'books'>): string[] {
+  const folder = join(request.books.dir, 'exported');
+  const files = existsSync(folder) ? readdirSync(folder).filter((name) => /^\d{4}\.txt$/.test(name)) : [];
+
+  return files.flatMap((name) => {
+    const year = name.slice(0, 4);
+    const exported = readFileSync(join(folder, name), 'utf8').split(/\r?\n/).filter(Boolean);
+    const present = balanceLines(collectYear(request, year));
+    const changed = [...exported, ...present]
+      .filter((line) => exported.includes(line) !== present.includes(line))
+      .map((line) => line.slice(line.indexOf(' ') + 1));
+    if (changed.length === 0) return [];
+
+    return `${year} has changed since its export, in the closing balance of ${listOf([...new Set(changed)])}: run "billing export --year ${year}" again, and replace the files that you handed on`;
+  });
+}

@@ -1,0 +1,81 @@
+/** A year's CSV files. Each column of amounts can be added up. */
+import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { sumCents } from '../books/account.ts';
+import { centsText } from '../cents.ts';
+import { type Amount, sumAmounts, type Year } from './year.ts';
+
+const writeTable = <T>(rows: readonly T[], columns: Record<string, (row: T) => CsvCell>): string =>
+  csvText(
+    Object.keys(columns),
+    rows.map((row) => Object.values(columns).map((cell) => cell(row))),
+  );
+
+export const documentsCsv = ({ documents, currency }: Year): string =>
+  writeTable(documents, {
+    number: ({ invoice }) => invoice.number,
+    issueDate: ({ date }) => date,
+    month: ({ issue }) => issue.month,
+    member: ({ member }) => member.id,
+    name: ({ invoice }) => invoice.recipient.name,
+    vatId: ({ invoice }) => invoice.recipient.vatId,
+    corrects: ({ invoice }) => invoice.corrects,
+    currency: () => currency,
+    sales: ({ amounts }) => centsText(sumAmounts(amounts, 'sale', 'netCents')),
+    outputVat: ({ amounts }) => centsText(sumAmounts(amounts, 'sale', 'vatCents')),
+    purchases: ({ amounts }) => centsText(sumAmounts(amounts, 'purchase', 'netCents')),
+    inputVat: ({ amounts }) => centsText(sumAmounts(amounts, 'purchase', 'vatCents')),
+    other: ({ amounts }) => centsText(sumAmounts(amounts, 'other', 'netCents')),
+    total: ({ invoice }) => centsText(invoice.totalCents),
+  });
+
+export const paymentsCsv = ({ payments, currency }: Year): string =>
+  writeTable(payments, {
+    date: ({ date }) => date,
+    member: ({ member }) => member.id,
+    name: ({ member }) => member.name,
+    currency: () => currency,
+    amount: ({ cents }) => centsText(cents),
+    invoice: ({ number }) => number,
+    source: ({ source }) => (source === 'format-1' ? 'bank' : source),
+    bankEntry: ({ entry }) => entry,
+    reference: ({ reference = null }) => reference,
+  });
+
+export const balancesCsv = ({ members, currency }: Year): string =>
+  writeTable(members, {
+    member: ({ id }) => id,
+    name: ({ name }) => name,
+    currency: () => currency,
+    opening: ({ openingCents }) => centsText(openingCents),
+    takenOver: ({ takenOverCents }) => centsText(takenOverCents),
+    invoiced: ({ invoicedCents }) => centsText(invoicedCents),
+    paid: ({ paidCents }) => centsText(paidCents),
+    closing: ({ closingCents }) => centsText(closingCents),
+    writtenOff: ({ writeOffs }) => centsText(sumCents(writeOffs)),
+  });
+
+/** Has both the month of issue and that of supply, because countries differ in which of them counts. */
+export function vatCsv({ documents, currency }: Year): string {
+  const groups = new Map<string, (Amount & { issued: string; month: string })[]>();
+  for (const { date, issue, amounts } of documents) {
+    const [issued, month] = [date.slice(0, 7), issue.month];
+    for (const amount of amounts.filter(({ direction }) => direction !== 'other')) {
+      const key = [issued, month, amount.direction, amount.vatBps].join();
+      getOrInsert(groups, key, () => []).push({ ...amount, issued, month });
+    }
+  }
+
+  const rows = [...groups]
+    .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
+    .map(([, amounts]) => ({ ...amounts[0]!, amounts }));
+  return writeTable(rows, {
+    issueMonth: ({ issued }) => issued,
+    month: ({ month }) => month,
+    direction: ({ direction }) => direction,
+    vatPercent: ({ vatBps }) => vatBps / 100,
+    currency: () => currency,
+    net: ({ amounts, direction }) => centsText(sumAmounts(amounts, direction, 'netCents')),
+    vat: ({ amounts, direction }) => centsText(sumAmounts(amounts, direction, 'vatCents')),
+  });
+}

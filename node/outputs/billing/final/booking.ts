@@ -1,0 +1,113 @@
+/** The conditions for booking a settlement, and the files that a signer keeps. */
+
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Posting } from '../../../chain/accounting/corrections.ts';
+import type { FinalSaving } from '../../../daemon/rpc/schema/billing.ts';
+import { MAX_LIMIT } from '../../../daemon/rpc/schema/common.ts';
+import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { NANO_PER_CENT } from '../cents.ts';
+import type { Register } from '../lists.ts';
+import type { Invoice } from '../model/invoice.ts';
+import type { Client } from './chain-month.ts';
+import { savingOf } from './member-check.ts';
+import { finalFolder, writeRecord } from './records.ts';
+import { bookedRecord, postingsOf, type SettledMonth, toRecord } from './settle-month.ts';
+import type { MonthSettlement, Obstacle } from './settlement.ts';
+
+export interface Settlement {
+  readonly months: readonly MonthSettlement[];
+  readonly register: Register;
+  /** Null if there is no directory for records. */
+  readonly billingDir: string | null;
+  /** Implausible values in the files. */
+  readonly findings: readonly string[];
+  /** Findings that make the data unfit for booking. */
+  readonly errors: readonly string[];
+  readonly overlap: Obstacle | null;
+}
+
+export const unknownBookingText = ({ month }: SettledMonth): string =>
+  `${month.period.month} was settled before, from official data that this node has no record of`;
+
+/** Whether official data cover every step for which a member has its own reading. */
+const isComplete = ({ members }: SettledMonth): boolean =>
+  members.every(({ own, official }) =>
+    own.every((reading, i) => !reading || (official.import?.[i] ?? official.export?.[i] ?? null) !== null),
+  );
+
+/** Throws BILLING_METER, BILLING_MISMATCH. */
+export function requireBookable(
+  { months, errors, overlap }: Settlement,
+  { supersede }: { supersede: boolean },
+): void {
+  if (errors.length > 0)
+    throw new WattmeshError({
+      code: 'BILLING_METER',
+      message: errors[0]!,
+      remedy: 'nothing was booked; correct the files or the register',
+    });
+
+  const obstacle = overlap ?? (supersede ? null : months.find((entry) => entry.obstacle)?.obstacle);
+  if (obstacle)
+    throw new WattmeshError({
+      code: 'BILLING_MISMATCH',
+      message: obstacle.message,
+      remedy: `nothing was booked; ${obstacle.remedy}`,
+    });
+
+  const unknown = months.find(({ settled }) => settled.hasUnknownBooking && !isComplete(settled));
+  if (unknown === undefined || supersede) return;
+  throw new WattmeshError({
+    code: 'BILLING_MISMATCH',
+    message: `${unknownBookingText(unknown.settled)}; booking only these files would undo it`,
+    remedy:
+      'copy billing/final from the regulator who booked it, or give those files too and add --supersede',
+  });
+}
+
+/** Rejects pending postings, because a settlement does not deduct those still in the mempool. */
+export async function requireNoPendingPostings(client: Client): Promise<void> {
+  const { items } = await client.call('tx_getPending', { limit: MAX_LIMIT });
+  if (!items.some(({ kind }) => kind === 'post')) return;
+  throw new WattmeshError({
+    code: 'BILLING_PENDING',
+    message: 'earlier postings are waiting for a block; nothing was booked',
+    remedy: 'repeat the command after the next block',
+  });
+}
+
+export const entriesOf = ({ months }: Pick<Settlement, 'months'>): Posting[] =>
+  months.flatMap(({ settled }) => postingsOf(settled));
+
+/** Writes each member's check file, and returns the final savings by member id. */
+export function writeCheckFiles(
+  billingDir: string,
+  settled: SettledMonth,
+  invoices: readonly Invoice[],
+): Record<string, FinalSaving> {
+  const { month } = settled.month.period;
+  const folder = finalFolder(billingDir, month);
+  mkdirSync(folder, { recursive: true });
+  const savings = settled.members.map(({ id }, index) => {
+    const check = settled.checkOf(index);
+    const saving = invoices.find(({ member }) => member === id)?.saving;
+    if (saving) check.invoicedSavingNanoEur = String(BigInt(saving.cents) * NANO_PER_CENT);
+    writeFileAtomic(join(folder, `${id}.json`), `${JSON.stringify(check)}\n`, { mode: 0o600 });
+    return [id, savingOf(check)];
+  });
+  return Object.fromEntries(savings);
+}
+
+/** Stores a settlement unless the latest record is the same. Returns whether it did. */
+export function keepRecord(billingDir: string, { settled, records }: MonthSettlement): boolean {
+  const record = toRecord(settled);
+  const booked = bookedRecord(settled.month, records);
+  const isSame = booked?.root === record.root && isDeepStrictEqual(booked.basis, record.basis);
+  if (isSame && record.references.length === 0 && booked === records.at(-1)) return false;
+
+  writeRecord(billingDir, settled.month.period, record);
+  return true;
+}

@@ -1,0 +1,156 @@
+/** The postings that bring a chain's ledger into line with the invoices and payments in the books. */
+import {
+  clearingReference,
+  correction,
+  correctionsOf,
+  creditOf,
+  overlaps,
+  type Posting,
+  partIn,
+  type Span,
+  totalOf,
+} from '../../../chain/accounting/corrections.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import type { Activity } from '../activity.ts';
+import { balanceCents } from '../books/account.ts';
+import type { Books } from '../books/journal.ts';
+import { buildLedger } from '../books/ledger.ts';
+import { NANO_PER_CENT, unitCentsOf } from '../cents.ts';
+import { grossCents, type Invoice } from '../model/invoice.ts';
+import type { Period } from '../period.ts';
+import type { Ledger } from './chain-month.ts';
+
+export const firstChainMonth = ({ calendarStartMs, timeZone }: Period): string =>
+  localDateAt(calendarStartMs, timeZone).slice(0, 7);
+
+/** `entries` is the length of the journal. */
+const booksReference = (member: string, entries: number): string => `books/${member}/${entries}`;
+
+/** Payments and payouts that were recorded on the chain, and not copied to it from the books. */
+export function chainPayments({ hashOf }: Ledger, { member, postings }: Activity, books: Books) {
+  const payments = postings.filter(({ kind }) => kind === 'payment' || kind === 'payout');
+  const copied = new Set(
+    payments.length === 0 ? [] : books.entries.map((_, n) => hashOf(booksReference(member, n + 1))),
+  );
+  return payments
+    .filter(({ posting }) => !copied.has(posting!.reference))
+    .map(({ posting, step, amountNanoEur }) => ({
+      id: `chain/${posting!.reference}/${step}`,
+      step,
+      amountNanoEur: BigInt(amountNanoEur),
+    }));
+}
+
+/** The credit for steps before the first invoiced one, from corrections booked within a span. */
+export function earlierCorrections(
+  ledger: Ledger,
+  account: Activity,
+  firstStep: number,
+  booked: Span,
+): bigint {
+  const earlier = { fromStep: 0, untilStep: firstStep };
+  return totalOf(
+    correctionsOf(ledger, account)
+      .filter(
+        (entry) =>
+          entry.bookedStep >= booked.fromStep &&
+          entry.bookedStep < booked.untilStep &&
+          overlaps(entry, earlier),
+      )
+      .map((entry) => partIn(entry, earlier)),
+  );
+}
+
+/** The month's own entries, and its corrections whenever they were booked. */
+function ledgerNanoEur(ledger: Ledger, account: Activity, month: Span): bigint {
+  const posted = account.postings
+    .filter(({ step }) => step < month.untilStep)
+    .map((line) => ({ amountNanoEur: BigInt(line.amountNanoEur) }));
+  const corrections = correctionsOf(ledger, account).filter((entry) => overlaps(entry, month));
+  return (
+    BigInt(account.totals.amountNanoEur) -
+    totalOf(posted) +
+    totalOf(corrections.map((entry) => partIn(entry, month)))
+  );
+}
+
+/**
+ * Afterwards a member's ledger has charged for the month what its invoice does: without the supplier's part under
+ * `own-suppliers`, and with fixed prices, fee and VAT. `invoices` are each member's latest of the month.
+ */
+export function clearingOf(ledger: Ledger, month: Span, invoices: readonly Invoice[]): Posting[] {
+  const { fromStep, untilStep } = month;
+  return [...ledger.accounts].flatMap(([member, account]) => {
+    const invoice = invoices.find((entry) => entry.member === member);
+    if (invoice === undefined) return [];
+    const invoiced =
+      BigInt(grossCents(invoice.lines.filter(({ kind }) => kind !== 'earlier'))) * NANO_PER_CENT;
+    const creditNanoEur = -invoiced - ledgerNanoEur(ledger, account, month);
+    const earlier = correctionsOf(ledger, account).filter(
+      (entry) => entry.purpose === 'clearing' && entry.fromStep === fromStep,
+    );
+    const reference = clearingReference(member, fromStep, earlier.length + 1);
+    return creditNanoEur === 0n
+      ? []
+      : [
+          correction(creditNanoEur, {
+            account: member,
+            reference,
+            fromStep,
+            untilStep,
+            importWh: 0,
+            exportWh: 0,
+          }),
+        ];
+  });
+}
+
+/**
+ * One payment or payout per member for off-chain entries: bank statements, and balances from before the chain.
+ * `month` must be the last in the books, and every earlier one must be cleared.
+ */
+export function paymentsToCopy(
+  ledger: Ledger,
+  month: Span & Pick<Period, 'currency'>,
+  books: Books,
+  given: { invoices: readonly Invoice[]; clearing: readonly Posting[]; firstStep: number },
+): Posting[] {
+  const { accounts, bookedIds } = buildLedger(books);
+  // The books round the ledger's opening balance and payments to a payable amount.
+  const unitNanoEur = unitCentsOf(month.currency) * NANO_PER_CENT;
+  const later = { fromStep: month.untilStep, untilStep: Number.POSITIVE_INFINITY };
+  return given.invoices.flatMap(({ member, account: key }): Posting[] => {
+    const account = ledger.accounts.get(member);
+    if (account === undefined) return [];
+    const postedLater = account.postings
+      .filter(({ step }) => step >= month.untilStep)
+      .map((line) => ({ amountNanoEur: BigInt(line.amountNanoEur) }));
+    const ofLaterMonths = correctionsOf(ledger, account).filter((entry) => overlaps(entry, later));
+    const notInvoiced =
+      BigInt(account.laterNanoEur) -
+      totalOf(postedLater) +
+      totalOf(ofLaterMonths.map((entry) => partIn(entry, later))) +
+      earlierCorrections(ledger, account, given.firstStep, later) +
+      totalOf(chainPayments(ledger, account, books).filter(({ id }) => !bookedIds.has(id)));
+    const cleared = given.clearing.reduce(
+      (total, posting) => (posting.account === member ? total + creditOf(posting) : total),
+      0n,
+    );
+    const paid =
+      -BigInt(balanceCents(accounts.get(key)!)) * NANO_PER_CENT -
+      (BigInt(account.balanceNanoEur) + cleared - notInvoiced);
+    if (paid > -unitNanoEur && paid < unitNanoEur) return [];
+    return [
+      {
+        kind: paid > 0n ? 'payment' : 'payout',
+        account: member,
+        amountNanoEur: String(paid > 0n ? paid : -paid),
+        reference: booksReference(member, books.entries.length),
+        fromStep: 0,
+        untilStep: 0,
+        importWh: 0,
+        exportWh: 0,
+      },
+    ];
+  });
+}

@@ -1,0 +1,213 @@
+/** The official data of each settlement that a node's operator signed, in `final/YYYY-MM/` of the billing folder. */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import * as z from 'zod';
+import {
+  type Basis,
+  type Calculation,
+  FIRST_BASIS,
+  LATEST_CALCULATION,
+} from '../../../chain/accounting/calculations.ts';
+import type { Closing } from '../../../chain/accounting/carry.ts';
+import type { OfficialData } from '../../../chain/accounting/final-settlement.ts';
+import { nanoEur } from '../../../daemon/rpc/schema/common.ts';
+import { createFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { MonthPricing } from '../invoices/issue.ts';
+import type { Issue } from '../model/invoice.ts';
+import type { Period } from '../period.ts';
+import { parseCheck } from './member-check.ts';
+
+const values = () => z.array(z.int().nullable());
+const amount = () => nanoEur().transform((text) => BigInt(text));
+
+const StoredCarry = z.strictObject({
+  fundNanoEur: amount(),
+  outages: z.array(
+    z.strictObject({
+      member: z.int(),
+      importWh: z.int(),
+      exportWh: z.int(),
+      estimatedWh: z.int(),
+      estimatedNanoEur: amount(),
+      levyNanoEur: amount(),
+    }),
+  ),
+});
+const StoredClosing = StoredCarry.extend({ silentMembers: z.array(z.int()), lateMembers: z.array(z.int()) });
+
+/** Version 2 adds `basis` and `closing`. */
+const RECORD_VERSION = 2;
+const Content = z.strictObject({
+  genesisHash: z.string(),
+  root: z.string(),
+  references: z.array(z.string()),
+  members: z.array(
+    z.tuple([
+      z.int(),
+      z
+        .strictObject({
+          import: values(),
+          export: values(),
+          received: values(),
+          supplied: values(),
+          spreadMs: values(),
+        })
+        .partial(),
+    ]),
+  ),
+  prices: values(),
+  basis: z.strictObject({ calculation: z.int().min(1), opening: StoredCarry }).optional(),
+  closing: StoredClosing.optional(),
+});
+const Stored = z.strictObject({
+  format: z.literal('wattmesh-final-settlement'),
+  version: z.int().min(1),
+  sha256: z.string(),
+  content: z.unknown(),
+});
+
+export interface SettlementRecord {
+  readonly root: string;
+  /** Of its postings. It counts once the chain holds one of them, or at once if there are none. */
+  readonly references: readonly string[];
+  readonly official: OfficialData;
+  readonly basis: Basis;
+  /** Absent in version 1, and if the month had not ended. */
+  readonly closing: Closing | undefined;
+}
+
+type Month = Pick<Period, 'month' | 'genesisHash'>;
+
+export const finalFolder = (billingDir: string, month: string): string => join(billingDir, 'final', month);
+const toJson = (content: unknown): string =>
+  JSON.stringify(content, (_, value) => (typeof value === 'bigint' ? String(value) : value));
+const checksumOf = (content: unknown): string => createHash('sha256').update(toJson(content)).digest('hex');
+
+function listNames(folder: string, pattern: RegExp): string[] {
+  return (existsSync(folder) ? readdirSync(folder) : []).filter((name) => pattern.test(name)).sort();
+}
+
+const recordFiles = (folder: string): string[] => listNames(folder, /^\d{4}\.json$/);
+
+export const listRecordedMonths = (billingDir: string | null): string[] =>
+  billingDir === null ? [] : listNames(join(billingDir, 'final'), /^\d{4}-\d\d$/);
+
+/** Whether the folder has members' check files for the whole month. Every release writes them at a close. */
+export function hasWholeChecks(billingDir: string | null, { month, untilStep }: Period): boolean {
+  if (billingDir === null) return false;
+  const folder = finalFolder(billingDir, month);
+  const [name] = listNames(folder, /^p-\d+\.json$/);
+  if (name === undefined) return false;
+
+  const path = join(folder, name);
+  const { community, own } = parseCheck(readTextFile(path, MAX_BYTES.settings), path);
+  return community.fromStep + own.sources.length === untilStep;
+}
+
+const fromNewerRelease = (path: string): WattmeshError =>
+  new WattmeshError({
+    code: 'BILLING_MISMATCH',
+    message: `${path} was written by a newer release, whose calculation this one cannot repeat`,
+    remedy: 'upgrade wattmesh',
+  });
+
+function storedText(content: unknown, version = 1): string {
+  const stored = { format: 'wattmesh-final-settlement', version, sha256: checksumOf(content), content };
+  return `${toJson(stored)}\n`;
+}
+
+function readStored<T>(path: string, schema: z.ZodType<T>, otherRemedy: string): T {
+  try {
+    const { version, sha256, content } = Stored.parse(JSON.parse(readTextFile(path, MAX_BYTES.records)));
+    if (version > RECORD_VERSION) throw fromNewerRelease(path);
+    if (checksumOf(content) !== sha256) throw new Error('wrong checksum');
+    return schema.parse(content);
+  } catch (cause) {
+    if (cause instanceof WattmeshError && cause.code === 'BILLING_MISMATCH') throw cause;
+    throw new WattmeshError({
+      code: 'BILLING_FILE',
+      message: `${path} is edited or damaged`,
+      remedy: `restore it, or ${otherRemedy}`,
+      cause,
+    });
+  }
+}
+
+/** Oldest first; none without a folder. Throws BILLING_FILE, BILLING_MISMATCH. */
+export function readRecords(billingDir: string | null, { month, genesisHash }: Month): SettlementRecord[] {
+  if (billingDir === null) return [];
+  const folder = finalFolder(billingDir, month);
+  return recordFiles(folder).map((name) => {
+    const { root, references, members, prices, closing, ...content } = readStored(
+      join(folder, name),
+      Content,
+      "move its folder away and give all of the month's files again",
+    );
+    const { calculation, opening } = content.basis ?? FIRST_BASIS;
+    if (calculation > LATEST_CALCULATION) throw fromNewerRelease(join(folder, name));
+
+    const basis = { calculation: calculation as Calculation, opening };
+    if (content.genesisHash === genesisHash)
+      return { root, references, official: { members: new Map(members), prices }, basis, closing };
+    throw new WattmeshError({
+      code: 'BILLING_MISMATCH',
+      message: `${folder} holds the settlement of another community`,
+      remedy: 'choose another folder with --books',
+    });
+  });
+}
+
+export function writeRecord(
+  billingDir: string,
+  { month, genesisHash }: Month,
+  record: SettlementRecord,
+): void {
+  const folder = finalFolder(billingDir, month);
+  const { official, ...rest } = record;
+  const content = { genesisHash, ...rest, members: [...official.members], prices: official.prices };
+  const number = Number.parseInt(recordFiles(folder).at(-1) ?? '0', 10) + 1;
+  mkdirSync(folder, { recursive: true });
+  const path = join(folder, `${String(number).padStart(4, '0')}.json`);
+  createFiles([{ path, text: storedText(content, RECORD_VERSION), mode: 0o600 }]);
+}
+
+const DerivedClosing = z.strictObject({ root: z.string().nullable(), closing: StoredClosing });
+const closingPath = (billingDir: string, month: string): string =>
+  join(finalFolder(billingDir, month), 'closing.json');
+
+/** The closing that was derived from the blocks for the record with this root, or for none. Throws BILLING_FILE. */
+export function readClosing(billingDir: string | null, month: string, root: string | null): Closing | null {
+  const path = billingDir && closingPath(billingDir, month);
+  const stored = path && existsSync(path) ? readStored(path, DerivedClosing, 'delete it') : null;
+  return stored?.root === root ? stored.closing : null;
+}
+
+export function writeClosing(billingDir: string, month: string, root: string | null, closing: Closing): void {
+  mkdirSync(finalFolder(billingDir, month), { recursive: true });
+  writeFileAtomic(closingPath(billingDir, month), storedText({ root, closing }), { mode: 0o600 });
+}
+
+/** The checksum guards the terms, as in the journal. */
+const Pricing = z.strictObject({
+  terms: z.custom<MonthPricing['terms']>((terms) => typeof terms === 'object' && terms !== null),
+  supplyVat: z.array(z.strictObject({ account: z.string(), supplyVatBps: z.int() })),
+});
+const pricingPath = (billingDir: string, month: string): string =>
+  join(finalFolder(billingDir, month), 'terms.json');
+
+/** The terms under which this node last co-signed the month's clearing, if it did. Throws BILLING_FILE. */
+export function readPricing(billingDir: string | null, month: string): MonthPricing | null {
+  const path = billingDir && pricingPath(billingDir, month);
+  return path && existsSync(path)
+    ? readStored(path, Pricing, "delete it and give the community file with that month's prices")
+    : null;
+}
+
+export function writePricing(billingDir: string, { month, terms, invoices }: Issue): void {
+  const supplyVat = invoices.map(({ account, supplyVatBps }) => ({ account, supplyVatBps }));
+  mkdirSync(finalFolder(billingDir, month), { recursive: true });
+  writeFileAtomic(pricingPath(billingDir, month), storedText({ terms, supplyVat }), { mode: 0o600 });
+}

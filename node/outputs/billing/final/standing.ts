@@ -1,0 +1,45 @@
+/** Corrections that no official data replace, as items of an invoice. */
+
+import { type Booked, totalOf } from '../../../chain/accounting/corrections.ts';
+import { stepPrices } from '../../../chain/market/tariff.ts';
+import { BPS_ONE, valueNanoEur } from '../../../chain/protocol/units.ts';
+import type { Item, MemberTotals } from '../model/totals.ts';
+import type { ChainMonth } from './chain-month.ts';
+
+/** The credit for export. The chain holds one amount for both directions, so a mixed one uses the mean feed-in price. */
+function exportCreditOf({ recorded, fromStep }: ChainMonth, entry: Booked): bigint {
+  if (entry.exportWh === 0) return 0n;
+  if (entry.importWh === 0) return entry.amountNanoEur;
+  const steps = recorded.steps.slice(entry.fromStep - fromStep, entry.untilStep - fromStep);
+  const values = steps.map((step) =>
+    valueNanoEur(entry.exportWh, stepPrices(recorded.calendar, step.policy, step).sellMicroEurPerKwh),
+  );
+  return values.reduce((a, b) => a + b) / BigInt(steps.length);
+}
+
+/** Adds a member's standing corrections to its totals. They are at the supplier's prices, so they save nothing. */
+export function withStanding(totals: MemberTotals, month: ChainMonth, standing: Booked[]): MemberTotals {
+  if (standing.length === 0) return totals;
+  const energy = (field: 'importWh' | 'exportWh'): number =>
+    standing.reduce((wh, entry) => wh + entry[field], 0);
+  const exportNanoEur = standing.reduce((total, entry) => total + exportCreditOf(month, entry), 0n);
+  const importNanoEur = exportNanoEur - totalOf(standing);
+  const { vatBps = 0 } = totals.items.find(({ kind }) => kind === 'grid-import')!;
+  const items: Item[] = [
+    {
+      kind: 'corrected-import',
+      energyWh: energy('importWh'),
+      netNanoEur: (importNanoEur * BigInt(BPS_ONE)) / BigInt(BPS_ONE + vatBps),
+      vatBps,
+    },
+    { kind: 'corrected-export', energyWh: energy('exportWh'), netNanoEur: -exportNanoEur },
+  ];
+  return {
+    ...totals,
+    importWh: totals.importWh + energy('importWh'),
+    exportWh: totals.exportWh + energy('exportWh'),
+    items: [...totals.items, ...items],
+    standAloneNanoEur:
+      totals.standAloneNanoEur === null ? null : totals.standAloneNanoEur - totalOf(standing),
+  };
+}

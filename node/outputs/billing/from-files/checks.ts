@@ -1,0 +1,160 @@
+/** Errors that prevent closing a month, and warnings about its data. */
+import type { MemberTotals as Settled } from '../../../chain/accounting/period-types.ts';
+import { meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import { fromKilo } from '../../../inputs/community/file/homes.ts';
+import { checkPlausibility, type Finding, findingText } from '../../../inputs/meter-exports/plausibility.ts';
+import {
+  measure,
+  type Period,
+  periodOf,
+  type Series,
+  sliceSeries,
+} from '../../../inputs/meter-exports/series.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
+import { kwhText } from '../../reports/format.ts';
+import { minuteText } from '../../reports/statement/rows.ts';
+import { sumOf } from '../model/invoice.ts';
+import type { MonthMember } from './members.ts';
+import type { Flow } from './meters.ts';
+import { type MemberReadings, substitutedMs } from './readings.ts';
+
+export interface BilledMember extends MonthMember {
+  readonly flows: readonly Flow[];
+  readonly readings: MemberReadings;
+}
+
+const MAX_LISTED_GAPS = 3;
+
+/** One line per member and series. */
+export function missingLines(members: readonly BilledMember[], timeZone: string): string[] {
+  const text = ({ startMs, endMs }: Period) =>
+    `${minuteText(startMs, timeZone)} to ${minuteText(endMs, timeZone)}`;
+  return members.flatMap(({ entry, readings }) =>
+    readings.gaps.map(({ what, periods, isAbsent, isAtEdge }) => {
+      const more = periods.length > MAX_LISTED_GAPS ? ` and ${periods.length - MAX_LISTED_GAPS} more` : '';
+      const times = `${periods.slice(0, MAX_LISTED_GAPS).map(text).join(', ')}${more}`;
+      const hint = isAtEdge ? ' (if the meter started or ended then, set "meterDates")' : '';
+      return `"${entry.name}": no ${what} from ${times}${isAbsent ? ' (none found at all)' : hint}`;
+    }),
+  );
+}
+
+/** A meter may pass from one member to another, but never belongs to two at once. */
+function sharedMeters(members: readonly BilledMember[]): string[] {
+  const owners = new Map<string, (Period & { name: string })[]>();
+  return members.flatMap(({ entry: { name }, flows }) =>
+    flows.flatMap(({ meter, channel, span }) => {
+      if (meter === '') return [];
+      const earlier = getOrInsert(owners, `${channel} ${meterKey(meter)}`, () => []);
+      const other = earlier.find(({ startMs, endMs }) => startMs < span.endMs && span.startMs < endMs);
+      earlier.push({ ...span, name });
+      return other
+        ? `"${other.name}" and "${name}" both have meter ${meter}; correct "meter", or set "left" and "joined" or "meterDates"`
+        : [];
+    }),
+  );
+}
+
+/** The start of the first measured value in `span` that merging replaced with another. Rounding can differ by 1 Wh. */
+function findOverruled(version: Series, merged: Series, span: Period): number | undefined {
+  const own = sliceSeries(version, span);
+  return own?.startMs.find(
+    (atMs, i) =>
+      Math.abs(measure(merged, atMs, own.endMs[i]!).wh - own.wh[i]!) > 1 &&
+      !own.estimated?.some(({ startMs, endMs }) => startMs <= atMs && atMs < endMs),
+  );
+}
+
+/**
+ * Lists downloads that may be a revision but lose to one that ends later. At a first close, a download that a later one
+ * merely continues is taken to be the older.
+ */
+export function disputeLines(
+  members: readonly BilledMember[],
+  timeZone: string,
+  isRevision: boolean,
+): string[] {
+  const findDisputes = (merged: Series | undefined, span: Period) =>
+    (merged?.versions ?? []).flatMap((version, i, versions) => {
+      const { startMs, endMs } = periodOf(version);
+      const isEnclosed = versions.slice(i + 1).some((later) => periodOf(later).startMs <= startMs);
+      const atMs = isRevision || isEnclosed ? findOverruled(version, merged!, span) : undefined;
+      return atMs === undefined ? [] : { atMs, endMs };
+    });
+
+  return members.flatMap(({ entry, flows }) =>
+    flows.flatMap(({ series, allocation, channel, meter, span }) => {
+      const [first] = [series, allocation?.received, allocation?.supplied].flatMap((own) =>
+        findDisputes(own, span),
+      );
+      if (first === undefined) return [];
+      return `"${entry.name}": two downloads of the ${channel}${meter && ` of meter ${meter}`} differ from ${minuteText(first.atMs, timeZone)}, and one of them ends ${minuteText(first.endMs, timeZone)}; keep only the valid one`;
+    }),
+  );
+}
+
+export function checkData(members: readonly BilledMember[], month: Period, timeZone: string) {
+  const meters = members.flatMap(({ entry, flows }) => {
+    const isWhole = (span: Period) => span.startMs === month.startMs && span.endMs === month.endMs;
+    const channels = flows.map(
+      ({ channel, series, span }) =>
+        [channel, isWhole(span) ? series : series && sliceSeries(series, span)] as const,
+    );
+    const isOneMeter = new Set(flows.map(({ channel }) => channel)).size === flows.length;
+    return (isOneMeter ? [channels] : channels.map((channel) => [channel])).map((own) => ({
+      name: entry.name,
+      connectionW: entry.connectionKw === undefined ? undefined : fromKilo(entry.connectionKw),
+      hasBattery: entry.battery !== undefined,
+      flows: Object.fromEntries(own),
+    }));
+  });
+  const findings = checkPlausibility(meters, timeZone, month);
+  const texts = (wanted: Finding['severity']) =>
+    findings.filter(({ severity }) => severity === wanted).map(findingText);
+  const substitutes = members.flatMap(({ entry, flows, span }) => {
+    const hours = substitutedMs(flows, span) / HOUR_MS;
+    return hours === 0
+      ? []
+      : `"${entry.name}": the grid operator marks ${hours} h as its own estimates; they are billed, and it may revise them`;
+  });
+  return {
+    errors: [...sharedMeters(members), ...texts('error')],
+    warnings: [...texts('warning'), ...substitutes],
+  };
+}
+
+/** Reports where the grid operator's allocation, which is billed, differs from the key by more than rounding. */
+export function allocationWarnings(
+  members: readonly BilledMember[],
+  settled: readonly Settled[][],
+): string[] {
+  const stated = members.filter(({ readings }) => readings.points[0]!.allocation !== null);
+  if (stated.length === 0) return [];
+  const differs = (a: number, b: number) => Math.abs(a - b) > Math.max(10, a / 1000);
+  const differences = members.flatMap(({ entry }, i) => {
+    const total = (key: `${'received' | 'supplied' | 'keyReceived' | 'keySupplied'}Wh`) =>
+      sumOf(settled[i]!, (row) => row[key]);
+    const sides = [
+      ['received', total('receivedWh'), total('keyReceivedWh')],
+      ['supplied', total('suppliedWh'), total('keySuppliedWh')],
+    ] as const;
+    return sides
+      .filter(([, billed, key]) => differs(billed, key))
+      .map(
+        ([side, billed, key]) =>
+          `"${entry.name}" ${side} ${kwhText(billed)} kWh by the grid operator's allocation, which is billed; the key gives ${kwhText(key)}`,
+      );
+  });
+  const [received, supplied] = [
+    sumOf(settled.flat(), (row) => row.receivedWh),
+    sumOf(settled.flat(), (row) => row.suppliedWh),
+  ];
+  return [
+    stated.length < members.length &&
+      `only ${stated.length} of ${members.length} members have the grid operator's allocation; the others share by the key`,
+    ...differences,
+    differs(received, supplied) &&
+      `members received ${kwhText(received)} kWh but supplied ${kwhText(supplied)} kWh; the community carries the difference`,
+  ].filter((warning) => warning !== false);
+}

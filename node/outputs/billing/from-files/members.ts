@@ -1,0 +1,138 @@
+/** Who is billed in a month, for which days and with which meters. */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  accountKey,
+  findMeterDates,
+  type MeterDates,
+  meterKey,
+  metersIn,
+} from '../../../inputs/community/file/billing-schema.ts';
+import type { Warn } from '../../../inputs/community/file/measurements.ts';
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import type { Period } from '../../../inputs/meter-exports/series.ts';
+import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
+import { addMonths } from '../../../platform/util/time.ts';
+import { memberIds } from '../books/identity.ts';
+import { issuesOf } from '../books/journal.ts';
+import { type IssueRequest, latestInvoices, updatedMembers } from '../invoices/issue.ts';
+import type { Invoice } from '../model/invoice.ts';
+
+export interface MonthMember {
+  /** Position in the community file. */
+  readonly index: number;
+  readonly id: string;
+  readonly entry: MemberSection;
+  /** The membership within the month. */
+  readonly span: Period;
+  /** With the dates that lie in the month. Null: the member names none, and its name finds its download. */
+  readonly meters: readonly MeterDates[] | null;
+  /** In a revision: the document whose meters the member keeps. */
+  readonly kept: Invoice | undefined;
+  /** The directions that count as missing data if no download has them. */
+  readonly expects: { readonly import: boolean; readonly export: boolean };
+}
+
+/** The part of a period from one local day to another, inclusive. It may be empty. */
+export function clipToDays(
+  { startMs, endMs }: Period,
+  { from, to }: Omit<MeterDates, 'meter'>,
+  timeZone: string,
+): Period {
+  return {
+    startMs: from === undefined ? startMs : Math.max(startMs, localDayStartUtcMs(from, timeZone)),
+    endMs: to === undefined ? endMs : Math.min(endMs, localDayStartUtcMs(nextDate(to), timeZone)),
+  };
+}
+
+export const isEmpty = ({ startMs, endMs }: Period): boolean => startMs >= endMs;
+
+function listMeters(entry: Pick<MemberSection, 'meter' | 'meterDates'>, month: string): MeterDates[] | null {
+  if (entry.meter === undefined) return null;
+  return metersIn(entry, month).map((meter) => {
+    const { from, to } = findMeterDates(entry, meter) ?? {};
+    return {
+      meter,
+      ...(from !== undefined && from > `${month}-01` && { from }),
+      ...(to !== undefined && nextDate(to).startsWith(month) && { to }),
+    };
+  });
+}
+
+function billedMeters({ meters, meterDates }: Invoice, month: string): MeterDates[] | null {
+  if (meters.length === 0 && meterDates === undefined) return null;
+  return listMeters({ meter: [...meters], meterDates: [...(meterDates ?? [])] }, month);
+}
+
+const meterSet = (meters: readonly MeterDates[] | null) =>
+  new Set(meters?.map(({ meter, from, to }) => `${meterKey(meter)} ${from} ${to}`));
+
+function expectedFlows(
+  entry: MemberSection,
+  month: string,
+  last: Invoice | undefined,
+): MonthMember['expects'] {
+  const held = metersIn(entry, month);
+  const others = [entry.meter ?? []]
+    .flat()
+    .filter((id) => !held.includes(id))
+    .map(meterKey);
+
+  // A direction may belong to a meter that has ended or not yet started.
+  const holdsAll = others.length === 0;
+  const hasExported =
+    last !== undefined && last.exportWh > 0 && !last.meters.some((id) => others.includes(meterKey(id)));
+  return {
+    import: holdsAll && Boolean(entry.import ?? entry.load),
+    export: hasExported || (holdsAll && Boolean(entry.export ?? entry.pv?.file)),
+  };
+}
+
+/** A closed month keeps its members and their meters, unless `joined`, `left` or `--update` says otherwise. */
+export function selectMembers(
+  request: IssueRequest,
+  { month, period, timeZone }: { month: string; period: Period; timeZone: string },
+  warn: Warn,
+): MonthMember[] {
+  const { source, books } = request;
+  const [closed, before] = [latestInvoices(books, month), latestInvoices(books, addMonths(month, -1))];
+  const [ids, updated] = [memberIds(request), updatedMembers(request)];
+  const earlier = new Set(
+    issuesOf(books).flatMap((issue) =>
+      issue.month < month ? issue.invoices.map(({ account }) => account) : [],
+    ),
+  );
+
+  return source.file.members.flatMap((entry, index): MonthMember[] => {
+    const { name, joined, left } = entry;
+    const span = clipToDays(period, { from: joined, to: left }, timeZone);
+    if (isEmpty(span)) return [];
+
+    const key = accountKey(entry);
+    const isFrozen = closed.size > 0 && !updated.includes(entry);
+    const kept = isFrozen ? closed.get(key) : undefined;
+    const update = `--update ${JSON.stringify(name)}`;
+    const isMember = joined !== undefined || left?.startsWith(month) || earlier.has(key);
+    if (isFrozen && !kept && !isMember) {
+      warn(`"${name}" has no invoice for ${month} and is left out; set "joined", or bill it with ${update}`);
+      return [];
+    }
+
+    const member = { index, id: ids.get(key)!, entry, span, kept };
+    const listed = listMeters(entry, month);
+    if (!kept) {
+      const last = closed.size > 0 ? closed.get(key) : before.get(key);
+      const isReplaced =
+        closed.size > 0 &&
+        listed &&
+        last?.meters.some((id) => !listed.some(({ meter }) => meterKey(meter) === meterKey(id)));
+      return [
+        { ...member, meters: listed, expects: expectedFlows(entry, month, isReplaced ? undefined : last) },
+      ];
+    }
+
+    const meters = billedMeters(kept, month);
+    if (listed !== null && !isDeepStrictEqual(meterSet(listed), meterSet(meters)))
+      warn(`"${name}" keeps its meters of ${month}; ${update} applies the file's`);
+    return [{ ...member, meters, expects: { import: kept.importWh > 0, export: kept.exportWh > 0 } }];
+  });
+}

@@ -1,0 +1,252 @@
+/** Finds each member's meter data: in the files that the community file names, or in a folder of downloads. */
+import { basename } from 'node:path';
+import { type MeterDates, meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import { readerOf, readMeasurements, type Warn } from '../../../inputs/community/file/measurements.ts';
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import type { Allocation } from '../../../inputs/meter-exports/allocation.ts';
+import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
+import type { BillingRules, ProfileReader } from '../../../inputs/meter-exports/reader.ts';
+import { type Channel, type Period, periodOf, type Series } from '../../../inputs/meter-exports/series.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { clipToDays, isEmpty, type MonthMember } from './members.ts';
+
+export interface Flow {
+  readonly channel: Channel;
+  /** Undefined if the data that the member should have were not found. */
+  readonly series: Series | undefined;
+  readonly allocation: Allocation | undefined;
+  /** The meter's id, or ''. */
+  readonly meter: string;
+  /** When the member held the meter within the month. */
+  readonly span: Period;
+}
+
+interface MemberFlows {
+  /** In the order of the given members. */
+  readonly byMember: Flow[][];
+  /** Files that cannot be read. Each could be a member's feed-in. */
+  readonly errors: string[];
+}
+
+const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
+  channel,
+  series: undefined,
+  allocation: undefined,
+  meter,
+  span,
+});
+
+const readRules = (given: BillingRules, billed: readonly MonthMember[]) => ({
+  ...given,
+  isStrict: true,
+  knownIds: billed.flatMap(({ kept, entry }) => kept?.meters ?? entry.meter ?? []),
+});
+
+/** Studies add synthetic loads, roofs and batteries to the data. None of these may reach an invoice. */
+function checkMeasured(source: CommunitySource, index: number, flows: readonly Flow[]): void {
+  const { load, pv, battery } = source.file.members[index]!;
+  const has = (channel: Channel) => flows.some((flow) => flow.channel === channel);
+  if (has('import') || has('export')) return;
+  const problem = [
+    flows.length === 0 && 'has no meter data',
+    !has('load') && load !== null && 'has PV data but no measured load',
+    !has('pv') && (pv?.kwp ?? 0) > 0 && 'has a PV system without measured data',
+    battery !== undefined && 'has a battery, so its load and PV do not give the flow at its meter',
+  ].find((reason) => reason !== false);
+  if (problem === undefined) return;
+  const remedy =
+    "name its grid operator's files as import and export, or use --readings FOLDER; a plant without consumption has load: null";
+  throw source.fail(['members', index], `${problem}, and only measured energy is billed`, remedy);
+}
+
+/** The meter at the grid connection counts; load and PV are used only without it. */
+function billable(flows: readonly Flow[]): Flow[] {
+  const grid = flows.filter(({ channel }) => channel === 'import' || channel === 'export');
+  return grid.length > 0 ? grid : [...flows];
+}
+
+/** The days of the meter behind a named file; null if the member did not hold it in the month. Throws CONFIG_INVALID. */
+function namedDates(
+  source: CommunitySource,
+  { index, entry, meters }: MonthMember,
+  stated: string,
+): Omit<MeterDates, 'meter'> | null {
+  const isStated = (id: string) => meterKey(id) === meterKey(stated);
+  const ids = [entry.meter ?? []].flat();
+  const held = meters?.find(({ meter }) => isStated(meter));
+  if (held !== undefined || meters === null) return held ?? {};
+  if (ids.length > 1 && ids.some(isStated)) return null;
+  if (ids.length <= 1 || entry.meterDates === undefined) return meters[0] ?? null;
+
+  throw source.fail(
+    ['members', index, 'meterDates'],
+    "cannot be applied, because the member's files do not state their meters",
+    'use --readings FOLDER, with each id in its file name',
+  );
+}
+
+/** Whether a member's named files are no longer those of the meters that a closed month billed. */
+function hasOtherMeters({ kept, entry }: MonthMember, flows: readonly Flow[]): boolean {
+  if (kept === undefined || kept.meters.length === 0) return false;
+  const billed = kept.meters.map(meterKey);
+  const listed = [entry.meter ?? flows.map(({ meter }) => meter)].flat().filter(Boolean).map(meterKey);
+  const isAdded = entry.meterDates === undefined && listed.some((id) => !billed.includes(id));
+  return flows.length === 0 || isAdded || billed.some((id) => !listed.includes(id));
+}
+
+/** Throws CONFIG_INVALID, PROFILE_FILE_*. */
+export function namedFlows(
+  source: CommunitySource,
+  billed: readonly MonthMember[],
+  given: BillingRules,
+  warn: Warn,
+): MemberFlows {
+  // The files of former and future members need not exist.
+  const members = source.file.members.map((member) =>
+    billed.some(({ entry }) => entry === member) ? member : { name: member.name },
+  );
+  const rules = readRules(given, billed);
+  const measurements = readMeasurements({ ...source, file: { ...source.file, members } }, warn, rules);
+
+  const byMember = billed.map((member) => {
+    const { index, entry, span, kept, meters } = member;
+    const named = billable(
+      measurements.filter((read) => read.member === index).map((read) => ({ ...read, span })),
+    );
+    checkMeasured(source, index, named);
+
+    const flows = named.flatMap((flow) => {
+      const dates = namedDates(source, member, flow.meter);
+      return dates === null ? [] : { ...flow, span: clipToDays(span, dates, source.file.timeZone) };
+    });
+    if (hasOtherMeters(member, flows))
+      throw source.fail(
+        ['members', index],
+        `names other meters than ${kept!.number} billed (${kept!.meters.join(', ')})`,
+        `give their downloads with --readings FOLDER, or accept the change with --update ${JSON.stringify(entry.name)}`,
+      );
+
+    // One pair of files cannot hold both a former and a new meter.
+    const isDated = entry.meterDates !== undefined && [entry.meter].flat().length > 1;
+    const unread = (isDated ? (meters ?? []) : [])
+      .filter(({ meter }) => !flows.some((flow) => meterKey(flow.meter) === meterKey(meter)))
+      .map((dates) => absent('import', clipToDays(span, dates, source.file.timeZone), dates.meter));
+    return [...flows, ...unread].filter((flow) => !isEmpty(flow.span));
+  });
+  return { byMember, errors: [] };
+}
+
+/** A download that states no id is known by its file or folder name, or by an id within the file name. */
+function keysOf({ id, name, flows }: FoundMeter): Set<string> {
+  if (id !== '') return new Set([meterKey(id)]);
+  const words = flows
+    .flatMap(({ source }) => [source.file].flat())
+    .flatMap((file) => basename(file).split(/[^\p{L}\d]+/u));
+  return new Set([name, ...words.filter((word) => word.length >= 6)].map(meterKey));
+}
+
+type KeyedMeter = FoundMeter & { readonly keys: ReadonlySet<string>; readonly isClaimed: boolean };
+
+/** The files of one meter's versions that cover the same times. */
+function listRivalFiles(reader: ProfileReader, versions: readonly FoundMeter[]): string[] {
+  const files = versions.flatMap(({ flows }, version) =>
+    flows.flatMap(({ source, channel }) =>
+      [source.file].flat().map((file) => ({
+        file,
+        version,
+        ...periodOf(reader.series({ ...source, file }, channel, 1).series),
+      })),
+    ),
+  );
+  const rivals = files.filter((one) =>
+    files.some(
+      (other) => other.version !== one.version && other.startMs < one.endMs && one.startMs < other.endMs,
+    ),
+  );
+  return [...new Set((rivals.length > 0 ? rivals : files).map(({ file }) => file))];
+}
+
+function findMeter(
+  reader: ProfileReader,
+  meters: readonly KeyedMeter[],
+  member: MemberSection,
+  id: string | undefined,
+): KeyedMeter | undefined {
+  const key = id && meterKey(id);
+  const exact = meters.filter(({ name, keys }) => (key === undefined ? name === member.name : keys.has(key)));
+
+  // "flat-2026-11.csv" is a download of "flat" too, unless its full name is that of a member's meter.
+  const stem = `/${id ?? member.name}`.toLowerCase();
+  const dated = meters.filter((meter) => meter.id === '' && !meter.isClaimed && meter.fileKey.endsWith(stem));
+  const found = [...new Set([...exact, ...dated])];
+  if (found.length <= 1) return found[0];
+  throw new WattmeshError({
+    code: 'BILLING_METER',
+    message: `${listRivalFiles(reader, found).join(' and ')} hold different readings for meter "${id ?? member.name}" of "${member.name}"`,
+    remedy: 'keep only the valid download in the folder',
+  });
+}
+
+/** Like `namedFlows`, from a folder. Throws BILLING_METER, PROFILE_FILE_*. */
+export function folderFlows(
+  source: CommunitySource,
+  billed: readonly MonthMember[],
+  folder: string,
+  given: BillingRules,
+  warn: Warn,
+): MemberFlows {
+  const reader = readerOf(source, folder, readRules(given, billed));
+  const { meters: inFolder, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true });
+  for (const notice of notices) if (!leftOut.some(({ message }) => notice.includes(message))) warn(notice);
+
+  const listed = source.file.members.flatMap(({ meter, name }) => meter ?? name);
+  const claimed = new Set([...listed, ...billed.flatMap(({ kept }) => kept?.meters ?? [])].map(meterKey));
+  const meters = inFolder.map((meter) => {
+    const keys = keysOf(meter);
+    return { ...meter, keys, isClaimed: [...keys].some((key) => claimed.has(key)) };
+  });
+  const unused = new Set<KeyedMeter>(meters);
+  const flowsOf = (member: MemberSection, id: string | undefined, span: Period): Flow[] => {
+    const meter = findMeter(reader, meters, member, id);
+    if (meter === undefined) return [absent('import', span, id)];
+    unused.delete(meter);
+    return meter.flows.map(({ channel, series, allocation, needsKwp, source: file }) => ({
+      channel,
+      series: needsKwp ? reader.series(file, channel, member.pv?.kwp).series : series,
+      allocation,
+      meter: id ?? meter.id,
+      span,
+    }));
+  };
+
+  const byMember = billed.map(({ index, entry, span, meters: held, expects }) => {
+    const spans = held?.map((dates) => ({
+      id: dates.meter,
+      ...clipToDays(span, dates, source.file.timeZone),
+    }));
+    const wanted = (spans ?? [{ id: undefined, ...span }]).filter((own) => !isEmpty(own));
+    if (wanted.length === 0) return [];
+
+    const flows = billable(wanted.flatMap(({ id, ...own }) => flowsOf(entry, id, own)));
+    checkMeasured(source, index, flows);
+    const lacks = (...channels: Channel[]) =>
+      flows.every(({ channel, series }) => series && !channels.includes(channel));
+    if (expects.export && lacks('export', 'pv')) flows.push(absent('export', span));
+    if (expects.import && lacks('import', 'load')) flows.push(absent('import', span));
+    return flows;
+  });
+
+  const dated = source.file.members.flatMap(({ meterDates = [] }) => meterDates);
+  for (const found of unused) {
+    if (dated.some(({ meter }) => found.keys.has(meterKey(meter)))) continue;
+    warn(
+      `meter "${found.id || found.name}" in ${folder} is not billed: no member of this month has it as "meter"`,
+    );
+  }
+  const errors = leftOut.map(
+    ({ message, remedy }) =>
+      `${message}; ${remedy}. If it is no member's electricity, move it out of the folder`,
+  );
+  return { byMember, errors };
+}

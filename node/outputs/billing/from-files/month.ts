@@ -1,0 +1,206 @@
+/** A month's totals from the members' meter files. */
+import { dirname, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
+import { CHANNELS, type Period } from '../../../inputs/meter-exports/series.ts';
+import { listOf } from '../../../inputs/tables/table.ts';
+import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
+import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { MINUTE_MS } from '../../../platform/util/time.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
+import { checkAccounts } from '../books/identity.ts';
+import { issuesOf } from '../books/journal.ts';
+import { type IssueRequest, prepareIssue, termsOfMonth } from '../invoices/issue.ts';
+import { sumOf } from '../model/invoice.ts';
+import type { MonthData } from '../model/totals.ts';
+import { type Calculation, PRESENT_CALCULATION, selectCalculation } from './calculation.ts';
+import { allocationWarnings, checkData, disputeLines, missingLines } from './checks.ts';
+import { selectMembers } from './members.ts';
+import { folderFlows, namedFlows } from './meters.ts';
+import { type Estimate, groupByPoint, memberReadings } from './readings.ts';
+import { settleMonth } from './totals.ts';
+
+export interface FileOptions {
+  /** A folder of downloads, in place of the files that the community file names. */
+  readonly readings?: string | undefined;
+  /** Accepts missing data, and selects how gaps are filled. */
+  readonly estimate?: Estimate | undefined;
+  /** First billed day, in the first month of the books. */
+  readonly from?: string | undefined;
+  /** Receives how each file was read. */
+  readonly log?: ReadingLog | undefined;
+}
+
+const MAX_SEARCHED_FOLDERS = 3;
+
+/** Returns the time that a month bills. Only the first month of the books can start after its first day. */
+function resolveBilledPeriod(
+  { books }: IssueRequest,
+  month: string,
+  timeZone: string,
+  given: string | undefined,
+): Period {
+  const { fromMs, untilMs } = stepsOfMonth(
+    { params: { calendarStartMs: 0, stepNominalMs: 1 } },
+    month,
+    timeZone,
+  );
+
+  const [first] = issuesOf(books);
+  if (given !== undefined && (!given.startsWith(month) || (first && first.month !== month)))
+    throw usageError(
+      `--from ${given} is not a day of the first billed month, ${first?.month ?? month}`,
+      'for a member who joins later, set "joined"',
+    );
+
+  const from =
+    given ?? (first?.month === month ? first.invoices.map((invoice) => invoice.from).sort()[0] : undefined);
+  return { startMs: from === undefined ? fromMs : localDayStartUtcMs(from, timeZone), endMs: untilMs };
+}
+
+function calculateMonth(
+  request: IssueRequest,
+  month: string,
+  options: FileOptions,
+  calculation: Calculation,
+): MonthData {
+  const { source, books, nowMs } = request;
+  const terms = termsOfMonth(request, month);
+  const { timeZone } = terms;
+  const period = resolveBilledPeriod(request, month, timeZone, options.from);
+  const warnings = new Set<string>();
+  const warn = (warning: string) => void warnings.add(warning);
+
+  const billed = selectMembers(request, { month, period, timeZone }, warn);
+  if (billed.length === 0)
+    throw usageError(`${source.path} has no member in ${month}`, 'check --month, "joined" and "left"');
+
+  const rules = { ...calculation, log: options.log };
+  const flows =
+    options.readings === undefined
+      ? namedFlows(source, billed, rules, warn)
+      : folderFlows(source, billed, options.readings, rules, warn);
+  const members = billed.map((member, i) => {
+    const own = flows.byMember[i]!;
+    const points = calculation.isPerPoint ? groupByPoint(own) : [own];
+    const readings = memberReadings(
+      points,
+      member.span,
+      terms.stepMinutes * MINUTE_MS,
+      options.estimate ?? 'zero',
+    );
+    return { ...member, flows: own, readings };
+  });
+
+  const disputes = disputeLines(members, timeZone, issuesOf(books, month).length > 0);
+  const checked = checkData(members, period, timeZone);
+  const missing = missingLines(members, timeZone);
+
+  const { root, totals, settled, notices } = settleMonth(
+    source,
+    terms,
+    { month, period, calculation },
+    members,
+  );
+
+  const accepted =
+    options.estimate === undefined ? [] : missing.map((line) => `estimated (${options.estimate}): ${line}`);
+  return {
+    totals: { month, root, calculation: calculation.version, members: totals },
+    isOver: nowMs >= period.endMs,
+    missing: options.estimate === undefined ? missing : [],
+    errors: [...flows.errors, ...disputes, ...checked.errors],
+    warnings: [
+      ...warnings,
+      ...checked.warnings,
+      ...accepted,
+      ...notices,
+      ...allocationWarnings(members, settled),
+    ],
+  };
+}
+
+/** The members who would get another correction from `present` than from `kept`, or whose data it finds incomplete. */
+function findRecalculated(request: IssueRequest, kept: MonthData, present: MonthData): string[] {
+  const [before, after] = [kept, present].map(({ totals }) => {
+    const { invoices } = prepareIssue(request, totals).issue;
+    return totals.members.map(({ member, estimate }) => [
+      estimate,
+      invoices.find((invoice) => invoice.member === member)?.lines,
+    ]);
+  });
+  return kept.totals.members
+    .filter((_, i) => !isDeepStrictEqual(before![i], after![i]))
+    .map(({ name }) => name);
+}
+
+function describeRecalculation(request: IssueRequest, kept: MonthData, options: FileOptions): string[] {
+  const { month } = kept.totals;
+  const lead = `${month} keeps the calculation that closed it. This release shares per metering point, treats L3 values as missing and reads allocations in any layout`;
+  try {
+    const names = findRecalculated(
+      request,
+      kept,
+      calculateMonth(request, month, { ...options, log: undefined }, PRESENT_CALCULATION),
+    );
+    return names.length === 0 ? [] : [`${lead}; --recalculate would correct ${listOf(names)}`];
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    return [`${lead}; --recalculate would stop: ${error.message}`];
+  }
+}
+
+const countEstimated = ({ totals }: MonthData): number =>
+  sumOf(totals.members, ({ estimate }) => estimate?.steps ?? 0);
+
+/** A folder of the named files that has readings which those lack, as when next month's downloads lie beside them. */
+function findBetterFolder(request: IssueRequest, named: MonthData, options: FileOptions): string | undefined {
+  const { path, file } = request.source;
+  const { month } = named.totals;
+  const folders = new Set(
+    file.members
+      .flatMap((member) => CHANNELS.flatMap((channel) => member[channel]?.file ?? []))
+      .map((name) => relative('.', dirname(resolve(dirname(path), name))) || '.'),
+  );
+
+  return [...folders].slice(0, MAX_SEARCHED_FOLDERS).find((readings) => {
+    try {
+      const data = calculateMonth(
+        request,
+        month,
+        { ...options, readings, log: undefined },
+        selectCalculation(request, month),
+      );
+      return countEstimated(data) < countEstimated(named);
+    } catch (error) {
+      // The folder is only a guess, and may hold anything.
+      if (error instanceof WattmeshError) return false;
+      throw error;
+    }
+  });
+}
+
+/** No estimate takes the place of readings that are at hand. */
+function checkUnnamedFiles(request: IssueRequest, data: MonthData, options: FileOptions): MonthData {
+  if (options.readings !== undefined || countEstimated(data) === 0) return data;
+  const folder = findBetterFolder(request, data, options);
+  if (folder === undefined) return data;
+
+  const unnamed = `${folder} has readings of ${data.totals.month} in files that ${request.source.path} does not name`;
+  return { ...data, missing: [...data.missing, unnamed], remedy: `Add --readings ${shellWord(folder)}` };
+}
+
+/**
+ * Reads the meter files and settles the month. Without `estimate`, missing data count as zero and are listed as
+ * obstacles. Throws the errors of every reader.
+ */
+export function monthFromFiles(request: IssueRequest, month: string, options: FileOptions): MonthData {
+  checkAccounts(request, month);
+
+  const calculation = selectCalculation(request, month);
+  const data = checkUnnamedFiles(request, calculateMonth(request, month, options, calculation), options);
+  if (calculation === PRESENT_CALCULATION) return data;
+  return { ...data, warnings: [...data.warnings, ...describeRecalculation(request, data, options)] };
+}

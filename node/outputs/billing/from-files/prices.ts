@@ -1,0 +1,58 @@
+/** The wholesale prices of a month that is billed from files. Synthetic prices are never used. */
+import { dirname, resolve } from 'node:path';
+import { readAt } from '../../../inputs/community/file/measurements.ts';
+import { priceOptionsOf } from '../../../inputs/community/file/prices.ts';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
+import { priceSeries } from '../../../inputs/feeds/wholesale/series.ts';
+import { needsWholesalePrices } from '../../../inputs/tariffs/schema.ts';
+import { MINUTE_MS } from '../../../platform/util/time.ts';
+import { minuteText } from '../../reports/statement/rows.ts';
+import type { BillingTerms } from '../model/terms.ts';
+
+/**
+ * MicroEUR/kWh for each step start; zeros if nothing depends on them. Null if only the saving does and there is no price
+ * file. Throws CONFIG_INVALID, PRICE_FILE_*.
+ */
+export function wholesalePrices(
+  source: CommunitySource,
+  terms: BillingTerms,
+  startsMs: readonly number[],
+): number[] | null {
+  const { tariff, model, isVirtual, prices: fixed, incentiveKeptBps } = terms;
+  const isIndexed = needsWholesalePrices({ ...tariff, incentive: undefined });
+  const needsZonal = incentiveKeptBps !== null && tariff.incentive?.zonalPricePerMwh === undefined;
+  if (!isIndexed && !needsZonal) return startsMs.map(() => 0);
+  const { prices } = source.file;
+  if (prices === undefined) {
+    if (!needsZonal && model === 'own-suppliers' && (fixed !== null || isVirtual)) return null;
+    throw source.fail(
+      ['tariff'],
+      'the amounts depend on wholesale prices',
+      'add prices: {file: "prices.csv"}',
+    );
+  }
+  return readWholesale(source, terms, startsMs);
+}
+
+/** From the file's `prices`, which must be set. Throws CONFIG_INVALID, PRICE_FILE_*. */
+export function readWholesale(
+  source: CommunitySource,
+  terms: BillingTerms,
+  startsMs: readonly number[],
+): number[] {
+  const prices = source.file.prices!;
+  const path = resolve(dirname(source.path), prices.file);
+  const series = priceSeries(
+    readAt(source, ['prices'], () => readPriceFile(path, priceOptionsOf(prices))).prices,
+  );
+  return startsMs.map((startMs) => {
+    const price = series.meanOver(startMs, terms.stepMinutes * MINUTE_MS);
+    if (price !== null) return price;
+    throw source.fail(
+      ['prices'],
+      `${prices.file} has no price for ${minuteText(startMs, terms.timeZone)}`,
+      'download the whole month',
+    );
+  });
+}

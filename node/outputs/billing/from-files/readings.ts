@@ -1,0 +1,177 @@
+/** Puts a member's meter data on the steps of a month, and finds what is missing. */
+import { meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import { resample } from '../../../inputs/meter-exports/resample.ts';
+import {
+  joinPeriods,
+  measure,
+  missingIn,
+  type Period,
+  periodOf,
+  type Series,
+  sliceSeries,
+  totalWh,
+} from '../../../inputs/meter-exports/series.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import type { MemberTotals } from '../model/totals.ts';
+import type { Flow } from './meters.ts';
+
+export type Estimate = 'similar-days' | 'zero';
+
+export interface Gap {
+  /** Such as "import of meter 123". */
+  readonly what: string;
+  readonly periods: readonly Period[];
+  /** No reading of any time was found. */
+  readonly isAbsent: boolean;
+  /** The readings begin or end within the month, as those of a new or removed meter do. */
+  readonly isAtEdge: boolean;
+}
+
+/** Wh per step of the membership at one metering point. */
+export interface PointReadings {
+  readonly importWh: Float64Array;
+  readonly exportWh: Float64Array;
+  readonly allocation: { readonly receivedWh: Float64Array; readonly suppliedWh: Float64Array } | null;
+}
+
+export interface MemberReadings {
+  /** At least one. */
+  readonly points: readonly PointReadings[];
+  readonly gaps: readonly Gap[];
+  readonly estimate: MemberTotals['estimate'];
+}
+
+interface Grid extends Period {
+  readonly stepMs: number;
+  readonly steps: number;
+}
+
+interface Stepped {
+  readonly wh: Float64Array;
+  /** 1 for a step that is not wholly measured. */
+  readonly filled: Uint8Array;
+  readonly estimatedWh: number;
+  readonly periods: Period[];
+}
+
+function onSteps(series: Series | undefined, grid: Grid, method: Estimate): Stepped {
+  const { startMs, endMs, steps } = grid;
+  if (series === undefined)
+    return {
+      wh: new Float64Array(steps),
+      filled: new Uint8Array(steps).fill(1),
+      estimatedWh: 0,
+      periods: [{ startMs, endMs }],
+    };
+  const spread = series.interpolated
+    .map((period) => ({ startMs: Math.max(startMs, period.startMs), endMs: Math.min(endMs, period.endMs) }))
+    .filter((period) => period.startMs < period.endMs);
+  const { wh, filled, filledWh } = resample(series, grid);
+  const periods = joinPeriods([...missingIn(series, grid), ...spread]);
+  if (method === 'similar-days') {
+    const spreadWh = spread.reduce(
+      (sum, period) => sum + measure(series, period.startMs, period.endMs).wh,
+      0,
+    );
+    return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
+  }
+  return { wh: wh.map((value, step) => (filled[step] ? 0 : value)), filled, estimatedWh: 0, periods };
+}
+
+const isBehindMeter = ({ channel }: Flow): boolean => channel === 'load' || channel === 'pv';
+
+/** One group per meter id. Load and PV lie behind one connection, and a flow without an id joins the first meter. */
+export function groupByPoint(flows: readonly Flow[]): (readonly Flow[])[] {
+  const first = flows.find(({ meter }) => meter !== '');
+  if (first === undefined || flows.some(isBehindMeter)) return [flows];
+
+  const points = new Map<string, Flow[]>();
+  for (const flow of flows) getOrInsert(points, meterKey(flow.meter || first.meter), () => []).push(flow);
+  return [...points.values()];
+}
+
+/** A step that lacks a value is estimated by `method`; the caller decides whether that is acceptable. */
+export function memberReadings(
+  flowsByPoint: readonly (readonly Flow[])[],
+  membership: Period,
+  stepMs: number,
+  method: Estimate,
+): MemberReadings {
+  const stepAt = (ms: number) => (ms - membership.startMs) / stepMs;
+  const column = () => new Float64Array(stepAt(membership.endMs));
+  const isAllocated = flowsByPoint.flat().some(({ allocation }) => allocation !== undefined);
+  const isFilled = column();
+  const gaps: Gap[] = [];
+  let estimatedWh = 0;
+
+  const read = (what: string, series: Series | undefined, span: Period): Stepped => {
+    const [first, steps] = [stepAt(span.startMs), (span.endMs - span.startMs) / stepMs];
+    const stepped = onSteps(series, { ...span, stepMs, steps }, method);
+    if (stepped.periods.length === 0) return stepped;
+
+    const isAllocation = what.startsWith('allocation');
+    const { startMs, endMs } = series && !isAllocation ? periodOf(series) : span;
+    const isAtEdge = startMs > span.startMs || endMs < span.endMs;
+    const isRepeat = isAllocation && JSON.stringify(stepped.periods) === JSON.stringify(gaps.at(-1)?.periods);
+    if (!isRepeat) gaps.push({ what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge });
+    for (let step = 0; step < steps; step++) isFilled[first + step] ||= stepped.filled[step]!;
+    return stepped;
+  };
+
+  const addFlow = (point: PointReadings, { channel, series, allocation, meter, span }: Flow): void => {
+    const isImport = channel === 'import' || channel === 'load';
+    const what = meter === '' ? channel : `${channel} of meter ${meter}`;
+    const metered = read(what, series, span);
+    const meteredWh = point[isImport ? 'importWh' : 'exportWh'].subarray(stepAt(span.startMs));
+    for (let step = 0; step < metered.wh.length; step++) meteredWh[step]! += metered.wh[step]!;
+    estimatedWh += metered.estimatedWh;
+
+    const side = isImport ? 'received' : 'supplied';
+    if (point.allocation === null || (allocation?.[side] === undefined && totalWh(metered) === 0)) return;
+    const shared = read(`allocation for the ${what}`, allocation?.[side], span);
+    const sharedWh = point.allocation[`${side}Wh`].subarray(stepAt(span.startMs));
+    for (const [step, wh] of shared.wh.entries()) {
+      const isEstimated = shared.filled[step] || metered.filled[step];
+      const own = isEstimated ? Math.min(wh, metered.wh[step]!) : wh;
+      sharedWh[step]! += own;
+      if (shared.filled[step] && !metered.filled[step]) estimatedWh += own;
+    }
+  };
+
+  const points = flowsByPoint.map((flows) => {
+    const allocation = isAllocated ? { receivedWh: column(), suppliedWh: column() } : null;
+    const point = { importWh: column(), exportWh: column(), allocation };
+    for (const flow of flows) addFlow(point, flow);
+    if (flows.some(isBehindMeter)) netBehindMeter(point.importWh, point.exportWh);
+    return point;
+  });
+
+  const steps = totalWh({ wh: isFilled });
+  const isZero = method === 'zero' || gaps.every(({ isAbsent }) => isAbsent);
+  return {
+    points,
+    gaps,
+    estimate: steps === 0 ? null : { method: isZero ? 'zero' : method, steps, energyWh: estimatedWh },
+  };
+}
+
+/** Turns load and PV into the import and export at the connection. */
+function netBehindMeter(loadWh: Float64Array, pvWh: Float64Array): void {
+  for (let step = 0; step < loadWh.length; step++) {
+    const ownWh = Math.min(loadWh[step]!, pvWh[step]!);
+    loadWh[step]! -= ownWh;
+    pvWh[step]! -= ownWh;
+  }
+}
+
+/** How long the grid operator's own substitute values last within a period, in ms. */
+export function substitutedMs(flows: readonly Flow[], span: Period): number {
+  const periods = joinPeriods(
+    flows.flatMap(({ series, span: held }) => (series && sliceSeries(series, held)?.estimated) ?? []),
+  );
+  return periods.reduce(
+    (sum, { startMs, endMs }) =>
+      sum + Math.max(0, Math.min(endMs, span.endMs) - Math.max(startMs, span.startMs)),
+    0,
+  );
+}

@@ -1,0 +1,90 @@
+/** Settles each rate period of a month, and adds up each member's metering points. */
+import { createHash } from 'node:crypto';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import type { Period } from '../../../inputs/meter-exports/series.ts';
+import { localTimeAt } from '../../../platform/time/local-time.ts';
+import { sumOf } from '../model/invoice.ts';
+import { type BillingTerms, ratePeriods } from '../model/terms.ts';
+import type { Energy, MemberTotals } from '../model/totals.ts';
+import type { Calculation } from './calculation.ts';
+import type { BilledMember } from './checks.ts';
+import { clipToDays, isEmpty } from './members.ts';
+import { settleDays } from './settle.ts';
+
+/** One metering point in the rate period that starts on `from`. All parts have the same kinds of items. */
+type Part = ReturnType<typeof settleDays>['parts'][number] & { readonly from: string };
+
+/** SHA-256 of the terms, the prices and every point's readings. */
+function hashInputs(
+  members: readonly BilledMember[],
+  terms: BillingTerms,
+  prices: readonly (number[] | null)[],
+): string {
+  const hash = createHash('sha256').update(JSON.stringify([terms, ...prices]));
+  for (const { span, readings } of members) {
+    for (const { importWh, exportWh, allocation } of readings.points) {
+      const columns = [importWh, exportWh, ...Object.values(allocation ?? {})];
+      hash.update(JSON.stringify([span.startMs, ...columns.map((column) => column.join())]));
+    }
+  }
+  return hash.digest('hex');
+}
+
+const sumEnergy = (rows: readonly Energy[]): Energy => ({
+  importWh: sumOf(rows, (row) => row.importWh),
+  exportWh: sumOf(rows, (row) => row.exportWh),
+  receivedWh: sumOf(rows, (row) => row.receivedWh),
+  suppliedWh: sumOf(rows, (row) => row.suppliedWh),
+});
+
+function sumParts(
+  { id, entry, span, meters, flows, readings }: BilledMember,
+  parts: readonly Part[],
+  timeZone: string,
+): MemberTotals {
+  const settled = parts.map((part) => part.settled);
+  const days = settled.at(-1)!.days.map((_, day) => sumEnergy(settled.flatMap((row) => row.days[day] ?? [])));
+  const isPriced = parts.every((part) => part.standAloneNanoEur !== null);
+  return {
+    name: entry.name,
+    member: id,
+    fromMs: span.startMs,
+    untilMs: span.endMs,
+    meters: [...new Set((meters ?? flows).map(({ meter }) => meter))].filter((meter) => meter !== ''),
+    ...(meters && { meterDates: meters.filter(({ from, to }) => from ?? to) }),
+    ...sumEnergy(settled),
+    days: days.slice(localTimeAt(span.startMs, timeZone).day - 1),
+    items: parts[0]!.items.flatMap((_, i) => parts.map(({ items, from }) => ({ ...items[i]!, from }))),
+    standAloneNanoEur: isPriced ? parts.reduce((sum, part) => sum + part.standAloneNanoEur!, 0n) : null,
+    incentiveNanoEur: parts.reduce((sum, part) => sum + part.incentiveNanoEur, 0n),
+    estimate: readings.estimate,
+    isAllocated: readings.points[0]!.allocation !== null,
+  };
+}
+
+/** Every member must have at least one step. Throws as `wholesalePrices`. */
+export function settleMonth(
+  source: CommunitySource,
+  terms: BillingTerms,
+  { month, period, calculation }: { month: string; period: Period; calculation: Calculation },
+  members: readonly BilledMember[],
+) {
+  const results = ratePeriods(terms, month).flatMap(({ from, to, ...rates }) => {
+    const days = clipToDays(period, { from, to }, terms.timeZone);
+    return isEmpty(days)
+      ? []
+      : { from, ...settleDays(source, { ...terms, ...rates }, days, members, calculation) };
+  });
+
+  const byMember = members.map((): Part[] => []);
+  for (const { from, parts } of results)
+    for (const part of parts) byMember[part.owner]!.push({ ...part, from });
+
+  const prices = results.map(({ wholesale }) => wholesale);
+  return {
+    root: hashInputs(members, terms, prices),
+    totals: members.map((member, i) => sumParts(member, byMember[i]!, terms.timeZone)),
+    settled: byMember.map((parts) => parts.map(({ settled }) => settled)),
+    notices: results.flatMap(({ notices }) => notices),
+  };
+}

@@ -1,0 +1,141 @@
+/** Closes or revises a month in the books. Billing from files and from a chain both end here. */
+
+import { existsSync } from 'node:fs';
+import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
+import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { addMonths } from '../../../platform/util/time.ts';
+import { appendEntry, type Books, issuesOf, readBooks } from '../books/journal.ts';
+import type { Issue } from '../model/invoice.ts';
+import type { MonthData } from '../model/totals.ts';
+import { issueFolder, writeDocuments } from './documents.ts';
+import type { IssueRequest } from './issue.ts';
+
+const refusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: string, remedy: string) =>
+  new WattmeshError({ code, message, remedy });
+
+/** Whether the books are empty or this community's: its name or a member must match. */
+export function isOwner(file: CommunityFile, books: Books): boolean {
+  const last = issuesOf(books).at(-1);
+  if (last === undefined || last.community === file.name) return true;
+
+  const listed = new Set(file.members.map(accountKey));
+  return last.invoices.some(({ account }) => listed.has(account));
+}
+
+/** Throws BILLING_MISMATCH for the books of another community. */
+export function checkOwner({ books, source: { file } }: IssueRequest): void {
+  if (isOwner(file, books)) return;
+  throw refusal(
+    'BILLING_MISMATCH',
+    `${books.dir} holds the books of "${issuesOf(books).at(-1)!.community}"`,
+    'choose another folder with --books',
+  );
+}
+
+/** Checks that months close in order and in one currency. Throws BILLING_ORDER, BILLING_MISMATCH. */
+export function checkOrder({ books, source, nowMs }: IssueRequest, month: string): void {
+  const issues = issuesOf(books);
+  const last = issues.at(-1);
+  if (last === undefined) return;
+
+  const { currency, timeZone } = source.file;
+  if (last.terms.currency !== currency)
+    throw refusal(
+      'BILLING_MISMATCH',
+      `the books in ${books.dir} are in ${last.terms.currency}, not ${currency}`,
+      'use another folder',
+    );
+
+  const today = localDateAt(nowMs, timeZone);
+  if (today < last.issueDate)
+    throw refusal(
+      'BILLING_ORDER',
+      `today is ${today}, but the last invoice is dated ${last.issueDate}`,
+      "check this computer's clock",
+    );
+
+  const months = issues.map((issue) => issue.month).sort();
+  const next = addMonths(months.at(-1)!, 1);
+  if (month === next || months.includes(month)) return;
+  if (month > next)
+    throw refusal('BILLING_ORDER', `${next} is not closed yet`, `close it first, with --month ${next}`);
+  throw refusal(
+    'BILLING_ORDER',
+    `the books in ${books.dir} begin with ${months[0]}`,
+    'an earlier month cannot be added to them',
+  );
+}
+
+/** Writes the folders of a month that a crash or a deletion left missing. Returns those written. */
+export async function restoreDocuments(books: Books, month: string): Promise<string[]> {
+  const written: string[] = [];
+  for (const issue of issuesOf(books, month))
+    if (await writeDocuments(books.dir, issue)) written.push(issueFolder(books.dir, issue));
+  return written;
+}
+
+/**
+ * Books an issue from `prepareIssue`, then writes its documents. An issue without invoices changes nothing.
+ * Throws BILLING_ORDER, BILLING_MISMATCH, BILLING_PENDING.
+ */
+export async function commitIssue(request: IssueRequest, issue: Issue): Promise<Books> {
+  if (issue.invoices.length === 0) return request.books;
+  checkOrder(request, issue.month);
+
+  const { dir } = request.books;
+  // A concurrent close creates the folder too, but after its journal entry, which `appendEntry` reports.
+  if (existsSync(issueFolder(dir, issue)) && readBooks(dir).entries.length === request.books.entries.length) {
+    throw refusal(
+      'BILLING_MISMATCH',
+      `${issueFolder(dir, issue)} exists, but the journal in ${dir} does not list it`,
+      'restore the journal from a backup, or use another folder if these are not the books of this community',
+    );
+  }
+
+  const books = await appendEntry(request.books, issue);
+  await writeDocuments(dir, issue);
+  return books;
+}
+
+const MAX_LISTED = 20;
+
+/** Checks that the month is over and its data are complete. Throws BILLING_NOT_FINAL, BILLING_DATA. */
+export function checkComplete({
+  totals: { month },
+  isOver,
+  missing,
+  errors,
+  remedy: found,
+}: MonthData): void {
+  if (!isOver)
+    throw new WattmeshError({
+      code: 'BILLING_NOT_FINAL',
+      message: `${month} is not over`,
+      remedy: 'use "billing preview" until it is',
+    });
+
+  const [lines, problem, remedy] =
+    errors.length > 0
+      ? [
+          errors,
+          'are unreadable or implausible',
+          'Correct the data or the community file, and repeat the command.',
+        ]
+      : [
+          missing,
+          'are incomplete',
+          found ??
+            'Add the missing downloads (--readings FOLDER reads a whole folder), or set "joined" or "left" for the member. To bill anyway, add --estimate similar-days or --estimate zero; the invoice will say so. A first month can start late with --from DATE.',
+        ];
+  if (lines.length === 0) return;
+
+  const more =
+    lines.length > MAX_LISTED ? [`and ${lines.length - MAX_LISTED} more; "billing preview" lists all`] : [];
+  throw new WattmeshError({
+    code: 'BILLING_DATA',
+    message: `the meter data of ${month} ${problem}; nothing was written`,
+    remedy: [...[...lines.slice(0, MAX_LISTED), ...more].map((line) => `  ${line}`), remedy].join('\n'),
+  });
+}

@@ -1,0 +1,286 @@
+/** Turns a month's totals, the billing terms and the books into numbered invoices. Writes nothing. */
+import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
+import { executionDay } from '../bank/calendar.ts';
+import { type Account, fileOpeningCents } from '../books/account.ts';
+import { checkAccounts, memberIds } from '../books/identity.ts';
+import { type Books, findLastNumber, issuesOf } from '../books/journal.ts';
+import { accountIn, buildLedger, type Ledger } from '../books/ledger.ts';
+import { issuerOf, recipientOf } from '../books/parties.ts';
+import { grossCents, type Invoice, type Issue } from '../model/invoice.ts';
+import {
+  type BillingTerms,
+  billingTermsOf,
+  fileSupplyVatOn,
+  requireBillable,
+  withSupplyVat,
+} from '../model/terms.ts';
+import type { MemberTotals, PeriodTotals } from '../model/totals.ts';
+import { stateDemand } from '../payments/demands.ts';
+import { settleAccount } from '../payments/next-order.ts';
+import { addDays } from '../period.ts';
+import {
+  type Content,
+  cancelled,
+  contentOf,
+  isUnchanged,
+  listIssuerAdditions,
+  listIssuerChanges,
+} from './content.ts';
+import { deductionsOf, divideIncentive, listCharges } from './lines.ts';
+
+/** The inputs for pricing a month, apart from its settlement. */
+export interface MonthPricing {
+  readonly terms: BillingTerms;
+  /** The VAT that members charge on their supply. */
+  readonly supplyVat: readonly Pick<Invoice, 'account' | 'supplyVatBps'>[];
+}
+
+export interface IssueRequest {
+  readonly source: CommunitySource;
+  readonly books: Books;
+  readonly nowMs: number;
+  /** A revision uses the community file's present terms instead of those of the month's last issue. */
+  readonly reprice?: boolean;
+  /** Names or ids of the members whose VAT and meters a revision takes from the community file. */
+  readonly update?: readonly string[];
+  /** A revision uses the present version of the calculation instead of the month's own. */
+  readonly recalculate?: boolean;
+  /** The accounts that a revision gives a document in any case, because their orders were withdrawn. */
+  readonly reorder?: readonly string[];
+  /** The month was closed before, in books that are lost. */
+  readonly rebuild?: boolean;
+  /** For a co-signer, who has no books: the month's own terms. */
+  readonly pricing?: MonthPricing;
+}
+
+/** Finds the members that `--update` names. Throws USAGE. */
+export function updatedMembers(request: IssueRequest): MemberSection[] {
+  const { source, update = [] } = request;
+  const ids = memberIds(request);
+  return update.map((given) => {
+    const member =
+      source.file.members.find(({ name }) => name.normalize() === given.normalize()) ??
+      source.file.members.find((entry) => ids.get(accountKey(entry)) === given);
+    if (member !== undefined) return member;
+    throw usageError(
+      `${source.path} has no member "${given}"`,
+      'give --update a name, or an id such as p-0003',
+    );
+  });
+}
+
+/** Returns the terms that a closed month was issued with, or else the community file's. */
+export function termsOfMonth(request: IssueRequest, month: string): BillingTerms {
+  const { source, books, reprice, pricing } = request;
+  const kept = reprice ? undefined : (pricing ?? issuesOf(books, month).at(-1))?.terms;
+  if (kept !== undefined) return withSupplyVat(kept, updatedMembers(request), month);
+
+  requireBillable(source);
+  return billingTermsOf(source.file, month);
+}
+
+/** Italy's incentive, from GSE's payment in the community file or the books, or else from the estimate. */
+function computeIncentive(
+  { source, books }: IssueRequest,
+  terms: BillingTerms,
+  { month, members }: PeriodTotals,
+) {
+  if (terms.incentiveKeptBps === null) return null;
+
+  const paid = source.file.billing?.incentive?.paid?.[month];
+  const booked = issuesOf(books, month).at(-1)?.incentive;
+  const bookedCents = booked?.isEstimate === false ? booked.cents : undefined;
+  return divideIncentive(
+    members,
+    terms.incentiveKeptBps,
+    paid === undefined ? bookedCents : Math.round(paid * 100),
+  );
+}
+
+/** Each account's latest document of a month. */
+export const latestInvoices = (books: Books, month: string): Map<string, Invoice> =>
+  new Map(
+    issuesOf(books, month).flatMap(({ invoices }) => invoices.map((invoice) => [invoice.account, invoice])),
+  );
+
+/** Builds an issue without invoices: its dates, issuer and terms. */
+function buildHead(request: IssueRequest, { month, root, calculation }: PeriodTotals): Issue {
+  const { source, books, nowMs } = request;
+  const { name, timeZone, currency, billing: { dueDays = 14, note = '' } = {} } = source.file;
+  const issueDate = localDateAt(nowMs, timeZone);
+  const issuer = issuerOf(source);
+  const usesSepa = currency === 'EUR' && issuer.iban !== null;
+
+  return {
+    kind: 'issue',
+    month,
+    revision: issuesOf(books, month).length + 1,
+    root,
+    ...(calculation !== undefined && { calculation }),
+    separatesVat: true,
+    ...(request.rebuild && { isRebuilt: true }),
+    community: name,
+    issuer,
+    issuedAtMs: nowMs,
+    issueDate,
+    dueDate: usesSepa ? executionDay(issueDate, dueDays) : addDays(issueDate, dueDays),
+    note,
+    terms: termsOfMonth(request, month),
+    incentive: null,
+    invoices: [],
+  };
+}
+
+/** Returns the next free number of the year of issue with each call. New books may start at `firstNumber`. */
+function createNumbering({ books, source }: IssueRequest, issueDate: string): () => string {
+  const year = issueDate.slice(0, 4);
+  const last = findLastNumber(books);
+  const first = source.file.billing?.firstNumber;
+
+  let count = 0;
+  if (last?.startsWith(year)) count = Number(last.slice(5));
+  else if (last === undefined && first?.startsWith(year)) count = Number(first.slice(5)) - 1;
+  return () => `${year}-${String(++count).padStart(5, '0')}`;
+}
+
+function indexTotalsByName({ source }: IssueRequest, { members }: PeriodTotals): Map<string, number> {
+  const names = new Set(source.file.members.map(({ name }) => name));
+  const unknownMember = members.find(({ name }) => !names.has(name));
+  if (unknownMember === undefined) return new Map(members.map(({ name }, index) => [name, index]));
+  throw source.fail(
+    ['members'],
+    `has no entry for "${unknownMember.name}" (${unknownMember.member})`,
+    'add one with this name',
+  );
+}
+
+/** What the documents of one issue share. */
+interface Run {
+  readonly request: IssueRequest;
+  readonly issue: Issue;
+  readonly ledger: Ledger;
+  /** The members that `--update` names. */
+  readonly updated: readonly MemberSection[];
+}
+
+/** A member's part of the month, and its latest document for that month. */
+interface Part {
+  readonly member: MemberSection;
+  readonly totals: MemberTotals | undefined;
+  readonly incentiveCents: number;
+  readonly earlier: Invoice | undefined;
+}
+
+/** Undefined for a member who has no part in the month, and had none. */
+function describeMonth({ request, issue, updated }: Run, part: Part): Content | undefined {
+  const { member, totals, incentiveCents, earlier } = part;
+  if (totals === undefined) return earlier && cancelled(earlier);
+
+  const isUpdated = updated.includes(member);
+  const priced = earlier ?? request.pricing?.supplyVat.find(({ account }) => account === accountKey(member));
+  const supplyVatBps =
+    priced && !request.reprice && !isUpdated
+      ? priced.supplyVatBps
+      : fileSupplyVatOn(member, `${issue.month}-01`);
+  const charges =
+    earlier && !request.reprice && !isUpdated
+      ? earlier.lines.filter(({ kind }) => kind === 'charge')
+      : listCharges(member, issue.terms, issue.month);
+  return contentOf(totals, member, issue, { supplyVatBps, incentiveCents, charges });
+}
+
+/** The file's opening balance, if a first document or `--update` changes that of the books. */
+function findOpening({ updated }: Run, account: Account, member: MemberSection): number | undefined {
+  const cents = Math.round((member.openingBalance ?? 0) * 100);
+  const isRead = account.documents.length === 0 || updated.includes(member);
+  return isRead && cents !== fileOpeningCents(account) ? cents : undefined;
+}
+
+/** Whether a document is issued again although its month and recipient are unchanged. */
+function isReissued({ request, issue, ledger }: Run, { account, number }: Invoice): boolean {
+  const earlier = ledger.documents.get(number)!;
+  const issuerEdits = request.reprice
+    ? listIssuerChanges(earlier.issue.issuer, issue.issuer)
+    : listIssuerAdditions(earlier, issue.issuer);
+  return issuerEdits.length > 0 || (request.reorder ?? []).includes(account);
+}
+
+/** Undefined if the member gets no document. */
+function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
+  const { request, issue, ledger } = run;
+  const { member, totals, earlier } = part;
+  const content = describeMonth(run, part);
+  if (content === undefined) return undefined;
+
+  const key = accountKey(member);
+  const account = accountIn(ledger, key);
+  const openingCents = findOpening(run, account, member);
+  const isKept = earlier && openingCents === undefined && isUnchanged(earlier, content, member);
+  if (isKept && !isReissued(run, earlier)) return undefined;
+
+  // `settleAccount` takes the opening balance of a first document from `recorded`.
+  const recorded = { ...totals, openingCents: (totals?.openingCents ?? 0) + (openingCents ?? 0) };
+  if (openingCents !== undefined) account.openingCents += openingCents - fileOpeningCents(account);
+
+  const { billing = {} } = request.source.file;
+  const deductions = deductionsOf(earlier?.lines ?? []);
+  const totalCents = grossCents([...content.lines, ...deductions]);
+  const document = { account: key, member, billing, head: issue, lines: content.lines, totalCents };
+  const { problem, ...money } = settleAccount(ledger, { ...document, recorded });
+
+  const invoice = stateDemand(account, {
+    number: nextNumber(),
+    account: key,
+    recipient: recipientOf(member),
+    language: member.language ?? billing.language ?? 'en',
+    isFinal: member.left?.startsWith(issue.month) ?? false,
+    ...content,
+    corrects: earlier?.number ?? null,
+    deductions,
+    totalCents,
+    ...(openingCents !== undefined && { openingCents }),
+    ...money,
+  });
+  return { invoice, problem };
+}
+
+/**
+ * Computes the month's invoices or, if the books hold the month, its corrections: none where nothing changed.
+ * Throws BILLING_MISMATCH, CONFIG_INVALID.
+ */
+export function prepareIssue(
+  request: IssueRequest,
+  totals: PeriodTotals,
+): { issue: Issue; warnings: string[] } {
+  const { source, books } = request;
+  const head = buildHead(request, totals);
+  checkAccounts(request, head.month);
+
+  const [indexes, billed] = [indexTotalsByName(request, totals), latestInvoices(books, head.month)];
+  const incentive = computeIncentive(request, head.terms, totals);
+  const issue = { ...head, incentive: incentive?.whole ?? null };
+  const run = { request, issue, ledger: buildLedger(books), updated: updatedMembers(request) };
+
+  const nextNumber = createNumbering(request, head.issueDate);
+  const built = source.file.members.flatMap((member) => {
+    const index = indexes.get(member.name) ?? -1;
+    const part = {
+      member,
+      totals: totals.members[index],
+      incentiveCents: incentive?.byMember[index] ?? 0,
+      earlier: billed.get(accountKey(member)),
+    };
+    return buildInvoice(run, part, nextNumber) ?? [];
+  });
+
+  return {
+    issue: { ...issue, invoices: built.map(({ invoice }) => invoice) },
+    warnings: built.flatMap(({ invoice, problem }) =>
+      problem === null ? [] : `"${invoice.recipient.name}" is left out of the SEPA files: ${problem}`,
+    ),
+  };
+}

@@ -1,0 +1,150 @@
+/** What the operator must know about the money of an issue before its files go to the bank. */
+import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
+import { lastUploadDay } from '../bank/calendar.ts';
+import { sepaArea } from '../bank/identifiers.ts';
+import { batchId, ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
+import { balanceCents, orderState, sumCents, unconfirmedOrders, uncoveredCents } from '../books/account.ts';
+import type { Books } from '../books/journal.ts';
+import { accountIn, buildLedger, type Ledger } from '../books/ledger.ts';
+import { centsText } from '../cents.ts';
+import type { Issue } from '../model/invoice.ts';
+import { findPossibleRepeats } from '../payments/chain-repeats.ts';
+import type { Draft } from '../payments/draft.ts';
+import { listOpenItems } from '../payments/open-items.ts';
+import { addDays } from '../period.ts';
+import { describeOrder } from './wrong-orders.ts';
+
+/** SEPA's period of advance notice, unless the mandate agrees another. */
+const NOTICE_DAYS = 14;
+
+/** The last day on which the invoices announce their direct debits in time. */
+export const lastNoticeDay = (
+  { dueDate }: Issue,
+  { noticeDays = NOTICE_DAYS }: BillingSection = {},
+): string => addDays(dueDate, -noticeDays);
+
+export function lateNoticeWarnings(
+  issue: Issue,
+  billing: BillingSection | undefined,
+  today: string,
+): string[] {
+  const last = lastNoticeDay(issue, billing);
+  if (today <= last || ordersOf(issue, 'debit').length === 0) return [];
+
+  return [
+    `members needed notice of the direct debits of ${issue.dueDate} by ${last}. Raise billing.dueDays, or set billing.noticeDays if your mandates agree a shorter period`,
+  ];
+}
+
+function overpaymentWarnings(ledger: Ledger, issue: Issue): string[] {
+  return ordersOf(issue, 'payout').flatMap((invoice) => {
+    const account = accountIn(ledger, invoice.account);
+    const earlier = unconfirmedOrders(account).filter(
+      ({ number, cents }) => number !== invoice.number && cents < 0,
+    );
+    const payout = -orderedCents(invoice);
+    const overpaid = Math.min(payout, listOpenItems(account, earlier).unappliedCents);
+    if (overpaid <= 0) return [];
+
+    return `the payout of ${centsText(payout)} to "${invoice.recipient.name}" (${invoice.number}) contains an overpayment of ${centsText(overpaid)}. Check its payments with "billing pay --list"`;
+  });
+}
+
+/** SEPA lets a bank ask for the BIC of an account outside the EEA. */
+const missingBicWarnings = (issue: Issue): string[] =>
+  ORDER_KINDS.flatMap((kind) => ordersOf(issue, kind))
+    .filter(({ recipient, bank }) => bank?.bic === undefined && sepaArea(recipient.iban!) !== 'eea')
+    .map(
+      ({ recipient }) =>
+        `the account of "${recipient.name}" is outside the EEA and has no bic; your bank may refuse the order`,
+    );
+
+const chainRepeatWarnings = ({ invoices }: Issue): string[] =>
+  invoices.flatMap(({ account, listedPayments = [] }) =>
+    listedPayments.map(
+      ({ cents, date, twinDate }) =>
+        `${centsText(cents)} of "${account}" is on the chain (${date}) and in the books (${twinDate}), and counts once. After the close, "billing pay --list" shows how to confirm that or to count both`,
+    ),
+  );
+
+const possibleRepeatWarnings = (ledger: Ledger, { invoices }: Issue): string[] =>
+  invoices.flatMap((invoice) =>
+    findPossibleRepeats(ledger, invoice).map(({ chain, books }) => {
+      const { account, member, number } = invoice;
+      const reversal = `--kind ${chain.cents > 0 ? 'payout' : 'payment'} --member ${member} --amount ${centsText(Math.abs(chain.cents))} --reference TEXT`;
+      const order = ledger.orders.has(number)
+        ? `. After a close, also stop the order at your bank and run "billing pay --community FILE --not-executed ${number}"`
+        : '';
+      return `${centsText(chain.cents)} of "${account}" is on the chain (${chain.date}) and ${centsText(books.cents)} is in the books (${books.date}); both count. If they are one payment, the amount due on ${number} is wrong: reverse the chain's with "billing pay ${reversal}", without --community${order}`;
+    }),
+  );
+
+/** Names the orders that a draft makes too large or cancels while the bank can still be stopped. */
+export function outdatedOrderWarnings({ books, ledger, today }: Draft): string[] {
+  const before = buildLedger(books);
+
+  return [...ledger.orders.values()].flatMap((order) => {
+    const { number, cents, issue, invoice } = order;
+    if (today >= issue.dueDate || orderState(before.orders.get(number)!) !== 'ordered') return [];
+
+    const name = describeOrder(order);
+    if (orderState(order) === 'not-executed')
+      return `${name} is still in its SEPA file. Do not upload that file, or cancel the order at your bank`;
+
+    const excessIn = (state: Ledger) => -Math.sign(cents) * uncoveredCents(accountIn(state, invoice.account));
+    if (excessIn(ledger) <= Math.max(0, excessIn(before))) return [];
+
+    const excess = centsText(Math.min(excessIn(ledger), Math.abs(cents)));
+    return `${name} is now ${excess} too high. Cancel it at your bank before ${issue.dueDate} and run "billing pay" with --not-executed ${number}, or leave the difference to the next invoice`;
+  });
+}
+
+/** For an issue that is not in the books yet. */
+export function moneyWarnings(
+  { entries }: Books,
+  issue: Issue,
+  billing: BillingSection | undefined,
+): string[] {
+  const ledger = buildLedger({ entries: [...entries, issue] });
+  const warnings = [
+    ...overpaymentWarnings(ledger, issue),
+    ...missingBicWarnings(issue),
+    ...chainRepeatWarnings(issue),
+    ...possibleRepeatWarnings(ledger, issue),
+    ...lateNoticeWarnings(issue, billing, issue.issueDate),
+  ];
+
+  const unconfirmed = issue.invoices.flatMap(({ pending }) => pending.map(({ number }) => number));
+  if (unconfirmed.length > 0)
+    warnings.push(
+      `no bank statement confirms the direct debits or payouts of ${unconfirmed.join(', ')}; they are not ordered again. Book the statement with "billing pay"`,
+    );
+
+  const invoiced = new Set(issue.invoices.map(({ account }) => account));
+  for (const [key, account] of ledger.accounts) {
+    if (issue.revision === 1 && !invoiced.has(key) && balanceCents(account) !== 0)
+      warnings.push(
+        `"${key}" gets no invoice but has an open balance of ${centsText(balanceCents(account))}; see "billing remind" and "billing write-off"`,
+      );
+  }
+
+  return warnings;
+}
+
+/** The SEPA files of an issue of which the books know no outcome, without their withdrawn orders. */
+export function listUploads({ batches }: Ledger, issue: Issue) {
+  return ORDER_KINDS.flatMap((kind) => {
+    const id = batchId(issue, kind);
+    const orders = (batches.get(id) ?? []).filter((order) => orderState(order) !== 'not-executed');
+    if (issue.isRebuilt || orders.length === 0 || orders.some((order) => orderState(order) !== 'ordered'))
+      return [];
+
+    return {
+      kind,
+      id,
+      count: orders.length,
+      cents: Math.abs(sumCents(orders)),
+      lastDay: lastUploadDay(issue.dueDate),
+    };
+  });
+}

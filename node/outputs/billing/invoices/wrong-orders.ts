@@ -1,0 +1,63 @@
+/** The unconfirmed direct debits and payouts that a revision makes wrong, and their replacement. */
+import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
+import { validIban } from '../bank/identifiers.ts';
+import { type Order, orderState, uncoveredCents } from '../books/account.ts';
+import type { Entry } from '../books/journal.ts';
+import { accountIn, buildLedger } from '../books/ledger.ts';
+import { centsText } from '../cents.ts';
+import type { IssueRequest } from '../invoices/issue.ts';
+import type { Issue } from '../model/invoice.ts';
+import { markNotExecuted } from '../payments/decisions.ts';
+import { correctedSince } from '../payments/demands.ts';
+import { journalEntry, openDraft } from '../payments/draft.ts';
+
+interface WrongOrders {
+  /** Before their execution day. */
+  readonly replaceable: Order[];
+  /** Too large, and probably executed. */
+  readonly past: Order[];
+}
+
+/** `issue` is a revision that is not in the books yet. It may have no documents. */
+export function findWrongOrders({ source, books }: IssueRequest, issue: Issue): WrongOrders {
+  const ledger = buildLedger({ entries: [...books.entries, issue] });
+  const members = new Map(source.file.members.map((member) => [accountKey(member), member]));
+  const billed = (key: string) =>
+    accountIn(ledger, key).documents.some((document) => document.issue.month === issue.month);
+  const open = [...ledger.orders.values()].filter(
+    (order) => order.issue !== issue && orderState(order) === 'ordered' && billed(order.invoice.account),
+  );
+
+  const isCorrected = (order: Order) => correctedSince(accountIn(ledger, order.invoice.account), order) !== 0;
+  const isTooLarge = ({ invoice, cents }: Order) =>
+    uncoveredCents(accountIn(ledger, invoice.account)) * cents < 0;
+  const hasOtherBank = ({ invoice: { account, recipient, mandate }, issue: { issuer } }: Order) => {
+    const member = members.get(account);
+    return (
+      issuer.iban !== issue.issuer.iban ||
+      recipient.iban !== validIban(member?.iban ?? '') ||
+      (mandate !== null &&
+        (mandate.id !== member?.mandate?.id || issuer.creditorId !== issue.issuer.creditorId))
+    );
+  };
+
+  // The due date of a rebuilt month is later than the day on which the bank executed its orders.
+  const isPast = (order: Order) => order.issue.isRebuilt || order.issue.dueDate <= issue.issueDate;
+  return {
+    replaceable: open.filter((order) => !isPast(order) && (isCorrected(order) || hasOtherBank(order))),
+    past: open.filter((order) => isPast(order) && isCorrected(order) && isTooLarge(order)),
+  };
+}
+
+export const describeOrder = ({ cents, number, invoice }: Order): string =>
+  `the ${cents > 0 ? 'direct debit' : 'payout'} of ${centsText(Math.abs(cents))} for "${invoice.recipient.name}" (${number})`;
+
+/** The journal entry that withdraws the orders, and the request for a revision that follows it. */
+export function withdrawOrders(request: IssueRequest, orders: readonly Order[]): [Entry, IssueRequest] {
+  const draft = openDraft(request);
+  for (const { number } of orders) markNotExecuted(draft, number, draft.today);
+
+  const entry = journalEntry(draft);
+  const books = { ...request.books, entries: [...request.books.entries, entry] };
+  return [entry, { ...request, books, reorder: orders.map(({ invoice }) => invoice.account) }];
+}

@@ -1,0 +1,218 @@
+/** Mails invoices and reminders. A file in `DIR/sent/` is created before each mail leaves, so a crash never leads to a second one. */
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { createTransport } from 'nodemailer';
+import * as z from 'zod';
+import { accountKey } from '../../inputs/community/file/billing-schema.ts';
+import type { CommunitySource } from '../../inputs/community/file/read.ts';
+import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { type IssuedDocument, orderState } from './books/account.ts';
+import { type Books, issuesOf } from './books/journal.ts';
+import { buildLedger } from './books/ledger.ts';
+import { issueFolder } from './invoices/documents.ts';
+import { type InvoiceView, viewOf } from './print/view.ts';
+
+export interface Mail {
+  readonly view: InvoiceView;
+  /** The path of its PDF. */
+  readonly attachment: string;
+  /** Its file in `DIR/sent/`. */
+  readonly marker: string;
+  /** Takes the place of the request for payment. */
+  readonly note?: string | undefined;
+  /** From the community file as it is now. */
+  readonly to: string | null;
+  /** `unknown`: a run ended before the server's answer. */
+  readonly status:
+    | 'ready'
+    | 'sent'
+    | 'already-sent'
+    | 'unknown'
+    | 'no-address'
+    | 'bad-address'
+    | 'failed'
+    | 'replaced';
+  readonly error?: string;
+}
+
+export interface InvoiceMail extends Mail, IssuedDocument {
+  /** The later document that corrects it or replaces its request for payment. */
+  readonly replacedBy: string | null;
+}
+
+const isAddress = (text: string): boolean =>
+  z.email({ pattern: z.regexes.html5Email }).safeParse(text).success;
+
+export function statusOf(marker: string, to: string | null, isRepeat: boolean): Mail['status'] {
+  if (existsSync(marker) && !isRepeat)
+    return readFileSync(marker, 'utf8').startsWith('sent') ? 'already-sent' : 'unknown';
+  if (to === null) return 'no-address';
+  return isAddress(to) ? 'ready' : 'bad-address';
+}
+
+/** Every document of a month, corrections included; with `again`, only that number, whether or not it was sent. */
+export function mailsOf(
+  { file }: CommunitySource,
+  books: Books,
+  month: string,
+  again?: string,
+): InvoiceMail[] {
+  const addresses = new Map(file.members.map((member) => [accountKey(member), member.email?.trim()]));
+  const documents = issuesOf(books).flatMap(({ invoices }) => invoices);
+  const { orders } = buildLedger(books);
+
+  return issuesOf(books, month).flatMap((issue) =>
+    issue.invoices
+      .filter(({ number }) => (again ?? number) === number)
+      .map((invoice): InvoiceMail => {
+        const { account, number } = invoice;
+        const to = addresses.get(account) ?? null;
+        const marker = join(books.dir, 'sent', `${number}.txt`);
+
+        // Only the original gives notice of an order that stands.
+        const order = orders.get(number);
+        const isWithdrawn = order !== undefined && orderState(order) === 'not-executed';
+        const correction =
+          order && !isWithdrawn ? undefined : documents.find(({ corrects }) => corrects === number);
+        const later = correction ?? documents.findLast(({ replaces }) => replaces?.includes(number));
+        const isSkipped = correction !== undefined && again === undefined && !existsSync(marker);
+        const status = isSkipped ? 'replaced' : statusOf(marker, to, again !== undefined);
+
+        const view = viewOf(issue, invoice);
+        const { say } = view.speaker;
+        const withdrawal = isWithdrawn ? say('mailWithdrawn') : undefined;
+        const note = later ? say('mailReplaced', { number: later.number }) : withdrawal;
+        const attachment = join(issueFolder(books.dir, issue), `${number}.pdf`);
+        return {
+          issue,
+          invoice,
+          view,
+          attachment,
+          marker,
+          note,
+          to,
+          status,
+          replacedBy: later?.number ?? null,
+        };
+      }),
+  );
+}
+
+function messageOf({ view, attachment, note, to }: Mail, sender: string) {
+  const { title, period, due, notices, speaker } = view;
+  const [issuer, name] = [view.issuer[0]!, view.recipient[0]!];
+  const details = [due.headline, due.text, ...due.fields.map((field) => `${field.name}: ${field.value}`)]
+    .filter(Boolean)
+    .join('\n');
+
+  return {
+    from: { name: issuer, address: sender },
+    to: { name, address: to! },
+    subject: speaker.say('mailSubject', { title, issuer }),
+    text: speaker.say('mailBody', { name, period, due: [...notices, note ?? details].join('\n\n'), issuer }),
+    attachments: [{ filename: basename(attachment), content: readFileSync(attachment) }],
+  };
+}
+
+/** Throws CONFIG_INVALID. */
+export function mailSettings({ file, fail }: CommunitySource) {
+  const { smtp, issuer: { email } = {} } = file.billing ?? {};
+  if (smtp === undefined)
+    throw fail(['billing', 'smtp'], 'is missing', 'add smtp: {host: "smtp.example.org", user: "..."}');
+  if (email === undefined || !isAddress(email))
+    throw fail(
+      ['billing', 'issuer', 'email'],
+      'is missing or not a mail address',
+      "set the community's address",
+    );
+  return { ...smtp, port: smtp.port ?? 587, sender: email };
+}
+
+/** Encryption is required, except on this computer. */
+async function connect({ host, port, user }: ReturnType<typeof mailSettings>, password: string | undefined) {
+  const failure = (message: string, remedy: string, cause?: unknown) =>
+    new WattmeshError({ code: 'BILLING_MAIL', message: `${message}; nothing was sent`, remedy, cause });
+  if (user !== undefined && !password)
+    throw failure(`there is no password for ${user}`, 'set WATTMESH_SMTP_PASSWORD');
+  const isLocal = /^(?:localhost|127(?:\.\d+){3}|::1)$/.test(host);
+  const transport = createTransport({
+    host,
+    port,
+    secure: port === 465,
+    requireTLS: !isLocal,
+    ignoreTLS: isLocal,
+    ...(user !== undefined && { auth: { user, pass: password! } }),
+    connectionTimeout: 30_000,
+    socketTimeout: 120_000,
+  });
+  try {
+    await transport.verify();
+  } catch (cause) {
+    throw failure(
+      `cannot use the mail server ${host}:${port}: ${(cause as Error).message}`,
+      'check billing.smtp and WATTMESH_SMTP_PASSWORD',
+      cause,
+    );
+  }
+  return transport;
+}
+
+/** False if another run holds the marker. */
+function claim(marker: string, isRepeat: boolean): boolean {
+  mkdirSync(dirname(marker), { recursive: true });
+  try {
+    writeFileAtomic(marker, 'pending\n', { mode: 0o600, exclusive: !isRepeat });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
+    throw error;
+  }
+}
+
+/** Sends the mails that are ready, and returns all with their new status. Throws CONFIG_INVALID, BILLING_MAIL. */
+export async function sendMails<T extends Mail>(
+  source: CommunitySource,
+  mails: readonly T[],
+  { password, isRepeat }: { password: string | undefined; isRepeat: boolean },
+): Promise<T[]> {
+  const settings = mailSettings(source);
+  const transport = await connect(settings, password);
+  // The transport opens a message's stream only after the server's greeting and the login.
+  let hasStarted = false;
+  transport.use('stream', ({ message }, done) => {
+    hasStarted = false;
+    message.processFunc((stream) => {
+      hasStarted = true;
+      return stream;
+    });
+    done();
+  });
+
+  const results = [...mails];
+  for (const [index, mail] of mails.entries()) {
+    if (mail.status !== 'ready') continue;
+    const [marker, message] = [mail.marker, messageOf(mail, settings.sender)];
+    const before = isRepeat && existsSync(marker) ? readFileSync(marker) : null;
+    if (!claim(marker, isRepeat)) {
+      results[index] = { ...mail, status: statusOf(marker, mail.to, false) };
+      continue;
+    }
+    try {
+      await transport.sendMail(message);
+    } catch (error) {
+      const { responseCode, message: reason } = error as Error & { responseCode?: number };
+      // Only a refusal or a failed connection proves that the server has not taken the mail.
+      const isRefused = responseCode !== undefined || !hasStarted;
+      if (isRefused && before !== null) writeFileAtomic(marker, before);
+      else if (isRefused) rmSync(marker);
+      results[index] = { ...mail, status: isRefused ? 'failed' : 'unknown', error: reason };
+      if (responseCode === undefined) break;
+      continue;
+    }
+    writeFileAtomic(marker, `sent ${new Date().toISOString()} to ${mail.to}\n`);
+    results[index] = { ...mail, status: 'sent' };
+  }
+  transport.close();
+  return results;
+}

@@ -1,0 +1,99 @@
+/** Assigns the meters of a grid operator's export to members. */
+import { DIRECTIONS, type Direction, type Quantity } from '../../chain/accounting/official-readings.ts';
+import type { Meter } from '../../inputs/meter-exports/reader.ts';
+import { mergeSeries, type Period, type Series, sliceSeries } from '../../inputs/meter-exports/series.ts';
+import { listOf } from '../../inputs/tables/table.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
+import type { Register } from './lists.ts';
+
+export type Official = Partial<Record<Quantity, Series>>;
+
+interface Choice {
+  /** Only this member; also the owner of a single meter that the register does not list. */
+  readonly member?: string | undefined;
+  /** Of values whose file names no direction. */
+  readonly direction?: Direction | undefined;
+  /** When a member holds a meter; undefined: throughout its membership. */
+  readonly heldDuring: (member: string, meter: string) => Period | undefined;
+}
+
+const unclear = (message: string, remedy: string) =>
+  new WattmeshError({ code: 'BILLING_METER', message, remedy });
+const plain = (id: string): string => id.replaceAll(' ', '').toLowerCase();
+
+/** Several, if a home changed hands: each is compared over its own membership. */
+function ownersOf({ id }: Meter, register: Register): string[] {
+  if (/^p-\d{4,5}$/.test(id)) return [id];
+  return [...register].flatMap(([member, { meters }]) =>
+    meters.map(plain).includes(plain(id)) ? [member] : [],
+  );
+}
+
+function addChannels(
+  official: Official,
+  { id, channels, allocation }: Meter,
+  given: Direction | undefined,
+  held: Period | undefined,
+): void {
+  const clip = (series: Series | undefined) => (series && held ? sliceSeries(series, held) : series);
+
+  for (const name of DIRECTIONS) {
+    const channel = channels[name];
+    const values = clip(channel?.series);
+    if (channel === undefined || values === undefined) continue;
+    const direction = channel.isDirected ? name : given;
+    if (direction === undefined)
+      throw unclear(
+        'the export does not say whether it holds import or export',
+        'add --direction import or --direction export',
+      );
+    const before = official[direction];
+    const { series, overlaps } = mergeSeries(before ? [before, values] : [values]);
+    if (overlaps > 0)
+      throw unclear(
+        `meter "${id}" and another of the same member both measure ${direction} at the same time`,
+        'list only the billed meter in the register',
+      );
+    official[direction] = series;
+  }
+  for (const name of ['received', 'supplied'] as const) {
+    const parts = [official[name] ?? [], clip(allocation?.[name]) ?? []].flat();
+    if (parts.length > 0) official[name] = mergeSeries(parts).series;
+  }
+}
+
+/** Throws BILLING_METER. */
+export function assignMeters(
+  meters: readonly Meter[],
+  register: Register,
+  { member, direction, heldDuring }: Choice,
+) {
+  const byMember = new Map<string, Official>();
+  const notices: string[] = [];
+  for (const meter of meters) {
+    const owners = ownersOf(meter, register);
+    if (owners.length === 0 && meters.length === 1 && member !== undefined) owners.push(member);
+    if (owners.length === 0) notices.push(`meter "${meter.id}" is not in the register and was not compared`);
+    for (const owner of owners) {
+      if (member !== undefined && owner !== member) continue;
+      if (!meter.channels.import && !meter.channels.export) {
+        throw unclear(
+          `the export has load or PV values for ${owner}, not grid import or export`,
+          "use the grid operator's export of the connection point",
+        );
+      }
+      addChannels(
+        getOrInsert(byMember, owner, () => ({})),
+        meter,
+        direction,
+        heldDuring(owner, meter.id),
+      );
+    }
+  }
+  if (byMember.size > 0) return { byMember, notices };
+  throw unclear(
+    `no meter of the export (${listOf(meters.map(({ id }) => id || 'unnamed'))}) belongs to ${member ?? 'a member'}`,
+    'list meter ids in the column "meter" of register.csv, or name the owner of a single meter with --member',
+  );
+}

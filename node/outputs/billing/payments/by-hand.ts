@@ -1,0 +1,169 @@
+/** Payments that the operator books without a bank statement. */
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
+import { balanceCents, unconfirmedOrders } from '../books/account.ts';
+import { accountIn, handleOf, suspenseList } from '../books/ledger.ts';
+import { type Booking, BY_HAND_DAYS, type OrderEvent } from '../books/records.ts';
+import { centsText } from '../cents.ts';
+import { daysBetween } from '../period.ts';
+import { isOfAnotherMember, readClues } from './clues.ts';
+import { findAccount, isExecution, isForeign, showsAmount, tieEntry } from './decisions.ts';
+import { addRecord, addRemark, type Draft, unusedId } from './draft.ts';
+import { canReturn } from './evidence.ts';
+import { listOpenItems, openDemandCents } from './open-items.ts';
+
+interface HandPayment {
+  readonly kind: 'payment' | 'payout' | 'deposit';
+  /** A name, or the id on the member's invoices. */
+  readonly member: string;
+  /** Without a sign. */
+  readonly cents: number;
+  /** Identifies the payment, ignoring case. An invoice's number can serve for each of its instalments. */
+  readonly reference: string;
+  /** Default: today. */
+  readonly date?: string | undefined;
+}
+
+const duplicate = (what: string, { date, cents, account }: Booking, remedy: string) =>
+  new WattmeshError({
+    code: 'POSTING_DUPLICATE',
+    message: `${what} on ${date} for ${centsText(cents)} of "${account}"; nothing was booked`,
+    remedy,
+  });
+
+/** The booking that this one repeats. Throws POSTING_DUPLICATE where that is uncertain. */
+function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Booking | undefined {
+  const { date, cents, number, reference } = booking;
+  const account = accountIn(ledger, booking.account);
+  const hasReference = (other: Booking) =>
+    number === null ? other.reference?.toUpperCase() === reference!.toUpperCase() : other.number === number;
+  const equal = account.payments.filter((other) => other.cents === cents);
+
+  const same = equal.find((other) => other.date === date && hasReference(other));
+  if (same) return same;
+
+  const shown = equal.find(
+    (other) => other.date === date && (other.entry !== null || other.source === 'format-1'),
+  );
+  if (shown)
+    throw duplicate(
+      'a bank statement shows a payment',
+      shown,
+      'if this is a second payment, assign its own entry or give another --date',
+    );
+
+  if (number === null) {
+    const used = [...ledger.payments.values()].find(hasReference);
+    if (used)
+      throw duplicate(
+        'this reference was used',
+        used,
+        'give each payment, and each instalment, its own reference',
+      );
+    return undefined;
+  }
+
+  const earlier = equal.findLast(hasReference);
+  if (earlier === undefined) return undefined;
+
+  const isOwed = openDemandCents(listOpenItems(account).items, number) / cents >= 1;
+  if (isOwed && isDated) return undefined;
+  if (!isOwed && !isDated) return earlier;
+  throw duplicate(
+    `${number} has a payment`,
+    earlier,
+    `if this is another one, give it its own ${isOwed ? '--date' : 'reference'}`,
+  );
+}
+
+/** Only an order's own number and amount confirm or return it. */
+function inferEvent({ ledger }: Draft, number: string, cents: number, date: string): OrderEvent | null {
+  const order = ledger.orders.get(number);
+  if (order === undefined) return null;
+
+  if (isExecution(order, cents, date)) return { number, state: 'confirmed' };
+  return order.cents === -cents && canReturn(order) && date >= order.issue.dueDate
+    ? { number, state: 'returned' }
+    : null;
+}
+
+/** Ties a new booking to the listed entry of its day and amount, and warns of whatever else it may repeat. */
+function connect(draft: Draft, booking: Booking): void {
+  const { ledger, warnings } = draft;
+  const { account, cents, date } = booking;
+  const listed = suspenseList(ledger).filter(
+    (entry) =>
+      entry.decisions.length === 0 &&
+      showsAmount(entry, cents) &&
+      !isForeign(draft, entry) &&
+      !isOfAnotherMember(readClues(draft, entry), account),
+  );
+
+  const sameDay = listed.filter((entry) => entry.date === date);
+  if (sameDay.length === 1) tieEntry(draft, sameDay[0]!, booking);
+  else {
+    for (const entry of listed) {
+      const reason = `the same amount of "${account}" is booked by hand on ${date}; this may be that payment`;
+      addRemark(draft, entry, { type: 'doubt', doubt: { reason, hint: ['same-as', handleOf(booking)] } });
+    }
+  }
+
+  const order = unconfirmedOrders(accountIn(ledger, account)).find((open) => open.cents === cents);
+  if (order && booking.order === null)
+    warnings.push(
+      `the order of ${order.number} for the same amount is still expected. If this payment is that order or replaces it, run "billing pay" with --not-executed ${order.number}`,
+    );
+}
+
+/** Warns of a booking that exceeds the balance, if a statement or a chain has an equal payment on another day. */
+function warnOfRepeat({ ledger, warnings }: Draft, booking: Booking): void {
+  const account = accountIn(ledger, booking.account);
+  const twin = account.payments.findLast(
+    ({ source, cents, date }) =>
+      source !== 'hand' &&
+      cents === booking.cents &&
+      Math.abs(daysBetween(date, booking.date)) <= BY_HAND_DAYS,
+  );
+  if (twin === undefined || balanceCents(account) * booking.cents >= 0) return;
+
+  warnings.push(
+    `the same amount of "${booking.account}" is booked on ${twin.date}. If this is that payment, run "billing pay" with --undo ${handleOf(booking)}`,
+  );
+}
+
+/** A repeated payment changes nothing. Throws USAGE, POSTING_DUPLICATE. */
+export function bookByHand(draft: Draft, payment: HandPayment): void {
+  const { kind, member, date = draft.today } = payment;
+  if (kind === 'deposit')
+    throw usageError('a deposit goes to the fund of a chain', 'book it without --community');
+
+  const cents = kind === 'payout' ? -payment.cents : payment.cents;
+  const [account, reference] = [findAccount(draft, member), payment.reference.trim()];
+  const invoice = draft.ledger.documents.get(reference)?.invoice;
+  if (invoice !== undefined && invoice.account !== account)
+    throw usageError(
+      `${reference} is an invoice of "${invoice.account}", not of "${account}"`,
+      'correct the member or the reference',
+    );
+
+  const booking: Booking = {
+    id: unusedId(draft, `hand:${reference.toUpperCase()}`),
+    date,
+    cents,
+    account,
+    number: invoice?.number ?? null,
+    source: 'hand',
+    entry: null,
+    order: inferEvent(draft, reference, cents, date),
+    reference,
+  };
+  const repeated = findRepeated(draft, booking, payment.date !== undefined);
+  if (repeated) {
+    draft.alreadyBooked.push(repeated);
+    return;
+  }
+
+  addRecord(draft, { type: 'booking', ...booking });
+  connect(draft, draft.ledger.payments.get(booking.id)!);
+  warnOfRepeat(draft, booking);
+}

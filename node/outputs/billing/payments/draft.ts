@@ -1,0 +1,94 @@
+/** The records of one `billing pay`, before they are written. Each takes effect in the draft's ledger at once. */
+import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
+import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { validIban } from '../bank/identifiers.ts';
+import type { Books, Entry } from '../books/journal.ts';
+import { applyRecord, buildLedger, type EntryState, type Ledger } from '../books/ledger.ts';
+import { issuerOf } from '../books/parties.ts';
+import type { Booking, MoneyRecord, Remark } from '../books/records.ts';
+
+/** A member's part of a bank entry. */
+export type Share = Pick<Booking, 'account' | 'cents' | 'number' | 'order'>;
+
+export interface Draft {
+  readonly source: CommunitySource;
+  readonly books: Books;
+  readonly today: string;
+  /** The community's bank accounts, now and on earlier invoices. */
+  readonly ownIbans: ReadonlySet<string>;
+  /** Members' keys by IBAN. */
+  readonly holders: ReadonlyMap<string, readonly string[]>;
+  ledger: Ledger;
+  readonly records: MoneyRecord[];
+  /** Payments that the input states but the books held before. */
+  readonly alreadyBooked: Booking[];
+  readonly warnings: string[];
+}
+
+export function openDraft({
+  source,
+  books,
+  nowMs,
+}: Pick<Draft, 'source' | 'books'> & { nowMs: number }): Draft {
+  const ledger = buildLedger(books);
+  const issuers = [issuerOf(source), ...[...ledger.documents.values()].map(({ issue }) => issue.issuer)];
+
+  const holders = new Map<string, string[]>();
+  for (const member of source.file.members) {
+    const iban = validIban(member.iban ?? '');
+    if (iban !== null) getOrInsert(holders, iban, () => []).push(accountKey(member));
+  }
+
+  return {
+    source,
+    books,
+    today: localDateAt(nowMs, source.file.timeZone),
+    ownIbans: new Set(issuers.flatMap(({ iban }) => iban ?? [])),
+    holders,
+    ledger,
+    records: [],
+    alreadyBooked: [],
+    warnings: [],
+  };
+}
+
+export const journalEntry = ({ today, records }: Draft): Entry => ({ kind: 'money', date: today, records });
+
+/** `stem`, with a running number if the books have used it. */
+export function unusedId({ ledger }: Draft, stem: string): string {
+  let id = stem;
+  for (let count = 2; ledger.bookedIds.has(id); count++) id = `${stem}:${count}`;
+  return id;
+}
+
+export function addRecord(draft: Draft, record: Exclude<MoneyRecord, { type: 'undo' }>): void {
+  draft.records.push(record);
+  applyRecord(draft.ledger, record);
+}
+
+export function addRemark(draft: Draft, { id }: EntryState, remark: Remark): void {
+  addRecord(draft, { ...remark, id: unusedId(draft, `${remark.type}:${id}`), entry: id });
+}
+
+export function addShare(draft: Draft, { id: entry, date }: EntryState, share: Share): void {
+  addRecord(draft, {
+    type: 'booking',
+    id: unusedId(draft, `bank:${entry}`),
+    date,
+    ...share,
+    source: 'bank',
+    entry,
+  });
+}
+
+/** Books what is left of an entry as the bank's fee. */
+export function addFee(draft: Draft, entry: EntryState): void {
+  if (entry.suspenseCents !== 0) addRemark(draft, entry, { type: 'fee', cents: entry.suspenseCents });
+}
+
+export function addUndo(draft: Draft, ids: readonly string[]): void {
+  draft.records.push(...ids.map((id) => ({ type: 'undo', id }) as const));
+  draft.ledger = buildLedger({ entries: [...draft.books.entries, journalEntry(draft)] });
+}

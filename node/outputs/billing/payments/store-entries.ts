@@ -1,0 +1,79 @@
+/** Stores each bank entry once, although statements overlap and their formats describe it differently. */
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import type { BankStatement, BankTransaction } from '../bank/transaction.ts';
+import { type EntryState, isFromChain, shortId } from '../books/ledger.ts';
+import { quotes, readClues } from './clues.ts';
+import { addRecord, addRemark, type Draft } from './draft.ts';
+
+/** Compares the bank accounts and the invoice numbers of two entries, where both have some. */
+function compare(
+  draft: Draft,
+  ...entries: [BankTransaction, BankTransaction]
+): 'agree' | 'differ' | 'unknown' {
+  const [one, other] = entries.map((entry) => {
+    const { ibans, quoted, batch } = readClues(draft, entry);
+    return [ibans, quoted.map(({ invoice }) => invoice.number), batch ? [batch] : []];
+  });
+
+  const overlaps = one!.flatMap((marks, i) =>
+    marks.length > 0 && other![i]!.length > 0 ? marks.some((mark) => other![i]!.includes(mark)) : [],
+  );
+  if (overlaps.length === 0) return 'unknown';
+  return overlaps.includes(false) ? 'differ' : 'agree';
+}
+
+function storeEntry(draft: Draft, transaction: BankTransaction, layout: string): EntryState {
+  const { entries } = draft.ledger;
+  let id = shortId(JSON.stringify([transaction.date, transaction.cents, transaction.text]));
+  while (entries.has(id)) id = shortId(id);
+
+  addRecord(draft, { type: 'entry', id, layout, ...transaction });
+  return entries.get(id)!;
+}
+
+/**
+ * Pairs the transactions one to one with stored entries of their day and amount, the closest likeness first, and stores
+ * the rest. Two equal transactions in one statement are therefore two entries.
+ */
+export function storeEntries(
+  draft: Draft,
+  statement: BankStatement,
+): { known: EntryState[]; added: EntryState[] } {
+  const layout = shortId(statement.layout);
+  const keyOf = ({ date, cents, currency }: BankTransaction) =>
+    `${date} ${cents} ${currency ?? draft.source.file.currency}`;
+
+  const unpaired = new Map<string, EntryState[]>();
+  for (const entry of draft.ledger.entries.values())
+    if (!isFromChain(entry)) getOrInsert(unpaired, keyOf(entry), () => []).push(entry);
+
+  const likenesses: ((stored: EntryState, read: BankTransaction) => boolean)[] = [
+    (stored, read) => stored.text === read.text && stored.ibans.join() === read.ibans.join(),
+    (stored, read) => compare(draft, stored, read) === 'agree',
+    // The bare total of a file with one order has the amount of any equal order of that day.
+    (stored, read) =>
+      stored.layout !== layout &&
+      compare(draft, stored, read) === 'unknown' &&
+      stored.payments.some(({ order }) => order !== null && quotes(readClues(draft, read), order.number)),
+    (stored, read) => stored.layout !== layout && compare(draft, stored, read) === 'unknown',
+  ];
+  const known: EntryState[] = [];
+  let rest = statement.transactions.filter(
+    (read) => read.cents !== 0 || readClues(draft, read).quoted.length > 0,
+  );
+  for (const isAlike of likenesses) {
+    rest = rest.filter((read) => {
+      const stored = unpaired.get(keyOf(read)) ?? [];
+      const index = stored.findIndex((entry) => isAlike(entry, read));
+      if (index < 0) return true;
+
+      const entry = stored.splice(index, 1)[0]!;
+      if (read.returnReason && !entry.returnReason)
+        addRemark(draft, entry, { type: 'return-reason', code: read.returnReason });
+      known.push(entry);
+      return false;
+    });
+  }
+
+  return { known, added: rest.map((transaction) => storeEntry(draft, transaction, layout)) };
+}

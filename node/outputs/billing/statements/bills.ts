@@ -1,0 +1,168 @@
+/** A month's bills in whole cents. Also runs in the browser. */
+
+import { correctionsOf, hasherOf } from '../../../chain/accounting/corrections.ts';
+import { withKwh } from '../../reports/format.ts';
+import { kindText, type Line } from '../../reports/statement/rows.ts';
+import { type Activity, balancesOf, type Caller, readActivity } from '../activity.ts';
+import { centsOf } from '../cents.ts';
+import { finalSteps, type Period, spanText, stepTime } from '../period.ts';
+import { monthOutcome } from './outcome.ts';
+
+/** The bookkeeper's columns between opening and closing balance. */
+export const GROUPS = [
+  'purchases',
+  'sales',
+  'charges',
+  'rewards',
+  'corrections',
+  'payments',
+  'rounding',
+] as const;
+type Group = (typeof GROUPS)[number];
+
+/** In the order of printing. */
+const GROUP_OF: Readonly<Record<Line['kind'], Group>> = {
+  payment: 'payments',
+  payout: 'payments',
+  'contract-purchase': 'purchases',
+  'auction-purchase': 'purchases',
+  'netting-purchase': 'purchases',
+  'aggregator-purchase': 'purchases',
+  'contract-sale': 'sales',
+  'auction-sale': 'sales',
+  'netting-sale': 'sales',
+  'aggregator-sale': 'sales',
+  'sharing-charges': 'charges',
+  'import-levy': 'charges',
+  'export-levy': 'charges',
+  'relief-paid': 'charges',
+  deposit: 'charges',
+  penalty: 'charges',
+  'delivery-bonus': 'rewards',
+  'sharing-incentive': 'rewards',
+  'shared-reward': 'rewards',
+  'relief-received': 'rewards',
+  'fund-refund': 'rewards',
+  'network-fee-share': 'rewards',
+  reward: 'rewards',
+  correction: 'corrections',
+  'correction-credit': 'corrections',
+  'correction-debit': 'corrections',
+};
+
+interface BillLine {
+  group: Group;
+  text: string;
+  note: string;
+  energyWh: number;
+  /** Credits to the member are positive. */
+  cents: number;
+}
+
+const sumCents = (lines: readonly BillLine[]): number => lines.reduce((sum, { cents }) => sum + cents, 0);
+
+function postingNote(period: Period, line: Line): string {
+  const posting = line.posting!;
+  const more = (wh: number) => `${wh > 0 ? '+' : ''}${withKwh(wh)}`;
+  return [
+    `booked ${stepTime(period, line.step).slice(0, 10)}`,
+    posting.untilStep > posting.fromStep && `for ${spanText(period, posting)}`,
+    posting.importWh !== 0 && `import ${more(posting.importWh)}`,
+    posting.exportWh !== 0 && `export ${more(posting.exportWh)}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+/** One line per payment and correction, and one per other kind. */
+function linesOf(period: Period, account: Activity, genesisRoot: string): BillLine[] {
+  const { totals, postings } = account;
+  const clearings = correctionsOf({ hashOf: hasherOf(genesisRoot) }, account).filter(
+    ({ purpose }) => purpose === 'clearing',
+  );
+  const { untilStep } = finalSteps(period);
+  return Object.entries(GROUP_OF).flatMap(([kind, group]) => {
+    const total = totals.kinds.find((row) => row.kind === kind);
+    if (total === undefined) return [];
+    const common = { group, text: kindText(total.kind), energyWh: total.energyWh };
+    const single = postings.filter((line) => line.kind === kind && line.step < untilStep);
+    if (single.length === 0)
+      return [{ ...common, note: '', cents: centsOf(total.amountNanoEur, period.currency) }];
+    return single.map((line) => ({
+      ...common,
+      ...(clearings.some(({ hash }) => hash === line.posting!.reference) && {
+        text: 'cleared against the invoice',
+      }),
+      note: postingNote(period, line),
+      cents: centsOf(line.amountNanoEur, period.currency),
+    }));
+  });
+}
+
+function billOf(period: Period, account: Activity, genesisRoot: string) {
+  const { basis, outcome } = monthOutcome(genesisRoot, account, finalSteps(period));
+  const { member, totals, departedStep } = account;
+  const { fromStep, untilStep } = finalSteps(period);
+  const balances = balancesOf(account);
+  const openingCents = centsOf(balances.openingNanoEur, period.currency);
+  const closingCents = centsOf(balances.closingNanoEur, period.currency);
+  const lines = linesOf(period, account, genesisRoot);
+  const cents = closingCents - openingCents - sumCents(lines);
+  if (cents !== 0) lines.push({ group: 'rounding', text: 'rounding', note: '', energyWh: 0, cents });
+  const departs = departedStep !== null && departedStep > fromStep && departedStep <= untilStep;
+  return {
+    number: `${period.month}-${member.slice('p-'.length)}`,
+    member,
+    name: '',
+    address: '',
+    openingCents,
+    lines,
+    closingCents,
+    ...balances,
+    importWh: account.importWh,
+    exportWh: account.exportWh,
+    sharedWh: outcome.sharedWh,
+    supplierVatCents:
+      totals.tariff === null ? null : centsOf(-BigInt(totals.tariff.vatNanoEur), period.currency),
+    savingCents: outcome.savingNanoEur === null ? null : centsOf(outcome.savingNanoEur, period.currency),
+    /** Absent while the saving is provisional. */
+    ...(basis !== 'provisional' && { savingBasis: basis }),
+    estimatedSteps: account.substitutedSteps,
+    simulated: account.simulated,
+    /** Local time; set on the final bill only. */
+    membershipEnded: departs ? stepTime(period, departedStep) : null,
+  };
+}
+
+export type Bill = ReturnType<typeof billOf>;
+
+export interface BilledMonth extends Period {
+  /** False: the bills cover only the steps that are final so far. */
+  isComplete: boolean;
+  bills: Bill[];
+}
+
+export const groupCents = (bill: Bill, group: Group): number =>
+  sumCents(bill.lines.filter((line) => line.group === group));
+
+/**
+ * Bills every account that was metered, changed or has a balance. `paidSinceCents`: payments less payouts booked after
+ * the period, by member. Throws BILLING_NOT_FINAL.
+ */
+export async function readBills(client: Caller, period: Period, member?: string) {
+  const steps = finalSteps(period);
+  const { accounts, genesisRoot } = await readActivity(client, { ...steps, member });
+  const bills: Bill[] = [];
+  const paidSinceCents: Record<string, number> = {};
+  for (const account of accounts) {
+    const bill = billOf(period, account, genesisRoot);
+    const isMember = account.outcome.members > 0 || bill.membershipEnded !== null;
+    if (!isMember && bill.lines.length === 0 && bill.closingCents === 0) continue;
+    bills.push(bill);
+    paidSinceCents[bill.member] = account.postings
+      .filter(({ step, kind }) => step >= steps.untilStep && GROUP_OF[kind] === 'payments')
+      .reduce((sum, line) => sum + centsOf(line.amountNanoEur, period.currency), 0);
+  }
+  const billed: BilledMonth = { ...period, isComplete: steps.untilStep === period.untilStep, bills };
+  return { billed, paidSinceCents };
+}

@@ -1,0 +1,97 @@
+/** The files of a month: a printable page per bill, the bookkeeper's CSV and the record in JSON. */
+import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
+import { kwhText } from '../../reports/format.ts';
+import { escaped, fieldList, number, row, table } from '../../reports/statement/markup.ts';
+import { centsText } from '../cents.ts';
+import { finalSteps, spanText } from '../period.ts';
+import { type Bill, type BilledMonth, GROUPS, groupCents } from './bills.ts';
+import { billFacts, billNotices, billRows, billTitle, dueText } from './wording.ts';
+
+export const RECORD_FILE = 'month.json';
+
+const STYLE = `
+body { font: 14px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 44rem; padding: 0 1rem; color: #1a1a1a; background: #fff; overflow-wrap: anywhere; }
+h1 { font-size: 1.5rem; margin: 0 0 1rem; } small, dt { color: #555; } td small { display: block; }
+address { font-style: normal; font-size: 1.1em; }
+.due { border: 2px solid; padding: .6rem .9rem; } .due strong { display: block; font-size: 1.3em; }
+table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
+th, td { padding: .25rem .5rem; text-align: left; border-bottom: 1px solid #ddd; vertical-align: top; }
+.n { text-align: right; white-space: nowrap; } tr { break-inside: avoid; }
+tbody tr:last-child td { font-weight: bold; border-top: 2px solid; border-bottom: 0; }
+dl { display: grid; grid-template-columns: max-content 1fr; gap: .2rem 1.5rem; } dd { margin: 0; }
+@page { margin: 18mm; } @media print { body { margin: 0; max-width: none; font-size: 12px; } }
+`;
+
+function billHtml(billed: BilledMonth, bill: Bill, isDraft: boolean): string {
+  const { community, currency, month, timeZone, genesisHash } = billed;
+  const title = escaped(`${isDraft ? 'Draft: ' : ''}${billTitle(bill)}`);
+  const rows = billRows(bill).map(({ text, note, kwh, amount }) =>
+    row('td', [`${escaped(text)}<small>${escaped(note)}</small>`, number(kwh), number(amount)]),
+  );
+  const request =
+    bill.closingCents < 0
+      ? `Quote ${bill.number} with your payment. Deduct anything you have paid that is not listed below.`
+      : '';
+  const heading = fieldList([
+    ['Community', community],
+    ['Member', bill.member],
+    ['Period', `${spanText(billed, finalSteps(billed))} (${timeZone})`],
+  ]);
+  const notices = billNotices(bill).map((notice) => `<p>${escaped(notice)}</p>`);
+  return `<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
+<style>${STYLE}</style></head><body>
+<h1>${title}</h1>
+<address><strong>${escaped(bill.name)}</strong><br>${escaped(bill.address)}</address>
+${heading}
+<p class="due"><strong>${escaped(dueText(bill, currency))}</strong>${isDraft ? 'This is a preview. Do not pay it.' : escaped(request)}</p>
+${notices.join('\n')}
+${table(['Item', number('kWh'), number(currency)], rows)}
+${fieldList(billFacts(bill, currency))}
+<p><small>Charges are negative, credits positive. The aggregator supplies and buys what members do not exchange; netting
+matches members' surplus and demand after metering. Fractions of a cent are carried forward.<br>
+Every entry: <code>wattmesh prosumer statement --member ${escaped(bill.member)} --month ${escaped(month)}</code><br>
+Chain <code>${escaped(genesisHash)}</code></small></p>
+</body></html>
+`;
+}
+
+function billsCsv({ month, currency, bills }: BilledMonth): string {
+  const known = (cents: number | null) => (cents === null ? null : centsText(cents));
+  const columns: Record<string, (bill: Bill) => CsvCell> = {
+    number: (bill) => bill.number,
+    month: () => month,
+    member: (bill) => bill.member,
+    name: (bill) => bill.name,
+    currency: () => currency,
+    importKwh: (bill) => kwhText(bill.importWh),
+    exportKwh: (bill) => kwhText(bill.exportWh),
+    sharedKwh: (bill) => kwhText(bill.sharedWh),
+    opening: (bill) => centsText(bill.openingCents),
+    ...Object.fromEntries(GROUPS.map((group) => [group, (bill: Bill) => centsText(groupCents(bill, group))])),
+    closing: (bill) => centsText(bill.closingCents),
+    amountDue: (bill) => centsText(-bill.closingCents),
+    supplierVat: (bill) => known(bill.supplierVatCents),
+    saving: (bill) => known(bill.savingCents),
+    estimatedSteps: (bill) => bill.estimatedSteps,
+    finalBill: (bill) => bill.membershipEnded !== null,
+    simulated: (bill) => bill.simulated,
+    openingNanoEur: (bill) => bill.openingNanoEur,
+    closingNanoEur: (bill) => bill.closingNanoEur,
+  };
+  return csvText(
+    Object.keys(columns),
+    bills.map((bill) => Object.values(columns).map((cell) => cell(bill))),
+  );
+}
+
+/** Text by file name. */
+export function monthFiles(billed: BilledMonth, { isDraft }: { isDraft: boolean }): Record<string, string> {
+  return {
+    ...Object.fromEntries(
+      billed.bills.map((bill) => [`${bill.number}.html`, billHtml(billed, bill, isDraft)]),
+    ),
+    'statements.csv': billsCsv(billed),
+    ...(isDraft ? {} : { [RECORD_FILE]: `${JSON.stringify(billed, null, 2)}\n` }),
+  };
+}

@@ -1,0 +1,65 @@
+/** Routes to the current page and renders it inside the shared frame. */
+import { type ComponentType, lazy, Suspense, useDeferredValue, useEffect, useMemo } from 'react';
+import { usePathname, useSearch } from 'wouter/use-browser-location';
+import { currencyOf, DEFAULT_LOCALE } from '../../chain/protocol/locale.ts';
+import { PAGE_NAMES, type PageName } from '../../daemon/rpc/page-names.ts';
+import { Boundary } from './app/boundary.tsx';
+import { Frame } from './app/frame.tsx';
+import { RenderedSearch } from './app/urls.ts';
+import { setCommunityLocale } from './format.ts';
+import { messages } from './messages.ts';
+import { LivePage } from './pages/live/live-page.tsx';
+import { connectLive } from './rpc/live.ts';
+import { useRpc } from './rpc/queries.ts';
+
+/** All pages but the first are loaded lazily. */
+const PAGE_OF: Record<PageName, ComponentType> = {
+  live: LivePage,
+  prices: lazy(() => import('./pages/prices/prices-page.tsx')),
+  market: lazy(() => import('./pages/market/market-page.tsx')),
+  ledger: lazy(() => import('./pages/ledger/ledger-page.tsx')),
+  map: lazy(() => import('./pages/map/map-page.tsx')),
+  network: lazy(() => import('./pages/network/network-page.tsx')),
+  member: lazy(() => import('./pages/member/member-page.tsx')),
+  regulator: lazy(() => import('./pages/regulator/regulator-page.tsx')),
+  billing: lazy(() => import('./pages/billing/billing-page.tsx')),
+  lab: lazy(() => import('./pages/lab/lab-page.tsx')),
+};
+
+/** Applies the community's time zone and currency, and returns a key that changes with them. */
+function useCommunityLocale(): string {
+  const info = useRpc('node_info', {}, { fresh: 'step' }).data;
+  const locale = { timeZone: info?.timeZone ?? DEFAULT_LOCALE.timeZone, currency: currencyOf(info) };
+  setCommunityLocale(locale);
+  return `${locale.timeZone} ${locale.currency}`;
+}
+
+/** The URL and navigation update immediately; the page render is deferred so that it does not block input. */
+export function App() {
+  const localeKey = useCommunityLocale();
+  const path = usePathname();
+  const requested = PAGE_NAMES.find((name) => path === `/${name}`) ?? 'live';
+  const page = useDeferredValue(requested);
+  const search = useDeferredValue(useSearch());
+  useEffect(connectLive, []);
+  useEffect(() => {
+    document.title = `${messages.pages[page]} · ${messages.app.name}`;
+  }, [page]);
+  const content = useMemo(() => {
+    const Page = PAGE_OF[page];
+    return (
+      <Boundary key={page}>
+        <Suspense fallback={<p className="quiet">{messages.app.loading}</p>}>
+          <Page />
+        </Suspense>
+      </Boundary>
+    );
+  }, [page]);
+  return (
+    <RenderedSearch value={search}>
+      <Frame key={localeKey} page={requested}>
+        {content}
+      </Frame>
+    </RenderedSearch>
+  );
+}

@@ -1,0 +1,113 @@
+/** Layout shared by all pages: names, node status, navigation and the newest blocks. */
+
+import { type ReactNode, useEffect, useState } from 'react';
+import { Link } from 'wouter';
+import { PAGE_NAMES, type PageName } from '../../../daemon/rpc/page-names.ts';
+import icon from '../favicon.svg';
+import { clock, count } from '../format.ts';
+import { messages } from '../messages.ts';
+import { useLive } from '../rpc/live.ts';
+import { useRpc } from '../rpc/queries.ts';
+import { BlockStrip } from './block-strip.tsx';
+import { Search } from './search.tsx';
+import { ThemeChoice } from './theme.tsx';
+import { ledgerHref } from './urls.ts';
+import { FaultBanner, NodeWarnings } from './warnings.tsx';
+
+const TICK_MS = 1000;
+
+export function Frame({ page, children }: { page: PageName; children: ReactNode }) {
+  const hasMember = typeof useRpc('node_info', {}, { fresh: 'step' }).data?.member === 'string';
+  return (
+    <>
+      <a className="skip" href="#content">
+        {messages.app.skip}
+      </a>
+      <header className="top">
+        <Link className="brand" href="/live">
+          <img src={icon} alt="" width="24" height="24" />
+          <span>{messages.app.name}</span>
+        </Link>
+        <NodeState />
+        <Search />
+        <ThemeChoice />
+      </header>
+      <nav className="pages" aria-label={messages.app.nav}>
+        {hasMember && (
+          <>
+            <a href="/home">{messages.app.home}</a>
+            <small>{messages.app.technical}</small>
+          </>
+        )}
+        {PAGE_NAMES.map((name, i) => (
+          <Link
+            key={name}
+            href={`/${name}`}
+            aria-current={name === page ? 'page' : undefined}
+            title={messages.app.jump((i + 1) % 10)}
+          >
+            {messages.pages[name]}
+          </Link>
+        ))}
+      </nav>
+      <main id="content" tabIndex={-1}>
+        <Warnings />
+        <FaultBanner hasLink={page !== 'network'} />
+        {/* The Network page shows them below its pictures, which must stay on the screen during a fault. */}
+        {page !== 'network' && <NodeWarnings />}
+        {children}
+      </main>
+      <BlockStrip />
+    </>
+  );
+}
+
+/** Community, height and the time since the node's last message. */
+function NodeState() {
+  const { state, heardAtMs } = useLive();
+  const info = useRpc('chain_getInfo', {});
+  const [nowMs, setNowMs] = useState(Date.now);
+  useEffect(() => {
+    const timer = setInterval(() => setNowMs(Date.now()), TICK_MS);
+    return () => clearInterval(timer);
+  }, []);
+  const ageS = heardAtMs === null ? 0 : Math.max(0, Math.round((nowMs - heardAtMs) / 1000));
+  return (
+    <p className="node-state">
+      <span className={`light ${state}`} aria-hidden="true" />
+      <span role="status">{messages.app.connection[state]}</span>
+      {info.data !== undefined && (
+        <>
+          <strong>{info.data.chainName}</strong>
+          <Link href={ledgerHref('block', info.data.hash)}>
+            {messages.app.block} {count(info.data.height)}
+          </Link>
+          <span className="quiet age" title={clock(info.data.timestampMs)}>
+            {heardAtMs !== null && messages.app.heard(ageS)}
+          </span>
+        </>
+      )}
+    </p>
+  );
+}
+
+function Warnings() {
+  const { data, error } = useRpc('chain_getInfo', {});
+  if (data === undefined) return null;
+  const behind = data.bestHeaderHeight - data.height;
+  return (
+    <>
+      {error !== null && (
+        <p className="notice bad" role="alert">
+          {messages.app.notRenewed} {error.message} {error.remedy}
+        </p>
+      )}
+      {data.safeMode !== null && (
+        <p className="notice bad" role="alert">
+          {messages.app.safeMode} {data.safeMode}
+        </p>
+      )}
+      {behind > 2 && <p className="notice">{messages.app.catchingUp(count(behind))}</p>}
+    </>
+  );
+}

@@ -1,0 +1,284 @@
+/** Shared UI components. */
+import type { UseQueryResult } from '@tanstack/react-query';
+import { createContext, type ReactNode, startTransition, useContext, useState } from 'react';
+import { Link } from 'wouter';
+import { findHome } from '../../../chain/protocol/home-names.ts';
+import { cents, communityFormats, euros, kilowattHours } from '../format.ts';
+import { messages } from '../messages.ts';
+import type { RpcFailure } from '../rpc/client.ts';
+import { useDraft } from './draft.ts';
+import { nameOf, useHomes } from './names.ts';
+import { ledgerHref } from './urls.ts';
+
+/** A titled part of a page. */
+export function Panel({
+  title,
+  children,
+  wide = false,
+  tall = false,
+}: {
+  title: string;
+  children: ReactNode;
+  /** Spans the full width on a typical screen. */
+  wide?: boolean;
+  /** Spans the height of two panels. */
+  tall?: boolean;
+}) {
+  return (
+    <section className={`panel${wide ? ' wide' : ''}${tall ? ' tall' : ''}`}>
+      <h2>{title}</h2>
+      {children}
+    </section>
+  );
+}
+
+const Source = createContext<string | null>(null);
+
+/** A row of figures. `source` is the block they come from, or the URL of their proof. */
+export function Figures(given: { source: { readonly hash: string } | string; children: ReactNode }) {
+  const { source, children } = given;
+  return (
+    <Source value={typeof source === 'string' ? source : ledgerHref('block', source.hash)}>
+      <dl className="figures">{children}</dl>
+    </Source>
+  );
+}
+
+/** A labelled figure. Links to the row's source, or with `href` to its underlying data. */
+export function Figure(given: {
+  label: string;
+  value: ReactNode;
+  hint?: string;
+  href?: string;
+  bad?: boolean;
+}) {
+  const { label, value, hint, bad } = given;
+  const source = useContext(Source);
+  const href = given.href ?? source ?? undefined;
+  return (
+    <div className={bad === true ? 'figure bad' : 'figure'}>
+      <dt>{label}</dt>
+      <dd>
+        {href === undefined ? value : <Link href={href}>{value}</Link>}
+        {hint !== undefined && <small>{hint}</small>}
+      </dd>
+    </div>
+  );
+}
+
+/** An RPC error and its remedy. */
+export function Failure({ failure }: { failure: RpcFailure | null }) {
+  if (failure === null) return null;
+  return (
+    <p role="alert" className="notice bad">
+      {failure.message} {failure.remedy}
+    </p>
+  );
+}
+
+/** Text for errors that are expected on a new chain. */
+function notYetWords(code: string): string | undefined {
+  return Object.entries(messages.notYet).find(([known]) => known === code)?.[1];
+}
+
+/** Explains why figures are stale. An unreachable node is reported once, above the page. */
+function NotRenewed({ error }: { error: RpcFailure | null }) {
+  if (error === null || error.code === 'NODE_UNREACHABLE') return null;
+  return (
+    <p role="alert" className="notice bad">
+      {messages.app.notRenewed} {error.message} {error.remedy}
+    </p>
+  );
+}
+
+/** Renders `children` with a query's data, or else its loading or error state. */
+export function Await<T>(given: { query: UseQueryResult<T, RpcFailure>; children: (data: T) => ReactNode }) {
+  const { query, children } = given;
+  if (query.data !== undefined) {
+    return (
+      <>
+        <NotRenewed error={query.error} />
+        {children(query.data)}
+      </>
+    );
+  }
+  const notYet = query.error === null ? undefined : notYetWords(query.error.code);
+  if (notYet !== undefined) return <p className="quiet">{notYet}</p>;
+  if (query.error !== null) {
+    return (
+      <div className="notice" role="alert">
+        <p>{query.error.message}</p>
+        <p className="quiet">
+          {query.error.remedy} <code>{query.error.code}</code>
+        </p>
+        <button type="button" onClick={() => void query.refetch()}>
+          {messages.app.tryAgain}
+        </button>
+      </div>
+    );
+  }
+  return <p className="quiet">{messages.app.loading}</p>;
+}
+
+interface TextColumn<T> {
+  readonly title: string;
+  readonly cell: (row: T) => ReactNode;
+  readonly numeric?: boolean;
+  /** Lets the text wrap over several lines. */
+  readonly wrap?: boolean;
+}
+
+/** Formatters for quantity columns. Each column uses one unit, named in its header. */
+const UNITS = { kWh: kilowattHours, 'ct/kWh': cents, '€': euros } as const;
+
+interface QuantityColumn<T> {
+  readonly title: string;
+  readonly unit: keyof typeof UNITS;
+  /** Wh, microEUR/kWh or nanoEUR; null if unknown, undefined if not applicable to this row. */
+  readonly value: (row: T) => number | string | null | undefined;
+}
+
+export type Column<T> = TextColumn<T> | QuantityColumn<T>;
+
+function Head<T>({ column }: { column: Column<T> }) {
+  if ('unit' in column) {
+    const { priceUnit, moneyUnit } = communityFormats();
+    const labels = { kWh: 'kWh', 'ct/kWh': priceUnit, '€': moneyUnit };
+    return (
+      <th scope="col" className="num">
+        {column.title} <small>{labels[column.unit]}</small>
+      </th>
+    );
+  }
+  return (
+    <th scope="col" className={column.numeric === true ? 'num' : undefined}>
+      {column.title}
+    </th>
+  );
+}
+
+function Cell<T>({ column, row }: { column: Column<T>; row: T }) {
+  if ('unit' in column) {
+    const value = column.value(row);
+    const shown = value === null ? '–' : value === undefined ? '' : UNITS[column.unit](Number(value));
+    return <td className="num">{shown}</td>;
+  }
+  const { numeric, wrap, cell } = column;
+  return <td className={numeric === true ? 'num' : wrap === true ? 'wrap' : undefined}>{cell(row)}</td>;
+}
+
+/** Rows shown until the user asks for all, which keeps large tables fast. */
+const FIRST_ROWS = 100;
+
+/** A table, or a placeholder message if there are no rows. */
+export function Table<T>(given: {
+  caption: string;
+  columns: readonly Column<T>[];
+  rows: readonly T[];
+  keyOf: (row: T, place: number) => string | number;
+  empty?: string;
+}) {
+  const { caption, columns, rows, keyOf } = given;
+  const [all, setAll] = useState(false);
+  if (rows.length === 0) return <p className="quiet">{given.empty ?? messages.app.noData}</p>;
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard
+    <section className="scroll" aria-label={caption} tabIndex={0}>
+      <table>
+        <caption className="visually-hidden">{caption}</caption>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <Head key={column.title} column={column} />
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {(all ? rows : rows.slice(0, FIRST_ROWS)).map((row, place) => (
+            <tr key={keyOf(row, place)}>
+              {columns.map((column) => (
+                <Cell key={column.title} column={column} row={row} />
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {!all && rows.length > FIRST_ROWS && (
+        <button type="button" onClick={() => startTransition(() => setAll(true))}>
+          {messages.app.showAll(rows.length)}
+        </button>
+      )}
+    </section>
+  );
+}
+
+/** An account name, linked to the Member page for members. */
+export function AccountLink({ account }: { account: string }) {
+  const home = findHome(useHomes(), account);
+  if (!/^p-\d+$/.test(account)) return nameOf(account);
+
+  const href = `/member?id=${account}`;
+  if (home === undefined) return <Link href={href}>{account}</Link>;
+
+  // The display name, in two parts that a narrow table can wrap.
+  return (
+    <Link className="home-name" href={href}>
+      {home.node} <small>({account})</small>
+    </Link>
+  );
+}
+
+/** A hash on one line, cut to the available width. One click selects all of it. */
+export function Hash({ hash }: { hash: string }) {
+  return (
+    <code className="hash" title={hash}>
+      {hash}
+    </code>
+  );
+}
+
+/** Number of hash digits to show. Block hashes need more because they start with zeros. */
+const SHOWN = { block: 10, tx: 8, trade: 8 } as const;
+
+/** A link showing a shortened hash, with the full hash as its tooltip. */
+export function HashLink({ what, hash }: { what: 'block' | 'tx' | 'trade'; hash: string }) {
+  return (
+    <Link href={ledgerHref(what, hash)} title={hash}>
+      <code>{hash.slice(0, SHOWN[what])}</code>
+    </Link>
+  );
+}
+
+/** Step selector; null selects the newest step. */
+export function StepChoice(given: { step: number; latest: number; onChange: (step: number | null) => void }) {
+  const { latest, onChange } = given;
+  const text = messages.app;
+  const [step, setStep] = useDraft(given.step);
+  const go = (next: number) => {
+    setStep(next);
+    onChange(next);
+  };
+  return (
+    <div className="steps">
+      <button type="button" onClick={() => go(step - 1)} disabled={step <= 0} aria-label={text.previous}>
+        ◀
+      </button>
+      <label>
+        {text.step}{' '}
+        <input
+          type="number"
+          min={0}
+          max={latest}
+          value={step}
+          onChange={(event) => go(Number(event.target.value))}
+        />
+      </label>
+      <button type="button" onClick={() => go(step + 1)} disabled={step >= latest} aria-label={text.next}>
+        ▶
+      </button>
+      <button type="button" onClick={() => onChange(null)} disabled={step === latest}>
+        {text.latest}
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,126 @@
+/** "My home": a household's overview in everyday language. */
+import { useEffect, useState } from 'react';
+import type { HomeDocument } from '../../../daemon/rpc/home/document.ts';
+import { Card } from './card.tsx';
+import { post, useHome } from './client.ts';
+import { EnergyCard, HoursCard } from './energy-cards.tsx';
+import { type HomeLocale, homeLocaleOf, LANGUAGES, type Language, languageOf } from './locale.ts';
+import { LoginForm } from './login-form.tsx';
+import { InvoicesCard, OweCard, SavingCard } from './money-cards.tsx';
+
+const LANGUAGE_KEY = 'wattmesh-language';
+
+function Tasks({ voice, texts }: { voice: HomeLocale; texts: readonly string[] }) {
+  return (
+    <Card title={voice.words.tasksTitle}>
+      {texts.length === 0 && <p>{voice.words.noTasks}</p>}
+      {texts.map((text) => (
+        <p key={text} className="banner">
+          {text}
+        </p>
+      ))}
+    </Card>
+  );
+}
+
+/** Tasks come first if there are any, and otherwise last. */
+function Cards({ voice, home }: { voice: HomeLocale; home: HomeDocument }) {
+  const { words } = voice;
+  const { figures } = home;
+  const taskTexts = home.tasks.map((task) => words.tasks[task]);
+  if (typeof figures === 'string') {
+    return (
+      <div className="cards">
+        {taskTexts.length > 0 && <Tasks voice={voice} texts={taskTexts} />}
+        <p className="card">{words[figures]}</p>
+      </div>
+    );
+  }
+
+  const { months, energy, account } = figures;
+  const [latest] = months;
+  const isOpen = account.openNanoEur !== null && voice.cents(account.openNanoEur) > 0;
+  const texts = [...taskTexts, ...(isOpen ? [words.payInvoice] : [])];
+  const tasks = <Tasks voice={voice} texts={texts} />;
+  return (
+    <>
+      {home.isSimulated && <p className="note">{words.simulated}</p>}
+      <div className="cards">
+        {texts.length > 0 && tasks}
+        {latest === undefined ? (
+          <p className="card">{words.nothingYet}</p>
+        ) : (
+          <SavingCard voice={voice} month={latest} />
+        )}
+        {(energy !== null || account.openNanoEur !== null || account.notInvoicedNanoEur !== '0') && (
+          <OweCard voice={voice} account={account} />
+        )}
+        {latest && energy && <EnergyCard voice={voice} month={latest} energy={energy} />}
+        <HoursCard voice={voice} prices={home.prices} />
+        <InvoicesCard voice={voice} months={months} />
+        {texts.length === 0 && tasks}
+      </div>
+    </>
+  );
+}
+
+function LanguageChoice({ language, onChange }: { language: Language; onChange: (next: Language) => void }) {
+  return (
+    <select
+      aria-label={LANGUAGES[language].words.language}
+      value={language}
+      onChange={({ target }) => {
+        localStorage.setItem(LANGUAGE_KEY, target.value);
+        onChange(languageOf([target.value]));
+      }}
+    >
+      {Object.entries(LANGUAGES).map(([code, { name }]) => (
+        <option key={code} value={code} lang={code}>
+          {name}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+export function HomePage() {
+  const [language, setLanguage] = useState(() =>
+    languageOf([localStorage.getItem(LANGUAGE_KEY) ?? '', ...navigator.languages]),
+  );
+  const [{ status, home }, reload] = useHome();
+  const { words } = LANGUAGES[language];
+  useEffect(() => {
+    document.documentElement.lang = language;
+    document.title = `${words.title} · Wattmesh`;
+  }, [language, words]);
+  const needsLogin = status === 'login' || home?.isLoggedIn === true;
+  return (
+    <>
+      <main>
+        <header>
+          <h1>{words.title}</h1>
+          <LanguageChoice language={language} onChange={setLanguage} />
+        </header>
+        {status === 'loading' && <p>{words.loading}</p>}
+        {(status === 'unreachable' || status === 'failed') && (
+          <p className="banner" role="alert">
+            {words[status]}
+          </p>
+        )}
+        {status === 'login' && <LoginForm words={words} onLogin={reload} />}
+        {home !== null && <Cards voice={homeLocaleOf(language, home)} home={home} />}
+      </main>
+      <footer>
+        {needsLogin && (
+          <p className="note">{location.protocol === 'https:' ? words.encrypted : words.notEncrypted}</p>
+        )}
+        {home?.isLoggedIn === true && (
+          <button type="button" onClick={() => void post('/logout', {}).then(reload)}>
+            {words.logOut}
+          </button>
+        )}
+        {!needsLogin && status !== 'loading' && <a href="/live">{words.technical}</a>}
+      </footer>
+    </>
+  );
+}

@@ -1,0 +1,151 @@
+/** A month's statements and what has been paid since. The node serves no names. */
+
+import { useQuery } from '@tanstack/react-query';
+import { Link } from 'wouter';
+import { addMonths } from '../../../../platform/util/time.ts';
+import { centsText } from '../../../billing/cents.ts';
+import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
+import { type Bill, readBills } from '../../../billing/statements/bills.ts';
+import { AccountLink, Await, Figure, Panel, Table } from '../../app/parts.tsx';
+import { setQuery, usePageQuery } from '../../app/urls.ts';
+import { messages } from '../../messages.ts';
+import { call, type RpcFailure } from '../../rpc/client.ts';
+import { queryClient, useRpc } from '../../rpc/queries.ts';
+import { BillPanel } from './bill-panel.tsx';
+
+const text = messages.billing;
+
+type Read = Awaited<ReturnType<typeof readBills>>;
+
+export default function BillingPage() {
+  const month = usePageQuery().get('month') ?? undefined;
+  const period = useRpc('billing_getPeriod', { month });
+  return (
+    <>
+      <h1>{messages.pages.billing}</h1>
+      <Await query={period}>
+        {(data) => (
+          <>
+            <MonthChoice period={data} />
+            {data.finalUntilStep > data.fromStep ? (
+              <Month key={data.month} period={data} />
+            ) : (
+              <p className="quiet">{text.notStarted}</p>
+            )}
+          </>
+        )}
+      </Await>
+    </>
+  );
+}
+
+function MonthChoice({ period }: { period: Period }) {
+  const move = (months: number) => setQuery({ month: addMonths(period.month, months) });
+  return (
+    <p className="steps">
+      <button
+        type="button"
+        aria-label={text.previous}
+        disabled={period.fromStep === 0}
+        onClick={() => move(-1)}
+      >
+        ◀
+      </button>
+      <strong>{period.month}</strong>
+      <button
+        type="button"
+        aria-label={text.next}
+        disabled={period.finalUntilStep < period.untilStep}
+        onClick={() => move(1)}
+      >
+        ▶
+      </button>
+      <button type="button" onClick={() => void queryClient.invalidateQueries({ queryKey: ['bills'] })}>
+        {text.refresh}
+      </button>
+    </p>
+  );
+}
+
+function Month({ period }: { period: Period }) {
+  const id = usePageQuery().get('id');
+  // Reading a month is too costly to repeat at every block.
+  const query = useQuery<Read, RpcFailure>({
+    queryKey: ['bills', period.month],
+    queryFn: () => readBills({ call }, period),
+  });
+  return (
+    <Await query={query}>
+      {(read) => {
+        const { billed } = read;
+        const chosen = billed.bills.find(({ member }) => member === id);
+        return (
+          <>
+            <p className="quiet">
+              {spanText(billed, finalSteps(billed))} ({billed.timeZone}).{' '}
+              {billed.isComplete ? text.complete : text.incomplete}{' '}
+              {billed.isComplete && <code>wattmesh billing close --month {billed.month}</code>}
+            </p>
+            <Totals {...read} />
+            <div className="grid">
+              {chosen && <BillPanel key={chosen.number} bill={chosen} currency={billed.currency} />}
+              <Statements {...read} />
+            </div>
+          </>
+        );
+      }}
+    </Await>
+  );
+}
+
+function Totals({ billed: { bills, currency }, paidSinceCents }: Read) {
+  const total = (cents: (bill: Bill) => number) =>
+    `${centsText(bills.reduce((sum, bill) => sum + Math.max(0, cents(bill)), 0))} ${currency}`;
+  const side = (sign: number) => ({
+    value: total((bill) => sign * bill.closingCents),
+    hint: text.open(
+      total((bill) =>
+        sign * bill.closingCents > 0 ? sign * (bill.closingCents + paidSinceCents[bill.member]!) : 0,
+      ),
+    ),
+  });
+  return (
+    <dl className="figures">
+      <Figure label={text.owedBy} {...side(-1)} />
+      <Figure label={text.owedTo} {...side(1)} />
+    </dl>
+  );
+}
+
+function Statements({ billed: { bills, currency, month }, paidSinceCents }: Read) {
+  const amount = (title: string, cents: (bill: Bill) => number) => ({
+    title: `${title} (${currency})`,
+    numeric: true,
+    cell: (bill: Bill) => centsText(cents(bill)),
+  });
+  return (
+    <Panel title={text.statements} wide>
+      <Table
+        caption={text.statements}
+        rows={bills}
+        keyOf={({ number }) => number}
+        columns={[
+          {
+            title: text.number,
+            cell: ({ number, member }) => <Link href={`/billing?month=${month}&id=${member}`}>{number}</Link>,
+          },
+          { title: messages.market.member, cell: ({ member }) => <AccountLink account={member} /> },
+          { title: messages.member.imported, unit: 'kWh', value: ({ importWh }) => importWh },
+          { title: messages.member.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
+          amount(text.due, (bill) => -bill.closingCents),
+          amount(text.paidSince, (bill) => paidSinceCents[bill.member]!),
+          amount(text.outstanding, (bill) => -bill.closingCents - paidSinceCents[bill.member]!),
+          { title: text.remark, cell: ({ membershipEnded }) => membershipEnded && text.finalBill },
+        ]}
+      />
+      <p className="quiet">
+        {text.signs} <code>wattmesh billing pay</code>
+      </p>
+    </Panel>
+  );
+}

@@ -1,0 +1,114 @@
+/** Fault injection on a testnet, with the same commands as `wattmesh testnet`, and its effects. */
+import { useState } from 'react';
+import type { ParamsInput, Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { Await, Failure, Panel } from '../../app/parts.tsx';
+import { TokenField } from '../../app/token-field.tsx';
+import { duration } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { call, type RpcFailure } from '../../rpc/client.ts';
+import { useTestnet } from '../../rpc/testnet.ts';
+import { NetworkPictures } from '../network/pictures.tsx';
+import { NodeTable } from '../network/testnet-nodes.tsx';
+import { Tamper } from './tamper.tsx';
+
+const text = messages.lab;
+const NODE_VERBS = ['kill', 'start', 'pause', 'resume', 'slow', 'skew', 'corrupt'] as const;
+
+type Act = ParamsInput<'lab_act'>;
+interface Done {
+  readonly answer: Result<'lab_act'> | null;
+  readonly failure: RpcFailure | null;
+}
+
+export default function LabPage() {
+  const lab = useTestnet();
+  return (
+    <>
+      <h1>{text.title}</h1>
+      <p>{text.intro}</p>
+      <Await query={lab}>
+        {({ nodes, self }) => (
+          <div className="grid">
+            <Panel title={text.faults} wide>
+              <Faults names={nodes.map(({ name }) => name)} self={self} />
+            </Panel>
+            <NetworkPictures />
+            <Panel title={messages.network.nodes} wide>
+              <NodeTable nodes={nodes} />
+            </Panel>
+            <Panel title={text.tamper} wide>
+              <Tamper />
+            </Panel>
+          </div>
+        )}
+      </Await>
+    </>
+  );
+}
+
+function Faults({ names, self }: { names: readonly string[]; self: string }) {
+  const [node, setNode] = useState(names.find((name) => name !== self) ?? self);
+  const [busy, setBusy] = useState<string | null>(null);
+  const [done, setDone] = useState<Done>({ answer: null, failure: null });
+  const act = async (given: Act) => {
+    setBusy(text.verbs[given.verb]);
+    try {
+      setDone({ answer: await call('lab_act', given), failure: null });
+    } catch (error) {
+      setDone({ answer: null, failure: error as RpcFailure });
+    } finally {
+      setBusy(null);
+    }
+  };
+  return (
+    <>
+      <div className="form">
+        <TokenField />
+        <label>
+          {messages.network.node}
+          <select value={node} onChange={(event) => setNode(event.target.value)}>
+            {names.map((name) => (
+              <option key={name} value={name}>
+                {name === self ? `${name} (${messages.network.thisNode})` : name}
+              </option>
+            ))}
+          </select>
+        </label>
+      </div>
+      <p className="steps">
+        {NODE_VERBS.map((verb) => (
+          <button
+            key={verb}
+            type="button"
+            disabled={busy !== null}
+            onClick={() => void act(actOf(verb, node))}
+          >
+            {text.verbs[verb]}
+          </button>
+        ))}
+        <button type="button" disabled={busy !== null} onClick={() => void act({ verb: 'partition' })}>
+          {text.verbs.partition}
+        </button>
+        <button type="button" disabled={busy !== null} onClick={() => void act({ verb: 'heal', wait: true })}>
+          {text.verbs.heal}
+        </button>
+      </p>
+      {busy !== null && <p role="status">{text.working(busy)}</p>}
+      <Failure failure={done.failure} />
+      {done.answer !== null && (
+        <div role="status" className={done.answer.ok ? 'notice good' : 'notice bad'}>
+          <p>
+            <code>{done.answer.command}</code> ({duration(done.answer.durationMs)})
+          </p>
+          <pre>{done.answer.output.trim()}</pre>
+        </div>
+      )}
+    </>
+  );
+}
+
+function actOf(verb: (typeof NODE_VERBS)[number], node: string): Act {
+  if (verb === 'slow') return { verb, node, delayMs: 300, jitterMs: 50 };
+  if (verb === 'skew') return { verb, node, offsetMs: 14_000 };
+  return { verb, node };
+}

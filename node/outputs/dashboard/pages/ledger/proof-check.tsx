@@ -1,0 +1,108 @@
+/** Fetches a proof and verifies its work, signature and Merkle branch in the browser, using only headers. */
+import { useEffect, useState } from 'react';
+import type { ParamsInput } from '../../../../daemon/rpc/schema/methods.ts';
+import { HashLink } from '../../app/parts.tsx';
+import { count } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { call } from '../../rpc/client.ts';
+import { Values } from './values.tsx';
+import type { Verdict } from './verify.ts';
+
+const text = messages.ledger;
+/** Number of following headers that are also verified, as confirmations. */
+const FOLLOWING = 6;
+
+type Asked = ParamsInput<'chain_getProof'>;
+
+/** State is proven at the tip, to match the figures that link here. */
+async function proofOf({ balance, policy, ...asked }: Asked) {
+  if (balance === undefined && policy === undefined) {
+    return call('chain_getProof', { ...asked, headers: FOLLOWING });
+  }
+  const { height } = await call('chain_getInfo', {});
+  return call(
+    'chain_getProof',
+    balance === undefined ? { policy: { height } } : { balance: { ...balance, height } },
+  );
+}
+
+type State =
+  | { at: 'idle' }
+  | { at: 'working' }
+  | { at: 'done'; verdict: Verdict }
+  | { at: 'failed'; why: string };
+
+export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: boolean }) {
+  const [state, setState] = useState<State>({ at: 'idle' });
+  const key = JSON.stringify(asked);
+  const verify = async (tamper: boolean) => {
+    setState({ at: 'working' });
+    try {
+      const row = await proofOf(JSON.parse(key));
+      const { verifyProof } = await import('./verify.ts');
+      setState({ at: 'done', verdict: verifyProof(row, { tamper }) });
+    } catch (error) {
+      setState({ at: 'failed', why: error instanceof Error ? error.message : String(error) });
+    }
+  };
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the key says all about what is asked
+  useEffect(() => {
+    setState({ at: 'idle' });
+    if (atOnce) void verify(false);
+  }, [key, atOnce]);
+  return (
+    <div className="proof">
+      <p className="steps">
+        <button type="button" className="primary" onClick={() => void verify(false)}>
+          {text.verify}
+        </button>
+        <button type="button" onClick={() => void verify(true)}>
+          {text.tamper}
+        </button>
+      </p>
+      {state.at === 'working' && <p role="status">{text.verifying}</p>}
+      {state.at === 'failed' && (
+        <p role="alert" className="notice bad">
+          {state.why}
+        </p>
+      )}
+      {state.at === 'done' && <VerdictView verdict={state.verdict} />}
+    </div>
+  );
+}
+
+function VerdictView({ verdict }: { verdict: Verdict }) {
+  if (!verdict.ok) {
+    return (
+      <div role="status" className="notice bad" data-verdict="refused">
+        <p>
+          <strong>{text.refused}</strong> {text.refusedAt(verdict.where, verdict.message)}
+        </p>
+        {verdict.changed !== null && <p>{text.changed(verdict.changed)}</p>}
+      </div>
+    );
+  }
+  return (
+    <div role="status" className="notice good" data-verdict="proven">
+      <p>
+        <strong>{text.proven}</strong> {text.provenBy(count(verdict.headers), verdict.ms.toFixed(1))}{' '}
+        <HashLink what="block" hash={verdict.blockHash} />
+      </p>
+      <p>
+        {verdict.vouchedBy === null ? (
+          text.provenFinal
+        ) : (
+          <strong>
+            {verdict.unprovenQuorum
+              ? text.unprovenQuorum(verdict.unprovenQuorum.quorum, verdict.unprovenQuorum.miners)
+              : text.notProvenFinal(verdict.vouchedBy)}
+          </strong>
+        )}
+      </p>
+      <Values of={verdict.facts} />
+      <p>
+        {text.community} <code>{verdict.genesisRoot}</code>
+      </p>
+    </div>
+  );
+}

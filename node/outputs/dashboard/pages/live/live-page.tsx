@@ -1,0 +1,154 @@
+/** The community now: energy of the step, price, phases of the steps in progress, newest trades. */
+
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
+import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
+import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { useRpc } from '../../rpc/queries.ts';
+import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
+import { EnergyFlows } from './energy-flows.tsx';
+import { NodesAtWork } from './nodes-at-work.tsx';
+import { newestSettledStep } from './settled-step.ts';
+import { sharedSum } from './shared-sum.ts';
+import { StepPhases } from './step-phases.tsx';
+
+const text = messages.live;
+
+type Kpis = Result<'community_getKpis'>;
+
+export function LivePage() {
+  const query = usePageQuery();
+  const info = useRpc('chain_getInfo', {});
+  const kpis = useRpc('community_getKpis', {});
+  return (
+    <>
+      <h1>{text.title}</h1>
+      <OutcomeFigures>
+        <Figure
+          label={text.localShare}
+          value={share(kpis.data?.meteredLocalShareBps ?? null)}
+          hint={text.localShareHint}
+        />
+      </OutcomeFigures>
+      <div className="grid overview">
+        <DayPanel />
+        <Panel title={text.nodes}>
+          <NodesAtWork />
+        </Panel>
+      </div>
+      <OutcomeNotes />
+      <Await query={kpis}>{(data) => <KeyFigures kpis={data} />}</Await>
+      <Await query={info}>
+        {({ step: delivering, marketClockMs }) => {
+          const latest = Math.max(0, delivering);
+          // Default to the newest settled step, which has all its energy; the delivering step has only agreed trades.
+          const settled = kpis.data && newestSettledStep(kpis.data);
+          const step = stepOf(query, latest) ?? settled ?? latest;
+          return (
+            <div className="grid">
+              <Panel title={text.flows} wide>
+                <StepChoice
+                  step={step}
+                  latest={latest}
+                  onChange={(next) => setQuery({ step: next === null ? null : String(next) }, 'replace')}
+                />
+                <EnergyFlows step={step} />
+              </Panel>
+              <Panel title={text.phases}>
+                <StepPhases delivering={delivering} marketClockMs={marketClockMs} />
+              </Panel>
+              <Panel title={text.recent}>
+                <NewestTrades />
+              </Panel>
+            </div>
+          );
+        }}
+      </Await>
+    </>
+  );
+}
+
+/** Price now and next, and sums over all settled steps. `kpis` also counts trades that await their readings. */
+function KeyFigures({ kpis }: { kpis: Kpis }) {
+  const hasSettled = kpis.settledSteps > 0;
+  const toStep = newestSettledStep(kpis) ?? 0;
+  const read = useRpc('community_getKpis', { toStep }, { enabled: hasSettled }).data;
+  const settled = hasSettled ? read : undefined;
+  const { residualNanoEur } = kpis.balances;
+  const isSound = residualNanoEur === '0' && kpis.residualWh === 0;
+  return (
+    <>
+      <Figures source={kpis.asOf}>
+        <Prices />
+        {settled !== undefined && (
+          <Figure
+            label={text.fromAggregator}
+            value={energy(settled.energy.gridBuyWh)}
+            hint={text.fromAggregatorHint}
+          />
+        )}
+        <Figure
+          label={messages.app.books}
+          value={isSound ? messages.app.balanced : messages.app.unbalanced}
+          hint={isSound ? text.sound : text.unsound(energy(kpis.residualWh), money(residualNanoEur))}
+          bad={!isSound}
+        />
+      </Figures>
+      {settled !== undefined && <p className="below">{sharedSum(settled)}</p>}
+    </>
+  );
+}
+
+/** The chain's predicted prices, or the reference price until there is a prediction. */
+function Prices() {
+  const step = useRpc('market_getStep', {});
+  const forecast = useRpc('price_getForecast', {}, { fresh: 'step' });
+  const wholesale = step.data?.wholesaleMicroEurPerKwh ?? null;
+  const points = forecast.data?.points ?? [];
+  const now = points.find((point) => point.step === step.data?.step);
+  const next = points.find((point) => point.step === (now?.step ?? -1) + 1);
+  if (now === undefined || next === undefined) {
+    return <Figure label={text.wholesale} value={wholesalePrice(wholesale)} hint={text.wholesaleHint} />;
+  }
+  return (
+    <>
+      <Figure
+        label={text.priceNow}
+        value={price(now.priceMicroEurPerKwh)}
+        hint={wholesale === null ? calendar(now.calendarMs) : text.wholesaleNow(wholesalePrice(wholesale))}
+        href={`/prices?explain=${now.step}`}
+      />
+      <Figure
+        label={text.priceNext}
+        value={price(next.priceMicroEurPerKwh)}
+        hint={calendar(next.calendarMs)}
+        href={`/prices?explain=${next.step}`}
+      />
+    </>
+  );
+}
+
+function NewestTrades() {
+  const trades = useRpc('market_listTrades', { limit: 12 });
+  return (
+    <Await query={trades}>
+      {({ items }) => (
+        <Table
+          caption={text.recent}
+          rows={items}
+          keyOf={(trade) => trade.id}
+          empty={text.noTradesYet}
+          columns={[
+            { title: messages.app.step, numeric: true, cell: (trade) => count(trade.step) },
+            { title: text.from, cell: (trade) => <AccountLink account={trade.seller} /> },
+            { title: text.to, cell: (trade) => <AccountLink account={trade.buyer} /> },
+            { title: text.energy, unit: 'kWh', value: (trade) => trade.energyWh },
+            { title: text.price, unit: 'ct/kWh', value: (trade) => trade.priceMicroEurPerKwh },
+            { title: messages.market.receipt, cell: (trade) => <HashLink what="trade" hash={trade.id} /> },
+          ]}
+        />
+      )}
+    </Await>
+  );
+}

@@ -1,0 +1,102 @@
+/** The members on a ring, with the newest block's miner and the current trades. A testnet's faults are marked. */
+import { Link } from 'wouter';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { Await } from '../../app/parts.tsx';
+import { count } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { useLive } from '../../rpc/live.ts';
+import { useMembers } from '../../rpc/members.ts';
+import { useRpc } from '../../rpc/queries.ts';
+import { type Testnet, useTestnet } from '../../rpc/testnet.ts';
+import { useTrades } from '../../rpc/trades.ts';
+import { chooseTone, Legend, readCondition } from '../network/marks.tsx';
+
+const text = messages.live;
+const RADIUS = 100;
+const MAX_DOT_RADIUS = 15;
+const MAX_LABELLED = 20;
+
+export function NodesAtWork() {
+  const members = useMembers();
+  const step = useRpc('market_getStep', {});
+  return (
+    <Await query={members}>
+      {(all) => <Await query={step}>{(now) => <Ring ids={all.map(({ id }) => id)} step={now} />}</Await>}
+    </Await>
+  );
+}
+
+/** A member's dot. On a testnet it shows the node's name, its condition and, during a split, its side. */
+function describeDot(id: string, isMiner: boolean, testnet: Testnet | undefined) {
+  const node = testnet?.nodes.find(({ member }) => member === id);
+  const side = testnet?.groups.findIndex((group) => group.includes(node?.name ?? '')) ?? -1;
+  const isSplit = (testnet?.groups.length ?? 0) > 1;
+  const condition = node === undefined ? 'up' : readCondition(node);
+
+  const tone = isSplit ? chooseTone(side) : isMiner ? 'tone-1' : 'tone-5';
+  const title = node === undefined ? id : `${node.name} (${id}): ${messages.network.states[condition]}`;
+  return { label: node?.name ?? String(Number(id.slice(2))), className: `node ${condition} ${tone}`, title };
+}
+
+function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getStep'> }) {
+  const trades = useTrades(step).data ?? [];
+  const peers = useRpc('net_peers', {}, { fresh: 'step' }).data;
+  const miners = useRpc('community_getKpis', {}).data?.blocksPerMiner.map(({ member }) => member) ?? [];
+  const testnet = useTestnet().data;
+  const block = useLive().blocks.findLast(({ orphaned }) => !orphaned);
+
+  const dotRadius = Math.min(MAX_DOT_RADIUS, (2.8 * RADIUS) / ids.length);
+  const places = new Map(
+    ids.map((id, i) => {
+      const angle = (2 * Math.PI * i) / ids.length;
+      return [id, `${RADIUS * Math.sin(angle)},${-RADIUS * Math.cos(angle)}`];
+    }),
+  );
+  const local = trades.filter(({ seller, buyer }) => places.has(seller) && places.has(buyer));
+
+  const groups = testnet?.groups ?? [];
+  const sides = groups.map((group, i) => [chooseTone(i), text.side(i + 1, count(group.length))] as const);
+  const roles = [
+    ['tone-1', text.miner],
+    ['tone-5', text.home],
+  ] as const;
+  const stopped = testnet?.faults.filter((fault) => !fault.startsWith('split')) ?? [];
+  const miner = testnet?.nodes.find(({ member }) => member === block?.author)?.name;
+
+  return (
+    <>
+      <svg className="ring" viewBox="-120 -120 240 240" role="img" aria-label={text.nodes}>
+        {local.map(({ id, seller, buyer }) => (
+          <path key={id} d={`M${places.get(seller)} Q0,0 ${places.get(buyer)}`} />
+        ))}
+        {ids.map((id) => {
+          const { label, className, title } = describeDot(id, miners.includes(id), testnet);
+          return (
+            <g key={id} transform={`translate(${places.get(id)})`} className={className}>
+              {id === block?.author && <circle className="newest" r={dotRadius + 4} />}
+              <circle r={dotRadius} />
+              {ids.length <= MAX_LABELLED && <text y={4}>{label}</text>}
+              <title>{title}</title>
+            </g>
+          );
+        })}
+      </svg>
+      <Legend
+        entries={[
+          ...(sides.length > 1 ? sides : roles),
+          ...stopped.map((fault) => ['dropped', fault] as const),
+          ['tone-3', text.tradesOf(count(step.step))],
+        ]}
+      />
+      <p className="legend">
+        {block !== undefined && block.height > 0 && (
+          <span>
+            <i className="swatch tone-6" aria-hidden="true" />
+            {messages.app.block} {count(block.height)}, {text.minedBy(miner ?? block.author)}
+          </span>
+        )}
+        {peers && <Link href="/network">{text.nodesCaption(count(ids.length), count(peers.length))}</Link>}
+      </p>
+    </>
+  );
+}

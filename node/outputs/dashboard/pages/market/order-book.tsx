@@ -1,0 +1,56 @@
+/** Open orders by price: bids left, asks right, best first. Bars show cumulative energy. */
+
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { Await, Table } from '../../app/parts.tsx';
+import { energy } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { useRpc } from '../../rpc/queries.ts';
+
+const text = messages.market;
+const DEPTH = 12;
+
+type Level = Result<'market_getOrderBook'>['bids'][number];
+
+/** Price levels with their cumulative energy. */
+function summed(levels: readonly Level[]): (Level & { sumWh: number })[] {
+  let sumWh = 0;
+  return levels.map((level) => {
+    sumWh += level.energyWh;
+    return { ...level, sumWh };
+  });
+}
+
+export function OrderBook({ step }: { step: number }) {
+  const book = useRpc('market_getOrderBook', { step, depth: DEPTH });
+  return (
+    <Await query={book}>
+      {(data) => {
+        const bids = summed(data.bids);
+        const asks = summed(data.asks);
+        const most = Math.max(1, bids.at(-1)?.sumWh ?? 0, asks.at(-1)?.sumWh ?? 0);
+        const depth = (sumWh: number | undefined) =>
+          sumWh === undefined ? '' : <meter min={0} max={most} value={sumWh} aria-label={energy(sumWh)} />;
+        const rows = Array.from({ length: Math.max(bids.length, asks.length) }, (_, i) => ({
+          bid: bids[i],
+          ask: asks[i],
+        }));
+        return (
+          <Table
+            caption={text.depth}
+            rows={rows}
+            keyOf={(_row, place) => place}
+            empty={text.bookGone}
+            columns={[
+              { title: text.bidDepth, cell: ({ bid }) => depth(bid?.sumWh) },
+              { title: text.bidEnergy, unit: 'kWh', value: ({ bid }) => bid?.energyWh },
+              { title: text.bid, unit: 'ct/kWh', value: ({ bid }) => bid?.priceMicroEurPerKwh },
+              { title: text.ask, unit: 'ct/kWh', value: ({ ask }) => ask?.priceMicroEurPerKwh },
+              { title: text.askEnergy, unit: 'kWh', value: ({ ask }) => ask?.energyWh },
+              { title: text.askDepth, cell: ({ ask }) => depth(ask?.sumWh) },
+            ]}
+          />
+        );
+      }}
+    </Await>
+  );
+}

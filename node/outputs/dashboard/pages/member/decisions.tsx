@@ -1,0 +1,62 @@
+/** The plans and negotiations of this node's agent, with its reasons. */
+
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import type { Series } from '../../../charts/spec.ts';
+import { Await } from '../../app/parts.tsx';
+import { countAxis, ENERGY_AXIS } from '../../charts/axis.ts';
+import { Chart } from '../../charts/chart.tsx';
+import { Lines } from '../../charts/lines.tsx';
+import { count } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { Negotiations, useDecisions } from './negotiations.tsx';
+
+const text = messages.member;
+
+type StepDecision = Result<'prosumer_getDecisions'>['steps'][number];
+
+export function Decisions() {
+  return (
+    <>
+      <Await query={useDecisions()}>{({ steps }) => <Curves steps={steps} />}</Await>
+      <h3>{text.negotiations}</h3>
+      <Negotiations />
+    </>
+  );
+}
+
+function Curves({ steps }: { steps: readonly StepDecision[] }) {
+  if (steps.length === 0) return <p className="quiet">{messages.app.noData}</p>;
+  const curve = (name: string, colour: string, value: (step: StepDecision) => number): Series => ({
+    name,
+    colour,
+    points: steps.map((step) => ({ x: step.step, y: value(step) })),
+  });
+  return (
+    <Chart
+      caption={text.planned}
+      rows={[...steps].reverse()}
+      columns={[
+        { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
+        { title: text.load, unit: 'kWh', value: ({ loadWh }) => loadWh },
+        { title: text.sun, unit: 'kWh', value: ({ pvWh }) => pvWh },
+        { title: text.stored, unit: 'kWh', value: ({ storedAfterWh }) => storedAfterWh },
+        { title: text.side, cell: ({ side }) => text.sides[side] },
+        { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
+        { title: messages.market.limit, unit: 'ct/kWh', value: (row) => row.limitMicroEurPerKwh },
+        { title: text.reason, wrap: true, cell: ({ reason }) => reason },
+      ]}
+    >
+      <Lines
+        label={text.planned}
+        series={[
+          curve(text.load, 'var(--tone-2)', ({ loadWh }) => loadWh),
+          curve(text.sun, 'var(--tone-6)', ({ pvWh }) => pvWh),
+          curve(text.stored, 'var(--tone-1)', ({ storedAfterWh }) => storedAfterWh),
+        ]}
+        x={countAxis(messages.app.step)}
+        y={ENERGY_AXIS}
+        zero
+      />
+    </Chart>
+  );
+}

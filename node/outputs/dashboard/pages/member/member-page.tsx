@@ -1,0 +1,122 @@
+/** One member: equipment, counters, the agent's planned load, PV and battery with reasons, and the statement. */
+
+import { findHome } from '../../../../chain/protocol/home-names.ts';
+import { MemberChoice } from '../../app/member-choice.tsx';
+import { useHomes } from '../../app/names.ts';
+import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
+import { TokenField, useHasToken } from '../../app/token-field.tsx';
+import { ledgerHref, setQuery, usePageQuery } from '../../app/urls.ts';
+import { count, energy, money, power } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { useMembers } from '../../rpc/members.ts';
+import { useRpc } from '../../rpc/queries.ts';
+import { Fields } from '../ledger/fields.tsx';
+import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
+import { Decisions } from './decisions.tsx';
+import { LiveMeter } from './live-meter.tsx';
+import { Registration } from './registration.tsx';
+import { Settled } from './settled.tsx';
+import { Standing } from './standing.tsx';
+import { Statement } from './statement.tsx';
+
+const text = messages.member;
+
+export default function MemberPage() {
+  const query = usePageQuery();
+  const node = useRpc('node_info', {}, { fresh: 'block' });
+  const members = useMembers();
+  const own = node.data?.member ?? null;
+  const asked = query.get('id');
+  const named = findHome(useHomes(), asked ?? '')?.member;
+  const id = named ?? asked ?? own ?? members.data?.[0]?.id ?? null;
+  return (
+    <>
+      <h1>{text.title}</h1>
+      <p className="steps">
+        <MemberChoice
+          label={messages.market.member}
+          value={id ?? ''}
+          {...(own === null ? {} : { own: { id: own, words: messages.network.thisNode } })}
+          onChange={(next) => setQuery({ id: next })}
+        />
+      </p>
+      {id !== null && <OneMember id={id} isOwn={id === own} />}
+      {node.data !== undefined && own === null && (
+        <Panel title={text.register} wide>
+          <Registration />
+        </Panel>
+      )}
+    </>
+  );
+}
+
+function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
+  const member = useRpc('prosumer_get', { id });
+  return (
+    <Await query={member}>
+      {(data) => (
+        <>
+          <OutcomeFigures member={id} />
+          <OutcomeNotes member={id} />
+          <Figures source={ledgerHref('account', id)}>
+            <Figure
+              label={text.balance}
+              value={money(data.balanceNanoEur)}
+              hint={text.reserved(money(data.reservedNanoEur))}
+            />
+            <Figure
+              label={text.meter}
+              value={`${energy(data.importWh)} / ${energy(data.exportWh)}`}
+              hint={text.meterHint}
+            />
+            <Standing member={data} />
+          </Figures>
+          <div className="grid">
+            <DayPanel member={id} />
+            <Panel title={text.household} wide>
+              <Fields
+                fields={[
+                  [messages.map.status, messages.map.statuses[data.status]],
+                  [messages.map.pv, power(data.pvWp)],
+                  [messages.map.battery, energy(data.batteryWh)],
+                  [text.connection, power(data.connectionW)],
+                  [text.home, text.homeOf(count(data.residents), count(data.areaM2), String(data.yearBuilt))],
+                  [text.heating, text.heatings[data.heating] ?? text.heatings.at(-1)!],
+                  [text.substituted, energy(data.substitutedWh)],
+                ]}
+              />
+            </Panel>
+            {isOwn && (
+              <Panel title={text.meterLive} wide>
+                <LiveMeter />
+              </Panel>
+            )}
+            <Panel title={text.settled} wide>
+              <Settled id={id} />
+            </Panel>
+            <Panel title={text.statement} wide>
+              <Statement id={id} />
+            </Panel>
+            <Panel title={text.decisions} wide>
+              {isOwn ? <Private /> : <p className="quiet">{text.decisionsElsewhere(id)}</p>}
+            </Panel>
+          </div>
+        </>
+      )}
+    </Await>
+  );
+}
+
+/** The agent's forecasts and decisions are private to the household, so they require the node's token. */
+function Private() {
+  const given = useHasToken();
+  return (
+    <>
+      <p className="quiet">{text.decisionsPrivate}</p>
+      <div className="form">
+        <TokenField />
+      </div>
+      {given && <Decisions />}
+    </>
+  );
+}

@@ -1,0 +1,70 @@
+/** A member's settlements by step, which are public and provable. */
+
+import { Link } from 'wouter';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import type { Series } from '../../../charts/spec.ts';
+import { Await } from '../../app/parts.tsx';
+import { settlementHref } from '../../app/urls.ts';
+import { countAxis, ENERGY_AXIS } from '../../charts/axis.ts';
+import { Chart } from '../../charts/chart.tsx';
+import { Lines } from '../../charts/lines.tsx';
+import { count } from '../../format.ts';
+import { messages } from '../../messages.ts';
+import { useStatement } from './statement-range.tsx';
+
+const text = messages.member;
+
+type Reading = Result<'prosumer_getStatement'>['readings'][number];
+
+export function Settled({ id }: { id: string }) {
+  const statement = useStatement(id);
+  return (
+    <Await query={statement}>
+      {({ readings }) =>
+        readings.length === 0 ? (
+          <p className="quiet">{text.nothingSettled}</p>
+        ) : (
+          <Curves id={id} readings={readings} />
+        )
+      }
+    </Await>
+  );
+}
+
+function Curves({ id, readings }: { id: string; readings: readonly Reading[] }) {
+  const curve = (name: string, colour: string, value: (reading: Reading) => number): Series => ({
+    name,
+    colour,
+    points: readings.map((reading) => ({ x: reading.step, y: value(reading) })),
+  });
+  return (
+    <Chart
+      caption={text.settledCaption}
+      rows={[...readings].reverse()}
+      columns={[
+        {
+          title: messages.app.step,
+          numeric: true,
+          cell: ({ step }) => <Link href={settlementHref(step, id)}>{count(step)}</Link>,
+        },
+        { title: text.imported, unit: 'kWh', value: ({ importWh }) => importWh },
+        { title: text.exported, unit: 'kWh', value: ({ exportWh }) => exportWh },
+        {
+          title: messages.ledger.substituted,
+          cell: ({ substituted }) => (substituted ? messages.ledger.yes : ''),
+        },
+      ]}
+    >
+      <Lines
+        label={text.settled}
+        series={[
+          curve(text.imported, 'var(--tone-3)', ({ importWh }) => importWh),
+          curve(text.exported, 'var(--tone-6)', ({ exportWh }) => exportWh),
+        ]}
+        x={countAxis(messages.app.step)}
+        y={ENERGY_AXIS}
+        zero
+      />
+    </Chart>
+  );
+}

@@ -1,0 +1,160 @@
+/** JSON-RPC client for the node that served the page. Calls made in the same tick are sent as one batch. */
+import type { MethodName, ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
+
+/** An error returned by the node, or a failure to get a valid response. */
+export class RpcFailure extends Error {
+  /** Stable code, such as `BLOCK_NOT_FOUND`. */
+  readonly code: string;
+  readonly remedy: string;
+
+  constructor(code: string, message: string, remedy: string) {
+    super(message);
+    this.code = code;
+    this.remedy = remedy;
+  }
+}
+
+interface Waiting {
+  id: number;
+  method: string;
+  params: unknown;
+  resolve(result: unknown): void;
+  reject(error: RpcFailure): void;
+}
+
+interface Answer {
+  id: number | null;
+  result?: unknown;
+  error?: { message: string; data?: { reason?: string; hint?: string } };
+}
+
+/** The server takes up to 100 calls in a batch. */
+const MAX_BATCH = 50;
+const TIMEOUT_MS = 20_000;
+/** The node answers `lab_act` when the command has ended, which it allows three minutes. */
+const LAB_TIMEOUT_MS = 200_000;
+
+let waiting: Waiting[] = [];
+let nextId = 1;
+/** Held only in memory, so it is discarded when the page closes. */
+let token: string | null = null;
+let isRefused = false;
+const tokenListeners = new Set<() => void>();
+
+/** Sets the node's token, which writes require; null clears it. */
+export function setToken(next: string | null): void {
+  token = next === null || next.trim() === '' ? null : next.trim();
+  isRefused = false;
+  for (const listener of tokenListeners) listener();
+}
+
+/** Takes a token from the URL's fragment, which no server sees, and removes it from the address bar and the history entry. */
+export function takeTokenFromUrl(): void {
+  const given = new URLSearchParams(location.hash.slice(1)).get('token');
+  if (given === null) return;
+
+  setToken(given);
+  history.replaceState(history.state, '', location.pathname + location.search);
+}
+
+/** Clears a token that the node rejected, unless it has been replaced meanwhile. */
+function refuseToken(sent: string): void {
+  if (token !== sent) return;
+  token = null;
+  isRefused = true;
+  for (const listener of tokenListeners) listener();
+}
+
+/** Calls `listener` whenever the token is set or cleared. Returns a function that unsubscribes. */
+export function onToken(listener: () => void): () => void {
+  tokenListeners.add(listener);
+  return () => tokenListeners.delete(listener);
+}
+
+/** `refused`: the node rejected the last token, for example after a restart. */
+export type TokenState = 'none' | 'given' | 'refused';
+
+export function tokenState(): TokenState {
+  if (token !== null) return 'given';
+  return isRefused ? 'refused' : 'none';
+}
+
+/** Rejects with an `RpcFailure` carrying the node's code, `NODE_UNREACHABLE` or `RPC_BAD_RESPONSE`. */
+export function call<M extends MethodName>(method: M, params: ParamsInput<M>): Promise<Result<M>> {
+  return new Promise((resolve, reject) => {
+    if (waiting.length === 0) queueMicrotask(flush);
+    waiting.push({ id: nextId++, method, params, resolve: resolve as (result: unknown) => void, reject });
+  });
+}
+
+function flush(): void {
+  const calls = waiting;
+  waiting = [];
+  for (let i = 0; i < calls.length; i += MAX_BATCH) void send(calls.slice(i, i + MAX_BATCH));
+}
+
+async function send(calls: Waiting[]): Promise<void> {
+  const body = calls.map(({ id, method, params }) => ({ jsonrpc: '2.0', id, method, params }));
+  const timeoutMs = calls.some(({ method }) => method === 'lab_act') ? LAB_TIMEOUT_MS : TIMEOUT_MS;
+  let answers: Answer[];
+  try {
+    answers = await post(JSON.stringify(body.length === 1 ? body[0] : body), timeoutMs);
+  } catch (error) {
+    const failure = error instanceof RpcFailure ? error : unreachable();
+    for (const { reject } of calls) reject(failure);
+    return;
+  }
+  const byId = new Map(answers.map((answer) => [answer.id, answer]));
+  const failed = byId.get(null);
+  for (const { id, resolve, reject } of calls) {
+    const answer = byId.get(id) ?? failed;
+    if (answer === undefined) reject(badResponse());
+    else if (answer.error !== undefined) reject(failureOf(answer.error));
+    else resolve(answer.result);
+  }
+}
+
+async function post(body: string, timeoutMs: number): Promise<Answer[]> {
+  const sent = token;
+  const response = await fetch('/', {
+    method: 'POST',
+    headers: {
+      'content-type': 'application/json',
+      ...(sent === null ? {} : { 'x-wattmesh-token': sent }),
+    },
+    body,
+    signal: AbortSignal.timeout(timeoutMs),
+  });
+  if (response.status === 401 && sent !== null) {
+    // Retry without the token: the node executed none of the calls, and reads need no token.
+    refuseToken(sent);
+    return post(body, timeoutMs);
+  }
+  let given: unknown;
+  try {
+    given = await response.json();
+  } catch {
+    throw badResponse();
+  }
+  return (Array.isArray(given) ? given : [given]) as Answer[];
+}
+
+function failureOf({ message, data }: NonNullable<Answer['error']>): RpcFailure {
+  return new RpcFailure(data?.reason ?? 'RPC_ERROR', message, data?.hint ?? '');
+}
+
+function unreachable(): RpcFailure {
+  return new RpcFailure(
+    'NODE_UNREACHABLE',
+    'The node is not responding.',
+    'It may be restarting. Retrying automatically.',
+  );
+}
+
+function badResponse(): RpcFailure {
+  return new RpcFailure(
+    'RPC_BAD_RESPONSE',
+    'Invalid JSON-RPC response.',
+    'Open the dashboard at the RPC address of the node.',
+  );
+}

@@ -1,0 +1,109 @@
+/** The node's WebSocket events. They trigger refetches; the figures themselves come from RPC calls. */
+import { useSyncExternalStore } from 'react';
+import type { SubscriptionEvent, Topic, TopicData } from '../../../daemon/rpc/schema/rpc.ts';
+import { takeReading } from './meter.ts';
+import { refresh } from './queries.ts';
+import { type StripBlock, withNew, withRead } from './strip.ts';
+
+export interface Live {
+  /** State of the WebSocket connection. */
+  readonly state: 'connecting' | 'open' | 'lost';
+  /** Browser time of the node's last message; null before the first. */
+  readonly heardAtMs: number | null;
+  readonly blocks: readonly StripBlock[];
+}
+
+const FIRST_RETRY_MS = 250;
+const LAST_RETRY_MS = 4000;
+/** A burst of events within this delay triggers a single refetch. */
+const REFRESH_PAUSE_MS = 300;
+const TOPICS: readonly Topic[] = ['newBlock', 'newStep', 'reorg', 'meter'];
+
+let live: Live = { state: 'connecting', heardAtMs: null, blocks: [] };
+const listeners = new Set<() => void>();
+let socket: WebSocket | null = null;
+let retryMs = FIRST_RETRY_MS;
+const due = new Set<'block' | 'step' | 'all'>();
+
+function update(change: Partial<Live>): void {
+  live = { ...live, ...change };
+  for (const listener of listeners) listener();
+}
+
+function refreshSoon(what: 'block' | 'step' | 'all'): void {
+  if (due.size === 0) {
+    setTimeout(() => {
+      for (const each of due.has('all') ? (['all'] as const) : due) refresh(each);
+      due.clear();
+    }, REFRESH_PAUSE_MS);
+  }
+  due.add(what);
+}
+
+/** Opens the connection unless it is open, and reconnects with exponential backoff when it closes. */
+export function connectLive(): void {
+  if (socket !== null) return;
+  const opened = new WebSocket(location.origin.replace(/^http/, 'ws'));
+  const topics = new Map<number | string, Topic>();
+  socket = opened;
+  opened.onopen = () => {
+    retryMs = FIRST_RETRY_MS;
+    for (const [i, topic] of TOPICS.entries()) {
+      topics.set(i, topic);
+      opened.send(JSON.stringify({ jsonrpc: '2.0', id: i, method: 'sub_subscribe', params: { topic } }));
+    }
+    update({ state: 'open', heardAtMs: Date.now() });
+  };
+  opened.onmessage = ({ data }) => {
+    const message = JSON.parse(String(data)) as {
+      id?: number;
+      result?: string;
+      method?: string;
+      params?: SubscriptionEvent;
+    };
+    if (message.method === 'sub_event' && message.params !== undefined) {
+      onEvent(topics.get(message.params.subscription), message.params);
+    } else if (message.id !== undefined && message.result !== undefined) {
+      const topic = topics.get(message.id);
+      if (topic !== undefined) topics.set(message.result, topic);
+      // Refetch once subscribed: from now on every new block is reported, so none is missed.
+      if (topic === 'newBlock') refreshSoon('all');
+    }
+  };
+  opened.onclose = () => {
+    socket = null;
+    update({ state: 'lost' });
+    setTimeout(connectLive, retryMs);
+    retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);
+  };
+}
+
+function onEvent(topic: Topic | undefined, event: SubscriptionEvent): void {
+  if (topic === 'meter') {
+    takeReading(event.data as TopicData<'meter'>);
+  } else if (topic === 'newBlock') {
+    const blocks = withNew(live.blocks, event.data as TopicData<'newBlock'>);
+    update({ heardAtMs: Date.now(), blocks });
+    refreshSoon('block');
+  } else if (topic === 'newStep') {
+    update({ heardAtMs: Date.now() });
+    refreshSoon('step');
+  } else if (topic === 'reorg') {
+    update({ heardAtMs: Date.now() });
+    refreshSoon('all');
+  }
+}
+
+/** Merges the fetched latest main-chain blocks, newest first. */
+export function readBlocks(items: readonly TopicData<'newBlock'>[]): void {
+  update({ blocks: withRead(live.blocks, items) });
+}
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+export function useLive(): Live {
+  return useSyncExternalStore(subscribe, () => live);
+}

@@ -1,0 +1,53 @@
+/** CLI messages about the finality of a proof. */
+import { accountName } from '../../chain/protocol/accounts.ts';
+import type { ProofFinality, UnprovenQuorum } from '../../chain/protocol/proof-check.ts';
+import type { Result } from '../../daemon/rpc/schema/methods.ts';
+import { toHex } from '../../platform/util/bytes.ts';
+
+type Row = Pick<Result<'chain_getProof'>, 'blockHeight' | 'finalityMissing'>;
+
+export function describeUnprovenQuorum({ quorum, miners }: UnprovenQuorum): string {
+  return `confirmed by ${quorum} of ${miners} miners, but the file does not show that the change to this lower quorum was final`;
+}
+
+export function finalityLines({
+  final,
+  vouchedBy,
+  untrustedCheckpoints,
+  unprovenQuorum,
+}: ProofFinality): string[] {
+  if (final) return ['final: confirmed twice by more than two thirds of the miners'];
+  if (unprovenQuorum !== undefined) {
+    return [
+      `NOT SHOWN TO BE FINAL: ${describeUnprovenQuorum(unprovenQuorum)}`,
+      'the block may be on an abandoned branch, or an earlier release left out that evidence; export the proof again from an updated node, or compare the block hash with a node that you trust',
+    ];
+  }
+
+  const who = vouchedBy.map(accountName).join(', ');
+  return [
+    `NOT SHOWN TO BE FINAL: one miner vouches for ${vouchedBy.length === 1 ? 'it' : 'each block'} (${who}), and could have invented it`,
+    ...(untrustedCheckpoints.length === 0
+      ? ['ask for a new proof of the final block, or compare the block hash with a node that you trust']
+      : untrustedCheckpoints.map(
+          (id) =>
+            `the file cites recovery checkpoint ${toHex(id)}; only if your regulators signed that hash, verify again with --checkpoint`,
+        )),
+  ];
+}
+
+const REASONS = {
+  'not-final': 'is not final yet; export the proof again once "wattmesh status" shows that height as final',
+  'headers-not-kept':
+    'needs older headers than this node can read; export the proof from a node that has the chain from its genesis',
+  'too-long':
+    'needs more headers than this node sends, after a long stall of finality; update the node and export the proof again',
+} as const;
+
+/** Explains why responses lack a finality proof: one line per reason, naming the highest block. */
+export function missingFinalityLines(rows: readonly Row[]): string[] {
+  return Object.entries(REASONS).flatMap(([reason, text]) => {
+    const heights = rows.filter((row) => row.finalityMissing === reason).map((row) => row.blockHeight);
+    return heights.length === 0 ? [] : [`block ${heights.reduce((a, b) => Math.max(a, b))} ${text}`];
+  });
+}

@@ -1,0 +1,227 @@
+/** Reads a testnet's blocks by RPC and collects their data for a range of steps. */
+
+import type { PolicyAmounts } from '../../../chain/accounting/member-step.ts';
+import { hasHousehold } from '../../../chain/protocol/households.ts';
+import { Policy } from '../../../chain/protocol/types.ts';
+import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
+import { mapPool } from '../../../daemon/rpc/concurrency.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { addPolicyAmount } from '../../../home/analytics/kpi/policy.ts';
+import { recordSanctions, type Sanction } from '../../../home/analytics/kpi/sanctions.ts';
+
+type Block = Result<'chain_getBlock'>;
+type Receipts = NonNullable<Block['receipts']>;
+export type TradeReceipt = Receipts['trades'][number];
+export type Clearing = Receipts['clearings'][number];
+export type Settlement = Receipts['settlements'][number] & PolicyAmounts;
+export type Prosumer = Result<'prosumer_list'>['items'][number];
+
+/** An order included in a block; for a sealed order, its revealed terms. */
+export interface OrderSeen {
+  step: number;
+  account: string;
+  side: 'buy' | 'sell';
+  energyWh: number;
+  limitMicroEurPerKwh: number;
+}
+
+export interface BlockSeen {
+  height: number;
+  hash: string;
+  author: string;
+  timestampMs: number;
+  marketClockMs: number;
+  transactions: number;
+  leadingZeros: number;
+}
+
+interface ScheduledPolicy {
+  fromStep: number;
+  policy: Policy;
+}
+
+export interface ChainData {
+  /** The node that the data was read from. */
+  url: string;
+  blocks: BlockSeen[];
+  orders: OrderSeen[];
+  trades: TradeReceipt[];
+  clearings: Clearing[];
+  /** Each with the height of the block that settled it. */
+  settlements: (Settlement & { height: number })[];
+  feederChecks: Receipts['feederChecks'];
+  /** Steps closed as an outage. */
+  emptyRanges: Receipts['emptyRanges'];
+  /** Postings that are not part of a settlement row, in the order of booking. */
+  postings?: { member: string; bookedStep: number; amountNanoEur: string }[];
+  /** Policies that replaced that of the genesis, in the order they took effect; absent for a part of a chain. */
+  policies?: ScheduledPolicy[];
+  /** Those imposed in the blocks that were read. */
+  sanctions?: Sanction[];
+  prosumers: Prosumer[];
+  /** The node returned the receipts of every block. */
+  complete: boolean;
+}
+
+const PARALLEL_CALLS = 4;
+
+function ordersOf(block: Block): OrderSeen[] {
+  return block.transactions.flatMap((transaction) => {
+    if (typeof transaction === 'string') return [];
+    const { kind, payload } = transaction;
+    if (kind !== 'order' && kind !== 'reveal') return [];
+    const terms = kind === 'reveal' ? payload.order : payload;
+    const { side, energyWh, limitMicroEurPerKwh } = terms as Record<string, number>;
+    return {
+      step: transaction.step,
+      account: transaction.account,
+      side: side === 0 ? 'buy' : 'sell',
+      energyWh: energyWh ?? 0,
+      limitMicroEurPerKwh: limitMicroEurPerKwh ?? 0,
+    } as const;
+  });
+}
+
+/** Adds rewards and penalties to the row of the last step that they respond to, and returns the other postings. */
+function assignPostings(blocks: readonly Block[], settlements: readonly Settlement[]) {
+  const rows = new Map(settlements.map((row) => [`${row.member} ${row.step}`, row]));
+  return blocks
+    .flatMap((block) => block.receipts?.actions ?? [])
+    .flatMap(({ kind, member, untilStep, posting }) => {
+      if (!posting) return [];
+      const row =
+        kind === 'reward' || kind === 'penalty' ? rows.get(`${member} ${untilStep - 1}`) : undefined;
+      if (!row?.sharing) return { member, ...posting };
+      addPolicyAmount(row, BigInt(posting.amountNanoEur));
+      return [];
+    });
+}
+
+/** The policies that took effect; `blocks` start at height 1. Of several for one step, the last decreed applies. */
+function enactedPolicies(blocks: readonly Block[]): ScheduledPolicy[] {
+  const decreed = new Map<number, Policy>();
+  const enacted: ScheduledPolicy[] = [];
+  for (const { transactions, receipts } of blocks) {
+    for (const transaction of transactions) {
+      if (typeof transaction === 'string' || transaction.kind !== 'policy') continue;
+      const { fromStep, policy } = transaction.payload;
+      decreed.set(Number(fromStep), Policy.fromJson(policy));
+    }
+    for (const { kind, fromStep } of receipts?.actions ?? []) {
+      if (kind === 'policy-in-force') enacted.push({ fromStep, policy: decreed.get(fromStep)! });
+    }
+  }
+  return enacted;
+}
+
+/** All members, page by page. */
+export async function listProsumers(call: RpcCall): Promise<Prosumer[]> {
+  const all: Prosumer[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await call('prosumer_list', cursor === undefined ? {} : { cursor });
+    all.push(...page.items);
+    cursor = page.nextCursor ?? undefined;
+  } while (cursor !== undefined);
+  return all;
+}
+
+/** A node's RPC endpoint, over any transport. */
+export interface ChainSource {
+  url: string;
+  call: RpcCall;
+}
+
+/** The blocks between two heights, inclusive. */
+export function readBlocks(call: RpcCall, from: number, to: number): Promise<Block[]> {
+  const heights = Array.from({ length: to - from + 1 }, (_, i) => from + i);
+  return mapPool(heights, PARALLEL_CALLS, (height) =>
+    call('chain_getBlock', { height, transactions: 'full' }),
+  );
+}
+
+/** Initial data: the members, without any blocks. */
+export async function startData({ url, call }: ChainSource): Promise<ChainData> {
+  const lists = { blocks: [], orders: [], trades: [], clearings: [], settlements: [], feederChecks: [] };
+  const prosumers = (await listProsumers(call)).filter(hasHousehold);
+  return { url, ...lists, emptyRanges: [], postings: [], prosumers, complete: true };
+}
+
+/** Appends the next blocks, skipping the data of steps below `fromStep`. Rewards may change rows of `data`. */
+export function withBlocks(data: ChainData, blocks: readonly Block[], fromStep = 0): ChainData {
+  const receipts = blocks.flatMap((block) => block.receipts ?? []);
+  const append = <T extends { step: number }>(old: T[], more: T[]) =>
+    old.concat(more.filter(({ step }) => step >= fromStep));
+  const settlements = append(
+    data.settlements,
+    blocks.flatMap((block) =>
+      (block.receipts?.settlements ?? []).map((line) => ({ ...line, height: block.height })),
+    ),
+  );
+  const postings = assignPostings(blocks, settlements).filter(({ bookedStep }) => bookedStep >= fromStep);
+  const sanctions = [...(data.sanctions ?? [])];
+  for (const each of receipts) recordSanctions(sanctions, each);
+
+  return {
+    ...data,
+    sanctions,
+    blocks: data.blocks.concat(
+      blocks.map((block) => ({
+        height: block.height,
+        hash: block.hash,
+        author: block.author,
+        timestampMs: block.timestampMs,
+        marketClockMs: block.marketClockMs,
+        transactions: block.transactions.length,
+        leadingZeros: block.leadingZeros,
+      })),
+    ),
+    orders: append(data.orders, blocks.flatMap(ordersOf)),
+    trades: append(
+      data.trades,
+      receipts.flatMap(({ trades }) => trades),
+    ),
+    clearings: append(
+      data.clearings,
+      receipts.flatMap(({ clearings }) => clearings),
+    ),
+    settlements,
+    feederChecks: append(
+      data.feederChecks,
+      receipts.flatMap(({ feederChecks }) => feederChecks),
+    ),
+    emptyRanges: data.emptyRanges.concat(receipts.flatMap(({ emptyRanges }) => emptyRanges)),
+    postings: (data.postings ?? []).concat(postings),
+    complete: data.complete && receipts.length === blocks.length,
+  };
+}
+
+/** Keeps the orders and receipts of the steps that pass. */
+export function filterSteps(data: ChainData, isKept: (step: number) => boolean): ChainData {
+  const kept = <T extends { step: number }>(entries: T[]) => entries.filter(({ step }) => isKept(step));
+  return {
+    ...data,
+    orders: kept(data.orders),
+    trades: kept(data.trades),
+    clearings: kept(data.clearings),
+    settlements: kept(data.settlements),
+    feederChecks: kept(data.feederChecks),
+  };
+}
+
+/** Reads one node's blocks up to `height` and keeps the data of steps below `steps`. */
+export async function collectFrom(
+  source: ChainSource,
+  range: { height: number; steps: number },
+): Promise<ChainData> {
+  const blocks = await readBlocks(source.call, 1, range.height);
+  const data = { ...withBlocks(await startData(source), blocks), policies: enactedPolicies(blocks) };
+  return filterSteps(data, (step) => step < range.steps);
+}
+
+export interface NodeAddress {
+  name: string;
+  url: string;
+  /** A light node, which knows only its own member. Default: a full node. */
+  isLight?: boolean;
+}

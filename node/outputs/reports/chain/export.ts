@@ -1,0 +1,109 @@
+/** The CSV files of a running node's chain. */
+
+import { mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { MAX_SUSPENSION_STEPS } from '../../../chain/market/rules/sanctions.ts';
+import { hasHousehold } from '../../../chain/protocol/households.ts';
+import { NEIGHBOURHOODS, type Neighbourhood } from '../../../chain/protocol/presets/neighbourhoods.ts';
+import { PRESETS } from '../../../chain/protocol/presets/presets.ts';
+import { callOf, type RpcCall } from '../../../daemon/rpc/client-pool.ts';
+import { presetOf } from '../../../inputs/community/configured.ts';
+import { memberNames } from '../../../inputs/community/file/plan.ts';
+import { CONFIGURED_MARK, chainNameOf } from '../../../inputs/community/genesis.ts';
+import { readManifest } from '../../../inputs/community/manifest-file.ts';
+import { type AtomicFile, openAtomicFile } from '../../../platform/files/atomic-write.ts';
+import { BLOCKCHAIN_HEADER, blockchainParts, type MinerPower } from './blockchain-csv.ts';
+import { listProsumers } from './collect.ts';
+import { PROSUMER_HEADER, prosumerParts, type StepCalendar } from './csv.ts';
+import { firstWholeStep, streamChain } from './stream.ts';
+
+/** Queries a node for the calendar of the steps. */
+export async function askCalendar(call: RpcCall): Promise<StepCalendar> {
+  const { tariff, nextStep } = await call('regulator_getPolicy');
+  // A pruned node refuses the first steps.
+  const [first, second] = await Promise.all([
+    call('market_getStep', { step: nextStep }),
+    call('market_getStep', { step: nextStep + 1 }),
+  ]);
+  const stepMs = second.calendarMs - first.calendarMs;
+  return {
+    startMs: first.calendarMs - nextStep * stepMs,
+    stepMs,
+    ...(tariff.local && { timeZone: tariff.local.timeZone }),
+  };
+}
+
+/** Neighbourhood and member names from the node's testnet folder, if present; else the built-in neighbourhoods. */
+async function askNames(call: RpcCall): Promise<{ pool: readonly Neighbourhood[]; names: string[] }> {
+  const { dataDir, chainName } = await call('node_info');
+  const manifest = readManifest(join(dataDir, '..', '..'));
+  if (manifest !== null && chainNameOf(manifest) === chainName) {
+    return { pool: presetOf(manifest).community.pool, names: memberNames(manifest.community) };
+  }
+  const isPreset =
+    PRESETS.some(({ name }) => chainName.startsWith(name)) && !chainName.includes(CONFIGURED_MARK);
+  return { pool: isPreset ? NEIGHBOURHOODS : [], names: [] };
+}
+
+export interface ExportResult {
+  files: string[];
+  height: number;
+  /** Above 0 where the node does not store the older blocks. */
+  fromStep: number;
+  /** False if the node lacks the receipts of some blocks. */
+  complete: boolean;
+}
+
+const HEADERS_PER_PAGE = 500;
+
+/** The authors of the blocks between two heights, inclusive. */
+async function askMiners(call: RpcCall, first: number, last: number): Promise<MinerPower[]> {
+  const authors = new Set<string>();
+  for (let from = first; from <= last; from += HEADERS_PER_PAGE) {
+    const limit = Math.min(HEADERS_PER_PAGE, last - from + 1);
+    for (const { author } of (await call('chain_getHeaders', { from, limit, order: 'asc' })).items)
+      authors.add(author);
+  }
+  return [...authors].sort().map((member) => ({ member, hashPower: null }));
+}
+
+/** Writes both files from the stored blocks up to the final one; hash powers are unknown here and left out. */
+export async function exportCsv(
+  url: string,
+  options: { folder: string; steps: number | null },
+): Promise<ExportResult> {
+  const call = callOf({ url, timeoutMs: 60_000 });
+  const { finalHeight: height, firstHeight } = await call('chain_getInfo');
+  const from = Math.max(1, firstHeight);
+  const fromStep = from === 1 ? 0 : await firstWholeStep(call, from);
+  const calendar = await askCalendar(call);
+  const { pool, names } = await askNames(call);
+  const { chainName } = await call('node_info');
+  const prosumerRows = prosumerParts((await listProsumers(call)).filter(hasHousehold), calendar, pool, {
+    names,
+    chainName,
+    firstKnownStep: fromStep === 0 ? 0 : fromStep + MAX_SUSPENSION_STEPS,
+  });
+  const blockchainRows = blockchainParts(calendar, await askMiners(call, from, height));
+  const folder = resolve(options.folder);
+  mkdirSync(folder, { recursive: true });
+  const files = ['prosumer_stats.csv', 'blockchain_stats.csv'].map((name) => join(folder, name));
+  const range = { from, to: height, fromStep, untilStep: options.steps ?? Number.POSITIVE_INFINITY };
+  const outputs: AtomicFile[] = [];
+  let complete = true;
+  try {
+    for (const path of files) outputs.push(openAtomicFile(path));
+    const [prosumers, blockchain] = outputs as [AtomicFile, AtomicFile];
+    prosumers.write(PROSUMER_HEADER);
+    blockchain.write(BLOCKCHAIN_HEADER);
+    for await (const part of streamChain({ url, call }, range)) {
+      prosumers.write(prosumerRows(part));
+      blockchain.write(blockchainRows(part));
+      complete = part.complete;
+    }
+    for (const output of outputs) output.commit();
+  } finally {
+    for (const output of outputs) output.close();
+  }
+  return { files, height, fromStep, complete };
+}

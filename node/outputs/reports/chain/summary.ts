@@ -1,0 +1,312 @@
+/** The summary of a testnet run, as a document and as text. */
+
+import { sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { TRADE_KINDS, type TradeKind } from '../../../chain/protocol/receipts.ts';
+import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
+import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
+import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
+import { kwhText, moneyText, priceText } from '../format.ts';
+import { type FigureForecast, listForecasts } from '../html/data.ts';
+import { type Outcome, outcomeLines } from '../outcome.ts';
+import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
+import { type RegulatorReport, regulatorLines } from '../regulator.ts';
+import { tableLines } from '../terminal/table.ts';
+import type { BlockSeen, ChainData } from './collect.ts';
+import { eurText } from './csv.ts';
+import { staleRateAt } from './stale-rate.ts';
+import { groupByStep, lineOf } from './steps.ts';
+import type { Check, NodeVerdict, Verdict } from './verdict.ts';
+
+export interface TierSummary {
+  trades: number;
+  energyWh: number;
+  /** Energy times price, decimal. */
+  valueNanoEur: string;
+  feesNanoEur: string;
+}
+
+export interface StepSummary {
+  step: number;
+  wholesaleMicroEurPerKwh: number | null;
+  /** Zone prices of the auction. */
+  pricesMicroEurPerKwh: number[];
+  orders: number;
+  tradedBetweenMembersWh: number;
+  /** Netted after metering, and shared as metered. */
+  nettedWh: number;
+  sharedWh: number;
+  /** Mean price that sellers got for contracts, auction fills and netted energy; null without any. */
+  localMicroEurPerKwh: number | null;
+}
+
+export interface Summary {
+  /** Present with a policy file. */
+  customPolicy?: PolicyReport;
+  ok: boolean;
+  outcome: Outcome | null;
+  regulator?: RegulatorReport;
+  /** Mean absolute error of the chain's price prediction for the next step; null without a predicted price. */
+  priceMaeMicroEurPerKwh: number | null;
+  preset: string;
+  seed: string;
+  steps: number;
+  members: number;
+  /** Missing in summaries of earlier releases, which had no warm-up. */
+  warmUpDays?: number;
+  checks: Check[];
+  nodes: Omit<NodeVerdict, 'problem' | 'failedHeight'>[];
+  tiers: Record<TradeKind, TierSummary>;
+  netted: { energyWh: number; valueNanoEur: string };
+  priceByStep: StepSummary[];
+  priceForecasts: FigureForecast[];
+  blocks: number;
+  blocksPerMiner: Record<string, number>;
+  blocksMined: number;
+  blocksStale: number;
+  /** Stale blocks over all blocks mined, as the miners count them. */
+  staleRate: number;
+  /** Mean time between the blocks counted; null for fewer than two. */
+  meanBlockMs: number | null;
+  /** Mean block propagation time to the other full nodes; null: not measured. */
+  propagationMs: number | null;
+  /** A testnet's mean chain time per real time. */
+  clockRate?: number;
+  /** Resource usage of the processes during trading; null: not measured. */
+  usage: Usage | null;
+}
+
+type Purchase = { energyWh: number; priceMicroEurPerKwh: number };
+
+function totalOf(purchases: readonly Purchase[]): Summary['netted'] {
+  const value = purchases.reduce(
+    (sum, each) => sum + valueNanoEur(each.energyWh, each.priceMicroEurPerKwh),
+    0n,
+  );
+  return { energyWh: purchases.reduce((sum, each) => sum + each.energyWh, 0), valueNanoEur: String(value) };
+}
+
+function poolPurchases(lines: ChainData['settlements']): Purchase[] {
+  return lines.flatMap(({ sharing }) =>
+    sharing ? { energyWh: sharing.nettedBoughtWh, priceMicroEurPerKwh: sharing.poolMicroEurPerKwh } : [],
+  );
+}
+
+function tiersOf(trades: ChainData['trades'], preset: string): Record<TradeKind, TierSummary> {
+  const label = (kind: TradeKind) => (kind === 'AUCTION' && usesSeedLabels(preset) ? 'P2P' : kind);
+  const tier = (kind: TradeKind): TierSummary => {
+    const mine = trades.filter((trade) => label(trade.kind) === kind);
+    return {
+      trades: mine.length,
+      ...totalOf(mine),
+      feesNanoEur: String(mine.reduce((sum, trade) => sum + BigInt(trade.feeNanoEur), 0n)),
+    };
+  };
+  return Object.fromEntries(TRADE_KINDS.map((kind) => [kind, tier(kind)])) as Record<TradeKind, TierSummary>;
+}
+
+function stepsOf(data: ChainData): StepSummary[] {
+  const settlements = groupByStep(data.settlements);
+  const agreed = groupByStep(data.trades.filter(({ kind }) => kind === 'P2P' || kind === 'AUCTION'));
+  const rows = data.clearings.map((clearing) => {
+    const lines = settlements.get(clearing.step) ?? [];
+    const netted = poolPurchases(lines);
+    const local = totalOf([...(agreed.get(clearing.step) ?? []), ...netted]);
+    return {
+      step: clearing.step,
+      wholesaleMicroEurPerKwh: clearing.wholesaleMicroEurPerKwh,
+      pricesMicroEurPerKwh: clearing.zonePrices.map((zone) => zone.priceMicroEurPerKwh),
+      orders: clearing.orders,
+      tradedBetweenMembersWh: clearing.tradedWh,
+      nettedWh: totalOf(netted).energyWh,
+      sharedWh: sharedEnergyWh(lines.map(lineOf)),
+      localMicroEurPerKwh:
+        local.energyWh === 0 ? null : Math.round(Number(local.valueNanoEur) / local.energyWh),
+    };
+  });
+  return rows.sort((a, b) => a.step - b.step);
+}
+
+function blocksPerAuthor(blocks: readonly BlockSeen[]): Record<string, number> {
+  const counts = new Map<string, number>();
+  for (const { author } of blocks) counts.set(author, (counts.get(author) ?? 0) + 1);
+  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+export interface SummaryInput {
+  customPolicy?: PolicyReport | undefined;
+  preset: string;
+  seed: string;
+  steps: number;
+  warmUpDays?: number | undefined;
+  priceForecasts?: readonly PricePair[] | undefined;
+  verdict: Verdict;
+  outcome: Outcome | null;
+  regulator?: RegulatorReport | undefined;
+  kpis?: Pick<KpiTable, 'priceMaeMicroEurPerKwh'> | undefined;
+  data: ChainData;
+  blocksMined: number;
+  blocksStale: number;
+  /** Absent if not measured. */
+  propagationMs?: number | null;
+  /** Absent if not measured. */
+  usage?: Usage | null;
+}
+
+/** Null for fewer than two blocks. */
+export function meanBlockMsOf(blocks: readonly BlockSeen[]): number | null {
+  const [first] = blocks;
+  const last = blocks.at(-1);
+  const spans = blocks.length - 1;
+  return first && last && spans > 0 ? Math.round((last.timestampMs - first.timestampMs) / spans) : null;
+}
+
+export function summarise(input: SummaryInput): Summary {
+  const { verdict, data, blocksMined, blocksStale, customPolicy } = input;
+  const priceMae = input.kpis?.priceMaeMicroEurPerKwh ?? null;
+  const checks = customPolicy ? [...verdict.checks, policyCheck(customPolicy, data)] : verdict.checks;
+  return {
+    ok: checks.every((check) => check.ok),
+    outcome: input.outcome,
+    ...(input.regulator && { regulator: input.regulator }),
+    priceMaeMicroEurPerKwh: priceMae === null ? null : Math.round(Number(priceMae)),
+    ...(customPolicy && { customPolicy }),
+    preset: input.preset,
+    seed: input.seed,
+    steps: input.steps,
+    members: data.prosumers.length,
+    warmUpDays: input.warmUpDays ?? 0,
+    checks,
+    nodes: verdict.nodes.map(({ problem: _, failedHeight: __, ...node }) => node),
+    tiers: tiersOf(data.trades, input.preset),
+    netted: totalOf(poolPurchases(data.settlements)),
+    priceByStep: stepsOf(data),
+    priceForecasts: listForecasts(input.priceForecasts ?? []),
+    blocks: data.blocks.length,
+    blocksPerMiner: blocksPerAuthor(data.blocks),
+    blocksMined,
+    blocksStale,
+    staleRate: blocksMined === 0 ? 0 : blocksStale / blocksMined,
+    meanBlockMs: meanBlockMsOf(data.blocks),
+    propagationMs: input.propagationMs ?? null,
+    usage: input.usage ?? null,
+  };
+}
+const TIER_NAMES: Record<TradeKind, string> = {
+  P2P: 'P2P trades between members',
+  AUCTION: 'local market',
+  GRID_BUY: 'bought from the aggregator',
+  GRID_SELL: 'sold to the aggregator',
+};
+
+function stepLines(steps: readonly StepSummary[], currency: string): string[] {
+  const rows = steps.map((step) => [
+    String(step.step),
+    ...[step.wholesaleMicroEurPerKwh, step.localMicroEurPerKwh].map((price) => priceText(price)),
+    ...[step.tradedBetweenMembersWh, step.nettedWh, step.sharedWh].map((wh) => kwhText(wh)),
+  ]);
+  const columns = [
+    '>step',
+    `>wholesale ${currency}/kWh`,
+    `>local ${currency}/kWh`,
+    '>agreed kWh',
+    '>netted kWh',
+    '>shared kWh',
+  ];
+  return tableLines(columns, rows).map((line) => `  ${line}`);
+}
+
+/** Accounts for every mined block: mining continues until the last step is final. */
+export function minedText({
+  blocks,
+  blocksMined,
+  blocksStale,
+}: Pick<Summary, 'blocks' | 'blocksMined' | 'blocksStale'>): string {
+  const later = blocksMined - blocks - blocksStale;
+  if (later < 0)
+    return `${blocks} final; the counts of mined and stale blocks omit miners that stopped or restarted`;
+  return `${blocksMined} mined = ${blocks} final + ${blocksStale} stale + ${later} not yet final`;
+}
+
+function propagationLines({ propagationMs, meanBlockMs }: Summary): string[] {
+  if (propagationMs === null || meanBlockMs === null) return [];
+  const rate = (100 * staleRateAt(propagationMs, meanBlockMs)).toFixed(1);
+  return [
+    `  mean propagation to other miners ${Math.round(propagationMs)} ms; expected stale rate ${rate} %`,
+  ];
+}
+
+function predictionLines({ priceMaeMicroEurPerKwh: error }: Summary, currency: string): string[] {
+  if (error === null) return [];
+  return [
+    'Price prediction',
+    `  One step ahead, it missed the price that members paid by ${priceText(error)} ${currency}/kWh on average.`,
+  ];
+}
+
+/** Explains why the tiers between members do not add up to the shared energy. */
+function sharedLines({ priceByStep }: Summary): string[] {
+  const excessWh = priceByStep.reduce(
+    (sum, step) => sum + step.tradedBetweenMembersWh + step.nettedWh - step.sharedWh,
+    0,
+  );
+  if (excessWh === 0) return [];
+  const term =
+    excessWh > 0
+      ? `- ${kwhText(excessWh)} kWh that the meters did not confirm`
+      : `+ ${kwhText(-excessWh)} kWh billed through the grid`;
+  return [`  Shared energy = P2P + local market + netted ${term}`];
+}
+
+/** The summary as human-readable lines. */
+export function summaryLines(summary: Summary): string[] {
+  const { currency } = summary.outcome?.locale ?? DEFAULT_LOCALE;
+  const tiers = TRADE_KINDS.map((kind) => {
+    const { trades, energyWh, valueNanoEur } = summary.tiers[kind];
+    const eur = eurText(BigInt(valueNanoEur)).slice(0, -5);
+    return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} ${currency}`;
+  });
+  const { energyWh: nettedWh, valueNanoEur: nettedValue } = summary.netted;
+  const netted = `  ${'netted after metering'.padEnd(42)}${kwhText(nettedWh).padStart(11)} kWh ${moneyText(nettedValue).padStart(11)} ${currency}`;
+  const miners = Object.entries(summary.blocksPerMiner).map(([member, blocks]) => `${member} ${blocks}`);
+  const spacing =
+    summary.meanBlockMs === null ? '' : `, one every ${(summary.meanBlockMs / 1000).toFixed(2)} s`;
+  return [
+    ...outcomeLines(summary.outcome),
+    ...regulatorLines(summary.regulator),
+    ...policyLines(summary.customPolicy),
+    ...predictionLines(summary, currency),
+    'Energy and money by tier',
+    ...tiers.slice(0, 2),
+    netted,
+    ...tiers.slice(2),
+    ...sharedLines(summary),
+    'Price per step',
+    ...stepLines(summary.priceByStep, currency),
+    `Blocks: ${summary.blocks}${spacing}; stale rate ${(100 * summary.staleRate).toFixed(1)} % (${summary.blocksStale} of ${summary.blocksMined} mined)`,
+    `  ${minedText(summary)}`,
+    `  ${miners.join('  ')}`,
+    ...propagationLines(summary),
+  ];
+}
+
+/** Total usage of the nodes of one role, or of the process that simulates all homes. */
+export interface RoleUsage {
+  role: 'full' | 'light' | 'homes';
+  /** Nodes, or homes. */
+  count: number;
+  processes: number;
+  cpuSeconds: number;
+  /** Resident memory at the end of the run. */
+  memoryMb: number;
+  /** Between nodes, encryption included; null: homes have no peers. */
+  receivedBytes: number | null;
+  sentBytes: number | null;
+}
+
+export interface Usage {
+  /** Duration of the measurement. */
+  seconds: number;
+  roles: RoleUsage[];
+}

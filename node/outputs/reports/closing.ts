@@ -1,0 +1,96 @@
+/** The closing summary of a simulation or testnet: the outcome, the regulator, the chain and the checks. */
+
+import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
+import type { Summary } from './chain/summary.ts';
+import type { Check } from './chain/verdict.ts';
+import { computeLocalShare, type EffectSource, shareText } from './effect.ts';
+import { kwhText } from './format.ts';
+import type { Outcome } from './outcome.ts';
+import { amountText, regulatorLines } from './regulator.ts';
+
+export interface RunResult extends Pick<Summary, 'preset' | 'regulator'> {
+  readonly outcome?: Outcome | null;
+}
+
+/** The outcome with the energy in stores counted, where it is known. */
+export const countStores = (outcome: Outcome) => ({ ...outcome, ...outcome.withUnusedEnergy });
+
+/** Says so where the Prosumers project's penalties cause members' losses. */
+export function explainSeedLosses({ preset, outcome, regulator }: RunResult): string[] {
+  if (!usesSeedLabels(preset) || !outcome?.membersWorseOff || regulator === undefined) return [];
+
+  const { penaltiesNanoEur, bonusesNanoEur } = regulator.payments;
+  if (penaltiesNanoEur === '0') return [];
+
+  const rest = BigInt(outcome.savingsNanoEur) + BigInt(penaltiesNanoEur) - BigInt(bonusesNanoEur);
+  const cause = "The Prosumers project's penalties on grid purchases";
+  const without = `without penalties and bonuses, members ${savedText(String(rest), outcome)}`;
+  return [`${cause} ${rest >= 0n ? 'cause' : 'add to'} the losses; ${without}.`];
+}
+
+function savedText(nanoEur: string, { locale }: Outcome): string {
+  return `${nanoEur.startsWith('-') ? 'lost' : 'saved'} ${amountText(nanoEur.replace('-', ''))} ${locale.currency}`;
+}
+
+function describeOutcome(result: RunResult, flows: EffectSource['metered']): string[] {
+  if (!result.outcome) return ['No settled step is available.'];
+
+  const outcome = countStores(result.outcome);
+  const { membersWorseOff, members, savingsNanoEur, withUnusedEnergy } = outcome;
+  const counted = withUnusedEnergy ? ', counting the energy in their stores' : '';
+  const kwh = (wh: number) => `${kwhText(wh, { decimals: 1 })} kWh`;
+
+  return [
+    `Members ${savedText(savingsNanoEur, outcome)} against stand-alone${counted}; worse off: ${membersWorseOff} of ${members}.`,
+    ...explainSeedLosses(result),
+    ...(flows
+      ? [
+          `Shared energy: ${kwh(flows.sharedWh)}; grid import: ${kwh(flows.gridImportWh)}; local share: ${shareText(computeLocalShare(flows))}.`,
+        ]
+      : []),
+  ];
+}
+
+/** Such as "24 steps after 1 warm-up day". */
+export function periodText({ steps, warmUpDays = 0 }: Pick<Summary, 'steps' | 'warmUpDays'>): string {
+  const warmUp = warmUpDays === 0 ? '' : ` after ${warmUpDays} warm-up day${warmUpDays === 1 ? '' : 's'}`;
+  return `${steps} step${steps === 1 ? '' : 's'}${warmUp}`;
+}
+
+/** The outcome and the regulator. `tradedWh` is the energy of P2P trades and of auction fills. */
+export function resultLines(
+  result: RunResult,
+  flows: EffectSource['metered'],
+  tradedWh: { p2p: number; auction: number },
+): string[] {
+  const parts = [
+    ...(tradedWh.p2p > 0 ? [`${kwhText(tradedWh.p2p, { decimals: 1 })} kWh P2P`] : []),
+    ...(tradedWh.auction > 0 ? [`${kwhText(tradedWh.auction, { decimals: 1 })} kWh by auction`] : []),
+  ];
+  const sentences = [
+    ...describeOutcome(result, flows),
+    `Traded between members: ${parts.join(' and ') || 'nothing'}.`,
+  ];
+
+  return ['Outcome', ...sentences.map((line) => `  ${line}`), ...regulatorLines(result.regulator)];
+}
+
+export const checkLine = ({ ok, name, detail }: Check): string =>
+  `  ${ok ? 'ok    ' : 'FAILED'} ${name}: ${detail}`;
+
+/** The summary of a run on nodes. `chainNotes` follow the line on its blocks. */
+export function closingLines(summary: Summary, chainNotes: readonly string[] = []): string[] {
+  const { blocks, blocksPerMiner, meanBlockMs, staleRate, checks, tiers, regulator } = summary;
+  const spacing = meanBlockMs === null ? '' : `, one every ${(meanBlockMs / 1000).toFixed(1)} s`;
+  const failed = checks.filter(({ ok }) => !ok);
+
+  return [
+    ...resultLines(summary, regulator?.metered, { p2p: tiers.P2P.energyWh, auction: tiers.AUCTION.energyWh }),
+    `Chain: ${blocks} final blocks by ${Object.keys(blocksPerMiner).length} miners${spacing}; stale rate ${shareText(staleRate)}`,
+    ...chainNotes,
+    failed.length === 0
+      ? `Checks: all ${checks.length} passed`
+      : `Checks: ${failed.length} of ${checks.length} failed`,
+    ...failed.map(checkLine),
+  ];
+}

@@ -1,0 +1,209 @@
+/** A policy's effect as a table and sentences. A figure that the run itself contradicts is not shown. */
+import { MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
+import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
+import type { Table } from '../charts/spec.ts';
+import { kwhText } from './format.ts';
+
+/** Two runs of the same homes, weather, prices and seed. */
+export interface PolicyEffect {
+  /** `full`: the run itself and a second one, both with negotiation. Absent: market-only studies. */
+  baseline?: 'full';
+  withPolicy: CommunityFlows;
+  withoutPolicy: CommunityFlows;
+  /** The ceiling of any effect: the least grid import that the community's stores allow. Absent if not computed. */
+  leastGridImportWh?: number;
+}
+
+export interface EffectSource {
+  /** The name of the objective or of the policy file, followed by any changes of the objective. */
+  policy: string;
+  /** What the policy aims to change; absent if it does not say. */
+  measure?: Measure;
+  /** Only for `maximise-p2p`: whether it limited what each member pays. */
+  protectMembers?: boolean;
+  currency: string;
+  /** Null: not measured. */
+  effect: PolicyEffect | null;
+  /** The own flows of a run on nodes, for which market-only studies are only an estimate. */
+  metered?: Pick<CommunityFlows, 'sharedWh' | 'gridImportWh'>;
+}
+
+/** The estimate's shared energy may differ from the run's by this share. */
+const MAX_SHARED_GAP = 0.1;
+/** A smaller relative change of grid import counts as no effect. */
+const SMALL_EFFECT = 0.05;
+/** Grid import is too small for a percentage below this energy, or this share of the shared energy. */
+const LEAST_BASE = { wh: 1000, share: 0.02 };
+
+const kwh = (wh: number): string => `${kwhText(wh, { decimals: 1 })} kWh`;
+
+function signed(value: number, decimals: number): string {
+  const text = Math.abs(value).toFixed(decimals);
+  return Number(text) === 0 ? text : `${value < 0 ? '-' : '+'}${text}`;
+}
+
+/** Shared energy over the members' net imports; null without any. */
+export function computeLocalShare({
+  sharedWh,
+  gridImportWh,
+}: NonNullable<EffectSource['metered']>): number | null {
+  return sharedWh + gridImportWh === 0 ? null : sharedWh / (sharedWh + gridImportWh);
+}
+
+export const shareText = (share: number | null): string =>
+  share === null ? '-' : `${(100 * share).toFixed(1)} %`;
+
+function isSmall({ withPolicy, withoutPolicy }: PolicyEffect): boolean {
+  const changeWh = Math.abs(withPolicy.gridImportWh - withoutPolicy.gridImportWh);
+  return changeWh <= Math.max(SMALL_EFFECT * withoutPolicy.gridImportWh, LEAST_BASE.wh);
+}
+
+export const isEstimate = ({ effect, metered }: EffectSource): boolean =>
+  metered !== undefined && effect?.baseline !== 'full';
+
+/** Why the estimate does not describe the run; null if it does. */
+function findContradiction({ effect, metered }: EffectSource): string | null {
+  if (effect === null || metered === undefined) return null;
+
+  const { withPolicy, withoutPolicy } = effect;
+  if (Math.abs(withPolicy.sharedWh - metered.sharedWh) > MAX_SHARED_GAP * metered.sharedWh) {
+    return `the estimate shares ${kwh(withPolicy.sharedWh)}, more than ${100 * MAX_SHARED_GAP} % from this run's ${kwh(metered.sharedWh)}`;
+  }
+
+  const gapWh = ({ gridImportWh }: CommunityFlows) => Math.abs(gridImportWh - metered.gridImportWh);
+  if (isSmall(effect) || gapWh(withPolicy) <= gapWh(withoutPolicy)) return null;
+  return `this run's grid import of ${kwh(metered.gridImportWh)} is closer to the estimate without the policy than with it`;
+}
+
+/** The effect, unless it was not measured or the run contradicts it. */
+export function confirmEffect(source: EffectSource | undefined): PolicyEffect | null {
+  return source === undefined || findContradiction(source) !== null ? null : source.effect;
+}
+
+/** In per cent, or in kWh where the base is near zero. */
+function energyChangeText(beforeWh: number, afterWh: number, { sharedWh }: CommunityFlows): string {
+  const changeWh = afterWh - beforeWh;
+  return beforeWh < Math.max(LEAST_BASE.wh, LEAST_BASE.share * sharedWh)
+    ? `${signed(changeWh / 1000, 1)} kWh`
+    : `${signed((100 * changeWh) / beforeWh, 1)} %`;
+}
+
+interface Figure {
+  name: string;
+  /** Null or undefined where it does not exist, or an earlier release did not record it. */
+  read(flows: CommunityFlows): number | null | undefined;
+  format(value: number): string;
+  formatChange(before: number, after: number, withoutPolicy: CommunityFlows): string;
+}
+
+const ENERGY = { format: kwh, formatChange: energyChangeText };
+const SHARE = {
+  format: shareText,
+  formatChange: (before: number, after: number) => `${signed(100 * (after - before), 1)} points`,
+};
+const withDecimals = (decimals: number) => ({
+  format: (value: number) => value.toFixed(decimals),
+  formatChange: (before: number, after: number) => signed(after - before, decimals),
+});
+
+const FIGURES: Readonly<Record<Measure, Figure>> = {
+  'grid-import': { ...ENERGY, name: 'grid import', read: (flows) => flows.gridImportWh },
+  'local-share': { ...SHARE, name: 'local share', read: computeLocalShare },
+  'traded-energy': { ...ENERGY, name: 'traded between members', read: (flows) => flows.tradedWh },
+  'peak-import': { ...ENERGY, name: 'peak import per step', read: (flows) => flows.peakImportWh },
+  'self-consumption': { ...SHARE, name: 'self-consumption', read: (flows) => flows.selfConsumptionShare },
+  cost: {
+    ...withDecimals(2),
+    name: 'cost, stores counted',
+    read: (flows) => Math.round(flows.costNanoEur / 1e7) / 100,
+  },
+};
+const WORSE_OFF: Figure = {
+  ...withDecimals(0),
+  name: 'members worse off than alone',
+  read: (flows) => flows.membersWorseOff,
+};
+
+/** A figure without and with the policy, and its change; null if either side lacks it. */
+function compareFigure(figure: Figure, { withoutPolicy, withPolicy }: PolicyEffect): string[] | null {
+  const [before, after] = [figure.read(withoutPolicy), figure.read(withPolicy)];
+  if (before == null || after == null) return null;
+  return [figure.format(before), figure.format(after), figure.formatChange(before, after, withoutPolicy)];
+}
+
+/** The change of the policy's own measure, by default of grid import; null without a confirmed effect. */
+export function findOwnChange(source: EffectSource): { measure: Measure; change: string } | null {
+  const { measure = 'grid-import', currency } = source;
+  const effect = confirmEffect(source);
+  const change = effect && compareFigure(FIGURES[measure], effect)?.at(-1);
+  if (!change) return null;
+  return { measure, change: measure === 'cost' ? `${change} ${currency}` : change };
+}
+
+/** The policy's own measure comes first. Null without a confirmed effect. */
+export function tabulateEffect(source: EffectSource): Table | null {
+  const effect = confirmEffect(source);
+  if (effect === null) return null;
+
+  const own = source.measure;
+  const figures = [...new Set([...(own ? [own] : []), ...MEASURES])].map((measure) => {
+    const unit = measure === 'cost' ? ` (${source.currency})` : '';
+    const name = `${measure === own ? 'objective: ' : ''}${FIGURES[measure].name}${unit}`;
+    return { ...FIGURES[measure], name };
+  });
+
+  // Who is worse off is a fact of the run, which a second, estimated figure would contradict.
+  if (!isEstimate(source)) figures.push(WORSE_OFF);
+
+  return {
+    columns: [isEstimate(source) ? 'market-only estimate' : 'effect', 'without', 'with', 'change'],
+    rows: figures.flatMap((figure) => {
+      const cells = compareFigure(figure, effect);
+      return cells === null ? [] : [[figure.name, ...cells]];
+    }),
+  };
+}
+
+/** The sentences that follow the table, or replace it. */
+export function explainEffect(source: EffectSource): string[] {
+  const { effect, policy, metered } = source;
+  if (effect === null)
+    return policy === 'none'
+      ? []
+      : ['To measure the effect, use wattmesh simulate run with --baseline full and without --market-only.'];
+
+  const { leastGridImportWh, withPolicy, withoutPolicy } = effect;
+  const contradiction = findContradiction(source);
+  const sentences =
+    contradiction === null
+      ? []
+      : [`No effect is stated: ${contradiction}. Measure it with simulate run --baseline full.`];
+
+  const expelled = (withoutPolicy.members ?? 0) - (withPolicy.members ?? 0);
+  if (expelled > 0 && contradiction === null) {
+    sentences.push(
+      isEstimate(source)
+        ? 'The estimate makes sanctions of its own, and omits the members that it expels; --baseline full uses those of the run.'
+        : `Not like for like: the policy's figures omit expelled members (${expelled}) once they have left.`,
+    );
+  }
+
+  // A ceiling of zero usually rests on energy stored before the run, and says nothing about a policy.
+  const hasCeiling = leastGridImportWh !== undefined && kwh(leastGridImportWh) !== kwh(0);
+  if (hasCeiling && leastGridImportWh <= (metered ?? withPolicy).gridImportWh) {
+    sentences.push(
+      `Ceiling: with perfect foresight, the community's stores allow a grid import of ${kwh(leastGridImportWh)}.`,
+    );
+  }
+
+  if (
+    policy === 'maximise-p2p' &&
+    source.protectMembers !== false &&
+    (isSmall(effect) || contradiction !== null)
+  ) {
+    sentences.push(
+      'maximise-p2p keeps levies low to limit losses; for a larger effect: --no-protect-members',
+    );
+  }
+  return sentences;
+}

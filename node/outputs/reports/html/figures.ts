@@ -1,0 +1,308 @@
+/** Figures of a run, numbered as in the Prosumers project's notebook. Every trade is counted once. */
+
+import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { localTimeAt } from '../../../platform/time/local-time.ts';
+import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
+import { renderSvg } from '../../charts/svg.ts';
+import type { FigureData, FigureMember, FigureStep } from './data.ts';
+import { currencyOf, meanOf, slotAxis, slotsOf, sumOf } from './data.ts';
+
+export interface Figure {
+  /** File name without extension. */
+  name: string;
+  title: string;
+  caption: string;
+  chart: ChartSpec;
+  svg: string;
+}
+
+const KWH = 1000;
+const EUR = 1e9;
+const MICRO = 1e6;
+/** Extends the colour-blind-safe palette of Okabe and Ito (2008). */
+const PALETTE = Object.entries({
+  blue: '#0072b2',
+  orange: '#e69f00',
+  green: '#009e73',
+  vermilion: '#d55e00',
+  pink: '#cc79a7',
+  'light blue': '#56b4e9',
+  olive: '#b8a800',
+  grey: '#555555',
+  brown: '#8b5a2b',
+  violet: '#7b61a8',
+});
+
+export const colourAt = (i: number): string => PALETTE[i % PALETTE.length]![1];
+
+export function figure(name: string, title: string, caption: string, chart: ChartSpec): Figure {
+  return { name, title, caption, chart, svg: renderSvg(name, title, chart) };
+}
+
+/** One series per entry of `values`, with one value per category. Empty series are omitted. */
+function categoryChart(
+  shape: NonNullable<Series['shape']>,
+  x: XyChart['x'],
+  unit: string,
+  values: Record<string, (number | null)[]>,
+): XyChart {
+  const series = Object.entries(values)
+    .filter(([, ys]) => ys.some((y) => y !== null))
+    .map(([name, ys], i) => ({ name, shape, colour: colourAt(i), points: ys.map((y, x) => ({ x, y })) }));
+  return { kind: 'xy', x, y: { name: unit }, series, zero: true };
+}
+
+/** The time axis of a run, with sums and means per time slot. */
+export function timeline(data: FigureData) {
+  const { timeZone } = data.locale ?? DEFAULT_LOCALE;
+  const slots = slotsOf(data, (utcMs) => localTimeAt(utcMs, timeZone).hour);
+  type Field = (step: FigureStep) => number | null;
+  return {
+    x: { name: slotAxis(data), categories: slots.map(({ label }) => label) },
+    sums: (field: Field, divisor: number) => slots.map((slot) => sumOf(slot, field) / divisor),
+    means: (field: Field, divisor: number) =>
+      slots.map((slot) => meanOf(slot, field)).map((mean) => (mean === null ? null : mean / divisor)),
+  };
+}
+
+function dayFigure(data: FigureData): Figure[] {
+  if (data.steps.every(({ balance }) => balance === undefined)) return [];
+  const { x, means } = timeline(data);
+  const kwh = (key: keyof NonNullable<FigureStep['balance']>) =>
+    means((step) => step.balance?.[key] ?? null, KWH);
+  const chart = categoryChart('line', x, 'kWh per step', {
+    load: kwh('loadWh'),
+    PV: kwh('pvWh'),
+    battery: kwh('batteryWh'),
+    shared: kwh('sharedWh'),
+    grid: kwh('gridWh'),
+  });
+  const caption =
+    'Community totals; load, PV and battery cover members with household data. Battery is positive when discharging, grid when importing. Shared energy is exported by one member and imported by another in the same step.';
+  return [figure('00-day', 'Energy over the day', caption, chart)];
+}
+
+function savingsFigure(data: FigureData): Figure[] {
+  const savings = data.members
+    .flatMap(({ id, savingNanoEur }) => (savingNanoEur === undefined ? [] : { id, eur: savingNanoEur / EUR }))
+    .sort((a, b) => a.eur - b.eur);
+  if (savings.length === 0) return [];
+  const x = { name: 'member', categories: savings.map(({ id }) => id) };
+  const chart = categoryChart('bar', x, currencyOf(data), { saving: savings.map(({ eur }) => eur) });
+  const caption = data.countsStores
+    ? 'Stand-alone cost minus actual cost, counting the energy in stores at both ends. Members below zero are worse off.'
+    : 'Stand-alone cost minus actual cost. Members below zero paid more in this run; energy in their stores is not counted.';
+  return [figure('00-savings', 'Saving per member', caption, chart)];
+}
+
+function energyFigures(data: FigureData): Figure[] {
+  const { x, sums, means } = timeline(data);
+  const localKwh = sums((step) => step.localWh, KWH);
+  const localEur = sums((step) => step.localValueNanoEur, EUR);
+  const energy = categoryChart('bar', x, 'kWh', {
+    'between members': localKwh,
+    'bought from the grid': sums((step) => step.gridBoughtWh, KWH),
+    'sold to the grid': sums((step) => step.gridSoldWh, KWH),
+    'netted after metering': sums((step) => step.nettedWh ?? 0, KWH),
+  });
+  const prices = categoryChart('line', x, `${currencyOf(data)}/kWh`, {
+    local: localKwh.map((kwh, i) => (kwh === 0 ? null : localEur[i]! / kwh)),
+    // Wholesale prices are in EUR whatever the community's currency.
+    reference: currencyOf(data) === 'EUR' ? means((step) => step.wholesaleMicroEurPerKwh, MICRO) : [],
+    'grid import': means((step) => step.gridBuyMicroEurPerKwh, MICRO),
+    'grid export': means((step) => step.gridSellMicroEurPerKwh, MICRO),
+    pool: means((step) => step.poolMicroEurPerKwh ?? null, MICRO),
+  });
+  return [
+    figure(
+      '01-energy-per-hour',
+      'Energy traded',
+      'Each trade is counted once. Grid trades are trades with the aggregator.',
+      energy,
+    ),
+    figure(
+      '02-prices',
+      'Local price and grid tariffs',
+      'The local price is the energy-weighted price received by sellers. Gaps are periods without contracts or auction fills. Netted energy has the pool price.',
+      { ...prices, zero: false },
+    ),
+  ];
+}
+
+function balanceFigure(data: FigureData): Figure {
+  const { members, neighbourhoods } = data;
+  const zoneOf = (member: FigureMember) => neighbourhoods.indexOf(member.neighbourhood);
+  const ordered = [...members].sort((a, b) => zoneOf(a) - zoneOf(b) || (a.id < b.id ? -1 : 1));
+  const points = ordered.map((member, x) => ({
+    x,
+    y: member.balanceNanoEur / EUR,
+    colour: colourAt(zoneOf(member)),
+  }));
+  const legend = neighbourhoods.map((name, i) => `${name} (${PALETTE[i % PALETTE.length]![0]})`).join(', ');
+  return figure(
+    '03-balances',
+    'Final balance per member',
+    `Income minus payments. Neighbourhoods: ${legend}.`,
+    {
+      kind: 'xy',
+      x: { name: 'member', categories: ordered.map(({ id }) => id) },
+      y: { name: currencyOf(data) },
+      series: [{ name: 'balance', shape: 'bar', colour: colourAt(0), points }],
+      zero: true,
+    },
+  );
+}
+
+/** Behind-the-meter data is not on the chain, so only runs that simulate households have these figures. */
+function householdFigures(data: FigureData): Figure[] {
+  if (data.steps.every(({ loadMeanWh }) => loadMeanWh === null)) return [];
+  const { x, means } = timeline(data);
+  const line = (mean: (number | null)[]) => categoryChart('line', x, 'kWh', { mean });
+  const stored = means((step) => step.storedWh?.mean ?? null, KWH);
+  const deviation = means((step) => step.storedWh?.deviation ?? null, KWH);
+  const points = stored.flatMap((mean, i) =>
+    mean === null ? [] : { x: i, low: Math.max(0, mean - deviation[i]!), high: mean + deviation[i]! },
+  );
+  const pv = means((step) => step.pvMeanWh, KWH);
+  const load = means((step) => step.loadMeanWh, KWH);
+  const caption = 'Mean per step over members with household data.';
+  return [
+    figure(
+      '04-battery-charge',
+      'Battery charge',
+      `${caption} Measured at the end of the step; includes members without a battery. The band is ±1 standard deviation across members, cut off at zero.`,
+      { ...line(stored), bands: [{ name: '±1 standard deviation', colour: colourAt(0), points }] },
+    ),
+    figure('05-pv', 'PV generation', caption, line(pv)),
+    figure('06-load', 'Load', caption, line(load)),
+  ];
+}
+
+function regulatorFigure(data: FigureData): Figure[] {
+  if (data.steps.every(({ bonusNanoEur }) => bonusNanoEur === null)) return [];
+  const { x, sums } = timeline(data);
+  const chart = categoryChart('bar', x, currencyOf(data), {
+    bonuses: sums((step) => step.bonusNanoEur, EUR),
+    penalties: sums((step) => step.penaltyNanoEur, EUR),
+    refunds: sums((step) => step.refundNanoEur ?? 0, EUR),
+  });
+  return [
+    figure('07-regulator', 'Bonuses and penalties', 'Amounts paid by and to the community fund.', chart),
+  ];
+}
+
+function neighbourhoodFigures({ neighbourhoods: names, members, betweenWh }: FigureData): Figure[] {
+  const x = { name: 'neighbourhood', categories: names };
+  const kilo = (field: (member: FigureMember) => number) =>
+    names.map(
+      (name) => members.reduce((sum, each) => sum + (each.neighbourhood === name ? field(each) : 0), 0) / KWH,
+    );
+  const values = betweenWh.map((row) => row.map((wh) => wh / KWH));
+  return [
+    figure(
+      '08-between-neighbourhoods',
+      'Energy traded between neighbourhoods (kWh)',
+      'Rows are sellers and columns are buyers. The diagonal is trade within a neighbourhood.',
+      { kind: 'heat-map', x: 'buyers', y: 'sellers', names, values },
+    ),
+    figure(
+      '09-capacity',
+      'Installed capacity by neighbourhood',
+      'As registered by the members.',
+      categoryChart('bar', x, 'kW, kWh', {
+        'PV (kW)': kilo((member) => member.pvWp),
+        'batteries (kWh)': kilo((member) => member.batteryWh),
+      }),
+    ),
+    figure(
+      '10-exchange-by-neighbourhood',
+      'Energy exchanged by neighbourhood',
+      "Trades between members are attributed to the buyer's neighbourhood.",
+      categoryChart('bar', x, 'kWh', {
+        'bought from members': kilo((member) => member.localBoughtWh),
+        'bought from the grid': kilo((member) => member.gridBoughtWh),
+        'sold to the grid': kilo((member) => member.gridSoldWh),
+        'bought by netting': kilo((member) => member.nettedBoughtWh ?? 0),
+      }),
+    ),
+  ];
+}
+
+function blocksFigure({ blocks, areBlocksRaced, title }: FigureData): Figure {
+  const note = areBlocksRaced
+    ? ' Market studies do not mine; the mining figures come from a separate proof-of-work race.'
+    : '';
+  const columns = ['step', 'miner', 'hash power', 'transactions', 'leading zeros'];
+  const rows = blocks.map(({ step, winner, powers, pending, leadingZerosHex }) =>
+    [step, winner, powers[winner] ?? '-', pending, leadingZerosHex].map(String),
+  );
+  const heading = areBlocksRaced ? 'Mining race for the first day' : 'Settlement blocks';
+  return figure('11-blocks', heading, `${title}: one block per step.${note}`, {
+    kind: 'table',
+    columns,
+    rows,
+  });
+}
+
+function miningFigures(data: FigureData): Figure[] {
+  const { blocks } = data;
+  if (blocks.length === 0) return [];
+  const x = { name: 'step', categories: blocks.map(({ step }) => String(step)) };
+  const miners = [...new Set(blocks.flatMap(({ powers }) => Object.keys(powers)))].sort();
+  const totals = blocks.map(({ powers }) => Object.values(powers).reduce((sum, power) => sum + power, 0));
+  const wins = miners.map((miner) => blocks.filter(({ winner }) => winner === miner).length);
+  const shares = (miner: string) => blocks.map(({ powers }, i) => (powers[miner] ?? 0) / (totals[i] || 1));
+  const dots = miners.map((name, i): Series => {
+    const power = shares(name).reduce((sum, share) => sum + share, 0) / blocks.length;
+    return { name, shape: 'dots', colour: colourAt(i), points: [{ x: power, y: wins[i]! / blocks.length }] };
+  });
+  const diagonal = [0, ...dots.map(({ points }) => points[0]!.x)]
+    .sort((a, b) => a - b)
+    .map((x) => ({ x, y: x }));
+  return [
+    blocksFigure(data),
+    figure(
+      '12-hash-power',
+      'Hash power shares',
+      "Each miner's share of the total declared hash power.",
+      categoryChart('area', x, 'share', Object.fromEntries(miners.map((name) => [name, shares(name)]))),
+    ),
+    figure(
+      '13-blocks-by-miner',
+      'Settlement blocks by miner',
+      'Counts the blocks listed above, including miners with none.',
+      categoryChart('bar', { name: 'miner', categories: miners }, 'blocks', { blocks: wins }),
+    ),
+    figure(
+      '14-mining-fairness',
+      'Block share versus hash power share',
+      'The line is the expected share. Small samples scatter around it.',
+      {
+        kind: 'xy',
+        x: { name: 'hash power share' },
+        y: { name: 'block share' },
+        series: [...dots, { name: 'expected', colour: '#999999', dashed: true, points: diagonal }],
+      },
+    ),
+    figure(
+      '15-pending',
+      'Transactions per step',
+      'Transactions included in the blocks of each step.',
+      categoryChart('line', x, 'transactions', { transactions: blocks.map(({ pending }) => pending) }),
+    ),
+  ];
+}
+
+/** All figures for which the run has data. */
+export function notebookFigures(data: FigureData): Figure[] {
+  return [
+    ...dayFigure(data),
+    ...savingsFigure(data),
+    ...energyFigures(data),
+    balanceFigure(data),
+    ...householdFigures(data),
+    ...regulatorFigure(data),
+    ...neighbourhoodFigures(data),
+    ...miningFigures(data),
+  ];
+}

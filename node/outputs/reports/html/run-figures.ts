@@ -1,0 +1,196 @@
+/** The charts that open a run's report. Each caption is one sentence on how to read it; a chart without data is left out. */
+
+import { DAY_MS } from '../../../platform/util/time.ts';
+import type { Series } from '../../charts/spec.ts';
+import { currencyOf, type FigureData, type FigureForecast, type FigureStep } from './data.ts';
+import { colourAt, type Figure, figure, timeline } from './figures.ts';
+
+const KWH = 1000;
+const MICRO = 1e6;
+const KM_PER_DEGREE = 111.2;
+const [BLUE, ORANGE, GREEN, VERMILION] = [colourAt(0), colourAt(1), colourAt(2), colourAt(3)];
+const GREY = '#777777';
+
+function plot(
+  name: string,
+  values: readonly (number | null)[],
+  style: Omit<Series, 'name' | 'points'>,
+): Series[] {
+  return values.some(Boolean) ? [{ name, ...style, points: values.map((y, x) => ({ x, y })) }] : [];
+}
+
+/** Splits a step's metered demand by its source. P2P trades count up to the energy that was really shared. */
+function splitDemand({ balance, tiers }: FigureStep) {
+  const { sharedWh = 0, gridWh = 0 } = balance ?? {};
+  const p2p = Math.min(tiers?.p2pWh ?? 0, sharedWh);
+  return {
+    own: tiers?.ownWh ?? 0,
+    p2p,
+    market: sharedWh - p2p,
+    imported: Math.max(0, gridWh),
+    exported: Math.min(0, gridWh),
+  };
+}
+
+export function drawTiers(data: FigureData): Figure[] {
+  if (data.steps.every(({ tiers }) => tiers === undefined)) return [];
+
+  const { x, means } = timeline(data);
+  const bars = (name: string, part: keyof ReturnType<typeof splitDemand>, colour: string) =>
+    plot(
+      name,
+      means((step) => splitDemand(step)[part], KWH),
+      { shape: 'stack', colour },
+    );
+  const p2p = bars('2 P2P', 'p2p', BLUE);
+  const series = [
+    ...bars('1 self-balancing', 'own', ORANGE),
+    ...p2p,
+    ...bars('3 local market', 'market', GREEN),
+    ...bars('grid import', 'imported', VERMILION),
+    ...bars('grid export', 'exported', '#bbbbbb'),
+  ];
+
+  const second =
+    data.areBlocksRaced && p2p.length === 0 ? 'P2P trades (none in a market-only study)' : 'P2P trades';
+  const caption = `Read each bar upwards: homes use their own sun and battery, then ${second}, then the local market, whose aggregator imports the rest; bars below zero are the surplus that it exports.`;
+  return [
+    figure('energy-by-tier', 'Energy by hour and tier', caption, {
+      kind: 'xy',
+      x,
+      y: { name: 'kWh per step' },
+      series,
+      zero: true,
+    }),
+  ];
+}
+
+export function drawMap({ members, neighbourhoods, links = [], steps, stepMs }: FigureData): Figure[] {
+  const homes = members.flatMap(({ place, ...member }) => (place ? { ...member, ...place } : []));
+  const middle = (degrees: number[]) => (Math.min(...degrees) + Math.max(...degrees)) / 2;
+  const north = middle(homes.map(({ latitude }) => latitude));
+  const east = middle(homes.map(({ longitude }) => longitude));
+  const largestWp = Math.max(1, ...homes.map(({ pvWp }) => pvWp));
+
+  const places = homes.map(({ id, neighbourhood, latitude, longitude, pvWp }) => ({
+    name: id,
+    group: neighbourhoods.indexOf(neighbourhood),
+    x: (longitude - east) * KM_PER_DEGREE * Math.cos((north * Math.PI) / 180),
+    y: (latitude - north) * KM_PER_DEGREE,
+    size: pvWp / largestWp,
+  }));
+  if (places.every(({ x, y }) => x === 0 && y === 0)) return [];
+
+  const lines = links
+    .map((link) => ({
+      ends: link.members.map((id) => homes.findIndex((home) => home.id === id)),
+      value: link.energyWh / KWH,
+    }))
+    .filter(({ ends }) => !ends.includes(-1));
+  const groups = neighbourhoods.map((name, i) => ({ name: name.replaceAll('_', ' '), colour: colourAt(i) }));
+
+  const when = steps.length * stepMs > DAY_MS ? ' on the first day' : '';
+  const trades =
+    lines.length === 0
+      ? `nobody traded${when}`
+      : `lines join the ${lines.length} pairs that traded most${when}, the thickest ${lines[0]!.value.toFixed(1)} kWh`;
+  const caption = `Each dot is a home, larger with more solar panels; ${trades}.`;
+  return [
+    figure('map', 'Homes and their trades', caption, {
+      kind: 'map',
+      groups,
+      places,
+      links: lines,
+      unit: 'kWh',
+    }),
+  ];
+}
+
+export function drawPrices(data: FigureData): Figure[] {
+  const { x, means } = timeline(data);
+  const forecasts = new Map(data.forecasts?.map((entry) => [entry.step, entry]));
+  const predicted = (key: keyof FigureForecast) =>
+    means(({ step }) => forecasts.get(step)?.[key] ?? null, MICRO);
+  const series = [
+    ...plot('forecast', predicted('forecastMicroEurPerKwh'), { colour: '#000000', dashed: true }),
+    ...plot('paid by members', predicted('paidMicroEurPerKwh'), { colour: GREEN }),
+    ...plot(
+      'grid import',
+      means((step) => step.gridBuyMicroEurPerKwh, MICRO),
+      { colour: VERMILION },
+    ),
+    ...plot(
+      'grid export',
+      means((step) => step.gridSellMicroEurPerKwh, MICRO),
+      { colour: GREY },
+    ),
+  ];
+
+  const forecast =
+    forecasts.size === 0
+      ? 'this run recorded no forecast'
+      : "the dashed line is the chain's forecast of the mean price that members paid, and starts once the first step has settled";
+  const caption = `Members gain by trading between the grid's two prices; ${forecast}.`;
+  return [
+    figure('price-forecast', 'Prices and their forecast', caption, {
+      kind: 'xy',
+      x,
+      y: { name: `${currencyOf(data)}/kWh` },
+      series,
+    }),
+  ];
+}
+
+export function drawBatteries(data: FigureData): Figure[] {
+  const { members, steps } = data;
+  const capacityWh = members.reduce((sum, { batteryWh }) => sum + batteryWh, 0);
+  if (capacityWh === 0 || steps.every(({ storedWh }) => storedWh?.total === undefined)) return [];
+
+  const { x, means } = timeline(data);
+  const stored = means(({ storedWh }) => storedWh?.total ?? null, KWH);
+  const series = [
+    ...plot('stored', stored, { shape: 'stack', colour: BLUE }),
+    ...plot(
+      'capacity',
+      stored.map(() => capacityWh / KWH),
+      { colour: GREY, dashed: true },
+    ),
+  ];
+
+  const caption =
+    'Each bar is the energy in all batteries at the end of its step; the gap to the dashed line is room for more surplus.';
+  return [
+    figure('batteries', 'Batteries', caption, { kind: 'xy', x, y: { name: 'kWh' }, series, zero: true }),
+  ];
+}
+
+export function drawMiners({ blocks, blocksPerMiner, areBlocksRaced }: FigureData): Figure[] {
+  const powers = blocks[0]?.powers;
+  if (powers === undefined) return [];
+
+  const miners = Object.keys({ ...powers, ...blocksPerMiner }).sort();
+  const found = miners.map((miner) =>
+    blocksPerMiner ? (blocksPerMiner[miner] ?? 0) : blocks.filter(({ winner }) => winner === miner).length,
+  );
+  const total = found.reduce((sum, count) => sum + count, 0);
+  const power = Object.values(powers).reduce((sum, each) => sum + each, 0);
+  const expected = miners.map((miner) => (powers[miner] ? (total * powers[miner]) / power : null));
+  const series = [
+    ...plot('found', found, { shape: 'bar', colour: BLUE }),
+    ...plot('expected from hash power', expected, { shape: 'dots', colour: ORANGE }),
+  ];
+
+  const which = areBlocksRaced
+    ? 'blocks of a separate race, as a market-only study does not mine'
+    : 'final blocks';
+  const caption = `The bars count the ${total} ${which}; a bar above its dot is a lucky miner.`;
+  return [
+    figure('blocks-by-miner', 'Blocks by miner', caption, {
+      kind: 'xy',
+      x: { name: 'miner', categories: miners },
+      y: { name: 'blocks', integer: true },
+      series,
+      zero: true,
+    }),
+  ];
+}

@@ -1,0 +1,184 @@
+/** The headline of every run: savings, members who are worse off, and shared energy. */
+
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { DEFAULT_LOCALE, type Locale } from '../../chain/protocol/locale.ts';
+import type { Genesis } from '../../chain/protocol/types.ts';
+import { memberBills } from '../../home/analytics/kpi/bills.ts';
+import type { KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
+import { communityStepOf, type SettledStep } from '../../home/analytics/kpi/settled-step.ts';
+import { createStoreTally, type HomeModels, sumPostponedAtStart } from '../../home/analytics/kpi/stores.ts';
+import { kwhText, moneyText } from './format.ts';
+
+/** Money is decimal nanoEUR. */
+export interface Outcome {
+  /** The stand-alone cost runs each home's planner against its supplier's tariff, or prices the metered flows. */
+  basis: 'own-home' | 'metered';
+  /** Saving from sharing: stand-alone cost minus cost plus incentive. */
+  savingsNanoEur: string;
+  costNanoEur: string;
+  standAloneCostNanoEur: string;
+  /** Paid by a public scheme outside the chain. Missing in the results of earlier releases, like the next field. */
+  incentiveNanoEur?: string;
+  /** Uncontrolled cost minus stand-alone cost; null on the metered basis. */
+  ownDevicesGainNanoEur?: string | null;
+  members: number;
+  membersWorseOff: number;
+  leastSavingNanoEur: string;
+  sharedWh: number;
+  /** Negative: a grant paid part of the savings. */
+  fundChangeNanoEur: string;
+  /** Final battery charge minus that of the stand-alone baseline. */
+  storedDifferenceWh: number;
+  /** Only where a run can end in the middle of a car's stay; see `postponedCharging`. */
+  postponedWh?: { community: number; standAlone: number };
+  /** The same figures with the energy left in devices counted; see `withUnusedEnergy`. */
+  withUnusedEnergy?: {
+    savingsNanoEur: string;
+    membersWorseOff: number;
+    leastSavingNanoEur: string;
+    /** By member id. Missing in the results of earlier releases. */
+    memberSavingsNanoEur?: Record<string, string>;
+  };
+  locale: Locale;
+}
+
+/** A member's saving, and the value of the energy that its stores gained beyond stand-alone. */
+interface MemberEnd {
+  readonly id: string;
+  readonly savingNanoEur: string;
+  readonly storedDifferenceNanoEur: string;
+}
+
+/** Null if nothing was settled. */
+export function outcomeOf(kpis: KpiTable, locale = DEFAULT_LOCALE): Outcome | null {
+  if (kpis.members === 0) return null;
+  const isSimulated = kpis.standAloneStoredWh !== null;
+  return {
+    basis: isSimulated ? 'own-home' : 'metered',
+    savingsNanoEur: String(kpis.membersSavingsNanoEur),
+    costNanoEur: String(kpis.membersCostNanoEur),
+    standAloneCostNanoEur: String(kpis.standAloneCostNanoEur),
+    incentiveNanoEur: String(kpis.schemeIncentiveNanoEur),
+    ownDevicesGainNanoEur: kpis.ownDevicesGainNanoEur === null ? null : String(kpis.ownDevicesGainNanoEur),
+    members: Number(kpis.members),
+    membersWorseOff: Number(kpis.membersWorseOff),
+    leastSavingNanoEur: String(kpis.leastSavingNanoEur),
+    sharedWh: Number(kpis.sharedWh),
+    fundChangeNanoEur: String(BigInt(kpis.fundInNanoEur!) - BigInt(kpis.fundOutNanoEur!)),
+    storedDifferenceWh: isSimulated ? Number(kpis.storedWh) - Number(kpis.standAloneStoredWh) : 0,
+    locale,
+  };
+}
+
+/** Energy left in a device is paid for but not yet used, which distorts the savings of a short run either way. */
+export function withUnusedEnergy(outcome: Outcome | null, members: readonly MemberEnd[]): Outcome | null {
+  if (outcome?.basis !== 'own-home') return outcome;
+  const values = members.map((member) => BigInt(member.storedDifferenceNanoEur));
+  if (values.every((value) => value === 0n)) return outcome;
+  const savings = members.map((member, i) => BigInt(member.savingNanoEur) + values[i]!);
+  return {
+    ...outcome,
+    withUnusedEnergy: {
+      savingsNanoEur: String(values.reduce((sum, value) => sum + value, BigInt(outcome.savingsNanoEur))),
+      membersWorseOff: savings.filter((saving) => saving < 0n).length,
+      leastSavingNanoEur: String(savings.reduce((least, saving) => (saving < least ? saving : least))),
+      memberSavingsNanoEur: Object.fromEntries(members.map(({ id }, i) => [id, String(savings[i])])),
+    },
+  };
+}
+
+/** Each member's saving, with the gain of its stores. `models` are by member. */
+export function memberEnds(
+  genesis: Genesis,
+  steps: readonly SettledStep[],
+  models?: HomeModels,
+): MemberEnd[] {
+  const stores = createStoreTally(genesis, models);
+  for (const step of steps) stores.add(step);
+
+  return memberBills(steps.map(communityStepOf)).map(({ member, savingsNanoEur }) => ({
+    id: accountName(member),
+    savingNanoEur: String(savingsNanoEur),
+    storedDifferenceNanoEur: String(stores.gain(member).storedDifferenceNanoEur),
+  }));
+}
+
+/** Charging that planners deferred beyond the last step, so that it is never billed. */
+export function postponedCharging(
+  steps: readonly Pick<SettledStep, 'flows'>[],
+  models: HomeModels = [],
+): NonNullable<Outcome['postponedWh']> {
+  const postponed = sumPostponedAtStart(models);
+  for (const home of steps.flatMap(({ flows }) => flows)) {
+    if (!home?.standAlone) continue;
+    const { postponedWh = 0, loadWh } = home.standAlone;
+    postponed.standAlone += postponedWh;
+    postponed.community += postponedWh + loadWh - home.loadWh;
+  }
+  return postponed;
+}
+
+/** Smaller amounts are rounding noise from the homes' counters. */
+const MIN_POSTPONED_WH = 100;
+
+function basisSentence({ basis, ownDevicesGainNanoEur }: Outcome): string {
+  if (basis === 'metered') return "Stand-alone means the same metered flows at the aggregator's prices.";
+  return ownDevicesGainNanoEur === undefined
+    ? 'Stand-alone means no community, with each battery serving its own home only.'
+    : "Stand-alone means no community, with the same planner running each home's devices against its supplier's tariff.";
+}
+
+const isNegative = (nanoEur: string): boolean => nanoEur.startsWith('-');
+
+export function outcomeSentences(outcome: Outcome | null): string[] {
+  if (outcome === null) return ['No settled step is available.'];
+  const { savingsNanoEur: savings, fundChangeNanoEur: fund, withUnusedEnergy: counted } = outcome;
+  const amount = (nanoEur: string): string =>
+    `${moneyText(nanoEur.replace('-', ''))} ${outcome.locale.currency}`;
+  const bill = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
+  const saved = (nanoEur: string): string => `${isNegative(nanoEur) ? 'lost' : 'saved'} ${amount(nanoEur)}`;
+  const worseOff = ({
+    membersWorseOff,
+    leastSavingNanoEur: least,
+  }: Pick<Outcome, 'membersWorseOff' | 'leastSavingNanoEur'>): string =>
+    `${membersWorseOff} of ${outcome.members} members (${isNegative(least) ? 'largest loss' : 'smallest saving'} ${amount(least)})`;
+  const stored = outcome.storedDifferenceWh;
+  const { incentiveNanoEur: incentive = '0', ownDevicesGainNanoEur: own } = outcome;
+  const received = incentive === '0' ? '' : ` and received an incentive of ${amount(incentive)}`;
+  const bills = `they ${bill(outcome.costNanoEur)}${received}, and stand-alone would have ${bill(outcome.standAloneCostNanoEur)}`;
+  const sentences = [
+    ...(counted
+      ? [
+          `Members ${saved(counted.savingsNanoEur)}, counting the energy in batteries, cars and water heaters at both ends, at the mean pool price.`,
+          `Worse off than stand-alone: ${worseOff(counted)}.`,
+          `The bills alone leave that energy out: ${bills}.`,
+        ]
+      : [`Members ${saved(savings)}: ${bills}.`, `Worse off than stand-alone: ${worseOff(outcome)}.`]),
+    `Shared energy: ${kwhText(outcome.sharedWh)} kWh, as metered.`,
+    basisSentence(outcome),
+  ];
+  if (own && amount(own) !== amount('0')) {
+    sentences.push(
+      `Not counted: planning their own devices ${isNegative(own) ? 'loses' : 'gains'} members ${amount(own)}, with or without a community.`,
+    );
+  }
+  if (isNegative(fund)) sentences.push(`This includes ${amount(fund)} from the fund's grant.`);
+  // Refunds leave a remainder of less than 1 nanoEUR per member.
+  else if (amount(fund) !== amount('0')) sentences.push(`Not counted: the fund gained ${amount(fund)}.`);
+  if (stored !== 0) {
+    sentences.push(
+      `${counted ? 'In total,' : 'Not counted:'} batteries end with ${kwhText(Math.abs(stored))} kWh ${stored < 0 ? 'less' : 'more'} than stand-alone.`,
+    );
+  }
+  const { community = 0, standAlone = 0 } = outcome.postponedWh ?? {};
+  if (Math.max(community, standAlone) >= MIN_POSTPONED_WH) {
+    sentences.push(
+      `Not paid for yet: cars and water heaters postponed ${kwhText(community)} kWh beyond the last step, and stand-alone ${kwhText(standAlone)} kWh.`,
+    );
+  }
+  return sentences;
+}
+
+export function outcomeLines(outcome: Outcome | null): string[] {
+  return ['Outcome', ...outcomeSentences(outcome).map((sentence) => `  ${sentence}`)];
+}

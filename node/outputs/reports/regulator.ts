@@ -1,0 +1,194 @@
+/** The regulator's payments in a run, and the effect of its policy. */
+
+import { OBJECTIVES } from '../../chain/market/regulator.ts';
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { localeOf } from '../../chain/protocol/locale.ts';
+import type { Genesis, Policy } from '../../chain/protocol/types.ts';
+import { genesisVersion, rulesOfVersion } from '../../chain/protocol/versions.ts';
+import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures.ts';
+import {
+  addPayments,
+  type CommunityFlows,
+  noPayments,
+  type RegulatorPayments,
+} from '../../home/analytics/kpi/regulation.ts';
+import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
+import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
+import { type EffectSource, explainEffect, type PolicyEffect, tabulateEffect } from './effect.ts';
+import type { PolicyReport } from './policy.ts';
+import { describeSanctions, mergeSanctions } from './sanctions.ts';
+import { tableLines } from './terminal/table.ts';
+
+export interface RegulatorReport extends EffectSource {
+  /** Decimal nanoEUR. */
+  payments: RegulatorPayments<string>;
+  /** Steps from a suspension's cause to its start; absent without suspensions. */
+  suspensionDelay?: { leastSteps: number; mostSteps: number; isDecreed: boolean };
+  /** With the run's number of steps. Absent without sanctions, and in summaries of earlier releases. */
+  sanctions?: { steps: number; items: Sanction[] };
+  /** The members who paid the regulator more than they received from it; absent if there is none. */
+  netPayers?: { members: number; withoutBattery: number; mostNanoEur: string; mostMember: string };
+}
+
+/** The regulator's totals, and by member what it paid to the regulator less what it received. */
+interface Paid {
+  payments: RegulatorPayments;
+  netPaid?: ReadonlyMap<number, bigint>;
+}
+
+export function sumPayments(steps: readonly Pick<SettledStep, 'lines' | 'trades'>[]): Paid {
+  const payments = noPayments();
+  const netPaid = new Map<number, bigint>();
+  for (const step of steps) addPayments(payments, step, netPaid);
+  return { payments, netPaid };
+}
+
+function findNetPayers({ members }: Genesis, netPaid: Paid['netPaid']): RegulatorReport['netPayers'] {
+  const payers = [...(netPaid ?? [])]
+    .filter(([, amount]) => amount > 0n)
+    .sort(([, a], [, b]) => Number(b - a));
+  const [most] = payers;
+  if (most === undefined) return undefined;
+
+  return {
+    members: payers.length,
+    withoutBattery: payers.filter(([member]) => members[member]?.batteryWh === 0).length,
+    mostNanoEur: String(most[1]),
+    mostMember: accountName(most[0]),
+  };
+}
+
+export interface ObjectiveChange {
+  fromStep: number;
+  objective: number;
+}
+
+/** The changes of objective below `steps`. `policies` are in the order in which they took effect. */
+export function objectiveChanges(
+  genesis: Pick<Genesis, 'policy'>,
+  policies: readonly { fromStep: number; policy: Policy }[],
+  steps: number,
+): ObjectiveChange[] {
+  return policies
+    .map(({ fromStep, policy }) => ({ fromStep, objective: policy.objective }))
+    .filter(({ fromStep, objective }, i, all) => {
+      return fromStep < steps && objective !== (all[i - 1] ?? genesis.policy).objective;
+    });
+}
+
+export function regulatorReportOf(
+  run: Paid & {
+    steps: number;
+    protectMembers?: boolean | undefined;
+    genesis: Genesis;
+    customPolicy: PolicyReport | undefined;
+    changes?: readonly ObjectiveChange[];
+    effect: PolicyEffect | null;
+    metered?: CommunityFlows;
+    /** Those on the chain. */
+    sanctions?: readonly Sanction[] | undefined;
+  },
+): RegulatorReport {
+  const { genesis, customPolicy, changes = [], payments, effect, metered, steps } = run;
+  const items = mergeSanctions(run.sanctions ?? [], customPolicy?.sanctions ?? [], steps);
+  const delays = [
+    ...new Set(
+      items.flatMap(({ kind, causeStep, fromStep }) =>
+        kind === 'suspension' && causeStep !== null ? fromStep - causeStep : [],
+      ),
+    ),
+  ];
+  const netPayers = findNetPayers(genesis, run.netPaid);
+
+  const isDecreed = customPolicy !== undefined;
+  const first = customPolicy?.name ?? OBJECTIVES[genesis.policy.objective]!;
+  const later = changes.map(({ fromStep, objective }) => `${OBJECTIVES[objective]} from step ${fromStep}`);
+  const measure = customPolicy ? customPolicy.measure : OBJECTIVE_MEASURES[first];
+
+  return {
+    policy: [first, ...later].join(', then '),
+    ...(isMeasure(measure) && { measure }),
+    ...(first === 'maximise-p2p' &&
+      rulesOfVersion(genesisVersion(genesis)).announcesIncentives && {
+        protectMembers: run.protectMembers ?? true,
+      }),
+    currency: localeOf(genesis.policy).currency,
+    payments: {
+      leviesNanoEur: String(payments.leviesNanoEur),
+      penaltiesNanoEur: String(payments.penaltiesNanoEur),
+      rewardsNanoEur: String(payments.rewardsNanoEur),
+      bonusesNanoEur: String(payments.bonusesNanoEur),
+      refundsNanoEur: String(payments.refundsNanoEur),
+    },
+    effect,
+    ...(metered && { metered }),
+    ...(netPayers && { netPayers }),
+    ...(items.length > 0 && { sanctions: { steps, items } }),
+    ...(delays.length > 0 && {
+      suspensionDelay: { leastSteps: Math.min(...delays), mostSteps: Math.max(...delays), isDecreed },
+    }),
+  };
+}
+
+const CENT_NANO_EUR = 10_000_000;
+
+/** Amounts below a cent keep four decimals, so that a small payment is not shown as zero. */
+export function amountText(nanoEur: string | number): string {
+  const amount = Number(nanoEur);
+  const text = (amount / 1e9).toFixed(Math.abs(amount) < CENT_NANO_EUR ? 4 : 2);
+  return Number(text) === 0 ? '0.00' : text;
+}
+
+function explainSuspensions({ suspensionDelay }: RegulatorReport): string[] {
+  if (suspensionDelay === undefined) return [];
+
+  const { leastSteps, mostSteps } = suspensionDelay;
+  const steps = leastSteps === mostSteps ? leastSteps : `${leastSteps} to ${mostSteps}`;
+  return [
+    `Suspensions began ${steps} steps after their cause, which must first be metered and settled; cleared trades stand.`,
+  ];
+}
+
+function explainPayers({ netPayers, currency, protectMembers }: RegulatorReport): string[] {
+  if (netPayers === undefined) return [];
+
+  const { members, withoutBattery, mostNanoEur, mostMember } = netPayers;
+  const who = members === 1 ? '1 member' : `${members} members`;
+  const remedy = protectMembers === false ? ' --protect-members limits this, and the effect.' : '';
+  return [
+    `${who} (${withoutBattery} without a battery) paid the regulator more than they got back, at most ${amountText(mostNanoEur)} ${currency} (${mostMember}).${remedy}`,
+  ];
+}
+
+/** What follows the table of the effect. Empty if there was no policy and the fund moved no money. */
+export function regulatorSentences(report: RegulatorReport | undefined): string[] {
+  if (report === undefined) return [];
+
+  const { policy, currency, payments, sanctions } = report;
+  const imposed = sanctions ? describeSanctions(sanctions.items, sanctions.steps) : [];
+  if (policy === 'none' && Object.values(payments).every((amount) => amount === '0')) return imposed;
+
+  const amount = (key: keyof RegulatorPayments) => amountText(payments[key]);
+  const paid = `Collected ${amount('leviesNanoEur')} ${currency} in levies and ${amount('penaltiesNanoEur')} in penalties; paid ${amount('rewardsNanoEur')} in rewards, ${amount('bonusesNanoEur')} in bonuses and ${amount('refundsNanoEur')} in refunds.`;
+  return [
+    ...explainEffect(report),
+    paid,
+    ...explainPayers(report),
+    ...imposed,
+    ...explainSuspensions(report),
+  ];
+}
+
+export function regulatorLines(report: RegulatorReport | undefined): string[] {
+  const sentences = regulatorSentences(report);
+  if (report === undefined || sentences.length === 0) return [];
+
+  const table = tabulateEffect(report);
+  const rows = table
+    ? tableLines(
+        table.columns.map((title, i) => (i === 0 ? title : `>${title}`)),
+        table.rows,
+      )
+    : [];
+  return [`Regulator: ${report.policy}`, ...[...rows, ...sentences].map((line) => `  ${line}`)];
+}

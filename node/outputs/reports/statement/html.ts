@@ -1,0 +1,143 @@
+/** Renders a statement as one self-contained HTML page without scripts, for screen and print. */
+
+import { currencyOf } from '../../../chain/protocol/locale.ts';
+import { kwhText, moneyText } from '../format.ts';
+import { type Cell, escaped, fieldList, number, row, table } from './markup.ts';
+import { outcomeFields } from './outcome.ts';
+import {
+  balanceFields,
+  cellsOf,
+  minuteText,
+  notesOf,
+  outcomeCells,
+  partsOf,
+  printedLines,
+  SIMULATED_TEXT,
+  type Statement,
+  sourceText,
+} from './rows.ts';
+
+const STYLE = `
+body { font: 14px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 75rem; padding: 0 1rem; color: #1a1a1a; background: #fff; }
+h1 { font-size: 1.4rem; } h2 { font-size: 1.1rem; margin-top: 2rem; }
+table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
+th, td { padding: .25rem .5rem; text-align: left; border-bottom: 1px solid #ddd; vertical-align: top; }
+th.n, td.n { text-align: right; white-space: nowrap; }
+tr.parts td { border-bottom: 1px solid #ddd; color: #555; font-size: 12px; padding-top: 0; }
+tr.has-parts td { border-bottom: 0; }
+dl { display: grid; grid-template-columns: max-content 1fr; gap: .2rem 1.5rem; } dd { margin: 0; }
+code { font-size: 11px; overflow-wrap: anywhere; } small { color: #555; }
+@media print { body { margin: 0; max-width: none; font-size: 10px; } a { color: inherit; text-decoration: none; }
+  thead { display: table-header-group; } tr { break-inside: avoid; } }
+`;
+
+/** A link to the block in the list at the end of the page. */
+function blockLink(height: number): Cell {
+  return [`<a href="#block-${height}">${height}</a>`, true];
+}
+
+const lineTitles = (currency: string, timeZone = 'UTC'): (string | Cell)[] => [
+  number('step'),
+  `begin (${escaped(timeZone)})`,
+  'line',
+  'with',
+  ...['kWh', `${currency}/kWh`, 'value', 'fee', 'bonus', 'penalty', currency, 'block'].map(number),
+  'remark',
+];
+
+function lineRows({ lines, timeZone }: Statement): string[] {
+  return printedLines(lines).flatMap((printed) => {
+    const { line } = printed;
+    const [kind, counterparty, ...amounts] = cellsOf(printed);
+    const cells = [
+      number(String(line.step)),
+      escaped(minuteText(line.calendarMs, timeZone)),
+      escaped(kind!),
+      escaped(counterparty!),
+      ...amounts.map(number),
+      blockLink(line.blockHeight),
+      `${escaped(notesOf(line))} <small title="receipt ${escaped(line.receiptId)}">${escaped(line.receiptId.slice(0, 8))}</small>`,
+    ];
+    if (line.tariff === null) return [row('td', cells)];
+    const parts = partsOf(line.tariff).map(([name, amount]) => `${escaped(name)} ${moneyText(amount)}`);
+    return [
+      row('td', cells, 'has-parts'),
+      `<tr class="parts"><td colspan="2"></td><td colspan="${cells.length - 2}">${parts.join(' · ')}</td></tr>`,
+    ];
+  });
+}
+
+function readingTable({ readings }: Statement, currency: string): string {
+  const titles = [
+    number('step'),
+    ...[
+      'import kWh',
+      'export kWh',
+      'bought kWh',
+      'sold kWh',
+      'corrected kWh',
+      'shared kWh',
+      `saving ${currency}`,
+    ].map(number),
+    'reading',
+    number('block'),
+    'reason counted',
+  ];
+  const rows = readings.map((reading) =>
+    row('td', [
+      number(String(reading.step)),
+      ...[reading.importWh, reading.exportWh, reading.boughtWh, reading.soldWh, reading.correctedWh].map(
+        (wh) => number(kwhText(wh)),
+      ),
+      ...outcomeCells(reading).map(number),
+      sourceText(reading),
+      blockLink(reading.blockHeight),
+      escaped(reading.reasons.join(', ')),
+    ]),
+  );
+  return table(titles, rows);
+}
+
+function blockTable({ lines, readings }: Statement): string {
+  const blocks = new Map([...lines, ...readings].map((held) => [held.blockHeight, held]));
+  const rows = [...blocks.values()]
+    .sort((a, b) => a.blockHeight - b.blockHeight)
+    .map(({ blockHeight, blockHash, final }) =>
+      row('td', [
+        [`<span id="block-${blockHeight}">${blockHeight}</span>`, true],
+        `<code>${escaped(blockHash)}</code>`,
+        final ? 'final' : 'not final yet',
+      ]),
+    );
+  return table([number('height'), 'hash', ''], rows);
+}
+
+/** The whole page. */
+export function statementHtml(statement: Statement): string {
+  const { member, community, genesisHash, fromStep, toStep, totals, asOf } = statement;
+  const currency = currencyOf(statement);
+  const title = escaped(`Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`);
+  const tariff =
+    totals.tariff === null
+      ? ''
+      : `<h2>Aggregator charges</h2>${fieldList(
+          partsOf(totals.tariff).map(([name, amount]) => [name, `${moneyText(amount)} ${currency}`]),
+        )}`;
+  return `<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
+<style>${STYLE}</style></head><body>
+<h1>${title}</h1>${statement.simulated ? `\n<p><strong>${SIMULATED_TEXT}</strong></p>` : ''}
+${fieldList(outcomeFields(statement.outcome, currency))}
+<h2>Balance</h2>
+${fieldList(balanceFields(statement))}
+<h2>Lines</h2>
+${table(lineTitles(currency, statement.timeZone), lineRows(statement))}
+${tariff}
+<h2>Readings</h2>
+${readingTable(statement, currency)}
+<h2>Blocks</h2>
+${blockTable(statement)}
+<p><small>Chain <code>${escaped(genesisHash)}</code>, read at block ${asOf.height} <code>${escaped(asOf.hash)}</code>. Amounts in ${escaped(currency)}, truncated to four decimals; credits are positive, debits negative.</small></p>
+</body></html>
+`;
+}

@@ -1,0 +1,41 @@
+/** The headline figures of statements and community totals. */
+import type { Outcome } from '../../../daemon/rpc/schema/outcome.ts';
+import { withCurrency, withKwh } from '../format.ts';
+
+const costText = (nanoEur: string, currency: string): string =>
+  `${withCurrency(nanoEur, currency)}${nanoEur.startsWith('-') ? ' (income)' : ''}`;
+
+/** Name and text of each figure; none before the first settled step. */
+export function outcomeFields(outcome: Outcome | undefined, currency: string): [string, string][] {
+  if (outcome === undefined || outcome.members === 0) return [];
+  const { savingNanoEur, standAloneNanoEur, members, membersWorseOff, estimatedReadings } = outcome;
+  const fields: [string, string][] = [];
+  if (savingNanoEur === null || standAloneNanoEur === null) {
+    fields.push(['saving', 'unknown: this node lacks an earlier tariff; query an archive node']);
+  } else {
+    const verdict = savingNanoEur.startsWith('-') ? ' (worse off than stand-alone)' : '';
+    fields.push(
+      ['saving', `${withCurrency(savingNanoEur, currency)}${verdict}`],
+      [
+        'stand-alone cost',
+        `${costText(standAloneNanoEur, currency)}, the same metered flows at the aggregator's prices`,
+      ],
+    );
+  }
+  fields.push(
+    [
+      'actual cost',
+      `${costText(outcome.costNanoEur, currency)} in settled steps, without mining income and deposits`,
+    ],
+    ['shared energy', withKwh(outcome.sharedWh)],
+  );
+  if (members > 1 && membersWorseOff !== null)
+    fields.push(['members worse off', `${membersWorseOff} of ${members}`]);
+  if (estimatedReadings > 0) {
+    fields.push([
+      'estimated readings',
+      `${estimatedReadings} substituted or catching up: the saving is an estimate`,
+    ]);
+  }
+  return fields;
+}

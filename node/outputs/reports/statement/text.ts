@@ -1,0 +1,163 @@
+/** A statement as text and as comma-separated values. */
+
+import { currencyOf } from '../../../chain/protocol/locale.ts';
+import { TARIFF_PARTS } from '../../../daemon/rpc/schema/statement.ts';
+import { csvText } from '../../../platform/files/csv-output.ts';
+import { kwhText, moneyText } from '../format.ts';
+import { fieldLines, tableLines } from '../terminal/table.ts';
+import { outcomeFields } from './outcome.ts';
+import {
+  balanceFields,
+  cellsOf,
+  type Line,
+  minuteText,
+  notesOf,
+  outcomeCells,
+  type Parts,
+  partsOf,
+  printedLines,
+  SIMULATED_TEXT,
+  type Statement,
+  sourceText,
+} from './rows.ts';
+
+const lineTitles = (currency: string, timeZone = 'UTC') => [
+  'STEP',
+  `>${timeZone}`,
+  'LINE',
+  'WITH',
+  '>kWh',
+  `>${currency}/kWh`,
+  '>VALUE',
+  '>FEE',
+  '>BONUS',
+  '>PENALTY',
+  `>${currency}`,
+];
+
+/** The statement as lines of plain text. */
+export function statementLines(statement: Statement): string[] {
+  const { member, community, fromStep, toStep, lines, readings, totals } = statement;
+  const currency = currencyOf(statement);
+  const outcome = outcomeFields(statement.outcome, currency);
+  const printed = printedLines(lines);
+  const [titles, ...rows] = tableLines(
+    [...lineTitles(currency, statement.timeZone), '>BLOCK', ''],
+    printed.map((row) => [
+      String(row.line.step),
+      minuteText(row.line.calendarMs, statement.timeZone),
+      ...cellsOf(row),
+      String(row.line.blockHeight),
+      notesOf(row.line),
+    ]),
+  );
+  const withParts = rows.flatMap((row, i) => {
+    const { tariff } = printed[i]!.line;
+    return tariff === null ? [row] : [row, `      ${partsText(tariff)}`];
+  });
+  return [
+    `Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`,
+    ...(statement.simulated ? [SIMULATED_TEXT] : []),
+    ...(outcome.length === 0 ? [] : ['', ...fieldLines(outcome)]),
+    '',
+    ...(rows.length === 0 ? ['no entries in these steps'] : [titles!, ...withParts]),
+    '',
+    ...fieldLines(balanceFields(statement)),
+    ...(totals.tariff === null ? [] : ['', `aggregator: ${partsText(totals.tariff)}`]),
+    ...(readings.length === 0 ? [] : ['', ...readingLines(readings)]),
+  ];
+}
+
+function partsText(parts: Parts): string {
+  return partsOf(parts)
+    .map(([name, amount]) => `${name} ${moneyText(amount)}`)
+    .join(', ');
+}
+
+function readingLines(readings: Statement['readings']): string[] {
+  return tableLines(
+    [
+      '>STEP',
+      '>IMPORT',
+      '>EXPORT',
+      '>BOUGHT',
+      '>SOLD',
+      '>CORRECTED',
+      '>SHARED',
+      '>SAVING',
+      'READING',
+      '>BLOCK',
+      'REASON COUNTED',
+    ],
+    readings.map((reading) => [
+      String(reading.step),
+      kwhText(reading.importWh),
+      kwhText(reading.exportWh),
+      kwhText(reading.boughtWh),
+      kwhText(reading.soldWh),
+      reading.correctedWh === 0 ? '-' : kwhText(reading.correctedWh),
+      ...outcomeCells(reading),
+      sourceText(reading),
+      String(reading.blockHeight),
+      reading.reasons.join(' '),
+    ]),
+  );
+}
+
+/** The CSV columns in order; amounts are nanoEUR, times are UTC. */
+const COLUMNS: readonly (readonly [string, (line: Line) => string | number | boolean | null])[] = [
+  ['step', (line) => line.step],
+  ['beginUtc', (line) => new Date(line.calendarMs).toISOString()],
+  ['kind', (line) => line.kind],
+  ['counterparty', (line) => line.counterparty],
+  ['energyWh', (line) => line.energyWh],
+  ['priceMicroEurPerKwh', (line) => line.priceMicroEurPerKwh],
+  ['valueNanoEur', (line) => line.valueNanoEur],
+  ['feeNanoEur', (line) => line.feeNanoEur],
+  ['bonusNanoEur', (line) => line.bonusNanoEur],
+  ['penaltyNanoEur', (line) => line.penaltyNanoEur],
+  ['amountNanoEur', (line) => line.amountNanoEur],
+  ...TARIFF_PARTS.map(
+    (part) =>
+      [
+        `tariff${part[0]!.toUpperCase()}${part.slice(1)}`,
+        (line: Line) => line.tariff?.[part] ?? null,
+      ] as const,
+  ),
+  ['substituted', (line) => line.substituted],
+  ['corrected', (line) => line.corrected],
+  ['receiptId', (line) => line.receiptId],
+  ['blockHeight', (line) => line.blockHeight],
+  ['blockHash', (line) => line.blockHash],
+  ['final', (line) => line.final],
+];
+
+/**
+ * One row per line. A step without an actual reading takes the `simulated` label of the whole statement. A step's
+ * outcome is on its first row only, so that those columns can be summed.
+ */
+export function statementCsv({ lines, readings, simulated }: Statement): string {
+  const byStep = new Map(
+    readings.filter(({ substituted }) => !substituted).map((reading) => [reading.step, reading.simulated]),
+  );
+  const outcomes = new Map(readings.map(({ step, outcome }) => [step, outcome]));
+  return csvText(
+    [
+      ...COLUMNS.map(([name]) => name),
+      'simulated',
+      'stepSavingNanoEur',
+      'stepStandAloneNanoEur',
+      'stepSharedWh',
+    ],
+    lines.map((line, i) => {
+      const outcome = lines[i - 1]?.step === line.step ? undefined : outcomes.get(line.step);
+      return [
+        ...COLUMNS.map(([, value]) => value(line)),
+        byStep.get(line.step) ?? simulated ?? null,
+        outcome?.savingNanoEur ?? null,
+        outcome?.standAloneNanoEur ?? null,
+        outcome?.sharedWh ?? null,
+      ];
+    }),
+  );
+}

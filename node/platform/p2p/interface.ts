@@ -1,0 +1,225 @@
+import type { Signer, Verifier } from '../../chain/protocol/signing.ts';
+import type { SeedStatus } from './dial-results.ts';
+
+/** The host's validation result for a gossip message: forward, drop silently, or drop and penalise the sender. */
+export type Verdict = 'accept' | 'ignore' | 'reject';
+
+export type LinkDirection = 'inbound' | 'outbound';
+
+/** Traffic shaping for the bytes sent to a peer. */
+export interface LinkShape {
+  /** Discard the bytes but keep the connection open. */
+  swallow: boolean;
+  delayMs: number;
+  /** Random extra delay, 0..jitterMs. */
+  jitterMs: number;
+  /** `null`: unlimited. */
+  bytesPerMs: number | null;
+}
+
+/** Fault injection interface: a denied link is refused, or closed if already open. */
+export interface LinkPolicy {
+  denies(peerId: string, direction: LinkDirection): boolean;
+  /** Called on every write if `linkFaults` is on; `null` means no shaping. */
+  shape?(peerId: string): LinkShape | null;
+}
+
+export interface PeerInfo {
+  peerId: string;
+  address: string;
+  direction: LinkDirection;
+  connectedAtMs: number;
+  agent: string;
+  /** Short names of the topics in whose gossip mesh the peer is. */
+  meshTopics: string[];
+  /** The gossip score: 0 for a peer without penalties, otherwise minus its penalty points. */
+  score: number;
+  /** `null` until the first ping has been answered. */
+  rttMs: number | null;
+}
+
+export interface Ban {
+  peerId: string;
+  untilMs: number;
+  reason: string;
+}
+
+/** Bytes over the connections to peers, their encryption and framing included. */
+export interface Traffic {
+  receivedBytes: number;
+  sentBytes: number;
+}
+
+export interface NetworkDiagnosis {
+  seeds: SeedStatus[];
+  peers: number;
+  directConnections: number;
+  announced: readonly string[];
+  /** Whether a connection is open that another node has made without a relay. */
+  isDialled: boolean;
+  /** The relayed dials that failed since one last succeeded, and the last error. */
+  relayFailure: { count: number; error: string } | null;
+  portMappingFailure: string | null;
+}
+
+export interface NetworkHandlers {
+  /** A gossip message arrived; it is forwarded only once `report` accepts it, which must happen within 5 s. */
+  onMessage(message: { topic: string; messageId: string; from: string; bytes: Uint8Array }): void;
+  /** Handles a peer's request: resolves with the response, or `null` to refuse it. */
+  onRequest(request: { protocol: string; from: string; bytes: Uint8Array }): Promise<Uint8Array | null>;
+  /** The peer is known to be on our chain; precedes every message and request from that peer. */
+  onPeerUp(peerId: string): void;
+  onPeerDown(peerId: string): void;
+  /** Optional. Reports the protocols that a connected peer serves, by short name, once it has identified itself. */
+  onPeerIntroduced?(peerId: string, protocols: readonly string[]): void;
+}
+
+export interface RequestOptions {
+  /** From sending the request to the last byte of the response. */
+  timeoutMs: number;
+  maxResponseBytes: number;
+  /** Addresses to dial if no connection to the peer is open. */
+  addresses?: readonly string[];
+  /** A separate timeout for that dial (default: `timeoutMs`), and callbacks for its start and its success. */
+  dial?: { timeoutMs: number; onStart(): void; onOpen(): void };
+}
+
+/** Transports opaque bytes between peers, addressed by topic, protocol and peer id. */
+export interface Network {
+  readonly peerId: string;
+  /** Listening and relayed multiaddrs including `/p2p/<id>`; empty before `start`. */
+  addresses(): string[];
+  /** Whether the last peer dialled refused this node as a non-member. */
+  isRefused?(): boolean;
+  /** Absent from simulated networks. */
+  diagnose?(): NetworkDiagnosis;
+  /** Errors: `P2P_PORT_BUSY`, `P2P_LISTEN_FAILED`. */
+  start(): Promise<void>;
+  /**
+   * Resolves when every socket is closed and no dial, request or timer of ours is left (libp2p keeps one idle timer
+   * for up to 1 s). A stopped network is not started again.
+   */
+  stop(): Promise<void>;
+  /**
+   * Sends to every subscribed peer. If `recipients` is 0 and `duplicate` is false, it may be published again.
+   * `duplicate`: the same bytes went through this node within the last two minutes, and were not sent again.
+   * Errors: `P2P_UNKNOWN_TOPIC`, `P2P_MESSAGE_TOO_LARGE`, `P2P_NOT_RUNNING`.
+   */
+  publish(topic: string, bytes: Uint8Array): Promise<{ recipients: number; duplicate: boolean }>;
+  report(messageId: string, from: string, verdict: Verdict): void;
+  /**
+   * Sends one request and reads one response. Errors: `P2P_UNKNOWN_PROTOCOL`,
+   * `P2P_NOT_CONNECTED`, `P2P_REQUEST_TOO_LARGE`, `P2P_REQUEST_TIMEOUT`, `P2P_REQUEST_REFUSED`,
+   * `P2P_PROTOCOL_UNSUPPORTED`, `P2P_RESPONSE_TOO_LARGE`, `P2P_RESPONSE_TRUNCATED`, `P2P_STREAM_FAILED`,
+   * `P2P_NOT_RUNNING`.
+   */
+  request(peerId: string, protocol: string, bytes: Uint8Array, options: RequestOptions): Promise<Uint8Array>;
+  /** Adds penalty points (they decay by one every 6 s); at 100 the peer is banned for `banMs` and disconnected. */
+  penalise(peerId: string, points: number, reason: string): void;
+  peers(): PeerInfo[];
+  meshPeers(topic: string): string[];
+  bans(): Ban[];
+  /** Traffic since `start`. */
+  traffic(): Traffic;
+  /** Replaces the link policy and closes the connections that are now denied. */
+  setLinkPolicy(policy: LinkPolicy): void;
+}
+
+export interface ProtocolLimits {
+  name: string;
+  maxRequestBytes: number;
+  maxResponseBytes: number;
+}
+
+/** Persists addresses across restarts. */
+export interface AddressBookPort {
+  load(): string[];
+  save(addresses: string[]): void;
+}
+
+type LogLevel = 'debug' | 'info' | 'warn' | 'error';
+
+export type Log = (level: LogLevel, message: string, fields: Record<string, unknown>) => void;
+
+export type KeyStatus = 'current' | 'departed' | 'unknown';
+
+/** The chain data that a members-only network needs. */
+export interface Membership {
+  genesisRoot: Uint8Array;
+  /** The serialised genesis, which only past and present members hold. */
+  genesisBytes: Uint8Array;
+  /** This node's on-chain keys. */
+  signers: readonly Signer[];
+  verifier: Verifier;
+  /** The best status among the keys, at the tip. Called for every stream and request. */
+  statusOf(keys: readonly Uint8Array[]): KeyStatus;
+  /** Cumulative work of the tip. */
+  work(): bigint;
+  /** Protocols whose requests hold no household data, by short name. */
+  downloadProtocols: readonly string[];
+  /** Serves the genesis protocol, the only one open to non-members; null resets the stream. */
+  answerApplicant(from: string, request: Uint8Array): Promise<Uint8Array | null>;
+}
+
+export interface NetworkOptions {
+  /** A key returned by `generateIdentity` or `identityFromSeed`. */
+  privateKey: Uint8Array;
+  /** `/ip4/127.0.0.1/tcp/PORT`; port 0 takes a free one. Null: the node only dials out. */
+  listen: string | readonly string[] | null;
+  /** Maps the announced ports through a router: one of `gateways`, or any that a search finds. Default null: off. */
+  upnp?: { gateways: readonly string[] } | null;
+  /** Default null: the network is open. */
+  membership?: Membership | null;
+  /** Forward connections between peers. Default off. */
+  servesRelay?: boolean;
+  /** Stay reachable through peers that relay. Default off. */
+  usesRelays?: boolean;
+  /** Addresses to advertise instead of the listening ones (behind NAT, in containers). */
+  announce?: readonly string[];
+  seeds: readonly string[];
+  /** Part of every topic and protocol id, so that chains never mix: 1-63 of `a-z A-Z 0-9 . _ -`. */
+  chain: string;
+  /** Subscribed topics, by short name. */
+  topics: readonly string[];
+  /** Those of `topics` that are subscribed only to forward them; `PeerInfo` omits them. */
+  forwardedTopics?: readonly string[];
+  /** Topics this node publishes to without receiving them. */
+  publishTopics?: readonly string[];
+  /** Topics whose messages are forwarded a moment later, together, and only to peers that probably lack them. */
+  batchedTopics?: readonly string[];
+  /** Off: every request opens a stream, as with peers that offer no channel. Default on. */
+  usesChannels?: boolean;
+  /** Served protocols, by short name; `peers` is built in and may not be named here. */
+  protocols: readonly ProtocolLimits[];
+  /** Protocols that this node uses as a client but does not serve. */
+  askedProtocols?: readonly ProtocolLimits[];
+  /** The genesis document served to joining nodes; at most 2 MB. Default: none is served. */
+  genesis?: Uint8Array | null;
+  maxMessageBytes: number;
+  /** Connections the redial loop aims for; default 8. */
+  targetPeers?: number;
+  /** Default 64. */
+  maxConnections?: number;
+  addressBook: AddressBookPort;
+  log: Log;
+  /** Monotonic ms for back-offs, bans and time limits; default: the process's clock. */
+  now?: () => number;
+  /** Name and version sent to peers; default `wattmesh`. */
+  agent?: string;
+  /** Default 10 minutes. */
+  banMs?: number;
+  /** Filters which peers may connect; default: all. */
+  admits?: (peerId: string) => boolean;
+  /** Interval at which gossip meshes are repaired; at least and by default 1 000. */
+  heartbeatMs?: number;
+  /** Mean interval of the redial loop; default 1 000. */
+  redialMs?: number;
+  /** Mean interval between exploratory dials once there are enough peers; default 30 000. */
+  exploreMs?: number;
+  /** Timeout for the host's request handler; default 30 000. */
+  handlerTimeoutMs?: number;
+  /** Default: no link is denied. */
+  linkPolicy?: LinkPolicy;
+  /** For development: link policies may shape links as well. Default off. */
+  linkFaults?: boolean;
+}
