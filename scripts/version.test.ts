@@ -13,6 +13,21 @@ it('matches the version in the lock file', () => {
   expect([lock.version, lock.packages[''].version]).toEqual([version, version]);
 });
 
+it("is the changelog's top section, and no other", () => {
+  const sections = [...read('docs/CHANGELOG.md').matchAll(/^## (\S+)/gm)].map(([, name]) => name);
+  expect(sections[0]).toBe(version);
+  expect(sections.slice(1)).not.toContain(version);
+});
+
+it('is not the version of a recorded release', () => {
+  const fixtures = 'testnet/compatibility/testing/fixtures';
+  const released = readdirSync(url(fixtures)).map(
+    (name) => JSON.parse(read(`${fixtures}/${name}/release.json`)).version,
+  );
+  expect(released).toContain('0.2.0');
+  expect(released).not.toContain(version);
+});
+
 it.each(['wattmesh', 'wattmesh-member'])('matches the version of the Helm chart %s', (name) => {
   const chart = parse(read(`testnet/deploy/helm/${name}/Chart.yaml`));
   expect([chart.version, chart.appVersion ?? version]).toEqual([version, version]);
