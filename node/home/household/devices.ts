@@ -1,4 +1,4 @@
-/** Builds cars and water heaters from their ratings. The sources are in docs/guides/community-file.md. */
+/** Builds cars and water heaters from their ratings. The sources are in docs/adr/0049-one-planner.md. */
 import type { FlexibleLoad, WaterHeater } from './flexible.ts';
 
 /** Thousandths of a day's hot water by local hour: the US residential schedule of honeybee-ph. */

@@ -1,5 +1,5 @@
 /**
- * The cars and water heaters of presets. The figures and their sources are in docs/guides/community-file.md. They are
+ * The cars and water heaters of presets. The figures and their sources are in docs/adr/0049-one-planner.md. They are
  * inputs of every policy comparison: do not adjust them to a policy's result.
  */
 
