@@ -52,6 +52,7 @@ function sumOutages(parts: readonly SettledOutage[]): SettledOutage[] {
       levyNanoEur: part.levyNanoEur + (sum?.levyNanoEur ?? 0n),
     });
   }
+
   return [...sums.values()];
 }
 
@@ -99,6 +100,7 @@ export function summariseClosing(
   const late = members.filter(
     ({ own, readings }) => readings[findFirstReading(own)]?.gap?.metering === 'catch-up',
   );
+
   return {
     fundNanoEur: fundDifferenceNanoEur,
     outages: sumOutages(members.flatMap((member) => listReplacedSteps(steps, member))),
@@ -124,6 +126,7 @@ function deductEnergy(reading: RecordedReading, settled: SettledOutage): Recorde
   const refundNanoEur =
     valueNanoEur(gap.correctedWh, gap.prices.refundMicroEurPerKwh) - settled.estimatedNanoEur;
   const refundMicroEurPerKwh = correctedWh === 0 ? 0 : Number(floorDiv(refundNanoEur, BigInt(correctedWh)));
+
   return {
     ...reading,
     importWh: Math.max(0, reading.importWh - settled.importWh),

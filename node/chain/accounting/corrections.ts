@@ -94,6 +94,7 @@ export function correctionsOf(
       const isEnergy =
         hashOf(`final reading ${member}`) === hash ||
         REVISIONS.some((n) => hashOf(`reconcile/${member}/${rest.fromStep}/${n}`) === hash);
+
       const purpose = isClearing ? 'clearing' : isEnergy ? 'energy' : 'settlement';
       return { ...rest, purpose, hash, bookedStep: step, amountNanoEur: BigInt(amountNanoEur) };
     });
@@ -106,8 +107,10 @@ export function partIn(booked: Booked, span: Span): Booked {
     Math.max(booked.fromStep, span.fromStep),
     Math.min(booked.untilStep, span.untilStep),
   ];
+
   const upTo = (value: bigint, step: number): bigint => (value * BigInt(step - booked.fromStep)) / length;
   const part = (value: bigint): bigint => upTo(value, untilStep) - upTo(value, fromStep);
+
   return {
     ...booked,
     fromStep,
@@ -123,6 +126,7 @@ export function settledIn(corrections: readonly Booked[], span: Span) {
   const parts = corrections
     .filter((entry) => entry.purpose !== 'clearing' && overlaps(entry, span))
     .map((entry) => partIn(entry, span));
+
   const nanoEur = totalOf(parts);
   const equals = (differenceNanoEur: string): boolean =>
     Math.abs(Number(BigInt(differenceNanoEur) - nanoEur)) < CENT_NANO_EUR;

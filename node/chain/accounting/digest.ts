@@ -102,13 +102,16 @@ const TIER_FIELDS = ['p2pWh', 'auctionWh', 'gridBuyWh', 'gridSellWh'] as const;
 export function digestOf(receipts: Receipts): BlockDigest {
   const { trades, clearings, settlements, feederChecks } = receipts;
   if (trades.length + clearings.length + settlements.length === 0) return NOTHING;
+
   const steps = new Map<number, StepDigest>();
   const at = (step: number): StepDigest =>
     getOrInsert(steps, step, () => ({ ...zeroTotals(), settled: false, clearing: null, feederCheck: null }));
+
   for (const trade of trades) addTrade(at(trade.step), trade);
   for (const clearing of clearings) at(clearing.step).clearing = clearing;
   for (const check of feederChecks) at(check.step).feederCheck = check;
   addSettlements(receipts, at);
+
   return {
     tradeCount: trades.length,
     tradedWh: trades.reduce((sum, trade) => sum + trade.energyWh, 0),
@@ -139,15 +142,18 @@ function addSettlements(receipts: Receipts, at: (step: number) => StepDigest): v
     const key = `${step}/${isPurchase ? buyer : seller}`;
     gridWh.set(key, (gridWh.get(key) ?? 0) + (isPurchase ? energyWh : -energyWh));
   }
+
   for (const line of receipts.settlements) {
     const totals = at(line.step);
     const { importWh, exportWh, correctedWh, boughtWh, soldWh, sharing } = line;
     const netGridWh = gridWh.get(`${line.step}/${line.member}`) ?? 0;
+
     totals.settled = true;
     totals.importWh += importWh;
     totals.exportWh += exportWh;
     totals.lineBoughtWh += boughtWh;
     totals.lineSoldWh += soldWh;
+
     const nettedWh = sharing ? sharing.nettedBoughtWh - sharing.nettedSoldWh : 0;
     const billedWh = boughtWh - soldWh + nettedWh + netGridWh;
     totals.lineResidualWh += Math.abs(importWh - exportWh - correctedWh - billedWh);

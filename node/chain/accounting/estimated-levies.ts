@@ -24,6 +24,7 @@ export function createEstimatedLevies(): EstimatedLevies {
   return {
     openLevyOf({ member, gap }) {
       if (gap?.openLevy === undefined) return undefined;
+
       const { paidNanoEur, importLevyMicroEurPerKwh } = gap.openLevy;
       // Of an outage that began before the period, only the amount is recorded. No published price changes it:
       // estimates pay only the import levy, which has no cap.
@@ -35,12 +36,14 @@ export function createEstimatedLevies(): EstimatedLevies {
     },
     charge({ metered: { member, metering, correctedWh }, incentives }) {
       if (incentives === undefined) return undefined;
+
       const parts = levyParts(incentives);
       const paid = getOrInsert(open, member, () => ({ energyWh: 0, amountNanoEur: 0n }));
       if (metering === 'substituted') {
         paid.energyWh += parts.import.energyWh;
         paid.amountNanoEur += parts.import.amountNanoEur;
       }
+
       if (metering !== 'catch-up' || correctedWh === 0) return parts;
       const { leviedImportWh, leviedExportWh } = incentives;
       return {

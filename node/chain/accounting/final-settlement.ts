@@ -87,10 +87,11 @@ export function ownReadings({ steps }: RecordedPeriod): Map<number, OwnReadings>
     for (const reading of readings)
       getOrInsert(members, reading.member, () => Array(steps.length).fill(undefined))[i] = reading;
   }
+
   return new Map([...members].sort(([a], [b]) => a - b));
 }
 
-function periodStep(
+function buildPeriodStep(
   period: RecordedPeriod,
   i: number,
   day: number,
@@ -114,7 +115,7 @@ function periodStep(
   };
 }
 
-function stepTotals(
+function computeStepTotals(
   period: RecordedPeriod,
   step: PeriodStep,
   participants: readonly Participant[],
@@ -131,12 +132,13 @@ function stepTotals(
 
 function isUnshared({ prices, readings, agreements = [] }: PeriodStep, totals: StepTotals): boolean {
   if (!isInverted(prices) || agreements.length > 0) return false;
+
   return (
     Math.min(totals.netImportWh, totals.netExportWh) > 0 && readings.some(({ allocation }) => !allocation)
   );
 }
 
-const chargesOf = (participants: readonly Participant[]): bigint =>
+const sumCharges = (participants: readonly Participant[]): bigint =>
   participants.reduce((total, { sharing }) => total + sharing.chargesNanoEur, 0n);
 
 /**
@@ -156,6 +158,7 @@ function cancelUndelivered(step: PeriodStep, settlement: PeriodSettlement): Peri
     );
     if (energyWh > 0) agreements.push({ ...agreement, energyWh });
   }
+
   return { ...step, agreements };
 }
 
@@ -198,12 +201,13 @@ export function settleFinally(
     const [day, price] = [dayOf(recorded.step), official.prices[i] ?? null];
     const endsDay = recorded.endsDay && !recorded.isOutage;
     const before = provisional.add({
-      ...periodStep(period, i, day, null),
+      ...buildPeriodStep(period, i, day, null),
       endsDay,
       readings: recorded.readings,
     });
+
     const readings = recorded.readings.map(({ member }): StepReading => members.get(member)!.readings[i]!);
-    const step = { ...periodStep(period, i, day, price), readings };
+    const step = { ...buildPeriodStep(period, i, day, price), readings };
     const { participants } = final.add(rules.cancelsUndelivered ? cancelUndelivered(step, final) : step);
 
     for (const [k, participant] of participants.entries()) {
@@ -212,14 +216,17 @@ export function settleFinally(
       if (recorded.readings[k]!.gap?.metering !== 'substituted') estimates.close(entry.member);
       entry.receivedWh[i] = receivedWh;
       entry.suppliedWh[i] = suppliedWh;
+
       const difference =
         owedNanoEur(provisional.of(entry.member), 'community') -
         owedNanoEur(final.of(entry.member), 'community');
       entry.creditsNanoEur[i] = Number(difference - entry.differenceNanoEur);
       entry.differenceNanoEur = difference;
     }
-    operatorDifferenceNanoEur += chargesOf(participants) - chargesOf(before.participants);
-    steps.push(stepTotals(period, step, participants));
+
+    operatorDifferenceNanoEur += sumCharges(participants) - sumCharges(before.participants);
+    steps.push(computeStepTotals(period, step, participants));
+
     if (isUnshared(step, steps.at(-1)!)) unsharedSteps.push(recorded.step);
     if (price === null && recorded.isPriceStale && followsWholesale(step.tariff))
       stalePriceSteps.push(recorded.step);
@@ -227,8 +234,9 @@ export function settleFinally(
   }
 
   const [recordedTotals, finalTotals] = [provisional.members(), final.members()];
-  const fundOf = (all: MemberTotals[]): bigint =>
+  const sumFundPayments = (all: MemberTotals[]): bigint =>
     all.reduce((total, amounts) => total + toFundNanoEur(amounts), 0n);
+
   return {
     members: [...members.values()].map((entry, k) => ({
       ...entry,
@@ -239,7 +247,7 @@ export function settleFinally(
     stalePriceSteps,
     invertedTradeSteps,
     unsharedSteps,
-    fundDifferenceNanoEur: fundOf(finalTotals) - fundOf(recordedTotals),
+    fundDifferenceNanoEur: sumFundPayments(finalTotals) - sumFundPayments(recordedTotals),
     operatorDifferenceNanoEur,
   };
 }

@@ -18,6 +18,7 @@ export function levyParts(incentives: SettledIncentives): LevyParts {
     rateMicroEurPerKwh,
     amountNanoEur,
   });
+
   const due = valueNanoEur(leviedExportWh, exportLevyMicroEurPerKwh);
   const onExport = due < levyNanoEur ? due : levyNanoEur;
   return {

@@ -28,6 +28,7 @@ export function indexTrades(trades: readonly Trade[]): (account: number) => read
     getOrInsert(index, trade.seller, () => []).push(trade);
     if (trade.buyer !== trade.seller) getOrInsert(index, trade.buyer, () => []).push(trade);
   }
+
   return (account) => index.get(account) ?? [];
 }
 
@@ -36,6 +37,7 @@ type KnownPrices = { [K in keyof AggregatorPrices]: number | undefined };
 /** A version 5 line records neither prices nor a catch-up, so both are read from the member's aggregator trades. */
 export function meteringOf(line: SettlementLine, own: readonly Trade[]) {
   if (line.sharing) return { metering: METERINGS[line.sharing.metering]!, prices: line.sharing };
+
   const purchase = own.find(({ seller }) => seller === AGGREGATOR);
   const sales = own.filter(({ buyer }) => buyer === AGGREGATOR);
   // A correction is recorded as the last sale.
@@ -44,6 +46,7 @@ export function meteringOf(line: SettlementLine, own: readonly Trade[]) {
     buyMicroEurPerKwh: purchase?.priceMicroEurPerKwh,
     sellMicroEurPerKwh: sale?.priceMicroEurPerKwh,
   };
+
   if (line.correctedWh > 0 || (purchase && sale)) return { metering: 'catch-up' as const, prices };
   return { metering: METERINGS[line.flags & 1]!, prices };
 }
@@ -56,6 +59,7 @@ export function standAloneOf(line: SettlementLine, isCatchUp: boolean, prices: K
   const offsetWh = isCatchUp ? 0 : Math.min(line.importWh, line.exportWh);
   const boughtWh = line.importWh - offsetWh - line.correctedWh;
   const soldWh = line.exportWh - offsetWh;
+
   const buy = boughtWh === 0 ? 0 : prices.buyMicroEurPerKwh;
   const sell = soldWh === 0 ? 0 : prices.sellMicroEurPerKwh;
   if (buy === undefined || sell === undefined) return null;
@@ -77,10 +81,12 @@ export function energyByTier({ member, sharing }: SettlementLine, trades: readon
     boughtGridWh: 0,
     soldGridWh: 0,
   };
+
   for (const { kind, seller, buyer, energyWh } of trades) {
     if (buyer === member) energy[BOUGHT[kind]!] += energyWh;
     if (seller === member) energy[SOLD[kind]!] += energyWh;
   }
+
   return energy;
 }
 
@@ -96,15 +102,18 @@ export function paymentsOf(line: RegulatedLine, trades: readonly Trade[]) {
     penaltyNanoEur: penalty + levyNanoEur(line),
     feeNanoEur: 0n,
   };
+
   for (const trade of trades) {
     paid.costNanoEur += tradeCostNanoEur(trade, member);
     if (trade.seller === member) paid.bonusNanoEur += trade.sellerBonusNanoEur;
     if (trade.buyer !== member) continue;
+
     paid.bonusNanoEur += trade.buyerBonusNanoEur;
     paid.feeNanoEur += trade.feeNanoEur;
     // Between members this field holds the fund's margin under trade reduction.
     if (TRADE_KINDS[trade.kind] === 'GRID_BUY') paid.penaltyNanoEur += trade.penaltyNanoEur;
   }
+
   return paid;
 }
 

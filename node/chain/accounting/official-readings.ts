@@ -20,7 +20,7 @@ export type OwnReadings = readonly (RecordedReading | undefined)[];
 
 const isMeasured = (reading: RecordedReading | undefined): boolean =>
   reading !== undefined && (reading.gap?.metering ?? 'exact') === 'exact';
-const evenly = (totalWh: number, count: number): number[] => apportion(totalWh, Array(count).fill(1));
+const splitEvenly = (totalWh: number, count: number): number[] => apportion(totalWh, Array(count).fill(1));
 
 /**
  * Divides the total of an interval among its steps. Steps without a reading share evenly what the others leave;
@@ -31,8 +31,9 @@ export function spreadInterval(totalWh: number, own: OwnReadings, direction: Dir
   const unknown = [...own.keys()].filter((i) => !isMeasured(own[i]));
   const restWh = totalWh - sum(knownWh);
   if (unknown.length === 0 || restWh < 0)
-    return sum(knownWh) === 0 ? evenly(totalWh, own.length) : apportion(totalWh, knownWh);
-  for (const [k, wh] of evenly(restWh, unknown.length).entries()) knownWh[unknown[k]!] = wh;
+    return sum(knownWh) === 0 ? splitEvenly(totalWh, own.length) : apportion(totalWh, knownWh);
+
+  for (const [k, wh] of splitEvenly(restWh, unknown.length).entries()) knownWh[unknown[k]!] = wh;
   return knownWh;
 }
 
@@ -46,17 +47,20 @@ export interface Outage {
   readonly isClosed: boolean;
 }
 
-function outagesOf(own: OwnReadings, hasPast: boolean): Outage[] {
+function findOutages(own: OwnReadings, hasPast: boolean): Outage[] {
   const outages: Outage[] = [];
   let from = -1;
   for (const [i, reading] of own.entries()) {
     if (reading === undefined || isMeasured(reading)) continue;
     if (from < 0) from = i;
+
     const isClosed = reading.gap!.metering === 'catch-up';
     if (!isClosed && own[i + 1] !== undefined && !isMeasured(own[i + 1])) continue;
+
     outages.push({ from, until: i + 1, isInherited: hasPast && from === 0, isClosed });
     from = -1;
   }
+
   return outages;
 }
 
@@ -65,7 +69,7 @@ function outagesOf(own: OwnReadings, hasPast: boolean): Outage[] {
  * other steps. Without that total, or if it includes earlier months, they stay unknown; a direction that the files
  * lack altogether is then 0.
  */
-function outageValues(
+function fillOutage(
   own: OwnReadings,
   outage: Outage,
   values: StepValues | undefined,
@@ -76,9 +80,10 @@ function outageValues(
   const holes = [...known.keys()].filter((i) => known[i] === null);
   const isLacking = holes.length === known.length;
   if (holes.length === 0 || (!isLacking && (isInherited || !isClosed))) return known;
+
   const totalWh = isClosed && !isInherited ? own[until - 1]![`${direction}Wh`] : 0;
   const restWh = Math.max(0, totalWh - sum(known.map((wh) => wh ?? 0)));
-  for (const [k, wh] of evenly(restWh, holes.length).entries()) known[holes[k]!] = wh;
+  for (const [k, wh] of splitEvenly(restWh, holes.length).entries()) known[holes[k]!] = wh;
   return known;
 }
 
@@ -96,26 +101,30 @@ export function finalReadings(own: OwnReadings, official: OfficialValues, hasPas
     const [receivedWh, suppliedWh] = [official.received?.[i] ?? null, official.supplied?.[i] ?? null];
     const isAllocated = receivedWh !== null || suppliedWh !== null;
     const allocation = isAllocated ? { receivedWh: receivedWh ?? 0, suppliedWh: suppliedWh ?? 0 } : undefined;
+
     // Night import must not cancel against noon export: beyond an hour, only what the member's own reading cancelled.
     const isLong = isSpread || (official.spreadMs?.[i] ?? 0) > HOUR_MS;
     const ownWh = isMeasured(own[i]) ? Math.min(own[i]!.importWh, own[i]!.exportWh) : 0;
     const simultaneousWh = isLong ? ownWh : undefined;
     return { member, importWh, exportWh, bonusBps, penaltyBps, allocation, simultaneousWh };
   };
+
   const isOfficial = (i: number): boolean => (official.import?.[i] ?? official.export?.[i] ?? null) !== null;
   const readings = own.map((reading, i): StepReading | undefined =>
     isMeasured(reading) && isOfficial(i)
       ? replace(i, official.import?.[i] ?? reading!.importWh, official.export?.[i] ?? reading!.exportWh)
       : reading,
   );
+
   const result: FinalReadings = { readings, replaced: [] };
-  for (const outage of outagesOf(own, hasPast)) {
+  for (const outage of findOutages(own, hasPast)) {
     const { from, until, isClosed } = outage;
     const steps = Array.from({ length: until - from }, (_, k) => from + k);
-    const imports = outageValues(own, outage, official.import, 'import');
-    const exports = outageValues(own, outage, official.export, 'export');
+    const imports = fillOutage(own, outage, official.import, 'import');
+    const exports = fillOutage(own, outage, official.export, 'export');
     const isKnown = (i: number): boolean => imports[i - from] !== null && exports[i - from] !== null;
     if (!steps.some(isOfficial)) continue;
+
     const known = steps.filter(isKnown);
     if (isClosed && !isKnown(until - 1)) {
       // The late reading would bill the replaced steps a second time.
@@ -123,11 +132,13 @@ export function finalReadings(own: OwnReadings, official: OfficialValues, hasPas
       const gap = { ...late.gap!, metering: 'substituted', correctedWh: 0 } as const;
       readings[until - 1] = { ...late, importWh: 0, exportWh: 0, gap };
     }
+
     for (const i of known) {
       const isSpread = DIRECTIONS.some((direction) => (official[direction]?.[i] ?? null) === null);
       readings[i] = replace(i, imports[i - from]!, exports[i - from]!, isSpread);
     }
     if (known.length > 0) result.replaced.push(outage);
   }
+
   return result;
 }

@@ -92,21 +92,23 @@ const vatIn = (price: number, vatBps: number): number =>
   price - Math.floor((price * BPS_ONE) / (BPS_ONE + vatBps));
 
 /** Agreed energy by member, and the net payment for it at the sellers' prices. */
-function positionsOf(step: PeriodStep): Map<number, typeof NO_POSITION> {
+function sumPositions(step: PeriodStep): Map<number, typeof NO_POSITION> {
   const positions = new Map<number, typeof NO_POSITION>();
   for (const { seller, buyer, energyWh, sellerMicroEurPerKwh } of step.agreements ?? []) {
     const value = valueNanoEur(energyWh, sellerMicroEurPerKwh);
     const sold = getOrInsert(positions, seller, () => ({ ...NO_POSITION }));
     const bought = getOrInsert(positions, buyer, () => ({ ...NO_POSITION }));
+
     sold.soldWh += energyWh;
     sold.paidNanoEur -= value;
     bought.boughtWh += energyWh;
     bought.paidNanoEur += value;
   }
+
   return positions;
 }
 
-function meteredOf(
+function buildMetered(
   step: PeriodStep,
   reading: StepReading,
   position: typeof NO_POSITION,
@@ -117,6 +119,7 @@ function meteredOf(
   const { shortWh, longWh } = deviation({ importWh, exportWh, metering }, position, {
     settlesGapsSeparately: true,
   });
+
   return {
     member,
     importWh,
@@ -132,7 +135,7 @@ function meteredOf(
 }
 
 /** The grid operator's allocation in the direction of the member's net flow. */
-const allocatedWhOf = ({ allocation, importWh, exportWh }: StepReading): number | undefined =>
+const selectAllocatedWh = ({ allocation, importWh, exportWh }: StepReading): number | undefined =>
   importWh > exportWh ? allocation?.receivedWh : allocation?.suppliedWh;
 
 /** The key's allocation from meter values alone, ignoring trades. */
@@ -163,16 +166,19 @@ function addFundPayments(totals: MemberTotals, participant: Participant): bigint
     if (incentives.rewardNanoEur > 0n) totals.rewardedWh += sharedWhOf(participant);
     totals.sharedRewardNanoEur += incentives.rewardNanoEur;
   }
+
   return penaltyNanoEur + levyNanoEur(participant) - rewardsNanoEur(participant) - sharing.refundNanoEur;
 }
 
 /** Returns their sum. */
 function addLevies(totals: MemberTotals, levies: LevyParts | undefined): bigint {
   if (levies === undefined) return 0n;
+
   totals.leviedImportWh += levies.import.energyWh;
   totals.importLevyNanoEur += levies.import.amountNanoEur;
   totals.leviedExportWh += levies.export.energyWh;
   totals.exportLevyNanoEur += levies.export.amountNanoEur;
+
   return levies.import.amountNanoEur + levies.export.amountNanoEur;
 }
 
@@ -209,6 +215,7 @@ function addReading(
   const { importWh, exportWh, gap } = reading;
   const billed = reading.allocation ?? key;
   const { receivedWh, suppliedWh } = billed;
+
   totals.steps++;
   totals.keyReceivedWh += key.receivedWh;
   totals.keySuppliedWh += key.suppliedWh;
@@ -226,14 +233,17 @@ function addReading(
     totals.supplierImportNanoEur += valueNanoEur(unsharedWh, price);
     totals.supplierVatNanoEur += valueNanoEur(unsharedWh, vatIn(price, vatBps));
   };
+
   const { poolMicroEurPerKwh, chargesMicroEurPerKwh } = input.pool;
   if (gap) addImport(-gap.correctedWh, -gap.correctedWh, gap.prices.refundMicroEurPerKwh);
+
   if (boughtWh + receivedWh > 0) {
     addImport(boughtWh, boughtWh - receivedWh, buy);
     totals.receivedNanoEur += valueNanoEur(receivedWh, poolMicroEurPerKwh);
     totals.chargesNanoEur += valueNanoEur(receivedWh, chargesMicroEurPerKwh);
     totals.chargesVatNanoEur += valueNanoEur(receivedWh, vatIn(chargesMicroEurPerKwh, input.terms.vatBps));
   }
+
   if (soldWh + suppliedWh > 0) {
     totals.standAloneNanoEur -= valueNanoEur(soldWh, sell);
     totals.supplierExportNanoEur += valueNanoEur(soldWh - suppliedWh, sell);
@@ -252,9 +262,11 @@ function addDeliveries(
     const [seller, buyer] = [of(agreement.seller), of(agreement.buyer)];
     const deliveredWh = Math.min(exportedWh, importedWh);
     const difference = valueNanoEur(deliveredWh, sellerMicroEurPerKwh - poolMicroEurPerKwh);
+
     seller.deliveredSoldWh += deliveredWh;
     seller.tradeDifferenceNanoEur -= difference;
     seller.imbalanceNanoEur += difference;
+
     buyer.deliveredBoughtWh += deliveredWh;
     buyer.tradeDifferenceNanoEur += difference;
     buyer.imbalanceNanoEur -= difference;
@@ -280,11 +292,13 @@ export function createPeriodSettlement(
   const of = (member: number): MemberTotals => getOrInsert(totals, member, () => zeroMemberTotals(member));
   const savings = [...opening.savingsNanoEur];
   let { fundNanoEur } = opening;
+
   return {
     add(step) {
       const { tariff, prices, readings } = step;
-      const positions = positionsOf(step);
+      const positions = sumPositions(step);
       fundNanoEur += step.fundInflowNanoEur ?? 0n;
+
       const input: StepInput = {
         terms: sharingTerms(opening, tariff),
         prices,
@@ -302,31 +316,37 @@ export function createPeriodSettlement(
         // A published price can invert a step that cleared normally. Its trades stay, but no purchase was avoidable.
         offers: isInverted(prices) ? [] : (step.offers ?? []),
         members: readings.map((reading) => ({
-          metered: meteredOf(step, reading, positions.get(reading.member) ?? NO_POSITION),
+          metered: buildMetered(step, reading, positions.get(reading.member) ?? NO_POSITION),
           bonusBps: reading.bonusBps ?? BPS_ONE,
           penaltyBps: reading.penaltyBps ?? BPS_ONE,
           savingNanoEur: savings[reading.member] ?? 0n,
           openLevy: estimates ? estimates.openLevyOf(reading) : reading.gap?.openLevy,
-          allocatedWh: allocatedWhOf(reading),
+          allocatedWh: selectAllocatedWh(reading),
         })),
       };
+
       const result = settleSharing(input);
       fundNanoEur += result.fundNanoEur - input.fundNanoEur;
+
       for (const [i, participant] of result.participants.entries()) {
         const { member } = participant.metered;
         const own = of(member);
+
         const { incentives } = participant;
         const levies = estimates ? estimates.charge(participant) : incentives && levyParts(incentives);
         const excessNanoEur = levyNanoEur(participant) - addLevies(own, levies);
         fundNanoEur -= excessNanoEur;
         savings[member] = participant.savingNanoEur + excessNanoEur;
+
         addReading(own, step, input, readings[i]!, keyAllocation(participant));
         const toFund = addFundPayments(own, participant);
         if (positions.size === 0) continue;
+
         const energy = settledNanoEur(participant) - toFund;
         const agreed = positions.get(member)?.paidNanoEur ?? 0n;
         own.imbalanceNanoEur += agreed + energy - untradedNanoEur(participant, input);
       }
+
       addDeliveries(of, result, input.pool.poolMicroEurPerKwh);
       return result;
     },

@@ -25,8 +25,10 @@ export function purchasesOf(blocks: readonly Receipts[], step: number, member: n
   for (const { trades, settlements } of blocks) {
     for (const trade of trades)
       if (trade.step === step && trade.buyer === member) addPurchases(sum, tradePurchase(trade));
+
     const sharing = settlements.find((line) => line.step === step && line.member === member)?.sharing;
     if (sharing) addPurchases(sum, poolPurchase(sharing));
   }
+
   return sum;
 }

@@ -45,9 +45,10 @@ export interface RecordedStep extends Pick<ClearedStep, 'step' | 'policy' | 'agr
 /** With the members' total savings before it, by member number. */
 export type OpenedStep = RecordedStep & { readonly savingsNanoEur: readonly bigint[] };
 
-function readingOf({ metered, bonusBps, penaltyBps, openLevy }: StepMember): RecordedReading {
+function recordReading({ metered, bonusBps, penaltyBps, openLevy }: StepMember): RecordedReading {
   const { member, importWh, exportWh, metering, correctedWh, prices } = metered;
   if (metering === 'exact' && correctedWh === 0) return { member, importWh, exportWh, bonusBps, penaltyBps };
+
   return {
     member,
     importWh,
@@ -73,11 +74,13 @@ function createTimeline(state: StateStore) {
   }));
   const clearings = new Map<number, ClearingReceipt>();
   let taken = { receipts: null as Receipts | null, actions: 0 };
+
   return {
     clearings,
     /** Records a block's results so far; may be called again with the same receipts. */
     follow(receipts: Receipts): void {
       for (const clearing of receipts.clearings) clearings.set(clearing.step, clearing);
+
       for (const { kind, member, fromStep } of receipts.actions.slice(
         taken.receipts === receipts ? taken.actions : 0,
       )) {
@@ -89,6 +92,7 @@ function createTimeline(state: StateStore) {
         if (name === 'left' || name === 'expelled')
           memberships[member]!.untilStep = Math.min(memberships[member]!.untilStep, fromStep);
       }
+
       taken = { receipts, actions: receipts.actions.length };
     },
     policyAt: (step: number): Policy => policies.findLast(({ fromStep }) => fromStep <= step)!.policy,
@@ -101,7 +105,11 @@ function createTimeline(state: StateStore) {
 
 type Timeline = ReturnType<typeof createTimeline>;
 
-function outageStep({ genesis, state, ledger }: BlockContext, timeline: Timeline, step: number): OpenedStep {
+function recordOutageStep(
+  { genesis, state, ledger }: BlockContext,
+  timeline: Timeline,
+  step: number,
+): OpenedStep {
   const clearing = timeline.clearings.get(step);
   const policy = timeline.policyAt(step);
   const { wholesaleMicroEurPerKwh } = clearing ?? fallbackValues({ genesis, state }, step);
@@ -110,6 +118,7 @@ function outageStep({ genesis, state, ledger }: BlockContext, timeline: Timeline
     refundMicroEurPerKwh: 0,
   };
   const gap: Gap = { metering: 'substituted', correctedWh: 0, prices };
+
   return {
     step,
     policy,
@@ -141,9 +150,11 @@ export interface Recorder {
 export function createRecorder(genesis: Genesis, state: StateStore, fromStep: number): Recorder {
   const timeline = createTimeline(state);
   const steps: OpenedStep[] = [];
+
   const observer: SettlementObserver = {
     onStep({ receipts }, { step, policy, agreements, offers }, input, fundAfterNanoEur) {
       if (step < fromStep) return;
+
       timeline.follow(receipts);
       steps.push({
         step,
@@ -158,17 +169,18 @@ export function createRecorder(genesis: Genesis, state: StateStore, fromStep: nu
         fundAfterNanoEur,
         agreements,
         offers,
-        readings: input.members.map(readingOf),
+        readings: input.members.map(recordReading),
         savingsNanoEur: state.savingsNanoEur(),
       });
     },
     onOutage(context, first, end) {
       timeline.follow(context.receipts);
       for (let step = Math.max(first, fromStep); step < end; step++) {
-        if (rulesOfStep(state, step).settlesOnDelivery) steps.push(outageStep(context, timeline, step));
+        if (rulesOfStep(state, step).settlesOnDelivery) steps.push(recordOutageStep(context, timeline, step));
       }
     },
   };
+
   return {
     take({ height, clockMs, author }, bodies) {
       const input = { genesis, genesisRoot: state.genesisRoot, state, height, clockMs, author, observer };
@@ -176,9 +188,11 @@ export function createRecorder(genesis: Genesis, state: StateStore, fromStep: nu
         bodies.flatMap((body) => apply(body) ?? []),
       );
       assert(outcome.length === 0, `block ${height} holds an invalid transaction: ${outcome[0]?.code}`);
+
       timeline.follow(receipts);
       const { nextToSettle } = state.market();
       for (const step of timeline.clearings.keys()) if (step < nextToSettle) timeline.clearings.delete(step);
+
       return steps.splice(0);
     },
   };

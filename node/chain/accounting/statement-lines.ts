@@ -60,7 +60,7 @@ const UNMETERED = { tariff: null, substituted: false, corrected: false };
 type Draft = Omit<Line, 'calendarMs' | 'amountNanoEur'>;
 
 // Drafts and lines do not start with a spread: on Node 20, each field added after one takes microseconds.
-function finished(genesis: Genesis, draft: Draft): Line {
+function finishLine(genesis: Genesis, draft: Draft): Line {
   const { step, valueNanoEur: value, feeNanoEur, bonusNanoEur, penaltyNanoEur, posting } = draft;
   return {
     step,
@@ -90,21 +90,24 @@ export function tradeLines(block: StatementBlock, rules: StatementRules): Line[]
     const trade = receipts.trades[index]!;
     if (rules.member !== trade.buyer && rules.member !== trade.seller && rules.member !== block.author)
       continue;
+
     const id = tradeId(index);
     const drafts = [
-      ...betweenMembers(trade, rules.member),
-      ...withAggregator(block, index, rules),
-      ...feeShare(block, trade, rules),
+      ...draftMemberTrade(trade, rules.member),
+      ...draftAggregatorTrade(block, index, rules),
+      ...draftFeeShare(block, trade, rules),
     ];
-    for (const draft of drafts) lines.push(finished(rules.genesis, { receiptId: id, ...draft }));
+    for (const draft of drafts) lines.push(finishLine(rules.genesis, { receiptId: id, ...draft }));
   }
+
   return lines;
 }
 
 type DraftWithoutId = Omit<Draft, 'receiptId'>;
 
-function announcedPayments({ sharing, incentives }: SettlementLine) {
+function listAnnouncedPayments({ sharing, incentives }: SettlementLine) {
   if (sharing === undefined || incentives === undefined) return [];
+
   const levies = levyParts(incentives);
   const levy = ({ energyWh, rateMicroEurPerKwh, amountNanoEur }: typeof levies.import) => ({
     counterparty: FUND,
@@ -112,6 +115,7 @@ function announcedPayments({ sharing, incentives }: SettlementLine) {
     priceMicroEurPerKwh: rateMicroEurPerKwh,
     penaltyNanoEur: -amountNanoEur,
   });
+
   const { rewardNanoEur, sharedRewardMicroEurPerKwh: rate } = incentives;
   const reward = {
     counterparty: FUND,
@@ -120,6 +124,7 @@ function announcedPayments({ sharing, incentives }: SettlementLine) {
     priceMicroEurPerKwh: rewardNanoEur === valueNanoEur(sharing.sharedWh, rate) ? rate : null,
     bonusNanoEur: rewardNanoEur,
   };
+
   return [
     { kind: 'import-levy', ...levy(levies.import) },
     { kind: 'export-levy', ...levy(levies.export) },
@@ -131,6 +136,7 @@ function announcedPayments({ sharing, incentives }: SettlementLine) {
 export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] {
   const { step, sharing } = settled;
   if (sharing === undefined) return [];
+
   const common = {
     energyWh: 0,
     priceMicroEurPerKwh: null,
@@ -147,6 +153,7 @@ export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] 
     priceMicroEurPerKwh: sharing.poolMicroEurPerKwh,
     valueNanoEur: valueNanoEur(soldWh, sharing.poolMicroEurPerKwh),
   });
+
   const payments = [
     { kind: 'netting-purchase', ...pooled(-sharing.nettedBoughtWh) },
     { kind: 'netting-sale', ...pooled(sharing.nettedSoldWh) },
@@ -157,8 +164,9 @@ export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] 
     { kind: 'relief-paid', counterparty: NOBODY, valueNanoEur: -sharing.reliefPaidNanoEur },
     { kind: 'fund-refund', counterparty: FUND, valueNanoEur: sharing.refundNanoEur },
   ] as const;
-  return [...payments, ...announcedPayments(settled)]
-    .map((payment) => finished(genesis, { step, ...common, ...payment }))
+
+  return [...payments, ...listAnnouncedPayments(settled)]
+    .map((payment) => finishLine(genesis, { step, ...common, ...payment }))
     .filter(({ energyWh, amountNanoEur }) => energyWh > 0 || amountNanoEur !== 0n);
 }
 
@@ -171,10 +179,11 @@ export function postingLines(
     const { posting, fromStep, untilStep } = action;
     const kind = ACTION_KINDS[action.kind]!;
     if (action.member !== member || !posting?.amountNanoEur || !isPostedKind(kind)) return [];
+
     const { reference, importWh, exportWh } = posting;
     const amount = postedNanoEur(action);
     const { counterparty } = POSTING_FLOWS[kind];
-    return finished(genesis, {
+    return finishLine(genesis, {
       step: posting.bookedStep,
       kind,
       counterparty,
@@ -192,13 +201,15 @@ export function postingLines(
 }
 
 /** A contract or a fill of the auction. */
-function betweenMembers(trade: Trade, member: number): DraftWithoutId[] {
+function draftMemberTrade(trade: Trade, member: number): DraftWithoutId[] {
   const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = trade;
   const tier = { P2P: 'contract', AUCTION: 'auction', GRID_BUY: null, GRID_SELL: null }[TRADE_KINDS[kind]!];
   if (tier === null) return [];
+
   const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
   const common = { step, energyWh, priceMicroEurPerKwh, ...UNMETERED };
   const lines: DraftWithoutId[] = [];
+
   if (buyer === member) {
     lines.push({
       kind: `${tier as 'contract' | 'auction'}-purchase`,
@@ -210,6 +221,7 @@ function betweenMembers(trade: Trade, member: number): DraftWithoutId[] {
       penaltyNanoEur: -trade.penaltyNanoEur,
     });
   }
+
   if (seller === member) {
     lines.push({
       kind: `${tier as 'contract' | 'auction'}-sale`,
@@ -220,11 +232,12 @@ function betweenMembers(trade: Trade, member: number): DraftWithoutId[] {
       bonusNanoEur: trade.sellerBonusNanoEur,
     });
   }
+
   return lines;
 }
 
 /** Lines of an aggregator trade: metered energy outside agreements, or a refunded estimate. */
-function withAggregator(
+function draftAggregatorTrade(
   { receipts }: StatementBlock,
   index: number,
   rules: StatementRules,
@@ -234,9 +247,11 @@ function withAggregator(
   const { step, seller, buyer, energyWh, priceMicroEurPerKwh, penaltyNanoEur } = trade;
   const kind = TRADE_KINDS[trade.kind];
   if (kind !== 'GRID_BUY' && kind !== 'GRID_SELL') return [];
+
   const settled = receipts.settlements.find((line) => line.step === step && line.member === member);
   // Two tariffs can split the same price differently, so a version 6 step tries its own first.
   const policies = settled?.sharing ? [rules.policyAtClearing(step), ...rules.policies] : rules.policies;
+
   const corrected = (settled?.correctedWh ?? 0) > 0;
   const common = {
     step,
@@ -249,6 +264,7 @@ function withAggregator(
   };
   const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
   const delivery = { step, energyWh, priceMicroEurPerKwh };
+
   if (kind === 'GRID_BUY' && buyer === member) {
     const parts = retailParts(genesis, policies, { surchargeNanoEur: penaltyNanoEur, ...delivery });
     return [
@@ -257,10 +273,11 @@ function withAggregator(
         ...common,
         valueNanoEur: -value,
         penaltyNanoEur: -penaltyNanoEur,
-        tariff: parts === null ? null : negated(parts),
+        tariff: parts === null ? null : negateParts(parts),
       },
     ];
   }
+
   if (kind !== 'GRID_SELL' || seller !== member) return [];
   // Of a step's sales to the aggregator the correction is the last.
   const isCorrection =
@@ -273,7 +290,7 @@ function withAggregator(
   return [{ kind: isCorrection ? 'correction' : 'aggregator-sale', ...common, valueNanoEur: value, tariff }];
 }
 
-function negated(parts: TariffParts): TariffParts {
+function negateParts(parts: TariffParts): TariffParts {
   return {
     energyNanoEur: -parts.energyNanoEur,
     networkNanoEur: -parts.networkNanoEur,
@@ -285,11 +302,13 @@ function negated(parts: TariffParts): TariffParts {
 }
 
 /** The block author's share of a trade's network fee, rounded down. */
-function feeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): DraftWithoutId[] {
+function draftFeeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): DraftWithoutId[] {
   if (author !== rules.member || trade.feeNanoEur === 0n) return [];
+
   const { minerFeeShareBps } = rules.policyAtClearing(trade.step);
   const share = (trade.feeNanoEur * BigInt(minerFeeShareBps)) / BigInt(BPS_ONE);
   if (share === 0n) return [];
+
   return [
     {
       step: trade.step,
@@ -320,12 +339,14 @@ export function depositLines(
   for (const transaction of transactions) {
     const { body } = transaction;
     if (body.step !== step || body.account !== member) continue;
+
     const kind = kindOf(body);
     if (kind === 'sealedOrder') hidden.set(body.sequence, transactionIdHex(transaction));
     if (kind === 'reveal') hidden.delete(body.sequence);
   }
+
   return [...hidden.values()].map((receiptId) =>
-    finished(genesis, {
+    finishLine(genesis, {
       step,
       kind: 'deposit',
       counterparty: FUND,

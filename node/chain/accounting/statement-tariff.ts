@@ -28,33 +28,36 @@ function indexedTariff([first]: readonly Policy[]): Tariff | null {
 }
 
 /** Adding VAT and rounding up maps different prices to different prices, so it can be undone. */
-function energyIn(tariff: Tariff, priceMicroEurPerKwh: number): number {
+function extractEnergyPrice(tariff: Tariff, priceMicroEurPerKwh: number): number {
   const net = Math.floor((priceMicroEurPerKwh * BPS_ONE) / (BPS_ONE + tariff.vatBps));
   return net - tariff.networkMicroEurPerKwh - tariff.leviesMicroEurPerKwh;
 }
 
 /** Finds the tariff and band with this gross price, newest policy first: a catch-up may use an older step's price. */
-function bandOf(
+function findBand(
   genesis: Genesis,
   policies: readonly Policy[],
   { step, priceMicroEurPerKwh: price }: Delivery,
 ): { tariff: Tariff; energyMicroEurPerKwh: number } | null {
   const indexed = indexedTariff(policies);
   if (indexed !== null) {
-    const energyMicroEurPerKwh = energyIn(indexed, price);
+    const energyMicroEurPerKwh = extractEnergyPrice(indexed, price);
     if (retailMicroEurPerKwh(indexed, energyMicroEurPerKwh) === price)
       return { tariff: indexed, energyMicroEurPerKwh };
   }
+
   const banded = policies.filter(({ tariff }) => tariff.bands.length > 0);
   const ofStep = banded.find(
     (policy) => stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh: 0 }).buyMicroEurPerKwh === price,
   );
+
   for (const { tariff } of ofStep === undefined ? banded : [ofStep]) {
     const band = tariff.bands.find(
       ({ energyMicroEurPerKwh }) => retailMicroEurPerKwh(tariff, energyMicroEurPerKwh) === price,
     );
     if (band !== undefined) return { tariff, energyMicroEurPerKwh: band.energyMicroEurPerKwh };
   }
+
   return null;
 }
 
@@ -67,8 +70,8 @@ export function retailParts(
   policies: readonly Policy[],
   delivery: Delivery & { surchargeNanoEur: bigint },
 ): TariffParts | null {
-  const found = bandOf(genesis, policies, delivery);
-  return found && partsOf(found.tariff, found.energyMicroEurPerKwh, delivery);
+  const found = findBand(genesis, policies, delivery);
+  return found && splitPayment(found.tariff, found.energyMicroEurPerKwh, delivery);
 }
 
 /** A refund has the mean price of its estimates, which may be that of no band. The first policy's tariff then splits it. */
@@ -81,10 +84,11 @@ export function refundParts(
   const tariff = policies[0]?.tariff;
   const parts = retailParts(genesis, policies, delivery);
   if (parts !== null || !tariff?.bands.length) return parts;
-  return partsOf(tariff, energyIn(tariff, refund.priceMicroEurPerKwh), delivery);
+
+  return splitPayment(tariff, extractEnergyPrice(tariff, refund.priceMicroEurPerKwh), delivery);
 }
 
-function partsOf(
+function splitPayment(
   tariff: Tariff,
   energyMicroEurPerKwh: number,
   delivery: Delivery & { surchargeNanoEur: bigint },
@@ -93,6 +97,7 @@ function partsOf(
   const energyNanoEur = valueNanoEur(energyWh, energyMicroEurPerKwh);
   const networkNanoEur = valueNanoEur(energyWh, tariff.networkMicroEurPerKwh);
   const leviesNanoEur = valueNanoEur(energyWh, tariff.leviesMicroEurPerKwh);
+
   const net = energyNanoEur + networkNanoEur + leviesNanoEur;
   const vatNanoEur = (net * BigInt(tariff.vatBps)) / BigInt(BPS_ONE);
   const roundingNanoEur = valueNanoEur(energyWh, delivery.priceMicroEurPerKwh) - net - vatNanoEur;
@@ -108,6 +113,7 @@ export function feedInParts(policies: readonly Policy[], delivery: Delivery): Ta
       tariff.feedInMicroEurPerKwh - (tariff.local?.feedInFeeMicroEurPerKwh ?? 0) === price,
   );
   if (!isFeedIn && indexedTariff(policies) === null) return null;
+
   return {
     energyNanoEur: valueNanoEur(energyWh, price),
     networkNanoEur: 0n,

@@ -37,6 +37,7 @@ export function memberOutcomes(
     const own = tradesOf(line.member);
     return { line, own, ...meteringOf(line, own) };
   });
+
   // A catch-up never has better prices than its step.
   const stepPrice = (side: keyof AggregatorPrices, best: (...prices: number[]) => number) => {
     const seen = members.flatMap(({ metering, prices }) =>

@@ -5,7 +5,7 @@ import type { BlockContext } from './context.ts';
 import type { AuditedMember, Standing } from './policies/interface.ts';
 import { auditStep } from './policies/objectives.ts';
 
-function standingOf(context: BlockContext, member: number): Standing {
+function readStanding(context: BlockContext, member: number): Standing {
   const { p2pSteps, gridSteps, bonusBps, penaltyBps, brokenSteps } = context.ledger.account(member);
   const { suspendedUntilStep } = context.state.member(member);
   return {
@@ -31,15 +31,18 @@ export function audit(
     sparesBreaches: rulesOfStep(state, settled.step).sparesBreaches,
     defaultWholesaleMicroEurPerKwh: genesis.params.defaultWholesaleMicroEurPerKwh,
   };
-  const decisions = auditStep(state.policy(), step, (member) => standingOf(context, member));
+  const decisions = auditStep(state.policy(), step, (member) => readStanding(context, member));
+
   for (const { member, standing, suspend } of decisions) {
     const { rewardCount, penaltyCount, bonusBps, penaltyBps, brokenSteps, suspendedUntilStep } = standing;
     const [p2pSteps, gridSteps] = [rewardCount, penaltyCount];
     context.ledger.change(member, { p2pSteps, gridSteps, bonusBps, penaltyBps, brokenSteps });
     if (!suspend) continue;
+
     state.setMember(member, { ...state.member(member), suspendedUntilStep });
     const action = { member, fromStep: nextToClear, untilStep: suspendedUntilStep };
     addAction(context, { kind: 'suspended-by-policy', ...action, transaction: NO_TRANSACTION });
   }
+
   return new Map(decisions.map(({ member, reasons }) => [member, reasons]));
 }

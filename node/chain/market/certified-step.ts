@@ -50,12 +50,12 @@ const fault = (where: string, message: string): StepFault => ({ where, message }
 
 export const hasCertificate = ({ rule }: Pick<ClearingReceipt, 'rule'>): boolean => rule === CERTIFIED_RULE;
 
-function feesOf({ members, policy, clearing }: StepEvidence): number[] {
+function computeFees({ members, policy, clearing }: StepEvidence): number[] {
   const zones = members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood + 1), 1);
   return legFees(policy, zones, clearing.wholesaleMicroEurPerKwh);
 }
 
-function auctionBook({ members, clearing }: StepEvidence, orders: readonly OrderEntry[]): Book {
+function buildAuctionBook({ members, clearing }: StepEvidence, orders: readonly OrderEntry[]): Book {
   return bookOf(orders, clearing.step, (account) => members[account]!.neighbourhood);
 }
 
@@ -66,9 +66,11 @@ export function certifyStep(evidence: StepEvidence): StepCertificate {
   const orders = book.orders
     .filter((order) => mayTrade(order, members[order.account]!, step))
     .sort((a, b) => a.account - b.account || a.sequence - b.sequence);
-  const rows = auctionBook(evidence, orders);
-  const terms = { tariff: { feeMicroEurPerKwh: feesOf(evidence) } };
+
+  const rows = buildAuctionBook(evidence, orders);
+  const terms = { tariff: { feeMicroEurPerKwh: computeFees(evidence) } };
   const { filledWh, ...rest } = certificateOf(rows, clearKda(rows, terms.tariff), terms);
+
   return {
     step,
     orders: orders.map(({ account, sequence }, i) => ({ account, sequence, filledWh: filledWh[i]! })),
@@ -80,6 +82,7 @@ export function certifyStep(evidence: StepEvidence): StepCertificate {
 export function checkStepCertificate(evidence: StepEvidence, certificate: StepCertificate): StepFault | null {
   const { clearing, book, market } = evidence;
   const { step, orders, ...rest } = certificate;
+
   if (!hasCertificate(clearing))
     return fault('clearing.rule', `is ${clearing.rule}, which has no certificate`);
   if (clearing.step !== step)
@@ -87,18 +90,21 @@ export function checkStepCertificate(evidence: StepEvidence, certificate: StepCe
   if (book.step !== step) return fault('step', `is ${step}, but the book is for step ${book.step}`);
   if (market.nextToClear !== step + 1)
     return fault('step', `is ${step}, but the state is not the one after it`);
-  const rows = rowsOf(evidence, orders);
+
+  const rows = resolveRows(evidence, orders);
   if (!Array.isArray(rows)) return rows;
-  const fees = feesOf(evidence);
+
+  const fees = computeFees(evidence);
   const filledWh = orders.map((order) => order.filledWh);
   const terms = { tariff: { feeMicroEurPerKwh: fees } };
-  const [first] = checkCertificate(auctionBook(evidence, rows), terms, { ...rest, filledWh });
-  if (first !== undefined) return faultOf(first);
+  const [first] = checkCertificate(buildAuctionBook(evidence, rows), terms, { ...rest, filledWh });
+  if (first !== undefined) return describeFault(first);
+
   return checkZonePrices(evidence, certificate) ?? checkTrades(evidence, { certificate, rows, fees });
 }
 
 /** The orders that a certificate lists, in its order; a fault unless they are exactly the eligible ones. */
-function rowsOf(
+function resolveRows(
   { book, members, clearing }: StepEvidence,
   named: StepCertificate['orders'],
 ): OrderEntry[] | StepFault {
@@ -108,6 +114,7 @@ function rowsOf(
       .filter((order) => mayTrade(order, members[order.account]!, clearing.step))
       .map((order) => [key(order), order]),
   );
+
   const rows: OrderEntry[] = [];
   for (const [i, order] of named.entries()) {
     const before = named[i - 1];
@@ -116,15 +123,17 @@ function rowsOf(
       before.account < order.account ||
       (before.account === order.account && before.sequence < order.sequence);
     if (!follows) return fault(`orders[${i}]`, 'is not sorted by account and sequence');
+
     const row = known.get(key(order));
     if (row === undefined) return fault(`orders[${i}]`, 'is not an eligible order in the proven book');
     rows.push(row);
   }
+
   if (rows.length === known.size) return rows;
   return fault('orders', `omit ${known.size - rows.length} of the proven book`);
 }
 
-function faultOf(found: CertificateFault): StepFault {
+function describeFault(found: CertificateFault): StepFault {
   switch (found.kind) {
     case 'shape':
       return fault(found.part, 'is missing or out of range');
@@ -155,6 +164,7 @@ function checkZonePrices({ clearing }: StepEvidence, { zones }: StepCertificate)
     if (price !== priceMicroEurPerKwh)
       return fault(`zones[${zone}]`, `has price ${priceMicroEurPerKwh}; the receipt says ${price}`);
   }
+
   return null;
 }
 
@@ -168,11 +178,13 @@ function checkTrades(
   const add = (side: number, account: number, wh: number) =>
     void openWh[side]!.set(account, (openWh[side]!.get(account) ?? 0) + wh);
   for (const [i, { side, account }] of rows.entries()) add(side, account, certificate.orders[i]!.filledWh);
+
   for (const [i, trade] of trades.entries()) {
     if (trade.step !== certificate.step || trade.kind !== AUCTION_TRADE) continue;
     const { seller, buyer, energyWh } = trade;
     add(ASK, seller, -energyWh);
     add(BID, buyer, -energyWh);
+
     const from = members[seller]!.neighbourhood;
     const to = members[buyer]!.neighbourhood;
     const fee = valueNanoEur(energyWh, from === to ? 0 : fees[from]! + fees[to]!);
@@ -180,6 +192,7 @@ function checkTrades(
     if (!isPriced || trade.feeNanoEur !== fee)
       return fault(`trades[${i}]`, 'does not match the price or fee of its zones');
   }
+
   for (const [side, left] of openWh.entries()) {
     for (const [account, wh] of left) {
       if (wh === 0) continue;
@@ -187,5 +200,6 @@ function checkTrades(
       return fault('trades', `differ by ${wh} Wh from what the orders of account ${account} ${what}`);
     }
   }
+
   return null;
 }

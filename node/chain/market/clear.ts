@@ -34,34 +34,42 @@ interface AgreedTrade {
 export function clearStep(context: BlockContext, step: number): void {
   const { state } = context;
   applyPending(context, step);
+
   const observed = closeObservations(context, step);
   const { observedMicroEurPerKwh, temperatureCentiC } = observed;
   const wholesaleMicroEurPerKwh = referencePrice(context, step, observedMicroEurPerKwh);
   state.setStepScalars(step, { wholesaleMicroEurPerKwh, observedMicroEurPerKwh, temperatureCentiC });
+
   const unrevealed = forfeitDeposits(context, step);
   const rules = rulesOfStep(state, step);
-  const departed = rules.billsExpelled ? [] : unbilledMembers(context);
+  const departed = rules.billsExpelled ? [] : listUnbilledMembers(context);
   const released = releaseContracts(context, step);
   releaseOrders(context, step);
+
   const given = { step, wholesaleMicroEurPerKwh, policy: state.policy() };
   const { orders, auction, rule, terms } = stepAuction(context, given);
+
+  // In an inverted step two members could buy from the aggregator and sell back to it at a profit.
   const isClosed = isTradingClosed(terms);
   const contracts = released.filter(
     ({ seller, buyer }) => !isClosed && !departed.includes(seller) && !departed.includes(buyer),
   );
-  const trades = [...contracts, ...auctionTrades(orders, auction)];
+
+  const trades = [...contracts, ...listAuctionTrades(orders, auction)];
   const costs = settleTrades(context, step, trades);
   recordPositions(context, step, { trades, costs });
+
   if (rules.settlesOnDelivery) {
-    const offers = isClosed ? [] : unmatchedOffers(context, orders, auction, terms);
+    const offers = isClosed ? [] : sumUnmatchedOffers(context, orders, auction, terms);
     state.pushClearedStep({
       step,
       policy: state.policy(),
       departed,
-      agreements: trades.map(agreementOf),
+      agreements: trades.map(toAgreement),
       offers,
     });
   }
+
   context.receipts.clearings.push({
     step,
     wholesaleMicroEurPerKwh,
@@ -78,20 +86,20 @@ export function clearStep(context: BlockContext, step: number): void {
 }
 
 /** Departed members, and miner-only ones, which have no connection. */
-function unbilledMembers({ state }: BlockContext): number[] {
+function listUnbilledMembers({ state }: BlockContext): number[] {
   return [...Array(state.memberCount()).keys()].filter(
     (member) => state.member(member).status !== 0 || state.member(member).connectionW === 0,
   );
 }
 
-function agreementOf(trade: AgreedTrade): Agreement {
+function toAgreement(trade: AgreedTrade): Agreement {
   const { seller, buyer, energyWh, priceMicroEurPerKwh: price } = trade;
   const buyerMicroEurPerKwh = price + trade.networkFeeMicroEurPerKwh + trade.fundMicroEurPerKwh;
   return { seller, buyer, energyWh, sellerMicroEurPerKwh: price, buyerMicroEurPerKwh };
 }
 
 /** Per seller, the unmatched energy of asks that were cheaper than the aggregator in every zone. */
-function unmatchedOffers(
+function sumUnmatchedOffers(
   { state }: BlockContext,
   orders: readonly OrderEntry[],
   auction: Auction,
@@ -99,14 +107,17 @@ function unmatchedOffers(
 ): ClearedStep['offers'] {
   const legs = Array.from(terms.tariff.feeMicroEurPerKwh);
   const ceiling = terms.gridBuyMicroEurPerKwh - Math.max(...legs);
+
   const leftWh = orders.map(({ energyWh }) => energyWh);
   for (const fill of auction.fills) leftWh[fill.sellerIndex]! -= fill.energyWh;
+
   const offers = new Map<number, number>();
   for (const [i, { account, side, limitMicroEurPerKwh }] of orders.entries()) {
     const isCheaper = limitMicroEurPerKwh + legs[state.member(account).neighbourhood]! < ceiling;
     if (side === ASK && isCheaper && leftWh[i]! > 0)
       offers.set(account, (offers.get(account) ?? 0) + leftWh[i]!);
   }
+
   return [...offers].map(([seller, energyWh]) => ({ seller, energyWh }));
 }
 
@@ -118,6 +129,7 @@ function forfeitDeposits(context: BlockContext, step: number): number {
     reserve(context, account, -depositNanoEur);
     context.ledger.transfer(account, FUND, depositNanoEur);
   }
+
   return hidden.length;
 }
 
@@ -126,6 +138,7 @@ function releaseContracts(context: BlockContext, step: number): AgreedTrade[] {
     const { buyerNanoEur, sellerNanoEur } = contractReserves(contract);
     reserve(context, contract.buyer, -buyerNanoEur);
     reserve(context, contract.seller, -sellerNanoEur);
+
     const { seller, buyer, energyWh, priceMicroEurPerKwh, feeMicroEurPerKwh } = contract;
     return {
       kind: 'P2P',
@@ -144,7 +157,7 @@ function releaseOrders(context: BlockContext, step: number): void {
   for (const order of all) reserve(context, order.account, -worstCaseNanoEur(order));
 }
 
-function auctionTrades(orders: readonly OrderEntry[], auction: Auction): AgreedTrade[] {
+function listAuctionTrades(orders: readonly OrderEntry[], auction: Auction): AgreedTrade[] {
   return auction.fills.map((fill) => ({
     kind: 'AUCTION',
     seller: orders[fill.sellerIndex]!.account,
@@ -157,23 +170,24 @@ function auctionTrades(orders: readonly OrderEntry[], auction: Auction): AgreedT
   }));
 }
 
-/**
- * Bonuses due from both parties' factors: the buyer's discount, the seller's premium and the incentive on shared
- * energy. Rounded down. Prices are capped at the aggregator's: two colluding members could otherwise drain the fund.
- */
-function promisedBonuses(
+/** The seller's premium, and the buyer's discount with the incentive on shared energy. Rounded down. */
+function computeBonuses(
   context: BlockContext,
   trade: AgreedTrade,
   gridBuyMicroEurPerKwh: number,
 ): { seller: bigint; buyer: bigint } {
   const { energyWh, priceMicroEurPerKwh, networkFeeMicroEurPerKwh, fundMicroEurPerKwh } = trade;
+
+  // Prices are capped at the aggregator's: two colluding members could otherwise drain the fund.
   const counted = (price: number) => valueNanoEur(energyWh, Math.min(price, gridBuyMicroEurPerKwh));
   const revenue = counted(priceMicroEurPerKwh);
   const cost = counted(priceMicroEurPerKwh + networkFeeMicroEurPerKwh + fundMicroEurPerKwh);
+
   const sellerBps = BigInt(context.ledger.account(trade.seller).bonusBps);
   const buyerBps = BigInt(context.ledger.account(trade.buyer).bonusBps);
   const shared = valueNanoEur(energyWh, context.state.policy().tariff.sharedMicroEurPerKwh);
   const one = BigInt(BPS_ONE);
+
   return {
     seller: revenue > 0n ? floorDiv(revenue * (sellerBps - one), one) : 0n,
     buyer: shared + (cost > 0n ? cost - ceilDiv(cost * one, buyerBps) : 0n),
@@ -189,9 +203,12 @@ function settleTrades(context: BlockContext, step: number, trades: readonly Agre
   const { wholesaleMicroEurPerKwh } = context.state.stepScalars(step);
   const terms = stepPrices(context.genesis, context.state.policy(), { step, wholesaleMicroEurPerKwh });
   const { settlesOnDelivery } = rulesOfStep(context.state, step);
+
+  // From version 6 bonuses are paid at settlement, so that undelivered energy earns none.
   const promised = trades.map((trade) =>
-    settlesOnDelivery ? { seller: 0n, buyer: 0n } : promisedBonuses(context, trade, terms.buyMicroEurPerKwh),
+    settlesOnDelivery ? { seller: 0n, buyer: 0n } : computeBonuses(context, trade, terms.buyMicroEurPerKwh),
   );
+
   const due = promised.reduce((sum, bonus) => sum + bonus.seller + bonus.buyer, 0n);
   context.bonusesDue.push({ step, nanoEur: due });
   const fund = ledger.balanceNanoEur(FUND);
@@ -204,12 +221,14 @@ function settleTrades(context: BlockContext, step: number, trades: readonly Agre
     const toFund = valueNanoEur(energyWh, trade.fundMicroEurPerKwh);
     const sellerBonus = scaled(promised[i]!.seller);
     const buyerBonus = scaled(promised[i]!.buyer);
+
     ledger.pay(buyer, seller, valueNanoEur(energyWh, priceMicroEurPerKwh));
     ledger.transfer(buyer, NETWORK_OPERATOR, fee);
     ledger.transfer(NETWORK_OPERATOR, context.author, (fee * minerShareBps) / BigInt(BPS_ONE));
     ledger.transfer(buyer, FUND, toFund);
     ledger.transfer(FUND, seller, sellerBonus);
     ledger.transfer(FUND, buyer, buyerBonus);
+
     addTrade(context, {
       step,
       kind: TRADE_KINDS.indexOf(kind),
@@ -233,6 +252,7 @@ function recordPositions(
   { trades, costs }: { trades: readonly AgreedTrade[]; costs: readonly bigint[] },
 ): void {
   if (trades.length === 0) return;
+
   const positions = new Map<number, Position>();
   const of = (account: number): Position =>
     getOrInsert(positions, account, () => ({
@@ -242,17 +262,21 @@ function recordPositions(
       paidNanoEur: 0n,
       returnedNanoEur: 0n,
     }));
+
   for (const [i, { seller, buyer, energyWh }] of trades.entries()) {
     of(seller).soldWh += energyWh;
     const position = of(buyer);
     position.boughtWh += energyWh;
     position.paidNanoEur += costs[i]!;
   }
+
+  // A position's amounts are unsigned, so a negative cost has a field of its own.
   for (const position of positions.values()) {
     if (position.paidNanoEur >= 0n) continue;
     position.returnedNanoEur = -position.paidNanoEur;
     position.paidNanoEur = 0n;
   }
+
   context.state.setPositions(
     step,
     [...positions.values()].sort((a, b) => a.account - b.account),

@@ -11,10 +11,12 @@ import { checkReceiptBounds } from './limits.ts';
  */
 export function checkEnergyConservation(receipts: Receipts): void {
   checkReceiptBounds(receipts);
+
   const auctionWh = new Map<number, number>();
   const gridWh = new Map<string, number>();
   for (const trade of receipts.trades) {
     assert(trade.energyWh > 0 && trade.seller !== trade.buyer, 'a trade of nothing, or with oneself');
+
     const kind = TRADE_KINDS[trade.kind];
     if (kind === 'GRID_BUY' || kind === 'GRID_SELL') {
       const member = kind === 'GRID_BUY' ? trade.buyer : trade.seller;
@@ -28,12 +30,14 @@ export function checkEnergyConservation(receipts: Receipts): void {
       auctionWh.set(trade.step, (auctionWh.get(trade.step) ?? 0) + trade.energyWh);
     }
   }
+
   for (const clearing of receipts.clearings) {
     assert(
       (auctionWh.get(clearing.step) ?? 0) === clearing.tradedWh,
       `step ${clearing.step}: fills are not the traded Wh`,
     );
   }
+
   const perStep = new Map<number, { boughtWh: number; soldWh: number }>();
   for (const line of receipts.settlements) {
     const sums = perStep.get(line.step) ?? { boughtWh: 0, soldWh: 0 };
@@ -42,11 +46,13 @@ export function checkEnergyConservation(receipts: Receipts): void {
     sums.boughtWh += boughtWh;
     sums.soldWh += soldWh;
     perStep.set(line.step, sums);
+
     const grid = gridWh.get(`${line.step}/${line.member}`) ?? 0;
     const residualWh = line.importWh - line.exportWh - line.correctedWh - (boughtWh - soldWh) - grid;
     if (residualWh !== 0)
       assert(false, `step ${line.step}, member ${line.member}: ${residualWh} Wh without a trade`);
   }
+
   for (const [step, sums] of perStep)
     assert(sums.boughtWh === sums.soldWh, `step ${step}: bought is not sold`);
 }

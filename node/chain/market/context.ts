@@ -84,7 +84,7 @@ export function createBlockContext(given: BlockInput): BlockContext {
   const readings = new Map<number, Set<number>>();
   const { state } = given;
 
-  const bookUseOf = (index: Map<number, BookUse>, account: number): BookUse =>
+  const ensureBookUse = (index: Map<number, BookUse>, account: number): BookUse =>
     getOrInsert(index, account, () => ({
       orders: new Map(),
       sold: new Set(),
@@ -92,27 +92,31 @@ export function createBlockContext(given: BlockInput): BlockContext {
       buyWh: 0,
       sellWh: 0,
     }));
-  const note = (index: Map<number, BookUse>, position: number, order: OrderEntry): void => {
-    const use = bookUseOf(index, order.account);
+
+  const noteOrder = (index: Map<number, BookUse>, position: number, order: OrderEntry): void => {
+    const use = ensureBookUse(index, order.account);
     use.orders.set(order.sequence, position);
     if (order.side === 0) use.buyWh += order.energyWh;
     else use.sellWh += order.energyWh;
   };
+
   const noteContract = (index: Map<number, BookUse>, contract: ContractEntry): void => {
-    const seller = bookUseOf(index, contract.seller);
-    const buyer = bookUseOf(index, contract.buyer);
+    const seller = ensureBookUse(index, contract.seller);
+    const buyer = ensureBookUse(index, contract.buyer);
     seller.sold.add(contract.sequence);
     seller.sellWh += contract.energyWh;
     buyer.bought.add(contract.buyerSequence);
     buyer.buyWh += contract.energyWh;
   };
+
   const bookIndex = (step: number): Map<number, BookUse> =>
     getOrInsert(books, step, () => {
       const index = new Map<number, BookUse>();
-      for (const [position, order] of state.orders(step).entries()) note(index, position, order);
+      for (const [position, order] of state.orders(step).entries()) noteOrder(index, position, order);
       for (const contract of state.contracts(step)) noteContract(index, contract);
       return index;
     });
+
   const readingIndex = (step: number): Set<number> =>
     getOrInsert(readings, step, () => new Set(state.readings(step).map((reading) => reading.account)));
   const counts = new Map<number, number>();
@@ -129,13 +133,14 @@ export function createBlockContext(given: BlockInput): BlockContext {
     ledger: createLedger(state),
     receipts: emptyReceipts(),
     bonusesDue: [],
-    bookUse: (step, account) => bookUseOf(bookIndex(step), account),
+    bookUse: (step, account) => ensureBookUse(bookIndex(step), account),
     addOrder(step, order) {
       const index = bookIndex(step);
       const position = counts.get(step) ?? state.orders(step).length;
       counts.set(step, position + 1);
+
       state.pushOrder(step, order);
-      note(index, position, order);
+      noteOrder(index, position, order);
     },
     addContract(step, contract) {
       const index = bookIndex(step);
@@ -143,9 +148,10 @@ export function createBlockContext(given: BlockInput): BlockContext {
       noteContract(index, contract);
     },
     cancelOrder(step, account, sequence) {
-      const use = bookUseOf(bookIndex(step), account);
+      const use = ensureBookUse(bookIndex(step), account);
       const position = use.orders.get(sequence)!;
       const order = state.orders(step)[position]!;
+
       if (order.side === 0) use.buyWh -= order.energyWh;
       else use.sellWh -= order.energyWh;
       state.setOrder(step, position, { ...order, energyWh: 0 });

@@ -25,6 +25,7 @@ export function contractFeeMicroEurPerKwh(
   priceMicroEurPerKwh: number,
 ): number {
   if (zones.seller === zones.buyer) return 0;
+
   return (
     legFeeMicroEurPerKwh(policy, zones.seller, priceMicroEurPerKwh) +
     legFeeMicroEurPerKwh(policy, zones.buyer, priceMicroEurPerKwh)

@@ -91,10 +91,11 @@ export function expectedIncentives(
 ): Map<number, IncentiveRates> {
   const announced = state.announced();
   if (announced.length === 0) return new Map();
-  const termsOf = expectedTerms(genesis, state, references);
+
+  const termsAt = expectedTerms(genesis, state, references);
   return new Map(
     announced.map((entry) => {
-      const { policy, prices } = termsOf(entry.step);
+      const { policy, prices } = termsAt(entry.step);
       return [entry.step, cappedRates(entry, incentiveCaps(policy.tariff, prices))];
     }),
   );

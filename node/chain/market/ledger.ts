@@ -25,9 +25,7 @@ export interface Ledger {
 /** Totals are offset from this size on: a quarter of the turnover at which postings are refused. */
 const OFFSET_FROM_NANO_EUR = 2n ** 60n;
 
-/**
- * Lowers the credit and debit of a system account by the smaller of them, once that is large. Balances are unchanged.
- */
+/** Lowers a system account's credit and debit by the smaller of them, once that is large. */
 function offsetSystemTotals(state: StateStore): void {
   for (let account = AGGREGATOR; account <= TREASURY; account++) {
     const { creditNanoEur: credit, debitNanoEur: debit } = state.systemBalance(account);
@@ -55,10 +53,13 @@ export function createLedger(state: StateStore): Ledger {
   const transfer = (from: number, to: number, amountNanoEur: bigint): void => {
     if (amountNanoEur === 0n) return;
     if (amountNanoEur < 0n) assert(false, `transfer of ${amountNanoEur} nanoEUR`);
+
     entry(from).debitNanoEur += amountNanoEur;
     entry(to).creditNanoEur += amountNanoEur;
+
     if (!isSystemAccount(from)) changed.add(from);
     if (!isSystemAccount(to)) changed.add(to);
+
     debitedNanoEur += amountNanoEur;
     creditedNanoEur += amountNanoEur;
   };
@@ -82,7 +83,10 @@ export function createLedger(state: StateStore): Ledger {
     flush() {
       for (const index of changed) state.setAccount(index, member(index));
       for (const [account, balance] of system) state.setSystemBalance(account, balance);
+
+      // Credits and debits only grow; offsetting keeps them inside their type and leaves balances unchanged.
       if (rulesOfState(state).offsetsSystemTotals) offsetSystemTotals(state);
+
       const fund = state.systemBalance(FUND);
       assert(fund.creditNanoEur >= fund.debitNanoEur, 'the community fund is below zero');
       assert(creditedNanoEur === debitedNanoEur, 'a transfer had one side');
@@ -94,9 +98,11 @@ export function createLedger(state: StateStore): Ledger {
 export function totalBalanceNanoEur(state: StateStore): bigint {
   let total = 0n;
   for (const account of state.accounts()) total += account.creditNanoEur - account.debitNanoEur;
+
   for (let account = AGGREGATOR; account <= TREASURY; account++) {
     const balance = state.systemBalance(account);
     total += balance.creditNanoEur - balance.debitNanoEur;
   }
+
   return total;
 }

@@ -21,13 +21,13 @@ export function meterLimitWh(memberCount: number): number {
 }
 
 /** The maximum number of orders and contracts per member and step. */
-function entriesOf({ orderQuota, contractQuota }: Pick<Params, 'orderQuota' | 'contractQuota'>): number {
+function countEntries({ orderQuota, contractQuota }: Pick<Params, 'orderQuota' | 'contractQuota'>): number {
   return Math.max(1, orderQuota) + contractQuota;
 }
 
 /** Whether the worst-case entries of this many members fit a step's lists; settlement adds up to 3 trades each. */
 export function fitsStep(params: Pick<Params, 'orderQuota' | 'contractQuota'>, members: number): boolean {
-  return members * Math.max(3, entriesOf(params)) <= MAX_STEP_ENTRIES;
+  return members * Math.max(3, countEntries(params)) <= MAX_STEP_ENTRIES;
 }
 
 /**
@@ -38,7 +38,7 @@ export function leastStepMs(
   params: Pick<Params, 'orderQuota' | 'contractQuota' | 'spacingMs'>,
   members: number,
 ): number {
-  const twoFit = members * (entriesOf(params) + 3) <= MAX_STEP_ENTRIES / 2;
+  const twoFit = members * (countEntries(params) + 3) <= MAX_STEP_ENTRIES / 2;
   return (twoFit ? 1 : 4) * params.spacingMs;
 }
 
@@ -68,6 +68,7 @@ export function checkReceiptBounds(receipts: Receipts): void {
     const { limit } = Receipts.fields[name];
     assert(length <= limit, `${length} ${name} in the receipts of a block, their list holds ${limit}`);
   }
+
   const zones = Receipts.fields.clearings.elementType.fields.zonePrices.limit;
   for (const { step, zonePrices } of receipts.clearings) {
     assert(

@@ -30,8 +30,9 @@ export function lowerMedian(values: readonly number[]): number {
 
 type Chain = Pick<BlockContext, 'state' | 'genesis'>;
 
-function accepted(values: readonly number[], pairTolerance: number | null): number | null {
+function establishValue(values: readonly number[], pairTolerance: number | null): number | null {
   if (values.length >= MIN_REPORTS) return lowerMedian(values);
+
   const isPair = pairTolerance !== null && values.length === 2;
   return isPair && Math.abs(values[0]! - values[1]!) <= pairTolerance ? lowerMedian(values) : null;
 }
@@ -45,15 +46,17 @@ export function reportedValues(
   const takesPairs = rulesOfStep(state, step).toleratesMissingOracle;
   const prices = reports.map((report) => report.wholesaleMicroEurPerKwh);
   const temperatures = reports.map((report) => report.temperatureCentiC);
+
   return {
-    wholesaleMicroEurPerKwh: accepted(prices, takesPairs ? AGREED_MICRO_EUR_PER_KWH : null),
-    temperatureCentiC: accepted(temperatures, takesPairs ? AGREED_CENTI_C : null),
+    wholesaleMicroEurPerKwh: establishValue(prices, takesPairs ? AGREED_MICRO_EUR_PER_KWH : null),
+    temperatureCentiC: establishValue(temperatures, takesPairs ? AGREED_CENTI_C : null),
   };
 }
 
 /** The values of the same step one day earlier, if the step's version uses them and that step was settled. */
 export function previousDayValues({ state, genesis }: Chain, step: number) {
   if (!rulesOfStep(state, step).toleratesMissingOracle) return null;
+
   const ring = ringLength(genesis.params, genesis.params.prediction.windowDays);
   const row = rowAt(state.priceRows(), ring, step - stepsPerDay(genesis));
   return (
@@ -70,9 +73,11 @@ export function fallbackValues(chain: Chain, step: number): ReturnType<typeof la
 export function closeObservations(context: BlockContext, step: number): Observed {
   const { state } = context;
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = reportedValues(state, step);
+
   if (wholesaleMicroEurPerKwh !== null)
     state.setMarket({ wholesaleMicroEurPerKwh, wholesaleStepPlus1: step + 1 });
   if (temperatureCentiC !== null) state.setMarket({ temperatureCentiC, temperatureStepPlus1: step + 1 });
+
   return {
     observedMicroEurPerKwh: wholesaleMicroEurPerKwh ?? fallbackValues(context, step).wholesaleMicroEurPerKwh,
     temperatureCentiC: temperatureCentiC ?? fallbackValues(context, step).temperatureCentiC,
@@ -98,6 +103,7 @@ export function referencePrice(
 /** The chain's forecast of a step's reference price where the genesis uses it; null elsewhere, or without one. */
 export function forecastReference({ state, genesis }: Chain, step: number): number | null {
   if (REFERENCE_PRICES[genesis.params.referencePrice] !== 'forecast') return null;
+
   const forecast = state.referenceForecast();
   return forecast?.pricesMicroEurPerKwh[step - forecast.first] ?? null;
 }

@@ -97,12 +97,14 @@ export function callAuction(
     };
     return { auction, rule: POSTED_RATE };
   }
-  const members = (wanted: number) => {
+
+  const countMembers = (wanted: number) => {
     const found = new Set<number>();
     for (let i = 0; i < book.count; i++) if (book.side[i] === wanted) found.add(terms.owner?.[i] ?? i);
     return found.size;
   };
-  return Math.min(members(BID), members(ASK)) < thinMarketMembers
+
+  return Math.min(countMembers(BID), countMembers(ASK)) < thinMarketMembers
     ? { auction: AUCTION_RULES['mid-market-rate'](book, terms), rule: POSTED_RATE }
     : { auction: RULES[clearingRule]!(book, terms), rule: clearingRule };
 }

@@ -31,14 +31,18 @@ export function executeBlock<T>(
   include: (apply: (body: TransactionBody) => Violation | null) => T,
 ): Pick<BlockContext, 'state' | 'receipts' | 'bonusesDue'> & { outcome: T } {
   const context = createBlockContext(input);
+
   activateScheduled(context);
   runDuePhases(context);
   noteRevealAuthor(context);
+
   const outcome = include((body) => applyTransaction(context, body));
   context.ledger.flush();
+
   const { state, receipts, bonusesDue } = context;
   checkEnergyConservation(receipts);
   assert(totalBalanceNanoEur(state) === 0n, 'the sum of all balances is not zero');
+
   return { state, receipts, bonusesDue, outcome };
 }
 
@@ -56,29 +60,32 @@ function runOldestPhase(context: BlockContext): boolean {
   const clearDue = clearDueMs(context, nextToClear);
   const settleDueMs = nextToSettle < nextToClear ? readingWindow(genesis, nextToSettle).untilMs : Infinity;
   if (Math.min(clearDue, settleDueMs) > clockMs) return false;
+
   return settleDueMs <= clearDue
-    ? settlePhase(context, nextToSettle, nextToClear)
-    : clearPhase(context, nextToClear);
+    ? runSettlementPhase(context, nextToSettle, nextToClear)
+    : runClearingPhase(context, nextToClear);
 }
 
-function clearPhase(context: BlockContext, step: number): boolean {
-  const end = emptyRunEnd(context, step, Number.MAX_SAFE_INTEGER);
+function runClearingPhase(context: BlockContext, step: number): boolean {
+  const end = findEmptyRunEnd(context, step, Number.MAX_SAFE_INTEGER);
   if (end > step) {
     applyPending(context, end - 1);
     context.state.setMarket({ nextToClear: end });
     return true;
   }
+
   // Every contract is a trade, and every other trade uses up an order.
   const { state } = context;
   const atWorst = { trades: state.orders(step).length + state.contracts(step).length, settlements: 0 };
   if (!hasRoom(context.receipts, atWorst)) return false;
+
   clearStep(context, step);
   state.setMarket({ nextToClear: step + 1 });
   return true;
 }
 
-function settlePhase(context: BlockContext, step: number, cleared: number): boolean {
-  const end = emptyRunEnd(context, step, cleared);
+function runSettlementPhase(context: BlockContext, step: number, cleared: number): boolean {
+  const end = findEmptyRunEnd(context, step, cleared);
   if (end > step) {
     context.receipts.emptyRanges.push({ first: step, end });
     context.observer?.onOutage(context, step, end);
@@ -87,8 +94,11 @@ function settlePhase(context: BlockContext, step: number, cleared: number): bool
     context.state.setMarket({ nextToSettle: end });
     return true;
   }
+
+  // A member gets one line and up to three aggregator trades: a sale, a purchase and a correction.
   const members = context.state.memberCount();
   if (!hasRoom(context.receipts, { trades: 3 * members, settlements: members })) return false;
+
   settleStep(context, step);
   context.state.setMarket({ nextToSettle: step + 1 });
   return true;
@@ -98,12 +108,13 @@ function settlePhase(context: BlockContext, step: number, cleared: number): bool
  * End of the outage starting at `step`: the run of steps below `limit` that are past their reading window and hold no
  * order, contract or reading. No readings are substituted for it; the next cumulative reading settles it.
  */
-function emptyRunEnd(context: BlockContext, step: number, limit: number): number {
+function findEmptyRunEnd(context: BlockContext, step: number, limit: number): number {
   const { genesis, state, clockMs } = context;
   const { stepMs, readingWindowMs } = genesis.params;
   // The last step whose reading window has closed, plus one.
   const closed = Math.floor((clockMs - deliveryStartMs(genesis, 0) - readingWindowMs) / stepMs);
   let end = Math.min(closed, limit);
+
   for (let busy = step; busy < Math.min(end, step + STEP_RING); busy++) {
     const entries = [
       state.orders(busy),
@@ -114,5 +125,6 @@ function emptyRunEnd(context: BlockContext, step: number, limit: number): number
     ];
     if (entries.some((list) => list.length > 0)) end = busy;
   }
+
   return Math.max(end, step);
 }

@@ -22,6 +22,7 @@ export function checkPolicy(policy: Policy): Violation | null {
       'sharing needs a known key, charges in range, and static shares that sum to between 0.01 % and 100 %',
     );
   }
+
   const shares = [policy.aggregatorFeeBps, policy.networkFeeBps, policy.minerFeeShareBps];
   const tiers = [...policy.bonusTiers, ...policy.penaltyTiers];
   const sound =

@@ -32,24 +32,30 @@ export function settleStep(context: BlockContext, step: number): void {
   const readings = new Map(state.readings(step).map((reading) => [reading.account, reading]));
   const positions = new Map(state.positions(step).map((position) => [position.account, position]));
   const { wholesaleMicroEurPerKwh } = state.stepScalars(step);
+
   // Recorded if the step's version settles on delivery.
   const cleared = state.clearedStep(step);
   const prices = stepPrices(genesis, cleared?.policy ?? state.policy(), { step, wholesaleMicroEurPerKwh });
   const departed = new Set(cleared?.departed);
+
   const members: MeteredMember[] = [];
   for (let member = 0; member < state.memberCount(); member++) {
+    // A member that joined after this step, or left before it, is not settled and has no line.
     if (context.ledger.account(member).nextMeteredStep > step || departed.has(member)) continue;
     const position = positions.get(member) ?? NO_POSITION;
     members.push(meterMember(context, { step, member, prices, position }, readings.get(member)));
   }
+
   const settled: Settled[] =
     cleared === null
       ? members.map((metered) => penaliseDeviation(context, metered))
       : bookSharing(context, cleared, members, prices);
   const households = settled.map((member) => tradeWithAggregator(context, step, member));
-  const audited = settled.map(auditedOf);
+
+  const audited = settled.map(toAuditedMember);
   checkFeeder(context, step, audited);
   const reasons = audit(context, { step, members: audited, wholesaleMicroEurPerKwh });
+
   for (const { metered, sharing, incentives } of settled) {
     const { p2pSteps, gridSteps, bonusBps, penaltyBps } = context.ledger.account(metered.member);
     const line: SettlementLine = {
@@ -69,14 +75,17 @@ export function settleStep(context: BlockContext, step: number): void {
     };
     if (sharing !== undefined) line.sharing = sharing;
     if (incentives !== undefined) line.incentives = incentives;
+
     context.receipts.settlements.push(line);
   }
+
   predictPrices(context, {
     step,
     households,
     referenceMicroEurPerKwh: wholesaleMicroEurPerKwh,
     askedMicroEurPerKwh: prices.buyMicroEurPerKwh,
   });
+
   state.clearStep(step);
   state.dropClearedSteps(step + 1);
 }
@@ -88,7 +97,7 @@ function penaliseDeviation({ ledger }: BlockContext, metered: MeteredMember): Se
   return { metered, penaltyNanoEur: penalty };
 }
 
-function auditedOf({ metered, sharing }: Settled): AuditedMember {
+function toAuditedMember({ metered, sharing }: Settled): AuditedMember {
   const { member, metering, importWh, exportWh, boughtWh, soldWh, shortWh, longWh } = metered;
   return {
     member,
@@ -110,6 +119,7 @@ function tradeWithAggregator(context: BlockContext, step: number, settled: Settl
   const soldWh = metered.longWh - (sharing?.nettedSoldWh ?? 0);
   const boughtWh = metered.shortWh - (sharing?.nettedBoughtWh ?? 0);
   const costNanoEur = valueNanoEur(boughtWh, prices.buyMicroEurPerKwh);
+
   sellToAggregator(context, { step, member, energyWh: soldWh }, prices.sellMicroEurPerKwh);
   if (boughtWh > 0) {
     context.ledger.pay(member, AGGREGATOR, costNanoEur);
@@ -124,6 +134,7 @@ function tradeWithAggregator(context: BlockContext, step: number, settled: Settl
     });
   }
   sellToAggregator(context, { step, member, energyWh: metered.correctedWh }, prices.refundMicroEurPerKwh);
+
   const pooled = sharing
     ? valueNanoEur(sharing.nettedBoughtWh, sharing.poolMicroEurPerKwh) + sharing.chargesNanoEur
     : 0n;
@@ -140,6 +151,7 @@ function sellToAggregator(
 ): void {
   const { step, member, energyWh } = sold;
   if (energyWh === 0) return;
+
   context.ledger.pay(AGGREGATOR, member, valueNanoEur(energyWh, priceMicroEurPerKwh));
   const parties = { seller: member, buyer: AGGREGATOR };
   addTrade(context, { step, kind: GRID_SELL, ...parties, energyWh, priceMicroEurPerKwh });

@@ -26,10 +26,12 @@ const lastOfBlock = new WeakMap<BlockContext, { given: AuctionedStep; result: St
 export function stepAuction(context: BlockContext, given: AuctionedStep): StepAuction {
   const { state, genesis } = context;
   const { step, wholesaleMicroEurPerKwh, policy } = given;
+
   const orders = state
     .orders(step)
     .filter((order) => mayTrade(order, state.member(order.account), step))
     .sort((a, b) => a.account - b.account || a.sequence - b.sequence);
+
   const last = lastOfBlock.get(context);
   if (
     last?.given.step === step &&
@@ -40,20 +42,22 @@ export function stepAuction(context: BlockContext, given: AuctionedStep): StepAu
   ) {
     return last.result;
   }
+
   const terms = termsOf(genesis, policy, {
     step,
     wholesaleMicroEurPerKwh,
-    zones: zoneCount(context),
+    zones: countZones(context),
     orders,
   });
   const book = bookOf(orders, step, (account) => state.member(account).neighbourhood);
   const { auction, rule } = callAuction(genesis.params, book, terms);
+
   const result = { orders, terms, auction, rule };
   lastOfBlock.set(context, { given, result });
   return result;
 }
 
-function zoneCount({ state }: BlockContext): number {
+function countZones({ state }: BlockContext): number {
   let zones = 1;
   for (let i = 0; i < state.memberCount(); i++) zones = Math.max(zones, state.member(i).neighbourhood + 1);
   return zones;

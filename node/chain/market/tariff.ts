@@ -48,12 +48,14 @@ export function retailMicroEurPerKwh(tariff: Tariff, energyMicroEurPerKwh: numbe
 const SUNDAY = 7;
 
 /** Energy price of the first band that contains an instant; the highest band price if none does. */
-function bandPrice(tariff: Tariff, utcMs: number): number {
+function findBandPrice(tariff: Tariff, utcMs: number): number {
   if (tariff.bands.length === 1) return tariff.bands[0]!.energyMicroEurPerKwh;
+
   const { weekday, msOfDay, offsetMs } = localClock({ tariff })(utcMs);
   const isHoliday = tariff.local?.calendar.holidays.includes(Math.floor((utcMs + offsetMs) / DAY_MS));
   const minute = Math.floor(msOfDay / MINUTE_MS);
   const day = 1 << ((isHoliday ? SUNDAY : weekday) - 1);
+
   const band = tariff.bands.find(
     ({ weekdays, fromMinute, untilMinute }) =>
       (weekdays & day) !== 0 && minute >= fromMinute && minute < untilMinute,
@@ -76,13 +78,17 @@ export function stepPrices(
   if (tariff.bands.length === 0) {
     return aggregatorPrices(given.wholesaleMicroEurPerKwh, policy.aggregatorFeeBps);
   }
-  const { buy, feedIn } = bandedPrices(
+
+  const { buy, feedIn } = computeBandedPrices(
     genesis,
     tariff,
     given,
     priceLimitMicroEurPerKwh(currencyScale(tariff)),
   );
+
   const buyMicroEurPerKwh = within(buy, MAX_STEP_PRICE_MICRO_EUR_PER_KWH);
+
+  // Only a tariff with pricing terms may pay more for feed-in than a purchase costs (`isInverted`).
   const sell = tariff.local?.pricing === undefined ? Math.min(buy, feedIn) : feedIn;
   return { buyMicroEurPerKwh, sellMicroEurPerKwh: within(sell, MAX_STEP_PRICE_MICRO_EUR_PER_KWH) };
 }
@@ -90,11 +96,13 @@ export function stepPrices(
 const within = (price: number, limit: number): number => clamp(price, -limit, limit);
 
 /** The prices of a tariff with bands, with each indexed part clamped to `indexLimit`. */
-function bandedPrices(genesis: StepCalendar, tariff: Tariff, given: PricedStep, indexLimit: number) {
+function computeBandedPrices(genesis: StepCalendar, tariff: Tariff, given: PricedStep, indexLimit: number) {
   const { local } = tariff;
   const { step, wholesaleMicroEurPerKwh: wholesale } = given;
+
   const buyIndexed = within(scalePriceUp(wholesale, local?.buyIndexBps ?? 0), indexLimit);
-  const buy = retailMicroEurPerKwh(tariff, bandPrice(tariff, calendarMs(genesis, step)) + buyIndexed);
+  const buy = retailMicroEurPerKwh(tariff, findBandPrice(tariff, calendarMs(genesis, step)) + buyIndexed);
+
   if (wholesale < 0 && local?.pricing?.suspendsFeedIn) return { buy, feedIn: 0 };
   const feedInIndexed = within(Math.floor((wholesale * (local?.feedInIndexBps ?? 0)) / BPS_ONE), indexLimit);
   return { buy, feedIn: tariff.feedInMicroEurPerKwh + feedInIndexed - (local?.feedInFeeMicroEurPerKwh ?? 0) };
@@ -107,7 +115,8 @@ export function uncutPrices(
   given: PricedStep,
 ): AggregatorPrices | null {
   if (tariff.bands.length === 0) return null;
-  const { buy, feedIn } = bandedPrices(genesis, tariff, given, Number.POSITIVE_INFINITY);
+
+  const { buy, feedIn } = computeBandedPrices(genesis, tariff, given, Number.POSITIVE_INFINITY);
   const billed = stepPrices(genesis, { tariff, aggregatorFeeBps: 0 }, given);
   const isCut = billed.buyMicroEurPerKwh !== buy || billed.sellMicroEurPerKwh !== feedIn;
   return isCut ? { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: feedIn } : null;
@@ -150,6 +159,7 @@ const isAscending = (values: readonly number[]): boolean =>
 function isValidLocalTerms(local: LocalTerms): boolean {
   const { timeZone, offsets, holidays, untilDay } = local.calendar;
   const scale = currencyScale({ local });
+
   return (
     scale >= 1 &&
     scale <= MAX_CURRENCY_SCALE &&
@@ -175,6 +185,7 @@ export function isValidTariff(tariff: Tariff): boolean {
     tariff.sharedMicroEurPerKwh,
     ...tariff.bands.map((band) => band.energyMicroEurPerKwh),
   ];
+
   return (
     (tariff.local === undefined || isValidLocalTerms(tariff.local)) &&
     parts.every((part) => part <= priceLimitMicroEurPerKwh(currencyScale(tariff))) &&

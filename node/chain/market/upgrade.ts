@@ -18,6 +18,7 @@ export function activationMs(genesis: Genesis, { fromStep }: Pick<Upgrade, 'from
 export function upgradeState(state: StateStore, upgrade: Upgrade): StateStore {
   const rules = rulesOfVersion(upgrade.version);
   if (!rules.hasExtensions) return state;
+
   state.extend();
   if (rules.announcesIncentives) state.addIncentives();
   state.setSchedule({ activated: [...state.schedule().activated, upgrade], pending: [] });
@@ -30,6 +31,7 @@ export function activateScheduled(context: BlockContext): void {
   const [upgrade] = state.schedule().pending;
   if (upgrade === undefined || clockMs < activationMs(genesis, upgrade) || !isKnownVersion(upgrade.version))
     return;
+
   upgradeState(state, upgrade);
   const action = { member: NOBODY, fromStep: upgrade.fromStep, untilStep: upgrade.version };
   addAction(context, { kind: 'upgrade-in-force', ...action, transaction: NO_TRANSACTION });
@@ -47,6 +49,7 @@ export function unsupportedUpgrade(
 ): (Upgrade & { activationMs: number }) | null {
   const [pending] = state.schedule().pending;
   if (pending === undefined || isKnownVersion(pending.version)) return null;
+
   return { ...pending, activationMs: activationMs(genesis, pending) };
 }
 
@@ -58,6 +61,7 @@ export function checkSupported(
 ): Violation | null {
   const upgrade = unsupportedUpgrade(genesis, state);
   if (upgrade === null || clockMs < upgrade.activationMs) return null;
+
   return violation(
     'PROTOCOL_UNSUPPORTED',
     `the chain uses protocol ${upgrade.version} from step ${upgrade.fromStep}; install a release that supports it`,

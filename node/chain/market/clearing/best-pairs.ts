@@ -28,7 +28,7 @@ interface Queue {
 }
 
 /** Bids by descending limit, ties by ascending row. */
-function bidKeys(book: Book): Float64Array {
+function sortBids(book: Book): Float64Array {
   const keys: number[] = [];
   for (let i = 0; i < book.count; i++) {
     const descending = -1 - book.limitMicroEurPerKwh[i]!;
@@ -38,7 +38,7 @@ function bidKeys(book: Book): Float64Array {
 }
 
 /** Asks of every zone by ascending limit, ties by ascending row. */
-function askQueues(book: Book, zoneCount: number): Queue[] {
+function queueAsks(book: Book, zoneCount: number): Queue[] {
   const keys: number[][] = Array.from({ length: zoneCount }, () => []);
   for (let i = 0; i < book.count; i++) {
     if (book.side[i] === BID || book.energyWh[i] === 0) continue;
@@ -48,13 +48,15 @@ function askQueues(book: Book, zoneCount: number): Queue[] {
 }
 
 /** The cheapest ask, ties by ascending row, with which a bid can trade; null if there is none. */
-function bestAsk(book: Book, fees: readonly number[], asks: readonly Queue[], of: BidContext) {
+function findBestAsk(book: Book, fees: readonly number[], asks: readonly Queue[], of: BidContext) {
   const home = book.zone[of.buyerIndex]!;
   let bestKey = Infinity;
   let best: { zone: number; sellerIndex: number; prices: PairPrices } | null = null;
+
   for (const [zone, queue] of asks.entries()) {
     const key = queue.keys[queue.next] ?? Infinity;
     if (key >= bestKey) continue;
+
     const sellerIndex = key % MAX_BOOK_ROWS;
     const prices = of.pricing({
       bidMicroEurPerKwh: book.limitMicroEurPerKwh[of.buyerIndex]!,
@@ -63,9 +65,11 @@ function bestAsk(book: Book, fees: readonly number[], asks: readonly Queue[], of
       sellerLegMicroEurPerKwh: zone === home ? 0 : fees[zone]!,
     });
     if (prices === null) continue;
+
     bestKey = key;
     best = { zone, sellerIndex, prices };
   }
+
   return best;
 }
 
@@ -86,22 +90,27 @@ interface BidContext {
  */
 export function matchBestPairs(book: Book, fees: readonly number[], pricing: PairPricing): Auction {
   assertBook(book, fees);
-  const asks = askQueues(book, fees.length);
+
+  const asks = queueAsks(book, fees.length);
   const restWh = book.energyWh.slice(0, book.count);
   const fills: Fill[] = [];
-  for (const bidKey of bidKeys(book)) {
+
+  for (const bidKey of sortBids(book)) {
     const buyerIndex = bidKey % MAX_BOOK_ROWS;
     while (restWh[buyerIndex]! > 0) {
-      const best = bestAsk(book, fees, asks, { buyerIndex, pricing });
+      const best = findBestAsk(book, fees, asks, { buyerIndex, pricing });
       if (best === null) break;
+
       const { zone, sellerIndex, prices } = best;
       const energyWh = Math.min(restWh[buyerIndex]!, restWh[sellerIndex]!);
       const networkFeeMicroEurPerKwh = networkFee(book, fees, sellerIndex, buyerIndex);
       fills.push({ sellerIndex, buyerIndex, energyWh, ...prices, networkFeeMicroEurPerKwh });
+
       restWh[buyerIndex]! -= energyWh;
       restWh[sellerIndex]! -= energyWh;
       if (restWh[sellerIndex] === 0) asks[zone]!.next++;
     }
   }
+
   return auctionOf(book, fees.length, fills);
 }

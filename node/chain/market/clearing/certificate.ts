@@ -66,6 +66,7 @@ const bound = (price: number): number | null => (Number.isFinite(price) ? price 
 export function certificateOf(book: Book, clearing: Clearing, terms: Tariffed): Certificate {
   const support = supportOf(book, terms.tariff.feeMicroEurPerKwh, clearing.filledWh);
   assert(support.consistent, 'a clearing has supporting prices');
+
   return {
     filledWh: Array.from(clearing.filledWh),
     tradedWh: clearing.tradedWh,
@@ -83,17 +84,20 @@ export function certificateOf(book: Book, clearing: Clearing, terms: Tariffed): 
 const isPrice = (value: unknown) =>
   value === null || (Number.isInteger(value) && Math.abs(value as number) < 2 ** 33);
 
-function shapeFaults(book: Book, zoneCount: number, certificate: Certificate): CertificateFault[] {
+function findShapeFaults(book: Book, zoneCount: number, certificate: Certificate): CertificateFault[] {
   const { filledWh, tradedWh, hubPriceMicroEurPerKwh, zones } = certificate;
   const wrong: string[] = [];
+
   if (!Array.isArray(filledWh) || filledWh.length !== book.count) wrong.push('filledWh');
   else {
     for (const [i, wh] of filledWh.entries()) {
       if (!Number.isInteger(wh) || wh < 0 || wh > book.energyWh[i]!) wrong.push(`filledWh[${i}]`);
     }
   }
+
   if (!Number.isSafeInteger(tradedWh)) wrong.push('tradedWh');
   if (!isPrice(hubPriceMicroEurPerKwh)) wrong.push('hubPriceMicroEurPerKwh');
+
   if (!Array.isArray(zones) || zones.length !== zoneCount) wrong.push('zones');
   else {
     for (const [z, zone] of zones.entries()) {
@@ -101,13 +105,15 @@ function shapeFaults(book: Book, zoneCount: number, certificate: Certificate): C
       if (!Number.isSafeInteger(zone.netImportWh) || !prices.every(isPrice)) wrong.push(`zones[${z}]`);
     }
   }
+
   return wrong.map((part) => ({ kind: 'shape', part }));
 }
 
 /** The margins that follow from fills alone; all null while a side of the book is empty. */
-function derivedMargins(book: Book, fees: readonly number[], support: Support): (ZoneMargin | null)[] {
+function deriveMargins(book: Book, fees: readonly number[], support: Support): (ZoneMargin | null)[] {
   const hub = middle(support.hub);
   if (hub === null) return fees.map(() => null);
+
   return marginsAt(
     book,
     fees,
@@ -117,9 +123,14 @@ function derivedMargins(book: Book, fees: readonly number[], support: Support): 
 }
 
 /** The margins that the certificate's figures claim. */
-function statedMargins(book: Book, fees: readonly number[], certificate: Certificate): (ZoneMargin | null)[] {
+function readStatedMargins(
+  book: Book,
+  fees: readonly number[],
+  certificate: Certificate,
+): (ZoneMargin | null)[] {
   const hub = certificate.hubPriceMicroEurPerKwh;
   if (hub === null) return fees.map(() => null);
+
   const own = certificate.zones.map(({ lowMicroEurPerKwh: low, highMicroEurPerKwh: high }) =>
     middle({ low: low ?? -Infinity, high: high ?? Infinity }),
   );
@@ -127,7 +138,7 @@ function statedMargins(book: Book, fees: readonly number[], certificate: Certifi
 }
 
 /** Finds every order whose fill differs from the one that these margins imply. */
-function orderFaults(
+function findOrderFaults(
   book: Book,
   margins: readonly (ZoneMargin | null)[],
   filledWh: readonly number[],
@@ -137,23 +148,26 @@ function orderFaults(
   for (const [row, statedWh] of filledWh.entries()) {
     const expectedWh = expected[row]!;
     if (statedWh === expectedWh) continue;
+
     const price = margins[book.zone[row]!]?.priceMicroEurPerKwh ?? null;
     const limit = book.limitMicroEurPerKwh[row]!;
     const inside = price !== null && (book.side[row] === BID ? limit > price : limit < price);
     const kind = limit === price ? 'margin-share' : inside ? 'inside-not-full' : 'outside-not-empty';
     faults.push({ kind, row, statedWh, expectedWh });
   }
+
   return faults;
 }
 
 /** Finds every stated figure that differs from the one that the fills imply. */
-function figureFaults(
+function findFigureFaults(
   fees: readonly number[],
   support: Support,
   certificate: Certificate,
 ): CertificateFault[] {
   const faults: CertificateFault[] = [];
   const prices = zonePricesOf(support, fees);
+
   for (const [zone, stated] of certificate.zones.entries()) {
     const { netImportWh, price } = support.zones[zone]!;
     const figures = [
@@ -166,40 +180,45 @@ function figureFaults(
       if (is !== expected) faults.push({ kind, zone, stated: is, expected });
     }
   }
+
   const hub = middle(support.hub);
   if (certificate.hubPriceMicroEurPerKwh !== hub)
     faults.push({ kind: 'hub-price', stated: certificate.hubPriceMicroEurPerKwh, expected: hub });
+
   return faults;
 }
 
 /**
  * Checks a certificate against its book; an empty list means that it matches the result of `clearKda`.
 
- * Three linear passes. First, the fills imply the admissible prices of every zone (from the limits of accepted and
- * rejected orders) and of the hub. Second, at these prices every order inside the margin must be full, every order
- * outside empty, and marginal orders must share pro rata at the maximum volume. Third, every stated price and sum must
- * equal the implied one. A valid certificate needs no sorting. If the fills are wrong, the stated prices are used to
- * identify the faulty orders; otherwise the faulty figures are reported.
+ * Three linear passes: the fills imply the admissible prices, the orders must fill as those prices demand, and
+ * every stated price and sum must equal the implied one.
 
  * @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range
  */
 export function checkCertificate(book: Book, terms: Tariffed, certificate: Certificate): CertificateFault[] {
   const fees = terms.tariff.feeMicroEurPerKwh;
   assertBook(book, fees);
-  const misshapen = shapeFaults(book, fees.length, certificate);
+
+  const misshapen = findShapeFaults(book, fees.length, certificate);
   if (misshapen.length > 0) return misshapen;
+
   const { filledWh } = certificate;
   const support = supportOf(book, fees, filledWh);
-  const margins = support.consistent ? derivedMargins(book, fees, support) : null;
+  const margins = support.consistent ? deriveMargins(book, fees, support) : null;
+
+  // Wrong fills may imply wrong prices, so the stated prices are tried first to identify the faulty orders.
   if (margins === null || !fillsHold(book, margins, filledWh)) {
-    const byStated = orderFaults(book, statedMargins(book, fees, certificate), filledWh);
+    const byStated = findOrderFaults(book, readStatedMargins(book, fees, certificate), filledWh);
     if (byStated.length > 0) return byStated;
-    const byDerived = margins === null ? [] : orderFaults(book, margins, filledWh);
+    const byDerived = margins === null ? [] : findOrderFaults(book, margins, filledWh);
     return byDerived.length > 0 ? byDerived : [{ kind: 'unsupported' }];
   }
-  const faults = figureFaults(fees, support, certificate);
+
+  const faults = findFigureFaults(fees, support, certificate);
   const boughtWh = filledWh.reduce((sum, wh, i) => sum + (book.side[i] === BID ? wh : 0), 0);
   if (certificate.tradedWh !== boughtWh)
     faults.push({ kind: 'traded-energy', stated: certificate.tradedWh, expected: boughtWh });
+
   return faults;
 }

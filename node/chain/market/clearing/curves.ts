@@ -24,12 +24,15 @@ export function limitKey(limitMicroEurPerKwh: number, row: number): number {
 export function buildCurves(book: Book, zoneCount: number): Curves {
   const { count, zone, side, energyWh, limitMicroEurPerKwh } = book;
   assert(count >= 0 && count <= MAX_BOOK_ROWS, 'a book has at most 2^21 rows');
+
+  // One bucket per zone and side; `start` holds where each begins in `keys`.
   const start = new Uint32Array(2 * zoneCount + 1);
   for (let i = 0; i < count; i++) {
     assert(zone[i]! < zoneCount && side[i]! <= ASK, 'every row has a zone of the tariff and a side');
     if (energyWh[i] !== 0) start[2 * zone[i]! + side[i]! + 1]!++;
   }
   for (let bucket = 0; bucket < 2 * zoneCount; bucket++) start[bucket + 1]! += start[bucket]!;
+
   const keys = new Float64Array(start[2 * zoneCount]!);
   const next = start.slice();
   for (let i = 0; i < count; i++) {
@@ -37,6 +40,7 @@ export function buildCurves(book: Book, zoneCount: number): Curves {
     const bucket = 2 * zone[i]! + side[i]!;
     keys[next[bucket]!++] = limitKey(limitMicroEurPerKwh[i]!, i);
   }
+
   const cumulativeWh = new Float64Array(keys.length);
   for (let bucket = 0; bucket < 2 * zoneCount; bucket++) {
     keys.subarray(start[bucket]!, start[bucket + 1]!).sort();
@@ -47,6 +51,7 @@ export function buildCurves(book: Book, zoneCount: number): Curves {
       cumulativeWh[at] = sumWh;
     }
   }
+
   const beforeWh = (bucket: number, at: number) => (at === start[bucket]! ? 0 : cumulativeWh[at - 1]!);
   return {
     zoneCount,
@@ -61,6 +66,7 @@ export function buildCurves(book: Book, zoneCount: number): Curves {
         if (keys[middle]! < bound) low = middle + 1;
         else high = middle;
       }
+
       return beforeWh(bucket, low);
     },
   };

@@ -16,6 +16,7 @@ export function assertBook(book: Book, feeMicroEurPerKwh: readonly number[]): vo
   for (const fee of feeMicroEurPerKwh) {
     assert(Number.isInteger(fee) && fee >= 0 && fee < 2 ** 31, 'a fee is an integer in 0..2^31-1');
   }
+
   for (let i = 0; i < book.count; i++) {
     const known = book.zone[i]! < feeMicroEurPerKwh.length && book.side[i]! <= ASK;
     assert(known, 'every row has a zone of the tariff and a side');
@@ -57,6 +58,7 @@ export function shareProRata(
     range.highWh += book.energyWh[row]!;
     range.offeredWh = range.highWh;
   }
+
   ration(book, rows, ranges, totalWh, filledWh);
 }
 
@@ -69,6 +71,7 @@ export function pairFilled(book: Book, zoneCount: number, filledWh: Uint32Array)
     netImportWh[book.zone[i]!]! += book.side[i] === BID ? wh : -wh;
     if (book.side[i] === BID) tradedWh += wh;
   }
+
   return pairFills(book, {
     filledWh,
     zonePriceMicroEurPerKwh: netImportWh.map(() => null),
@@ -84,11 +87,13 @@ export function auctionOf(book: Book, zoneCount: number, fills: Fill[]): Auction
   const zoneWh = new Array<number>(zoneCount).fill(0);
   const zoneNanoEur = new Array<bigint>(zoneCount).fill(0n);
   let tradedWh = 0;
+
   for (const fill of fills) {
     const { sellerIndex, buyerIndex, energyWh } = fill;
     filledWh[sellerIndex]! += energyWh;
     filledWh[buyerIndex]! += energyWh;
     tradedWh += energyWh;
+
     const from = book.zone[sellerIndex]!;
     const to = book.zone[buyerIndex]!;
     zoneWh[from]! += energyWh;
@@ -96,6 +101,7 @@ export function auctionOf(book: Book, zoneCount: number, fills: Fill[]): Auction
     zoneNanoEur[from]! += BigInt(energyWh) * BigInt(fill.sellerPriceMicroEurPerKwh);
     zoneNanoEur[to]! += BigInt(energyWh) * BigInt(fill.buyerPriceMicroEurPerKwh);
   }
+
   const zonePriceMicroEurPerKwh = zoneWh.map((wh, zone) =>
     wh === 0 ? null : Number(floorDiv(zoneNanoEur[zone]!, BigInt(wh))),
   );

@@ -18,7 +18,7 @@ export interface ZoneMargin {
   netHighWh: number;
 }
 
-function zoneMargin(curves: Curves, zone: number, fee: number, hubPrice: number): ZoneMargin | null {
+function findZoneMargin(curves: Curves, zone: number, fee: number, hubPrice: number): ZoneMargin | null {
   const net = importRangeWh(curves, zone, fee, hubPrice);
   let price: number;
   if (net.high > 0) price = hubPrice + fee;
@@ -28,6 +28,7 @@ function zoneMargin(curves: Curves, zone: number, fee: number, hubPrice: number)
     if (own === null) return null;
     price = midpoint(own);
   }
+
   const bidsAboveWh = curves.totalWh(zone, BID) - curves.upToWh(zone, BID, price);
   const asksBelowWh = curves.upToWh(zone, ASK, price - 1);
   return {
@@ -60,6 +61,7 @@ export function marginRanges(margins: readonly (ZoneMargin | null)[]) {
     return Math.min(Math.max(bothFull, margin.netLowWh), margin.netHighWh);
   });
   const rationBids = turn.reduce((sum, wh) => sum + wh, 0) >= 0;
+
   const bids: MarginRange[] = [];
   const asks: MarginRange[] = [];
   let bidsFullWh = 0;
@@ -70,10 +72,12 @@ export function marginRanges(margins: readonly (ZoneMargin | null)[]) {
       asks.push({ lowWh: 0, highWh: 0, offeredWh: 0 });
       continue;
     }
+
     const low = rationBids ? margin.netLowWh : turn[zone]!;
     const high = rationBids ? turn[zone]! : margin.netHighWh;
     const boughtLow = boughtWh(margin, low);
     const boughtHigh = boughtWh(margin, high);
+
     bids.push({
       lowWh: boughtLow - margin.bidsAboveWh,
       highWh: boughtHigh - margin.bidsAboveWh,
@@ -84,9 +88,11 @@ export function marginRanges(margins: readonly (ZoneMargin | null)[]) {
       highWh: boughtLow - low - margin.asksBelowWh,
       offeredWh: margin.asksAtWh,
     });
+
     bidsFullWh += margin.bidsAboveWh;
     asksFullWh += margin.asksBelowWh;
   }
+
   const sum = (ranges: readonly MarginRange[]) => ranges.reduce((wh, range) => wh + range.lowWh, 0);
   return rationBids
     ? { bids, asks, asksWh: sum(asks), bidsWh: asksFullWh + sum(asks) - bidsFullWh }
@@ -96,6 +102,7 @@ export function marginRanges(margins: readonly (ZoneMargin | null)[]) {
 export function fillOrders(book: Book, margins: readonly (ZoneMargin | null)[]): Uint32Array {
   const { count, zone, side, energyWh, limitMicroEurPerKwh } = book;
   const filledWh = new Uint32Array(count);
+
   // NaN compares false with every limit: a zone without a margin fills nothing.
   const price = Float64Array.from(margins, (margin) => margin?.priceMicroEurPerKwh ?? Number.NaN);
   const marginalBids: number[] = [];
@@ -109,6 +116,7 @@ export function fillOrders(book: Book, margins: readonly (ZoneMargin | null)[]):
       filledWh[i] = energyWh[i]!;
     }
   }
+
   const ranges = marginRanges(margins);
   ration(book, marginalBids, ranges.bids, ranges.bidsWh, filledWh);
   ration(book, marginalAsks, ranges.asks, ranges.asksWh, filledWh);
@@ -134,10 +142,12 @@ function assertFees(fees: readonly number[]): void {
 export const clearKda: ClearingRule = (book, tariff): Clearing => {
   const fees = tariff.feeMicroEurPerKwh;
   assertFees(fees);
+
   const curves = buildCurves(book, fees.length);
   const hub = hubInterval(curves, fees);
-  const margins = fees.map((fee, zone) => (hub ? zoneMargin(curves, zone, fee, midpoint(hub)) : null));
+  const margins = fees.map((fee, zone) => (hub ? findZoneMargin(curves, zone, fee, midpoint(hub)) : null));
   const filledWh = fillOrders(book, margins);
+
   const boughtByZone = fees.map(() => 0);
   const soldByZone = fees.map(() => 0);
   let tradedWh = 0;
@@ -148,11 +158,13 @@ export const clearKda: ClearingRule = (book, tariff): Clearing => {
       tradedWh += wh;
     } else soldByZone[book.zone[i]!]! += wh;
   }
+
   const netImportWh = fees.map((_, zone) => boughtByZone[zone]! - soldByZone[zone]!);
   const soldOrBought = fees.map((_, zone) => boughtByZone[zone]! + soldByZone[zone]! > 0);
   const { zonePrice, hubPrice } = hub
     ? zonePrices(curves, fees, hub, { netImportWh, soldOrBought })
     : { zonePrice: fees.map(() => null), hubPrice: null };
+
   return {
     filledWh,
     zonePriceMicroEurPerKwh: zonePrice,

@@ -7,7 +7,7 @@ import type { MarginRange } from './ration.ts';
 import { proRata, shareOverZones } from './ration.ts';
 
 /** Minimum net import of every zone at its price: bids above the price minus asks at or below it. */
-function leastImports(book: Book, prices: readonly number[]): Float64Array {
+function computeLeastImports(book: Book, prices: readonly number[]): Float64Array {
   const importWh = new Float64Array(prices.length);
   for (let i = 0; i < book.count; i++) {
     const z = book.zone[i]!;
@@ -30,11 +30,11 @@ export function marginsAt(
   own: readonly (number | null)[],
 ): (ZoneMargin | null)[] {
   const least = (hub: number) => {
-    const importing = leastImports(
+    const importing = computeLeastImports(
       book,
       fees.map((fee) => hub + fee),
     );
-    const exporting = leastImports(
+    const exporting = computeLeastImports(
       book,
       fees.map((fee) => hub - fee),
     );
@@ -42,6 +42,7 @@ export function marginsAt(
   };
   const low = least(hubPrice);
   const high = least(hubPrice - 1);
+
   const margins = fees.map((fee, z): ZoneMargin | null => {
     const lone = low[z]! >= 0 && high[z]! <= 0;
     const price = lone ? own[z]! : hubPrice + (high[z]! > 0 ? fee : -fee);
@@ -49,9 +50,11 @@ export function marginsAt(
     const sums = { bidsAboveWh: 0, bidsAtWh: 0, asksBelowWh: 0, asksAtWh: 0 };
     return { priceMicroEurPerKwh: price, ...sums, netLowWh: low[z]!, netHighWh: high[z]! };
   });
+
   for (let i = 0; i < book.count; i++) {
     const margin = margins[book.zone[i]!]!;
     if (margin === null) continue;
+
     const apart = book.limitMicroEurPerKwh[i]! - margin.priceMicroEurPerKwh;
     if (book.side[i] === BID) {
       if (apart > 0) margin.bidsAboveWh += book.energyWh[i]!;
@@ -59,6 +62,7 @@ export function marginsAt(
     } else if (apart < 0) margin.asksBelowWh += book.energyWh[i]!;
     else if (apart === 0) margin.asksAtWh += book.energyWh[i]!;
   }
+
   return margins;
 }
 
@@ -78,14 +82,14 @@ interface ZoneShares {
 }
 
 /** Whether a gets an extra Wh before b: larger remainder, then ascending rank, then row. */
-function before(book: Book, a: Candidate, b: Candidate): boolean {
+function precedes(book: Book, a: Candidate, b: Candidate): boolean {
   if (a.remainder !== b.remainder) return a.remainder > b.remainder;
   if (book.rank[a.row] !== book.rank[b.row]) return book.rank[a.row]! < book.rank[b.row]!;
   return a.row < b.row;
 }
 
 /** Shares per zone; null if a row has neither its floored share nor, with a remainder, 1 Wh more. */
-function zoneShares(
+function summariseShares(
   book: Book,
   rows: readonly number[],
   fractions: readonly { amountWh: number; offeredWh: number }[],
@@ -94,32 +98,35 @@ function zoneShares(
   const zones = fractions.map(
     (): ZoneShares => ({ givenWh: 0, raisedWh: 0, lastRaised: null, firstUnraised: null }),
   );
+
   for (const row of rows) {
     const z = book.zone[row]!;
     const { amountWh, offeredWh } = fractions[z]!;
     const { wh, remainder } = proRata(book.energyWh[row]!, amountWh, offeredWh);
     const odd = filledWh[row]! - wh;
     if (odd !== 0 && (odd !== 1 || remainder === 0)) return null;
+
     const zone = zones[z]!;
     const candidate = { row, remainder };
     zone.givenWh += filledWh[row]!;
     zone.raisedWh += odd;
+
     if (odd === 1) {
-      if (zone.lastRaised === null || before(book, zone.lastRaised, candidate)) zone.lastRaised = candidate;
+      if (zone.lastRaised === null || precedes(book, zone.lastRaised, candidate)) zone.lastRaised = candidate;
     } else if (remainder > 0) {
-      if (zone.firstUnraised === null || before(book, candidate, zone.firstUnraised))
+      if (zone.firstUnraised === null || precedes(book, candidate, zone.firstUnraised))
         zone.firstUnraised = candidate;
     }
   }
+
   return zones;
 }
 
 /**
  * Whether marginal orders of one side have exactly the shares `ration` gives them. Time O(rows + zones^2).
 
- * `ration` assigns extra Wh in one priority order over all zones, except that a zone is first raised to its lower bound
- * and stops at its upper bound. So within a zone the raised orders precede the others, and any order raised beyond a
- * lower bound precedes every unraised order whose zone had room.
+ * `ration` assigns extra Wh in one priority order over all zones, except that a zone is first raised to its lower
+ * bound and stops at its upper bound.
  */
 function sharesHold(
   book: Book,
@@ -132,25 +139,32 @@ function sharesHold(
     const held = heldWh[z]!;
     return held === null ? { amountWh: poolWh, offeredWh: poolOfferedWh } : { amountWh: held, offeredWh };
   });
-  const zones = zoneShares(book, rows, fractions, filledWh);
+
+  const zones = summariseShares(book, rows, fractions, filledWh);
   if (zones === null || zones.reduce((sum, zone) => sum + zone.givenWh, 0) !== of.totalWh) return false;
+
   let last: Candidate | null = null;
   let first: Candidate | null = null;
   for (const [z, { givenWh, raisedWh, lastRaised, firstUnraised }] of zones.entries()) {
     const { lowWh, highWh } = of.ranges[z]!;
     const held = heldWh[z]!;
     if (held === null ? givenWh < lowWh || givenWh > highWh : givenWh !== held) return false;
-    if (lastRaised !== null && firstUnraised !== null && before(book, firstUnraised, lastRaised))
+
+    // Within a zone the orders that got an extra Wh precede the others.
+    if (lastRaised !== null && firstUnraised !== null && precedes(book, firstUnraised, lastRaised))
       return false;
+
     if (held !== null) continue;
     const dueWh = Math.max(0, lowWh - (givenWh - raisedWh));
-    if (lastRaised !== null && raisedWh > dueWh && (last === null || before(book, last, lastRaised)))
+    if (lastRaised !== null && raisedWh > dueWh && (last === null || precedes(book, last, lastRaised)))
       last = lastRaised;
     const room = givenWh < highWh;
-    if (room && firstUnraised !== null && (first === null || before(book, firstUnraised, first)))
+    if (room && firstUnraised !== null && (first === null || precedes(book, firstUnraised, first)))
       first = firstUnraised;
   }
-  return last === null || first === null || before(book, last, first);
+
+  // Any order raised beyond a lower bound precedes every unraised order whose zone had room.
+  return last === null || first === null || precedes(book, last, first);
 }
 
 /** Whether fills are full inside the margins, empty outside, and correctly rationed at them. Time O(n + zones^2). */
@@ -163,6 +177,7 @@ export function fillsHold(
   for (let i = 0; i < book.count; i++) {
     const energyWh = book.energyWh[i]!;
     if (energyWh === 0 && filledWh[i] === 0) continue;
+
     const margin = margins[book.zone[i]!]!;
     const side = book.side[i]!;
     const limit = book.limitMicroEurPerKwh[i]!;
@@ -170,10 +185,12 @@ export function fillsHold(
       marginal[side]!.push(i);
       continue;
     }
+
     const price = margin?.priceMicroEurPerKwh ?? Number.NaN;
     const inside = side === BID ? limit > price : limit < price;
     if (filledWh[i] !== (inside ? energyWh : 0)) return false;
   }
+
   const { bids, asks, bidsWh, asksWh } = marginRanges(margins);
   return (
     sharesHold(book, marginal[BID]!, { ranges: bids, totalWh: bidsWh }, filledWh) &&

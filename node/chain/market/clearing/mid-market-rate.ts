@@ -9,17 +9,19 @@ export function midMarketPrice(terms: AuctionTerms): number {
 }
 
 /** Non-empty orders that accept the price after `leg(zone)` is added for bids and subtracted for asks. */
-function accepting(book: Book, priceMicroEurPerKwh: number, leg: (zone: number) => number) {
+function listAccepting(book: Book, priceMicroEurPerKwh: number, leg: (zone: number) => number) {
   const bids: number[] = [];
   const asks: number[] = [];
   for (let i = 0; i < book.count; i++) {
     if (book.energyWh[i] === 0) continue;
+
     const limit = book.limitMicroEurPerKwh[i]!;
     const worse = leg(book.zone[i]!);
     if (book.side[i] === BID) {
       if (limit >= priceMicroEurPerKwh + worse) bids.push(i);
     } else if (limit <= priceMicroEurPerKwh - worse) asks.push(i);
   }
+
   return { bids, asks };
 }
 
@@ -34,7 +36,7 @@ function fillShorter(book: Book, bids: readonly number[], asks: readonly number[
  * Ranks for rationing within a zone: orders that also accept the cross-zone price first, then larger orders, then by
  * rank. If extra Wh went by rank alone, account numbers would determine how much is left to trade across zones.
  */
-function ranksAtHome(book: Book, willing: ReadonlySet<number>): Uint32Array {
+function rankAtHome(book: Book, willing: ReadonlySet<number>): Uint32Array {
   const rows = Array.from({ length: book.count }, (_, row) => row);
   rows.sort(
     (a, b) =>
@@ -43,6 +45,7 @@ function ranksAtHome(book: Book, willing: ReadonlySet<number>): Uint32Array {
       book.rank[a]! - book.rank[b]! ||
       a - b,
   );
+
   const ranks = new Uint32Array(book.count);
   for (const [rank, row] of rows.entries()) ranks[row] = rank;
   return ranks;
@@ -52,7 +55,7 @@ function ranksAtHome(book: Book, willing: ReadonlySet<number>): Uint32Array {
  * The mid-market rate (Long et al. 2017): one posted price, floor((grid buy + grid sell) / 2), for every order that
  * accepts it; the longer side is rationed pro rata by Wh, largest remainder first.
 
- * Orders first match within each zone, without a fee, remainder ties by `ranksAtHome`. The rest trades across zones: a
+ * Orders first match within each zone, without a fee, remainder ties by `rankAtHome`. The rest trades across zones: a
  * buyer pays the price plus its leg, a seller gets the price minus its leg, and only orders that accept this take part,
  * ties by ascending rank. Limits do not affect the price: misreporting one gains less than the order's leg on 1 Wh. The
  * fund receives nothing.
@@ -65,11 +68,11 @@ export const midMarketRate: AuctionRule = (book, terms) => {
   const price = midMarketPrice(terms);
 
   const homeWh = new Uint32Array(book.count);
-  const atHome = accepting(book, price, () => 0);
-  const bidsOf = byZone(book, atHome.bids, fees.length);
-  const asksOf = byZone(book, atHome.asks, fees.length);
-  const willing = accepting(book, price, (zone) => fees[zone]!);
-  const rank = ranksAtHome(book, new Set([...willing.bids, ...willing.asks]));
+  const atHome = listAccepting(book, price, () => 0);
+  const bidsOf = groupByZone(book, atHome.bids, fees.length);
+  const asksOf = groupByZone(book, atHome.asks, fees.length);
+  const willing = listAccepting(book, price, (zone) => fees[zone]!);
+  const rank = rankAtHome(book, new Set([...willing.bids, ...willing.asks]));
   const ranked: Book = { ...book, rank };
   for (const zone of fees.keys()) fillShorter(ranked, bidsOf[zone]!, asksOf[zone]!, homeWh);
 
@@ -92,7 +95,7 @@ export const midMarketRate: AuctionRule = (book, terms) => {
   return auctionOf(book, fees.length, fills);
 };
 
-function byZone(book: Book, rows: readonly number[], zoneCount: number): number[][] {
+function groupByZone(book: Book, rows: readonly number[], zoneCount: number): number[][] {
   const zones: number[][] = Array.from({ length: zoneCount }, () => []);
   for (const row of rows) zones[book.zone[row]!]!.push(row);
   return zones;

@@ -23,6 +23,7 @@ function pairInOrder(
     const buyerIndex = buyers[b]!;
     const energyWh = Math.min(restWh[sellerIndex]!, restWh[buyerIndex]!);
     pairs.push({ sellerIndex, buyerIndex, energyWh });
+
     restWh[sellerIndex]! -= energyWh;
     restWh[buyerIndex]! -= energyWh;
     if (restWh[sellerIndex] === 0) s++;
@@ -39,6 +40,7 @@ function pairInOrder(
 export function pairFills(book: Book, clearing: Clearing): FillPair[] {
   const { filledWh } = clearing;
   const zoneCount = clearing.zoneNetImportWh.length;
+
   const filledRows = filledWh.reduce((rows, wh) => rows + (wh > 0 ? 1 : 0), 0);
   const keys = new Float64Array(filledRows);
   let next = 0;
@@ -46,13 +48,16 @@ export function pairFills(book: Book, clearing: Clearing): FillPair[] {
     if (filledWh[i]! > 0) keys[next++] = book.rank[i]! * MAX_BOOK_ROWS + i;
   }
   keys.sort();
+
   const sellers: number[][] = Array.from({ length: zoneCount }, () => []);
   const buyers: number[][] = Array.from({ length: zoneCount }, () => []);
   const byRank = Array.from(keys, (key) => key % MAX_BOOK_ROWS);
   for (const row of byRank) (book.side[row] === BID ? buyers : sellers)[book.zone[row]!]!.push(row);
+
   const restWh = filledWh.slice();
   const pairs: FillPair[] = [];
   for (let zone = 0; zone < zoneCount; zone++) pairInOrder(sellers[zone]!, buyers[zone]!, restWh, pairs);
+
   const rests = byRank.filter((row) => restWh[row]! > 0);
   pairInOrder(
     rests.filter((row) => book.side[row] !== BID),
@@ -60,5 +65,6 @@ export function pairFills(book: Book, clearing: Clearing): FillPair[] {
     restWh,
     pairs,
   );
+
   return pairs;
 }

@@ -8,6 +8,7 @@ const midpointPrices: PairPricing = (encounter) => {
   const price = Math.floor((bid + ask) / 2);
   const buyerPriceMicroEurPerKwh = price + encounter.buyerLegMicroEurPerKwh;
   const sellerPriceMicroEurPerKwh = price - encounter.sellerLegMicroEurPerKwh;
+
   const borne = bid >= ask && buyerPriceMicroEurPerKwh <= bid && sellerPriceMicroEurPerKwh >= ask;
   return borne ? { sellerPriceMicroEurPerKwh, buyerPriceMicroEurPerKwh } : null;
 };

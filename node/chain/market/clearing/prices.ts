@@ -17,7 +17,11 @@ export function midpoint(interval: PriceInterval): number {
 }
 
 /** The interval where a falling net import is zero: from the first price with import <= 0 to the first with < 0. */
-function zeroInterval(importWh: (price: number) => number, floor: number, ceiling: number): PriceInterval {
+function findZeroInterval(
+  importWh: (price: number) => number,
+  floor: number,
+  ceiling: number,
+): PriceInterval {
   const first = (sinks: (wh: number) => boolean): number => {
     let below = floor;
     let at = ceiling;
@@ -28,6 +32,7 @@ function zeroInterval(importWh: (price: number) => number, floor: number, ceilin
     }
     return at;
   };
+
   return { low: first((wh) => wh <= 0), high: first((wh) => wh < 0) };
 }
 
@@ -42,16 +47,17 @@ export function importRangeWh(curves: Curves, zone: number, fee: number, hubPric
 export function hubInterval(curves: Curves, fees: readonly number[]): PriceInterval | null {
   const has = (side: number) => fees.some((_, zone) => curves.totalWh(zone, side) > 0);
   if (!has(BID) || !has(ASK)) return null;
+
   const reach = INT32_SPAN + fees.reduce((most, fee) => Math.max(most, fee), 0) + 1;
   const importWh = (hub: number) =>
     fees.reduce((sum, fee, zone) => sum + importRangeWh(curves, zone, fee, hub).low, 0);
-  return zeroInterval(importWh, -reach, reach);
+  return findZeroInterval(importWh, -reach, reach);
 }
 
 /** The prices at which a zone clears alone; null if it has one side only. */
 export function ownInterval(curves: Curves, zone: number): PriceInterval | null {
   if (curves.totalWh(zone, BID) === 0 || curves.totalWh(zone, ASK) === 0) return null;
-  return zeroInterval((price) => leastImportWh(curves, zone, price), -INT32_SPAN - 1, INT32_SPAN);
+  return findZeroInterval((price) => leastImportWh(curves, zone, price), -INT32_SPAN - 1, INT32_SPAN);
 }
 
 /**
@@ -72,17 +78,20 @@ export function zonePrices(
     const interval = traded.soldOrBought[zone] ? ownInterval(curves, zone) : null;
     return interval === null ? null : midpoint(interval);
   });
+
   let reference = midpoint(hub);
   if (!crossed) {
     const low = fees.reduce((most, fee, zone) => Math.max(most, (own[zone] ?? -Infinity) - fee), -Infinity);
     const high = fees.reduce((least, fee, zone) => Math.min(least, (own[zone] ?? Infinity) + fee), Infinity);
     if (low > -Infinity) reference = clamp(midpoint({ low, high }), hub.low, hub.high);
   }
+
   const zonePrice = fees.map((fee, zone) => {
     if (!traded.soldOrBought[zone]) return null;
     if (traded.netImportWh[zone]! > 0) return reference + fee;
     if (traded.netImportWh[zone]! < 0) return reference - fee;
     return clamp(own[zone]!, reference - fee, reference + fee);
   });
+
   return { zonePrice, hubPrice: crossed ? reference : null };
 }

@@ -30,12 +30,14 @@ export function shareOverZones(ranges: readonly MarginRange[], totalWh: number):
       if (held === null) poolOfferedWh += range.offeredWh;
       else poolWh -= held;
     }
+
     let over = 0n;
     let under = 0n;
     const above: number[] = [];
     const below: number[] = [];
     for (const [zone, range] of ranges.entries()) {
       if (heldWh[zone] !== null) continue;
+
       const share = BigInt(poolWh) * BigInt(range.offeredWh);
       const excess = share - BigInt(range.highWh) * BigInt(poolOfferedWh);
       const lack = BigInt(range.lowWh) * BigInt(poolOfferedWh) - share;
@@ -47,6 +49,7 @@ export function shareOverZones(ranges: readonly MarginRange[], totalWh: number):
         below.push(zone);
       }
     }
+
     if (above.length + below.length === 0) return { heldWh, poolWh, poolOfferedWh };
     if (over >= under) for (const zone of above) heldWh[zone] = ranges[zone]!.highWh;
     else for (const zone of below) heldWh[zone] = ranges[zone]!.lowWh;
@@ -64,6 +67,7 @@ export function proRata(
     const remainder = product % offeredWh;
     return { wh: (product - remainder) / offeredWh, remainder };
   }
+
   const exact = BigInt(energyWh) * BigInt(amountWh);
   const divisor = BigInt(offeredWh);
   return { wh: Number(exact / divisor), remainder: Number(exact % divisor) };
@@ -87,6 +91,7 @@ export function ration(
   const remainders = new Float64Array(rows.length);
   const candidates: number[] = [];
   let leftWh = totalWh;
+
   for (let at = 0; at < rows.length; at++) {
     const row = rows[at]!;
     const zone = book.zone[row]!;
@@ -96,6 +101,7 @@ export function ration(
       held ?? poolWh,
       held === null ? poolOfferedWh : ranges[zone]!.offeredWh,
     );
+
     filledWh[row] = wh;
     givenWh[zone]! += wh;
     leftWh -= wh;
@@ -103,22 +109,27 @@ export function ration(
     if (remainder > 0) candidates.push(at);
   }
   if (leftWh === 0) return;
+
   candidates.sort(
     (a, b) =>
       remainders[b]! - remainders[a]! || book.rank[rows[a]!]! - book.rank[rows[b]!]! || rows[a]! - rows[b]!,
   );
+
   const raise = (boundWh: (zone: number) => number): void => {
     for (const at of candidates) {
       if (leftWh === 0) return;
       const row = rows[at]!;
       const zone = book.zone[row]!;
       if (remainders[at] === 0 || givenWh[zone]! >= boundWh(zone)) continue;
+
       filledWh[row]! += 1;
       givenWh[zone]! += 1;
       leftWh -= 1;
       remainders[at] = 0;
     }
   };
+
+  // Every zone must reach its lower bound before any gets a Wh beyond it.
   raise((zone) => heldWh[zone] ?? ranges[zone]!.lowWh);
   raise((zone) => heldWh[zone] ?? ranges[zone]!.highWh);
 }

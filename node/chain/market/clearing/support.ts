@@ -29,12 +29,13 @@ export function middle(interval: PriceInterval): number | null {
 }
 
 /** An order that is filled in part counts as accepted and as rejected. */
-function zoneSupports(book: Book, zoneCount: number, filledWh: ArrayLike<number>): ZoneSupport[] {
+function findZoneSupports(book: Book, zoneCount: number, filledWh: ArrayLike<number>): ZoneSupport[] {
   const zones = Array.from({ length: zoneCount }, () => ({
     netImportWh: 0,
     traded: false,
     price: { low: -Infinity, high: Infinity },
   }));
+
   for (let i = 0; i < book.count; i++) {
     const zone = zones[book.zone[i]!]!;
     const wh = filledWh[i]!;
@@ -42,11 +43,13 @@ function zoneSupports(book: Book, zoneCount: number, filledWh: ArrayLike<number>
     const isBid = book.side[i] === BID;
     const accepted = wh > 0;
     const rejected = wh < book.energyWh[i]!;
+
     zone.netImportWh += isBid ? wh : -wh;
     zone.traded ||= accepted;
     if (isBid ? rejected : accepted) zone.price.low = Math.max(zone.price.low, limit);
     if (isBid ? accepted : rejected) zone.price.high = Math.min(zone.price.high, limit);
   }
+
   return zones;
 }
 
@@ -57,13 +60,14 @@ function zoneSupports(book: Book, zoneCount: number, filledWh: ArrayLike<number>
  * By linear duality fills that balance and have such prices maximise welfare, and all optima share these prices.
  */
 export function supportOf(book: Book, fees: readonly number[], filledWh: ArrayLike<number>): Support {
-  const zones = zoneSupports(book, fees.length, filledWh);
+  const zones = findZoneSupports(book, fees.length, filledWh);
   const hub = { low: -Infinity, high: Infinity };
   for (const [z, { price, netImportWh }] of zones.entries()) {
     const fee = fees[z]!;
     hub.low = Math.max(hub.low, price.low + (netImportWh < 0 ? fee : -fee));
     hub.high = Math.min(hub.high, price.high + (netImportWh > 0 ? -fee : fee));
   }
+
   const balanced = zones.reduce((sum, zone) => sum + zone.netImportWh, 0) === 0;
   const supported = hub.low <= hub.high && zones.every(({ price }) => price.low <= price.high);
   return { zones, hub, consistent: balanced && supported };
@@ -78,6 +82,7 @@ export function zonePricesOf(support: Support, fees: readonly number[]): (number
     const high = own.reduce<number>((least, at, z) => Math.min(least, (at ?? Infinity) + fees[z]!), Infinity);
     if (low > -Infinity) reference = clamp(midpoint({ low, high }), support.hub.low, support.hub.high);
   }
+
   return support.zones.map(({ traded, netImportWh }, z) => {
     if (!traded || reference === null) return null;
     if (netImportWh !== 0) return reference + Math.sign(netImportWh) * fees[z]!;

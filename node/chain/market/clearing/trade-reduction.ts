@@ -4,31 +4,39 @@ import type { Book } from './interface.ts';
 import { ASK, BID } from './interface.ts';
 
 /** The leg fees that orders pay; none if all orders come from one zone. */
-function chargedLegs(book: Book, fees: readonly number[]): readonly number[] {
+function selectChargedLegs(book: Book, fees: readonly number[]): readonly number[] {
   let only: number | null = null;
   for (let i = 0; i < book.count; i++) {
     if (book.energyWh[i] === 0) continue;
     if (only !== null && only !== book.zone[i]) return fees;
     only = book.zone[i]!;
   }
+
   return fees.map(() => 0);
 }
 
 /** The non-empty rows of a side, sorted by best hub price, ties by ascending rank. */
-function bestFirst(book: Book, side: number, hubLimit: Float64Array): number[] {
+function sortBestFirst(book: Book, side: number, hubLimit: Float64Array): number[] {
   const rows: number[] = [];
   for (let i = 0; i < book.count; i++) if (book.side[i] === side && book.energyWh[i] !== 0) rows.push(i);
+
   const sign = side === BID ? -1 : 1;
   return rows.sort((a, b) => sign * (hubLimit[a]! - hubLimit[b]!) || book.rank[a]! - book.rank[b]! || a - b);
 }
 
 /** Positions of the bid and the ask that the last Wh of the efficient trade belongs to; null without trade. */
-function marginalPair(book: Book, hubLimit: Float64Array, bids: readonly number[], asks: readonly number[]) {
+function findMarginalPair(
+  book: Book,
+  hubLimit: Float64Array,
+  bids: readonly number[],
+  asks: readonly number[],
+) {
   let margin: { bid: number; ask: number } | null = null;
   let bid = 0;
   let ask = 0;
   let boughtWh = 0;
   let soldWh = 0;
+
   while (bid < bids.length && ask < asks.length && hubLimit[bids[bid]!]! >= hubLimit[asks[ask]!]!) {
     margin = { bid, ask };
     const bidEndWh = boughtWh + book.energyWh[bids[bid]!]!;
@@ -42,11 +50,12 @@ function marginalPair(book: Book, hubLimit: Float64Array, bids: readonly number[
       ask++;
     }
   }
+
   return margin;
 }
 
 /** The rows better than the marginal one, excluding those of the marginal order's account. */
-function winners(rows: readonly number[], marginal: number, terms: AuctionTerms): number[] {
+function selectWinners(rows: readonly number[], marginal: number, terms: AuctionTerms): number[] {
   const owner = (row: number) => terms.owner?.[row] ?? row;
   const dropped = owner(rows[marginal]!);
   return rows.slice(0, marginal).filter((row) => owner(row) !== dropped);
@@ -72,19 +81,21 @@ function winners(rows: readonly number[], marginal: number, terms: AuctionTerms)
 export const tradeReduction: AuctionRule = (book, terms) => {
   const fees = terms.tariff.feeMicroEurPerKwh;
   assertBook(book, fees);
-  const legs = chargedLegs(book, fees);
+
+  const legs = selectChargedLegs(book, fees);
   const hubLimit = Float64Array.from({ length: book.count }, (_, i) => {
     const leg = legs[book.zone[i]!]!;
     return book.limitMicroEurPerKwh[i]! + (book.side[i] === BID ? -leg : leg);
   });
-  const bids = bestFirst(book, BID, hubLimit);
-  const asks = bestFirst(book, ASK, hubLimit);
-  const margin = marginalPair(book, hubLimit, bids, asks);
+
+  const bids = sortBestFirst(book, BID, hubLimit);
+  const asks = sortBestFirst(book, ASK, hubLimit);
+  const margin = findMarginalPair(book, hubLimit, bids, asks);
   if (margin === null) return auctionOf(book, fees.length, []);
 
   const filledWh = new Uint32Array(book.count);
-  const buyers = winners(bids, margin.bid, terms);
-  const sellers = winners(asks, margin.ask, terms);
+  const buyers = selectWinners(bids, margin.bid, terms);
+  const sellers = selectWinners(asks, margin.ask, terms);
   const totalWh = Math.min(offeredWh(book, buyers), offeredWh(book, sellers));
   shareProRata(book, buyers, totalWh, filledWh);
   shareProRata(book, sellers, totalWh, filledWh);

@@ -19,6 +19,7 @@ export interface RewardedTrade {
  */
 export function promisedBonus(trade: RewardedTrade): { sellerNanoEur: bigint; buyerNanoEur: bigint } {
   assert(trade.sellerBonusBps >= BPS_ONE && trade.buyerBonusBps >= BPS_ONE, 'a bonus factor below 1');
+
   const one = BigInt(BPS_ONE);
   const revenue = valueNanoEur(trade.energyWh, trade.sellerPriceMicroEurPerKwh);
   const cost = valueNanoEur(trade.energyWh, trade.buyerPriceMicroEurPerKwh);
@@ -40,11 +41,13 @@ export interface Bonus {
  */
 export function scaledBonuses(due: readonly Bonus[], fundNanoEur: bigint): Bonus[] {
   assert(fundNanoEur >= 0n, 'the community fund is below zero');
+
   let dueNanoEur = 0n;
   for (const { amountNanoEur } of due) {
     assert(amountNanoEur >= 0n, `a bonus of ${amountNanoEur} nanoEUR`);
     dueNanoEur += amountNanoEur;
   }
+
   if (dueNanoEur <= fundNanoEur) return [...due];
   return due.map(({ member, amountNanoEur }) => ({
     member,

@@ -52,6 +52,7 @@ export function decide(
   const rewardCount = before.rewardCount + (found.rewards.length > 0 ? 1 : 0);
   const penaltyCount = before.penaltyCount + (found.penalties.length > 0 ? 1 : 0);
   const suspend = found.suspension !== null;
+
   return {
     member,
     standing: {
@@ -92,6 +93,7 @@ export function buyersAboveAverage(step: AuditedStep): (audited: AuditedMember) 
     members++;
     totalWh += BigInt(gridBoughtWh);
   }
+
   return ({ gridBoughtWh }) => BigInt(gridBoughtWh) * members > totalWh;
 }
 
@@ -131,6 +133,7 @@ export function breach(
   const agreed = Math.abs(agreedNetWh(audited));
   if (agreed === 0 || audited.metering !== 'exact')
     return { suspension: null, brokenSteps: before.brokenSteps };
+
   if (2 * unfulfilledWh(audited) <= agreed) return { suspension: null, brokenSteps: 0 };
   const brokenSteps = Math.min(before.brokenSteps + 1, MAX_BROKEN_STEPS);
   return {

@@ -18,17 +18,19 @@ interface Conditions {
   isAboveAverage(audited: AuditedMember): boolean;
 }
 
-function conditionsOf(step: AuditedStep): Conditions {
+function assessConditions(step: AuditedStep): Conditions {
   const netWh = communityNetWh(step);
   const isDear = step.wholesaleMicroEurPerKwh > step.defaultWholesaleMicroEurPerKwh;
   return { netWh, isDearShortage: isDear && netWh < 0n, isAboveAverage: buyersAboveAverage(step) };
 }
 
-function penaltiesOf(audited: AuditedMember, conditions: Conditions): Reason[] {
+function findPenalties(audited: AuditedMember, conditions: Conditions): Reason[] {
   if (audited.metering === 'catch-up') return [];
+
   const { netWh, isDearShortage, isAboveAverage } = conditions;
   const agreedWh = Math.abs(agreedNetWh(audited));
   const againstCommunityWh = netWh > 0n ? audited.gridBoughtWh : netWh < 0n ? audited.gridSoldWh : 0;
+
   const reasons: Reason[] = [];
   if (exceedsTolerance(againstCommunityWh, agreedWh)) reasons.push('ROUND_TRIP');
   if (exceedsTolerance(unfulfilledWh(audited), agreedWh)) reasons.push('BROKE_AGREEMENT');
@@ -36,8 +38,9 @@ function penaltiesOf(audited: AuditedMember, conditions: Conditions): Reason[] {
   return reasons;
 }
 
-function rewardsOf(audited: AuditedMember, { isDearShortage }: Conditions): Reason[] {
+function findRewards(audited: AuditedMember, { isDearShortage }: Conditions): Reason[] {
   if (audited.metering !== 'exact') return [];
+
   const reasons: Reason[] = [];
   if (agreedNetWh(audited) !== 0 && hasTraded(audited)) reasons.push('KEPT_AGREEMENT');
   if (isDearShortage && audited.exportWh > audited.importWh) reasons.push('SUPPLIED_DEAR_STEP');
@@ -56,14 +59,15 @@ function rewardsOf(audited: AuditedMember, { isDearShortage }: Conditions): Reas
  * agreements lead to suspension (`breach`) before protocol 7.
  */
 export const maximiseCommunityProfit: Objective = (tiers, step, before) => {
-  const conditions = conditionsOf(step);
+  const conditions = assessConditions(step);
   return step.members.map((audited) => {
     const standing = before(audited.member);
-    const penalties = penaltiesOf(audited, conditions);
-    const rewards = penalties.length > 0 ? [] : rewardsOf(audited, conditions);
+    const penalties = findPenalties(audited, conditions);
+    const rewards = penalties.length > 0 ? [] : findRewards(audited, conditions);
     const breached = step.sparesBreaches
       ? { suspension: null, brokenSteps: standing.brokenSteps }
       : breach(audited, standing);
+
     return decide(tiers, step, {
       member: audited.member,
       before: standing,

@@ -1,7 +1,7 @@
 import { decide, type Findings, hasTraded } from './decisions.ts';
 import type { AuditedMember, Objective, Standing } from './interface.ts';
 
-function findingsOf(audited: AuditedMember, before: Standing): Findings {
+function judgeMember(audited: AuditedMember, before: Standing): Findings {
   const penalisedWh = audited.sharing?.avoidableWh ?? audited.gridBoughtWh;
   return {
     rewards: hasTraded(audited) ? ['TRADED_WITH_MEMBER'] : [],
@@ -22,7 +22,7 @@ export const maximiseP2p: Objective = (tiers, step, before) =>
     return decide(tiers, step, {
       member: audited.member,
       before: standing,
-      found: findingsOf(audited, standing),
+      found: judgeMember(audited, standing),
     });
   });
 
@@ -33,6 +33,6 @@ export const none: Objective = (_tiers, step, before) =>
     return decide(null, step, {
       member: audited.member,
       before: standing,
-      found: findingsOf(audited, standing),
+      found: judgeMember(audited, standing),
     });
   });

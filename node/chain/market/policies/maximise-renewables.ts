@@ -10,10 +10,12 @@ import {
 } from './decisions.ts';
 import type { AuditedMember, Objective, Reason } from './interface.ts';
 
-function rewardsOf(audited: AuditedMember, netWh: bigint): Reason[] {
+function findRewards(audited: AuditedMember, netWh: bigint): Reason[] {
   if (audited.metering !== 'exact' || netWh === 0n) return [];
+
   const { importWh, exportWh } = audited;
   if (netWh < 0n) return exportWh > importWh ? ['SUPPLIED_SHORTAGE'] : [];
+
   const agreedWh = agreedNetWh(audited);
   const shared = agreedWh > 0 && hasTraded(audited) && !exceedsTolerance(unfulfilledWh(audited), agreedWh);
   const reasons: Reason[] = [];
@@ -22,9 +24,10 @@ function rewardsOf(audited: AuditedMember, netWh: bigint): Reason[] {
   return reasons;
 }
 
-function penaltiesOf(audited: AuditedMember, netWh: bigint, isAboveAverage: boolean): Reason[] {
+function findPenalties(audited: AuditedMember, netWh: bigint, isAboveAverage: boolean): Reason[] {
   if (audited.metering === 'catch-up' || netWh === 0n) return [];
   if (netWh < 0n) return isAboveAverage ? ['BOUGHT_ABOVE_AVERAGE'] : [];
+
   const boughtInsideWh = Math.max(0, -agreedNetWh(audited));
   return exceedsTolerance(audited.gridBoughtWh, boughtInsideWh) ? ['IGNORED_SURPLUS'] : [];
 }
@@ -41,10 +44,11 @@ function penaltiesOf(audited: AuditedMember, netWh: bigint, isAboveAverage: bool
 export const maximiseRenewables: Objective = (tiers, step, before) => {
   const netWh = communityNetWh(step);
   const isAboveAverage = buyersAboveAverage(step);
+
   return step.members.map((audited) => {
     const standing = before(audited.member);
-    const rewards = rewardsOf(audited, netWh);
-    const penalties = penaltiesOf(audited, netWh, isAboveAverage(audited));
+    const rewards = findRewards(audited, netWh);
+    const penalties = findPenalties(audited, netWh, isAboveAverage(audited));
     return decide(tiers, step, {
       member: audited.member,
       before: standing,

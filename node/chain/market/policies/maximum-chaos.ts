@@ -19,6 +19,7 @@ export const maximumChaos: Objective = (tiers, step, before) => {
     if (tradedWh(audited) > 0n) traders++;
     totalWh += tradedWh(audited);
   }
+
   return step.members.map((audited) => {
     const standing = before(audited.member);
     return decide(tiers, step, {

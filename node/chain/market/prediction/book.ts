@@ -31,18 +31,21 @@ export function bookOutlook(
 ): BookOutlook {
   const { orders, terms, auction } = stepAuction(context, target);
   const contracts = isTradingClosed(terms) ? [] : context.state.contracts(target.step);
+
   const agreed: Purchases = { energyWh: 0, paidNanoEur: 0n };
   const agree = (energyWh: number, priceMicroEurPerKwh: number): void => {
     agreed.energyWh += energyWh;
     agreed.paidNanoEur += valueNanoEur(energyWh, priceMicroEurPerKwh);
   };
   for (const one of contracts) agree(one.energyWh, one.priceMicroEurPerKwh + one.feeMicroEurPerKwh);
+
   const leftWh = orders.map(({ energyWh }) => energyWh);
   for (const fill of auction.fills) {
     agree(fill.energyWh, fill.buyerPriceMicroEurPerKwh);
     leftWh[fill.buyerIndex]! -= fill.energyWh;
     leftWh[fill.sellerIndex]! -= fill.energyWh;
   }
+
   const pool = poolPrices(target.policy.tariff, target.prices);
   let firmWh = 0;
   let optionalWh = 0;
@@ -53,6 +56,7 @@ export function bookOutlook(
     else if (limit > pool.poolMicroEurPerKwh) firmWh += leftWh[i]!;
     else optionalWh += leftWh[i]!;
   }
+
   return {
     entries: orders.length + contracts.length,
     agreedWh: agreed.energyWh,
@@ -69,6 +73,7 @@ export function bookOutlook(
 /** Expected mean price of the step's purchases, microEUR/kWh, rounded down; null for an empty book. */
 export function bookPrice(book: BookOutlook, askedMicroEurPerKwh: number): number | null {
   if (book.entries === 0) return null;
+
   const { agreedWh, chargesMicroEurPerKwh: charges } = book;
   // The extra Wh gives a price even to a step with no expected purchases.
   const needWh = 1 + book.bidWh + Math.floor(book.shortWh / SETTLED_DIVISOR);
@@ -77,6 +82,7 @@ export function bookPrice(book: BookOutlook, askedMicroEurPerKwh: number): numbe
     Math.floor(book.spareWh / SETTLED_DIVISOR) +
     Math.floor(agreedWh / AGREED_DIVISOR);
   const nettedWh = Math.min(needWh, spareWh);
+
   return realisedPrice({
     energyWh: agreedWh + needWh,
     paidNanoEur:

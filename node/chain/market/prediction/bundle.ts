@@ -76,6 +76,7 @@ function readBundle(text: string): { genesis: GenesisValue; proofText: string } 
     message,
     ...nothing,
   });
+
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -83,8 +84,10 @@ function readBundle(text: string): { genesis: GenesisValue; proofText: string } 
     return wrong('file', `is not JSON: ${(error as Error).message}`);
   }
   if (typeof value !== 'object' || value === null) return wrong('file', 'is not an object');
+
   const { format, genesis: hex, proofs } = value as Record<string, unknown>;
   if (format !== BUNDLE_FORMAT) return wrong('format', `is not "${BUNDLE_FORMAT}"`);
+
   const bytes = typeof hex === 'string' ? fromHex(hex) : null;
   const genesis = bytes === null ? null : decode(Genesis, bytes);
   if (genesis === null) return wrong('genesis', 'is not a valid genesis');
@@ -105,7 +108,7 @@ interface Claims {
   importWh: Map<string, number>;
 }
 
-function claimsOf(file: ProofFile): Claims {
+function readClaims(file: ProofFile): Claims {
   const claims: Claims = { inputs: [], predictions: [], importWh: new Map() };
   for (const [i, { subject, encoded, gindex }] of file.proofs.entries()) {
     if (subject === 'prediction-inputs') {
@@ -120,11 +123,12 @@ function claimsOf(file: ProofFile): Claims {
       if (value !== null) claims.importWh.set(`${value.step}/${value.member}`, value.importWh);
     }
   }
+
   return claims;
 }
 
 /** Failures for predictions that do not follow from the inputs in the same file. */
-function differences(genesis: GenesisValue, claims: Claims): BundleFailure[] {
+function findDifferences(genesis: GenesisValue, claims: Claims): BundleFailure[] {
   return claims.predictions.flatMap(({ value, where, index, bytes }) => {
     // If the step number was altered, the inputs are still found by their root.
     const inputs = claims.inputs.find(
@@ -137,16 +141,18 @@ function differences(genesis: GenesisValue, claims: Claims): BundleFailure[] {
       const message = `lacks the inputs of step ${value.issuedStep}`;
       return [{ check: 'recomputed', where, message, ...nothing, receipt, member: value.member }];
     }
+
     const importWh = new Map<number, number>();
     const settledWh = claims.importWh.get(`${inputs.issuedStep}/${value.member}`);
     if (settledWh !== undefined) importWh.set(value.member, settledWh);
+
     const [first] = checkPredictions(genesis, { inputs, predictions: [value], importWh });
     if (first === undefined) return [];
-    return [differenceOf({ where, receipt, bytes, value }, first)];
+    return [describeDifference({ where, receipt, bytes, value }, first)];
   });
 }
 
-function differenceOf(
+function describeDifference(
   of: { where: string; receipt: string; bytes: Uint8Array; value: Prediction },
   { member, field, expected, found }: PredictionDifference,
 ): BundleFailure {
@@ -170,11 +176,13 @@ export function byteOf(
   { field, expected }: Pick<PredictionDifference, 'field' | 'expected'>,
 ): number | null {
   if (typeof expected !== 'number') return null;
+
   const [, name, place] = /^(\w+)(?:\[(\w+)\])?$/.exec(field) ?? [];
   const changed = structuredClone(value) as unknown as Record<string, number | number[]>;
   const target = changed[name ?? ''];
-  if (Array.isArray(target)) target[placeOf(name!, place!)] = expected;
+  if (Array.isArray(target)) target[parsePlace(name!, place!)] = expected;
   else changed[name!] = expected;
+
   try {
     const bytes = encode(Prediction, changed as unknown as Prediction);
     return firstDifference(bytes, encode(Prediction, value));
@@ -183,7 +191,7 @@ export function byteOf(
   }
 }
 
-function placeOf(list: string, place: string): number {
+function parsePlace(list: string, place: string): number {
   return list === 'factorsBps' && !/^\d/.test(place)
     ? FACTOR_NAMES.indexOf(place as FactorName)
     : Number(place);
@@ -197,15 +205,18 @@ function placeOf(list: string, place: string): number {
 export function checkBundle(text: string, rules: ProofRules): CheckedBundle {
   const read = readBundle(text);
   if ('check' in read) return failed([read]);
+
   const { genesis, proofText } = read;
   const file = proofFileFromText(proofText);
   if ('ok' in file) {
     const { check, where, message } = file;
     return failed([{ check, where: `proofs.${where}`, message, ...nothing }]);
   }
-  const claims = claimsOf(file);
-  const changed = differences(genesis, claims);
+
+  const claims = readClaims(file);
+  const changed = findDifferences(genesis, claims);
   const genesisRoot = Genesis.hashTreeRoot(genesis);
+
   const proven = checkProofText(proofText, rules);
   if (!proven.ok) {
     const { check, where, message } = proven;
@@ -215,11 +226,13 @@ export function checkBundle(text: string, rules: ProofRules): CheckedBundle {
       known === undefined ? broken : { ...known, check, message: `${message}: ${known.message}` },
     ]);
   }
+
   if (!equalBytes(genesisRoot, proven.genesisRoot)) {
     return failed([
       { check: 'genesis', where: 'genesis', message: 'does not match the genesis root', ...nothing },
     ]);
   }
+
   const canonical = bundleText(genesis, proofText);
   if (text !== canonical) {
     let at = 0;
@@ -227,6 +240,7 @@ export function checkBundle(text: string, rules: ProofRules): CheckedBundle {
     const message = 'differs from the canonical text';
     return failed([{ check: 'text', where: `character ${at}`, message, ...nothing }]);
   }
+
   const { final, vouchedBy, untrustedCheckpoints, unprovenQuorum } = proven;
   return {
     ok: changed.length === 0,

@@ -71,6 +71,7 @@ export function forecastReferences(
       ? null
       : value - usualOf(window, observed, { step, newest: step - 1, prior: value });
   };
+
   let sum = 0;
   let count = 0;
   for (let step = newest; step > newest - params.levelSteps && step >= 0; step--) {
@@ -81,6 +82,7 @@ export function forecastReferences(
   }
   const level = Math.floor(sum / count);
   const last = deviation(newest)! - level;
+
   const shape = shapeBps(params, window, newest);
   let levelLeft = decayed(params.levelDecayBps, first - newest - 1);
   let lastLeft = decayed(params.lastDecayBps, first - newest - 1);
@@ -89,15 +91,17 @@ export function forecastReferences(
   for (let i = 0; i < PREDICTION_STEPS; i++) {
     levelLeft = scaled(levelLeft, params.levelDecayBps);
     lastLeft = scaled(lastLeft, params.lastDecayBps);
+
     const step = first + i;
-    const prior = limited(Math.floor((known * shapeBps(params, window, step)) / shape));
+    const prior = limitReference(Math.floor((known * shapeBps(params, window, step)) / shape));
     usual.push(usualOf(window, observed, { step, newest, prior }));
-    prices.push(limited(usual[i]! + scaled(level, levelLeft) + scaled(last, lastLeft)));
+    prices.push(limitReference(usual[i]! + scaled(level, levelLeft) + scaled(last, lastLeft)));
   }
+
   return { usual, level, last, prices };
 }
 
-function limited(price: number): number {
+function limitReference(price: number): number {
   return clamp(price, -MAX_REFERENCE_MICRO_EUR_PER_KWH, MAX_REFERENCE_MICRO_EUR_PER_KWH);
 }
 
@@ -108,12 +112,14 @@ interface Adjustment {
   temperature: number;
 }
 
-function adjustmentOf(inputs: PredictionInputs, params: PredictionParams): Adjustment {
+function computeAdjustment(inputs: PredictionInputs, params: PredictionParams): Adjustment {
   const { settled, usualDemandWh, recentShareBps } = inputs;
   const excess = Math.floor(((settled.demandWh - usualDemandWh) * BPS_ONE) / Math.max(1, usualDemandWh));
+
   const bands = params.factors.temperatureCentiC;
   const now = bandFactorBps(bands, inputs.newestTemperatureCentiC);
   const usually = bandFactorBps(bands, inputs.usualTemperatureCentiC);
+
   return {
     recent: recentShareBps,
     demand: scaled(clamp(excess, -BPS_ONE, BPS_ONE), params.demandBps),
@@ -122,17 +128,18 @@ function adjustmentOf(inputs: PredictionInputs, params: PredictionParams): Adjus
 }
 
 /** A target's share based on history alone; `left` is the fraction of the adjustment that remains by then. */
-function adjustedShare(usualBps: number, pushBps: number, left: number): number {
+function adjustShare(usualBps: number, pushBps: number, left: number): number {
   return clamp(usualBps + scaled(pushBps, left), 0, MAX_FACTOR_BPS);
 }
 
 /** How far the first target's book moves its share, in basis points; 0 without a book. */
-function bookAdjustmentOf(inputs: PredictionInputs, params: PredictionParams, pushBps: number): number {
+function computeBookAdjustment(inputs: PredictionInputs, params: PredictionParams, pushBps: number): number {
   const asked = inputs.askedMicroEurPerKwh[0]!;
   const price = inputs.book === undefined || asked <= 0 ? null : bookPrice(inputs.book, asked);
   if (price === null) return 0;
+
   const left = decayed(params.shareDecayBps, inputs.firstTargetStep - inputs.issuedStep);
-  return shareBpsOf(price, asked) - adjustedShare(inputs.usualShareBps[0]!, pushBps, left);
+  return shareBpsOf(price, asked) - adjustShare(inputs.usualShareBps[0]!, pushBps, left);
 }
 
 /** Purchase price from the aggregator's price and the share of it that members pay; rounded down. */
@@ -157,10 +164,11 @@ export function explainCommunity(
   params: PredictionParams,
   target = 0,
 ): ExplainedPrice[] {
-  const push = adjustmentOf(inputs, params);
+  const push = computeAdjustment(inputs, params);
   const left = decayed(params.shareDecayBps, inputs.firstTargetStep + target - inputs.issuedStep);
   const reference = inputs.referencesMicroEurPerKwh[target]!;
   const asked = inputs.askedMicroEurPerKwh[target]!;
+
   let pushed = 0;
   const usual = inputs.usualShareBps[target]!;
   const steps: ExplainedPrice[] = [
@@ -172,21 +180,24 @@ export function explainCommunity(
     { factor: 'aggregator', factorBps: ratioBps(asked, reference), priceMicroEurPerKwh: asked },
     { factor: 'share', factorBps: usual, priceMicroEurPerKwh: sharedPrice(asked, usual) },
   ];
+
   for (const factor of ['temperature', 'demand', 'recent'] as const) {
     pushed += push[factor];
     steps.push({
       factor,
       factorBps: Math.max(0, BPS_ONE + scaled(push[factor], left)),
-      priceMicroEurPerKwh: sharedPrice(asked, adjustedShare(usual, pushed, left)),
+      priceMicroEurPerKwh: sharedPrice(asked, adjustShare(usual, pushed, left)),
     });
   }
+
   if (inputs.book === undefined) return steps;
-  const before = adjustedShare(usual, pushed, left);
-  const share = adjustedShare(
+  const before = adjustShare(usual, pushed, left);
+  const share = adjustShare(
     before,
-    bookAdjustmentOf(inputs, params, pushed),
+    computeBookAdjustment(inputs, params, pushed),
     decayed(params.shareDecayBps, target),
   );
+
   return [
     ...steps,
     { factor: 'orders', factorBps: ratioBps(share, before), priceMicroEurPerKwh: sharedPrice(asked, share) },
@@ -194,15 +205,16 @@ export function explainCommunity(
 }
 
 /** Predicted prices of all targets, microEUR/kWh. */
-function pricesOf(inputs: PredictionInputs, params: PredictionParams): number[] {
-  const { recent, demand, temperature } = adjustmentOf(inputs, params);
+function predictTargetPrices(inputs: PredictionInputs, params: PredictionParams): number[] {
+  const { recent, demand, temperature } = computeAdjustment(inputs, params);
   const push = recent + demand + temperature;
   let left = decayed(params.shareDecayBps, inputs.firstTargetStep - inputs.issuedStep - 1);
-  const bookPush = bookAdjustmentOf(inputs, params, push);
+  const bookPush = computeBookAdjustment(inputs, params, push);
   let bookLeft = BPS_ONE;
+
   return inputs.askedMicroEurPerKwh.map((asked, i) => {
     left = scaled(left, params.shareDecayBps);
-    const share = adjustedShare(adjustedShare(inputs.usualShareBps[i]!, push, left), bookPush, bookLeft);
+    const share = adjustShare(adjustShare(inputs.usualShareBps[i]!, push, left), bookPush, bookLeft);
     bookLeft = scaled(bookLeft, params.shareDecayBps);
     return sharedPrice(asked, share);
   });
@@ -218,11 +230,12 @@ export function communityPrediction(
   const explained = explainCommunity(inputs, params);
   const factorBps = (name: FactorName): number =>
     explained.find(({ factor }) => factor === name)?.factorBps ?? BPS_ONE;
+
   return {
     issuedStep: inputs.issuedStep,
     member: NOBODY,
     firstTargetStep: inputs.firstTargetStep,
-    pricesMicroEurPerKwh: pricesOf(inputs, params),
+    pricesMicroEurPerKwh: predictTargetPrices(inputs, params),
     confidencesBps: inputs.errorsBps.map((error) => BPS_ONE - error),
     factorsBps: FACTOR_NAMES.filter((name) => name !== 'orders' || inputs.book !== undefined).map((name) =>
       name === 'season'
@@ -250,6 +263,7 @@ export function householdPrediction(
   const { member, factorsBps, errorBps } = household;
   const always = productBps(factorsBps.slice(0, OWN_FACTOR));
   const shared = productBps(factorsBps);
+
   return {
     ...community,
     member,

@@ -80,6 +80,7 @@ export function areValidTables(tables: FactorTables): boolean {
   ];
   const lists = [tables.region, tables.heating, tables.season, tables.hour];
   const factors = [...lists.flat(), ...bandTables.flat().map(({ factorBps }) => factorBps)];
+
   return (
     factors.every((factorBps) => factorBps >= MIN_FACTOR_BPS && factorBps <= MAX_FACTOR_BPS) &&
     bandTables.every((bands) => bands.every(({ from }, i) => i === 0 || from > bands[i - 1]!.from))

@@ -56,6 +56,7 @@ export function registeredHomes(state: Pick<StateStore, 'member' | 'memberCount'
   for (let i = 0; i < state.memberCount(); i++) {
     const member = state.member(i);
     if (member.status !== 0 || member.connectionW === 0) continue;
+
     if (homes.pvWp === 0) {
       homes.latitude = Math.floor(member.latitudeMicroDeg / 10_000);
       homes.longitude = Math.floor(member.longitudeMicroDeg / 10_000);
@@ -64,6 +65,7 @@ export function registeredHomes(state: Pick<StateStore, 'member' | 'memberCount'
     homes.pvWp = Math.min(homes.pvWp + member.pvWp, MAX_TOTAL);
     homes.batteryWh = Math.min(homes.batteryWh + member.batteryWh, MAX_TOTAL);
   }
+
   return homes;
 }
 
@@ -73,6 +75,7 @@ export function sunBps({ latitude, longitude }: Pick<Homes, 'latitude' | 'longit
   const season = Math.floor(((day - EQUINOX_DAY) * 100 * TURN) / YEAR_CENTI_DAYS);
   const declination = scaled(AXIAL_TILT, sineBps(season));
   const hourAngle = Math.floor((utcMs % DAY_MS) / (DAY_MS / TURN)) - HALF_TURN + longitude;
+
   const mean = scaled(sineBps(latitude), sineBps(declination));
   const swing = scaled(cosineBps(latitude), cosineBps(declination));
   return { now: Math.max(0, mean + scaled(swing, cosineBps(hourAngle))), noon: Math.max(0, mean + swing) };
@@ -89,6 +92,7 @@ export function priorShareBps(
 ): number {
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = prices;
   if (buy <= 0) return BPS_ONE;
+
   const sun = sunBps(homes, calendarStartMs + step * stepNominalMs + Math.floor(stepNominalMs / 2));
   const solarW = scaled(scaled(homes.pvWp, sun.now), OFFERED_BPS);
   const storedW = Math.min(
@@ -96,6 +100,7 @@ export function priorShareBps(
     scaled(scaled(scaled(homes.pvWp, sun.noon), sun.noon), STORED_BPS),
   );
   const supplyBps = Math.floor(((solarW + storedW) * BPS_ONE) / Math.max(1, homes.demandW));
+
   const { poolMicroEurPerKwh: pool, chargesMicroEurPerKwh: charges } = poolPrices(policy.tariff, prices);
   const covered = scaled(buy - charges - pool, Math.min(supplyBps, BPS_ONE));
   const surplus = scaled(Math.floor((pool - sell) / 2), clamp(supplyBps - BPS_ONE, 0, BPS_ONE));

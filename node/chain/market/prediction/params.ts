@@ -26,10 +26,12 @@ export function checkPredictionParams(
     prediction.errorBps,
     prediction.startErrorBps,
   ];
+
   if (referencePrice > 1) return `unknown reference price ${referencePrice}`;
   if (windowDays < 1 || windowDays > MAX_WINDOW_DAYS || ringLength(params, windowDays) > MAX_PRICE_ROWS) {
     return `a window of ${windowDays} days and one before it must fit ${MAX_PRICE_ROWS} steps, at most ${MAX_WINDOW_DAYS} days`;
   }
+
   if (levelSteps < 1 || levelSteps > MAX_LEVEL_STEPS) return `levelSteps ${levelSteps} is not in 1..96`;
   if (priorBps < 1 || shares.some((share) => share > BPS_ONE)) return 'a share is not in 0..10 000';
   return areValidTables(factors) ? null : 'a factor is not in 1000..40 000, or bands do not ascend';

@@ -61,22 +61,26 @@ export function predictPrices(context: BlockContext, settled: SettledPrices): vo
     addPurchases(total, purchases);
     demandWh = Math.min(demandWh + importWh, MAX_DEMAND_WH);
   }
+
   // Under local terms the reference price may be in another currency.
   const isLocal = context.state.policy().tariff.local !== undefined;
   const price =
     realisedPrice(total) ?? (isLocal ? settled.askedMicroEurPerKwh : settled.referenceMicroEurPerKwh);
+
   measureErrors(context, settled.step, price);
   const row = rememberStep(context, settled, { price, demandWh, boughtWh: total.energyWh });
-  const inputs = inputsOf(context, settled, { row, boughtWh: total.energyWh });
+  const inputs = gatherInputs(context, settled, { row, boughtWh: total.energyWh });
+
   const { params } = context.genesis;
   const community = communityPrediction(inputs, {
     params: params.prediction,
     calendar: calendarOf(params, context.genesis.policy),
     inputsRoot: PredictionInputs.hashTreeRoot(inputs),
   });
+
   context.state.setForecast(community.firstTargetStep, community.pricesMicroEurPerKwh);
   receipts.predictionInputs.push(inputs);
-  receipts.predictions.push(community, ...households(context, settled, { community, inputs }));
+  receipts.predictions.push(community, ...predictHouseholds(context, settled, { community, inputs }));
 }
 
 /** Compares the price of a settled step with what was predicted for it at every horizon. */
@@ -84,15 +88,18 @@ function measureErrors({ state, genesis }: BlockContext, step: number, price: nu
   const { errorBps: leastBps } = genesis.params.prediction;
   const { predictsFromMarket } = rulesOfStep(state, step);
   const errors = state.forecastErrors();
+
   for (let i = 0; i < PREDICTION_STEPS && i <= step; i++) {
     const predicted = state.forecastPrice(step - i, i);
     if (predicted === null) continue;
+
     // A new chain uses the plain mean, so that the initial error from the genesis fades within hours.
     const weightBps = predictsFromMarket
       ? Math.max(leastBps, Math.floor(BPS_ONE / (step - i + 1)))
       : leastBps;
     errors[i] = smoothed(errors[i]!, errorBps(predicted, price), weightBps);
   }
+
   state.setForecastErrors(errors);
 }
 
@@ -105,6 +112,7 @@ function rememberStep(
   // Without a purchase the price is a placeholder and carries no information about the share.
   const isStandIn = boughtWh === 0 && rulesOfStep(state, step).predictsFromMarket;
   const shareBps = askedMicroEurPerKwh > 0 && !isStandIn ? shareBpsOf(price, askedMicroEurPerKwh) : 0;
+
   const row = {
     stepPlus1: step + 1,
     observedMicroEurPerKwh,
@@ -113,6 +121,7 @@ function rememberStep(
     shareBps,
     demandWh,
   };
+
   const ring = ringLength(genesis.params, genesis.params.prediction.windowDays);
   state.setPriceRow(step % ring, row);
   return row;
@@ -127,10 +136,11 @@ interface KnownPast {
 }
 
 /** History series: settled steps from the window, plus the observations of steps cleared since. */
-function pastOf({ state, genesis }: BlockContext, settledStep: number): KnownPast {
+function readPast({ state, genesis }: BlockContext, settledStep: number): KnownPast {
   const { params } = genesis;
   const ring = ringLength(params, params.prediction.windowDays);
   const rows = state.priceRows();
+
   const open = (step: number, value: 'observedMicroEurPerKwh' | 'temperatureCentiC'): number | null => {
     const scalars = state.stepScalars(step);
     return scalars.observedMicroEurPerKwh === NOT_OBSERVED ? null : scalars[value];
@@ -139,6 +149,7 @@ function pastOf({ state, genesis }: BlockContext, settledStep: number): KnownPas
     (value: 'observedMicroEurPerKwh' | 'temperatureCentiC'): Series =>
     (step) =>
       step > settledStep ? open(step, value) : (rowAt(rows, ring, step)?.[value] ?? null);
+
   return {
     window: createWindow(calendarOf(params, state.policy()), params.prediction),
     observed: seen('observedMicroEurPerKwh'),
@@ -149,23 +160,24 @@ function pastOf({ state, genesis }: BlockContext, settledStep: number): KnownPas
 }
 
 /** The terms of the steps from `first`. Before version 7, scheduled policies are ignored. */
-function targetsOf(
+function listTargets(
   { state, genesis }: BlockContext,
   { first, references, isScheduled }: { first: number; references: readonly number[]; isScheduled: boolean },
 ): Target[] {
-  const termsOf = expectedTerms(genesis, state, new Map(references.map((price, i) => [first + i, price])));
+  const termsAt = expectedTerms(genesis, state, new Map(references.map((price, i) => [first + i, price])));
   const current = state.policy();
+
   return references.map((wholesaleMicroEurPerKwh, i) => {
     const step = first + i;
     const { policy, prices } = isScheduled
-      ? termsOf(step)
+      ? termsAt(step)
       : { policy: current, prices: stepPrices(genesis, current, { step, wholesaleMicroEurPerKwh }) };
     return { step, wholesaleMicroEurPerKwh, policy, prices };
   });
 }
 
 /** Prior shares for the targets and the settled step, used if the window has no data for them. */
-function priorShares(
+function computePriorShares(
   { state, genesis }: BlockContext,
   { window, targets, row }: { window: Window; targets: readonly Target[]; row: PriceRow },
 ): { priors: number[]; settledPrior: number } {
@@ -173,17 +185,19 @@ function priorShares(
   if (!rulesOfStep(state, step).predictsFromMarket) {
     return { priors: targets.map(() => BPS_ONE), settledPrior: row.shareBps };
   }
+
   const homes = registeredHomes(state);
   const policy = state.policy();
   const { wholesaleMicroEurPerKwh } = state.stepScalars(step);
   const prices = stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
+
   return {
     priors: targets.map((target) => priorShareBps(homes, window, target)),
     settledPrior: priorShareBps(homes, window, { step, policy, prices }),
   };
 }
 
-function inputsOf(
+function gatherInputs(
   context: BlockContext,
   { step, households }: SettledPrices,
   { row, boughtWh }: { row: PriceRow; boughtWh: number },
@@ -192,15 +206,18 @@ function inputsOf(
   const { params } = genesis;
   const { predictsFromMarket } = rulesOfStep(state, step);
   const first = state.market().nextToClear;
-  const { window, observed, temperature, share, demand } = pastOf(context, step);
+  const { window, observed, temperature, share, demand } = readPast(context, step);
+
   let newest = first - 1;
   while (observed(newest) === null) newest--;
   const forecast = forecastReferences(params.prediction, window, { observed, newest, first });
   state.setReferenceForecast(first, forecast.prices);
-  const reports = params.referencePrice === 0 ? reportedPrices(context, first) : [];
+
+  const reports = params.referencePrice === 0 ? listReportedPrices(context, first) : [];
   const references = forecast.prices.map((price, i) => reports[i] ?? price);
-  const targets = targetsOf(context, { first, references, isScheduled: predictsFromMarket });
-  const { priors, settledPrior } = priorShares(context, { window, targets, row });
+  const targets = listTargets(context, { first, references, isScheduled: predictsFromMarket });
+  const { priors, settledPrior } = computePriorShares(context, { window, targets, row });
+
   const usually = (series: Series, of: number, known: number, prior: number) =>
     usualOf(window, series, { step: of, newest: known, prior });
   const newestTemperatureCentiC = temperature(newest)!;
@@ -224,27 +241,30 @@ function inputsOf(
     usualTemperatureCentiC: usually(temperature, newest, newest - 1, newestTemperatureCentiC),
     errorsBps: state.forecastErrors(),
   };
+
   if (predictsFromMarket) {
     inputs.book = bookOutlook(context, targets[0]!, {
       shortWh: sum(households.map(({ shortWh }) => shortWh)),
       spareWh: sum(households.map(({ spareWh }) => spareWh)),
     });
   }
+
   return inputs;
 }
 
 /** Per target step: the price that the reports received so far establish, or null. */
-function reportedPrices({ state, genesis, clockMs }: BlockContext, first: number): (number | null)[] {
+function listReportedPrices({ state, genesis, clockMs }: BlockContext, first: number): (number | null)[] {
   // No step has reports before its order window opens.
   const opened = openSteps(genesis, clockMs).end;
   const end = Math.min(first + PREDICTION_STEPS, state.market().nextToSettle + STEP_RING, opened);
+
   const prices: (number | null)[] = [];
   for (let step = first; step < end; step++) prices.push(reportedValues(state, step).wholesaleMicroEurPerKwh);
   return prices;
 }
 
 /** Predictions for the active members. Also updates each member's own factor from the price it paid. */
-function households(
+function predictHouseholds(
   context: BlockContext,
   settled: SettledPrices,
   given: { community: Prediction; inputs: PredictionInputs },
@@ -253,11 +273,13 @@ function households(
   const { priceMicroEurPerKwh: price, shareBps } = given.inputs.settled;
   const shared = isShared(shareBps);
   const { stepNominalMs, prediction } = genesis.params;
+
   const predictions: Prediction[] = [];
   for (const { member, importWh, purchases } of settled.households) {
     const household = state.member(member);
     const fixed = householdFactors(prediction.factors, household, { importWh, stepNominalMs });
     const { ownFactorBps, ownErrorBps } = ledger.account(member);
+
     const realised = realisedPrice(purchases);
     let own = { ownFactorBps, ownErrorBps };
     if (realised !== null && realised > 0 && price > 0) {
@@ -271,6 +293,7 @@ function households(
       };
       ledger.change(member, own);
     }
+
     if (household.status !== 0) continue;
     if (context.skipsMemberPredictions) continue;
     const factorsBps = [...fixed, own.ownFactorBps];

@@ -28,12 +28,13 @@ export interface IssuedPredictions {
 
 const LISTS = ['pricesMicroEurPerKwh', 'confidencesBps', 'factorsBps'] as const;
 
-function compared(expected: Prediction, found: Prediction): PredictionDifference[] {
+function comparePredictions(expected: Prediction, found: Prediction): PredictionDifference[] {
   const { issuedStep, member } = found;
   const differences: PredictionDifference[] = [];
   const note = (field: string, of: { expected: number; found: number }) => {
     if (of.expected !== of.found) differences.push({ issuedStep, member, field, ...of });
   };
+
   note('issuedStep', { expected: expected.issuedStep, found: found.issuedStep });
   note('firstTargetStep', { expected: expected.firstTargetStep, found: found.firstTargetStep });
   for (const list of LISTS) {
@@ -43,6 +44,7 @@ function compared(expected: Prediction, found: Prediction): PredictionDifference
       note(`${list}[${name}]`, { expected: expected[list][i] ?? -1, found: found[list][i] ?? -1 });
     }
   }
+
   return differences;
 }
 
@@ -60,12 +62,14 @@ export function checkPredictions(
   const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
   const calendar = calendarOf(params, genesis.policy);
   const community = communityPrediction(inputs, { params: params.prediction, calendar, inputsRoot });
+
   return predictions.flatMap((found) => {
     const { issuedStep, member } = found;
     const rootDiffers = equalBytes(found.inputsRoot, inputsRoot)
       ? []
       : [{ issuedStep, member, field: 'inputsRoot', expected: 'root of the inputs', found: 'another root' }];
-    if (member === NOBODY) return [...rootDiffers, ...compared(community, found)];
+    if (member === NOBODY) return [...rootDiffers, ...comparePredictions(community, found)];
+
     const home = members[member];
     const settledWh = importWh.get(member);
     const factorsBps = found.factorsBps.slice(0, OWN_FACTOR + 1);
@@ -77,8 +81,9 @@ export function checkPredictions(
       });
       factorsBps.splice(0, OWN_FACTOR, ...fixed);
     }
+
     const errorBps = Math.max(...community.confidencesBps.map((of, i) => of - found.confidencesBps[i]!));
     const expected = householdPrediction(community, inputs.usualShareBps, { member, factorsBps, errorBps });
-    return [...rootDiffers, ...compared(expected, found)];
+    return [...rootDiffers, ...comparePredictions(expected, found)];
   });
 }

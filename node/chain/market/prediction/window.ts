@@ -42,6 +42,7 @@ export function createWindow(
     sameKind.push(weight);
     weight = scaled(weight, params.dayDecayBps);
   }
+
   return {
     calendarStartMs,
     stepNominalMs,
@@ -85,6 +86,7 @@ export function usualOf(
   const { step, newest, prior } = given;
   const { stepsPerDay, sameKind, otherKind } = window;
   const weekend = isWeekend(window, step);
+
   let sum = prior * window.priorBps;
   let weights = window.priorBps;
   let past = step - stepsPerDay * Math.max(1, Math.ceil((step - newest) / stepsPerDay));
@@ -95,5 +97,6 @@ export function usualOf(
     sum += value * weight;
     weights += weight;
   }
+
   return Math.floor(sum / weights);
 }

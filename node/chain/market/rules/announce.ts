@@ -14,6 +14,8 @@ export const announceRule: Rule = decreeRule({
     if (entries.length === 0 || entries.some(({ step }, i) => i > 0 && step <= entries[i - 1]!.step)) {
       return violation('INCENTIVE_STEP', 'an announcement needs at least one step, in ascending order');
     }
+
+    // Once a step is open for orders, its rates cannot change.
     const { first, end } = announceableSteps(genesis, clockMs);
     const outside = entries.find(({ step }) => step < first || step >= end);
     if (outside) {
@@ -23,6 +25,7 @@ export const announceRule: Rule = decreeRule({
         `step ${outside.step} ${why}; steps ${first} to ${end - 1} can be announced`,
       );
     }
+
     const max = maxRateMicroEurPerKwh(state.policy().tariff);
     const high = entries.find((entry) => RATE_FIELDS.some((field) => entry[field] > max));
     return high
@@ -32,6 +35,7 @@ export const announceRule: Rule = decreeRule({
   apply(context, body) {
     const { entries } = payloadOf(body, 'announce');
     context.state.setAnnounced(withAnnounced(context.state.announced(), entries));
+
     const steps = { fromStep: entries[0]!.step, untilStep: entries.at(-1)!.step + 1 };
     addAction(context, { kind: 'announce', member: NOBODY, ...steps, transaction: bodyRoot(body) });
   },

@@ -45,9 +45,11 @@ const miner: Role = {
   most: MAX_MINERS,
   keys: ({ state }) => state.miners().map(({ key }) => key),
   check(context, { oldKey, newKey, member }) {
+    // The block's header repeats the change, and has room for only one.
     if (context.receipts.actions.some(({ kind }) => ACTION_KINDS[kind] === 'miner-change')) {
       return violation('AUTHORITY_BUSY', 'a block changes at most one miner');
     }
+
     if (!isKey(newKey)) return null;
     const seat = context.state.miners().find((held) => held.member === member);
     if (seat !== undefined && !equalBytes(seat.key, oldKey)) {
@@ -81,6 +83,7 @@ const regulator: Role = {
   most: MAX_REGULATORS,
   keys: ({ genesis, state }) => authoritiesOf(genesis, state).regulators,
   check(context, change) {
+    // A quorum must fit both the remaining keys and the signatures of one transaction.
     const most = Math.min(regulator.keys(context).length + growth(change), MAX_SIGNATURES);
     return change.threshold >= 1 && change.threshold <= most
       ? null
@@ -106,6 +109,7 @@ function checkChange(context: BlockContext, change: AuthorityChange): Violation 
   if (name === undefined || !isWellFormed(name, change)) {
     return violation('AUTHORITY_FORM', 'unknown role, no key, or a field that the role does not use');
   }
+
   const { oldKey, newKey } = change;
   const role = ROLES[name];
   const keys = role.keys(context);
@@ -117,6 +121,7 @@ function checkChange(context: BlockContext, change: AuthorityChange): Violation 
   if (indexOfKey(keys, newKey) >= 0) {
     return violation('AUTHORITY_DUPLICATE', `${toHex(newKey)} is already among the ${name} keys`);
   }
+
   const count = keys.length + growth(change);
   if (count > role.most || (count < keys.length && count < role.least)) {
     return violation(
@@ -124,6 +129,7 @@ function checkChange(context: BlockContext, change: AuthorityChange): Violation 
       `this would leave ${count} ${name}s: expected ${role.least} to ${role.most}`,
     );
   }
+
   return role.check?.(context, change) ?? null;
 }
 
@@ -134,6 +140,7 @@ export const authorityRule: Rule = decreeRule({
     const change = payloadOf(body, 'authority');
     const name = AUTHORITY_ROLES[change.role]!;
     const member = ROLES[name].apply(context, change);
+
     const fromStep = context.state.market().nextToClear;
     addAction(context, {
       kind: `${name}-change`,

@@ -24,7 +24,7 @@ export function contractReserves(
   };
 }
 
-function entryOf(context: BlockContext, body: TransactionBody): ContractEntry {
+function buildEntry(context: BlockContext, body: TransactionBody): ContractEntry {
   const { buyer, energyWh, priceMicroEurPerKwh, buyerSequence } = payloadOf(body, 'contract');
   const seller = body.account;
   const zones = {
@@ -40,11 +40,13 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
   const { step, account: seller, sequence } = body;
   const { buyer, energyWh, priceMicroEurPerKwh, expiryHeight, buyerSequence } = payloadOf(body, 'contract');
   const { contractQuota } = context.genesis.params;
+
   const refused =
     checkWindow(context, step, orderWindow(context.genesis, step)) ??
     checkTrader(context, seller, step) ??
     checkTrader(context, buyer, step);
   if (refused) return refused;
+
   if (seller === buyer) return violation('CONTRACT_ONESELF', `member ${seller} is both buyer and seller`);
   if (context.height > expiryHeight) {
     return violation(
@@ -52,6 +54,7 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
       `expired after block ${expiryHeight}; the height is ${context.height}`,
     );
   }
+
   if (Math.max(sequence, buyerSequence) >= contractQuota) {
     return violation(
       'TX_OVER_QUOTA',
@@ -63,6 +66,7 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
   ) {
     return violation('CONTRACT_PRICE', `${priceMicroEurPerKwh} microEUR/kWh is out of range`);
   }
+
   const selling = context.bookUse(step, seller);
   const buying = context.bookUse(step, buyer);
   if (selling.sold.has(sequence) || buying.bought.has(buyerSequence)) {
@@ -71,7 +75,9 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
       `contract ${sequence} of the seller or ${buyerSequence} of the buyer exists`,
     );
   }
-  const { buyerNanoEur, sellerNanoEur } = contractReserves(entryOf(context, body));
+
+  // Energy must not be sold twice, so both parties' limits count orders and contracts together.
+  const { buyerNanoEur, sellerNanoEur } = contractReserves(buildEntry(context, body));
   return (
     checkHeadroom(context, selling, { account: seller, step, side: ASK, energyWh }) ??
     checkHeadroom(context, buying, { account: buyer, step, side: BID, energyWh }) ??
@@ -83,8 +89,9 @@ function checkContract(context: BlockContext, body: TransactionBody): Violation 
 export const contractRule: Rule = {
   check: checkContract,
   apply(context, body) {
-    const contract = entryOf(context, body);
+    const contract = buildEntry(context, body);
     context.addContract(body.step, contract);
+
     const { buyerNanoEur, sellerNanoEur } = contractReserves(contract);
     reserve(context, contract.buyer, buyerNanoEur);
     reserve(context, contract.seller, sellerNanoEur);

@@ -19,6 +19,7 @@ export function decreeWindow(genesis: Genesis, state: StateStore, step: number) 
 function checkDecree(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account, sequence } = body;
   const { genesis, state } = context;
+
   const refused = checkWindow(
     context,
     step,
@@ -26,7 +27,10 @@ function checkDecree(context: BlockContext, body: TransactionBody): Violation | 
     rulesOfState(state).decreeLeadSteps,
   );
   if (refused) return refused;
+
   if (account !== 0) return violation('TX_UNKNOWN_ACCOUNT', 'decrees must use account 0');
+
+  // Decrees are strictly numbered. One that is ahead has its own code, because it may wait for its turn.
   const { adminSequence } = context.state.market();
   if (sequence === adminSequence) return null;
   const ahead = (sequence - adminSequence + SEQUENCES) % SEQUENCES < SEQUENCES / 2;

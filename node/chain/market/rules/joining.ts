@@ -48,7 +48,7 @@ export function openAccount(nextMeteredStep: number): Account {
 }
 
 /** Registrations that are pending and have not expired. */
-function waiting(context: BlockContext): Registration[] {
+function listWaiting(context: BlockContext): Registration[] {
   const { nextToClear } = context.state.market();
   return context.state.registrations().filter(({ step }) => step + REGISTRATION_STEPS > nextToClear);
 }
@@ -61,12 +61,15 @@ export function checkHousehold(context: BlockContext, member: Member): Violation
   if (!isAcceptableKey(member.key) || !isAcceptableKey(member.meterKey)) {
     return violation('REGISTER_KEY', 'a key is not an acceptable ed25519 key');
   }
+
   if (member.neighbourhood >= MAX_ZONES) {
     return violation('REGISTER_MEMBER', `neighbourhoods are numbered 0 to ${MAX_ZONES - 1}`);
   }
   if (member.creditLimitNanoEur > MAX_GENESIS_NANO_EUR) {
     return violation('REGISTER_MEMBER', `the credit limit exceeds ${MAX_GENESIS_NANO_EUR} nanoEUR`);
   }
+
+  // The meter limit falls as the community grows, and every connection must stay within it.
   const count = context.state.memberCount() + 1;
   const limitWh = meterLimitWh(count);
   for (let held = 0; held < count - 1; held++) {
@@ -75,6 +78,7 @@ export function checkHousehold(context: BlockContext, member: Member): Violation
       return violation('REGISTER_FULL', `the connections are too large for ${count} members`);
     }
   }
+
   return connectionLimitWh(context.genesis, member.connectionW) > limitWh
     ? violation('REGISTER_MEMBER', `the connection capacity exceeds ${limitWh} Wh per step`)
     : null;
@@ -91,24 +95,28 @@ export function isKeyTaken(context: BlockContext, key: Uint8Array): boolean {
 
 /** Whether a registration with this key is pending. */
 export function isKeyWaiting(context: BlockContext, key: Uint8Array): boolean {
-  return waiting(context).some(({ member }) => equalBytes(member.key, key));
+  return listWaiting(context).some(({ member }) => equalBytes(member.key, key));
 }
 
 function checkRegister(context: BlockContext, body: TransactionBody): Violation | null {
   const { member } = payloadOf(body, 'register');
   const { step, account, sequence } = body;
+
   const refused = checkWindow(context, step, orderWindow(context.genesis, step));
   if (refused) return refused;
+
   if (account !== registrantOf(member.key) || sequence !== 0) {
     return violation('REGISTER_ACCOUNT', `expected account ${registrantOf(member.key)} and sequence 0`);
   }
-  const held = waiting(context);
+
+  const held = listWaiting(context);
   if (isKeyTaken(context, member.key) || isKeyWaiting(context, member.key)) {
     return violation('TX_DUPLICATE', 'this key is already registered');
   }
   if (held.length >= MAX_REGISTRATIONS) {
     return violation('REGISTER_FULL', `${held.length} registrations are already pending`);
   }
+
   return checkHousehold(context, member);
 }
 
@@ -117,7 +125,7 @@ export const registerRule: Rule = {
   apply(context, body) {
     const { member } = payloadOf(body, 'register');
     const step = context.state.market().nextToClear;
-    context.state.setRegistrations([...waiting(context), { id: bodyRoot(body), step, member }]);
+    context.state.setRegistrations([...listWaiting(context), { id: bodyRoot(body), step, member }]);
   },
 };
 
@@ -134,16 +142,22 @@ export function admissionOf(body: TransactionBody): {
 
 function checkAdmit(context: BlockContext, body: TransactionBody): Violation | null {
   const { registration, miner, terms } = admissionOf(body);
+
+  // Miners change only by an `authority` decree, which the header signals.
   if (miner) return violation('ADMIT_MINER', 'an admission cannot add a miner');
-  const found = waiting(context).find(({ id }) => equalBytes(id, registration));
+
+  const found = listWaiting(context).find(({ id }) => equalBytes(id, registration));
   if (found === undefined) return violation('ADMIT_UNKNOWN', 'no such registration is pending');
   if (isKeyTaken(context, found.member.key))
     return violation('TX_DUPLICATE', 'a member already uses this key');
+
+  // Admission must keep the limits of a genesis: a step's entries fit their lists, and blocks keep up.
   const { params } = context.genesis;
   const members = context.state.memberCount() + 1;
   if (!fitsStep(params, members) || params.stepMs < leastStepMs(params, members)) {
     return violation('REGISTER_FULL', `${members} members could exceed block capacity`);
   }
+
   return checkHousehold(context, { ...found.member, ...terms });
 }
 
@@ -151,12 +165,14 @@ export const admitRule: Rule = decreeRule({
   check: checkAdmit,
   apply(context, body) {
     const { registration, terms } = admissionOf(body);
-    const held = waiting(context);
+    const held = listWaiting(context);
     const found = held.find(({ id }) => equalBytes(id, registration))!;
+
     const { nextToClear } = context.state.market();
     const member = context.state.memberCount();
     context.state.addMember({ ...found.member, ...terms }, openAccount(nextToClear));
     context.state.setRegistrations(held.filter((other) => other !== found));
+
     addAction(context, {
       kind: 'admit',
       member,

@@ -32,11 +32,14 @@ export function departureStep(state: StateStore, member: number): number | null 
 function checkAmendment(context: BlockContext, amendment: Amendment, allowed: number): Violation | null {
   const { genesis, state } = context;
   const { member, fields } = amendment;
+
   const refused = checkMember(context, member);
   if (refused) return refused;
+
   if (fields === 0 || fields > allowed) {
     return violation('AMEND_RANGE', 'no change is given, or one that the signer may not make');
   }
+
   const { connectionW, creditLimitNanoEur = 0n, meterKey, leaveStep } = selectedFields(amendment);
   const limitWh = meterLimitWh(state.memberCount());
   const stepWh = connectionW === undefined ? 1 : connectionLimitWh(genesis, connectionW);
@@ -46,12 +49,14 @@ function checkAmendment(context: BlockContext, amendment: Amendment, allowed: nu
   if (connectionW !== undefined && state.member(member).connectionW === 0) {
     return violation('AMEND_RANGE', 'a miner-only member cannot get a connection');
   }
+
   if (creditLimitNanoEur > MAX_GENESIS_NANO_EUR) {
     return violation('AMEND_RANGE', `the credit limit exceeds ${MAX_GENESIS_NANO_EUR} nanoEUR`);
   }
   if (meterKey !== undefined && !isAcceptableKey(meterKey)) {
     return violation('REGISTER_KEY', 'not an acceptable ed25519 key');
   }
+
   const isLeaving = departureStep(state, member) !== null;
   if (leaveStep === NEVER && !isLeaving) return violation('AMEND_RANGE', 'no departure is scheduled');
   const needsRoom = meterKey !== undefined || (leaveStep !== undefined && !isLeaving);
@@ -67,21 +72,25 @@ function applyAmendment(context: BlockContext, amendment: Amendment, transaction
   const { nextToClear } = state.market();
   const record = (kind: ActionKind, fromStep: number) =>
     addAction(context, { kind, member, fromStep, untilStep: 0, transaction });
+
   if (Object.keys(immediate).length > 0) {
     state.setMember(member, { ...state.member(member), ...immediate });
     record('member-updated', nextToClear);
   }
+
   if (meterKey !== undefined) {
     const fromStep = lockedUntilStep(context);
     enterChange(context, { fromStep, kind: CHANGE.meterKey, member, key: meterKey, transaction });
     record('rotate-meter-key', fromStep);
   }
+
   if (leaveStep === undefined) return;
   state.setPendingChanges(state.pendingChanges().filter((change) => !isDepartureOf(member)(change)));
   if (leaveStep === NEVER) {
     record('leave-cancelled', nextToClear);
     return;
   }
+
   // Open steps may hold the member's contracts, which leaving must not void.
   const fromStep = Math.max(leaveStep, openSteps(genesis, clockMs).end);
   enterChange(context, { fromStep, kind: CHANGE.departure, member, key: NO_KEY, transaction });
@@ -124,8 +133,10 @@ export const meterRule: Rule = oncePerStep(1, {
     const { state } = context;
     const { account: member } = body;
     const fromStep = state.market().nextToClear;
+
     const others = state.meterRecords().filter((record) => record.member !== member);
     state.setMeterRecords([...others, { member, fromStep, ...payloadOf(body, 'meter') }]);
+
     addAction(context, {
       kind: 'meter-recorded',
       member,

@@ -13,10 +13,13 @@ function checkObservation(context: BlockContext, body: TransactionBody): Violati
   const { step, account, sequence } = body;
   const refused = checkWindow(context, step, orderWindow(context.genesis, step));
   if (refused) return refused;
+
   if (oracleKey(context.genesis, context.state, account) === undefined)
     return violation('TX_UNKNOWN_ACCOUNT', `unknown oracle ${account}`);
   if (sequence !== 0)
     return violation('TX_OVER_QUOTA', 'one observation per oracle and step, with sequence 0');
+
+  // Within these ranges a price still fits 32 bits with fees and factors on top.
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = payloadOf(body, 'observation');
   if (
     Math.abs(wholesaleMicroEurPerKwh) > MAX_WHOLESALE_MICRO_EUR_PER_KWH ||
@@ -27,9 +30,11 @@ function checkObservation(context: BlockContext, body: TransactionBody): Violati
       `out of range: ${wholesaleMicroEurPerKwh} microEUR/kWh, ${temperatureCentiC} centiC`,
     );
   }
+
   if (context.state.observations(step).some((entry) => entry.oracle === account)) {
     return violation('TX_DUPLICATE', `oracle ${account} already reported step ${step}`);
   }
+
   return null;
 }
 

@@ -24,14 +24,18 @@ export function checkOrderTerms(
 ): Violation | null {
   const { step, account, sequence } = body;
   const { orderQuota } = context.genesis.params;
+
   if (sequence >= orderQuota) {
     return violation('TX_OVER_QUOTA', `sequence ${sequence}, the quota is ${orderQuota} orders per step`);
   }
   if (order.side !== BID && order.side !== ASK)
     return violation('ORDER_SIDE', `side ${order.side} is neither bid nor ask`);
+
+  // A cancelled order stays in the book with 0 Wh, so its sequence cannot be reused.
   const use = context.bookUse(step, account);
   if (use.orders.has(sequence))
     return violation('TX_DUPLICATE', `order ${sequence} of member ${account} exists`);
+
   const { side, energyWh } = order;
   return (
     checkHeadroom(context, use, { account, step, side, energyWh }) ??
@@ -49,9 +53,12 @@ export function enterOrder(context: BlockContext, body: TransactionBody, order: 
 
 function checkOrder(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account } = body;
+
+  // An open order would expose its limit before the gate, also to the last miner.
   if (context.genesis.params.sealedOrders) {
     return violation('ORDER_NOT_SEALED', 'this community accepts only sealed orders');
   }
+
   return (
     checkWindow(context, step, orderWindow(context.genesis, step)) ??
     checkTrader(context, account, step) ??
@@ -64,13 +71,16 @@ function checkCancel(context: BlockContext, body: TransactionBody): Violation | 
   const refused =
     checkWindow(context, step, orderWindow(context.genesis, step)) ?? checkMember(context, account);
   if (refused) return refused;
+
   if (payloadOf(body, 'cancel').orderSequence !== sequence) {
     return violation('CANCEL_SEQUENCE', 'a cancellation must carry the sequence of its order');
   }
+
   const position = context.bookUse(step, account).orders.get(sequence);
   if (position === undefined || context.state.orders(step)[position]!.energyWh === 0) {
     return violation('ORDER_NOT_OPEN', `member ${account} has no open order ${sequence} for step ${step}`);
   }
+
   return null;
 }
 

@@ -46,18 +46,24 @@ function checkPosting(context: BlockContext, posting: Posting): Violation | null
   if (!isAccountAllowed(context, posting)) {
     return violation('TX_UNKNOWN_ACCOUNT', `a ${kind} cannot be booked to this account`);
   }
+
   const scale = BigInt(currencyScale(context.state.policy().tariff));
   const limit = scale * (isByPolicy(posting) ? MAX_POLICY_NANO_EUR : MAX_POSTING_NANO_EUR);
   if (amountNanoEur === 0n || amountNanoEur > limit) {
     return violation('POSTING_RANGE', `a ${kind} must be above 0 and at most ${limit / 10n ** 9n}.00`);
   }
+
+  // A reference makes a posting unique; rewards and penalties are unique by their period instead.
   if (isByPolicy(posting) !== (reference === 0n)) {
     return violation('POSTING_RANGE', `a ${kind} ${reference === 0n ? 'needs a' : 'takes no'} reference`);
   }
+
   const { counterparty } = flowOf(posting);
   if (context.ledger.turnoverNanoEur(counterparty) > MAX_TURNOVER_NANO_EUR) {
     return violation('POSTING_RANGE', `the ${accountName(counterparty)} has reached its turnover limit`);
   }
+
+  // Only money to or from the treasury may name an empty period.
   const { nextToSettle } = context.state.market();
   const leastSteps = counterparty === TREASURY ? 0 : 1;
   return untilStep - fromStep < leastSteps || untilStep > nextToSettle
@@ -71,12 +77,14 @@ function checkPosting(context: BlockContext, posting: Posting): Violation | null
 /** Returns a check that also sums the amounts it has seen, whatever their accounts. */
 function createTurnoverCheck({ state, ledger }: BlockContext): (posting: Posting) => Violation | null {
   if (!rulesOfState(state).boundsPostedTotals) return () => null;
+
   let batchNanoEur = 0n;
   return (posting) => {
     batchNanoEur += posting.amountNanoEur;
     const full = [posting.account, flowOf(posting).counterparty].find(
       (side) => ledger.turnoverNanoEur(side) + batchNanoEur > MAX_POSTED_TURNOVER_NANO_EUR,
     );
+
     if (full === undefined) return null;
     return violation('POSTING_RANGE', `the batch would exceed the turnover limit of ${accountName(full)}`);
   };
@@ -92,15 +100,17 @@ function createDuplicateCheck({ state }: BlockContext): (posting: Posting) => Vi
     if (used.has(key) || (byPolicy && posting.fromStep < policyNextStep)) {
       return violation('POSTING_DUPLICATE', `this ${byPolicy ? 'period' : 'reference'} is already booked`);
     }
+
     used.add(key);
     return null;
   };
 }
 
 /** Rewards and penalties are reduced, not rejected: balances change while the transaction awaits inclusion. */
-function policyAmount({ state, ledger }: BlockContext, posting: Posting): bigint {
+function limitPolicyAmount({ state, ledger }: BlockContext, posting: Posting): bigint {
   const { account, amountNanoEur } = posting;
   if (state.member(account).status !== 0) return 0n;
+
   const fund = ledger.balanceNanoEur(FUND);
   return flowOf(posting).sign > 0n && fund < amountNanoEur ? fund : amountNanoEur;
 }
@@ -112,6 +122,7 @@ export const postRule: Rule = decreeRule({
     if (context.receipts.actions.length + entries.length > MAX_ACTIONS_WITH_POSTINGS) {
       return violation('ADMIN_FULL', 'the block has no room for these postings');
     }
+
     const checkTurnover = createTurnoverCheck(context);
     const checkDuplicate = createDuplicateCheck(context);
     for (const [index, posting] of entries.entries()) {
@@ -122,6 +133,7 @@ export const postRule: Rule = decreeRule({
         `entry ${index + 1} (${accountName(posting.account)}): ${refused.message}`,
       );
     }
+
     return null;
   },
   apply(context, body) {
@@ -129,16 +141,18 @@ export const postRule: Rule = decreeRule({
     const { entries } = payloadOf(body, 'post');
     const booked = state.postings();
     const bookedStep = state.market().nextToSettle;
+
     for (const entry of entries) {
       const { account, reference, fromStep, untilStep, importWh, exportWh } = entry;
       const { counterparty, sign } = flowOf(entry);
       let { amountNanoEur } = entry;
       if (isByPolicy(entry)) {
-        amountNanoEur = policyAmount(context, entry);
+        amountNanoEur = limitPolicyAmount(context, entry);
         booked.policyNextStep = Math.max(booked.policyNextStep, untilStep);
       } else {
         booked.references.push(reference);
       }
+
       ledger.pay(counterparty, account, sign * amountNanoEur);
       addAction(context, {
         kind: POSTING_KINDS[entry.kind]!,
@@ -149,6 +163,7 @@ export const postRule: Rule = decreeRule({
         posting: { amountNanoEur, reference, bookedStep, importWh, exportWh },
       });
     }
+
     state.setPostings({ ...booked, references: booked.references.slice(-MAX_REFERENCES) });
   },
 });

@@ -40,28 +40,30 @@ function checkRoom(context: BlockContext): Violation | null {
 /** The `untilStep` value that lifts a suspension. */
 const LIFTED = 0;
 
-/**
- * A sanction must cite evidence; lifting one needs none. A suspension included after its end is rejected: if it counted
- * as a lift, a miner could turn it into one by delaying it.
- */
+/** Suspends a member, or lifts its suspension and any pending expulsion. */
 export const suspendRule: Rule = decreeRule({
   check(context, body) {
     const { member, untilStep, evidence } = payloadOf(body, 'suspend');
     const { nextToClear } = context.state.market();
     const refused = checkMember(context, member);
     if (refused) return refused;
+
     if (untilStep > nextToClear + MAX_SUSPENSION_STEPS) {
       return violation(
         'SUSPEND_LONG',
         `the suspension ends at step ${untilStep}, more than ${MAX_SUSPENSION_STEPS} steps from now`,
       );
     }
+
+    // If a suspension included after its end counted as a lift, a miner could turn it into one by delaying it.
     if (untilStep !== LIFTED && untilStep <= nextToClear) {
       return violation(
         'SUSPEND_OVER',
         `the suspension ends at step ${untilStep}, but the next step is ${nextToClear}`,
       );
     }
+
+    // A sanction must cite evidence; lifting one needs none.
     return untilStep !== LIFTED && isZero(evidence)
       ? violation('SANCTION_EVIDENCE', 'a sanction must cite a transaction or block as evidence')
       : null;
@@ -70,6 +72,7 @@ export const suspendRule: Rule = decreeRule({
     const { member, untilStep } = payloadOf(body, 'suspend');
     const { nextToClear } = context.state.market();
     const lifts = untilStep === LIFTED;
+
     context.state.setMember(member, { ...context.state.member(member), suspendedUntilStep: untilStep });
     if (lifts) {
       const kept = context.state
@@ -77,6 +80,7 @@ export const suspendRule: Rule = decreeRule({
         .filter((change) => !isExpulsion(change) || change.member !== member);
       context.state.setPendingChanges(kept);
     }
+
     const kind = lifts ? 'lift' : 'suspend';
     addAction(context, { kind, member, fromStep: nextToClear, untilStep, transaction: bodyRoot(body) });
   },
@@ -91,9 +95,11 @@ export const expelRule: Rule = decreeRule({
     const { member, evidence } = payloadOf(body, 'expel');
     const refused = checkMember(context, member) ?? checkRoom(context);
     if (refused) return refused;
+
     if (isZero(evidence)) {
       return violation('SANCTION_EVIDENCE', 'a sanction must cite a transaction or block as evidence');
     }
+
     return context.state.pendingChanges().some((held) => isExpulsion(held) && held.member === member)
       ? violation('TX_DUPLICATE', `member ${member} is about to be expelled`)
       : null;
@@ -102,6 +108,7 @@ export const expelRule: Rule = decreeRule({
     const { member } = payloadOf(body, 'expel');
     const fromStep = lockedUntilStep(context);
     const transaction = bodyRoot(body);
+
     enterChange(context, { fromStep, kind: EXPULSION, member, key: NO_KEY, transaction });
     addAction(context, { kind: 'expel', member, fromStep, untilStep: 0, transaction });
   },
@@ -112,11 +119,15 @@ export const rotateKeyRule: Rule = decreeRule({
     const { member, key } = payloadOf(body, 'rotateKey');
     const refused = checkMember(context, member) ?? checkRoom(context);
     if (refused) return refused;
+
     if (!isAcceptableKey(key)) return violation('REGISTER_KEY', 'not an acceptable ed25519 key');
+
+    // A rotation never changes the list of miners, where the old key would stay valid.
     const current = context.state.member(member).key;
     if (context.state.miners().some((miner) => miner.member === member && equalBytes(miner.key, current))) {
       return violation('ROTATE_MINER', 'the member mines with its current key');
     }
+
     return isKeyTaken(context, key) || isKeyWaiting(context, key)
       ? violation('TX_DUPLICATE', 'another member uses or has requested this key')
       : null;
@@ -125,6 +136,7 @@ export const rotateKeyRule: Rule = decreeRule({
     const { member, key } = payloadOf(body, 'rotateKey');
     const fromStep = lockedUntilStep(context);
     const transaction = bodyRoot(body);
+
     enterChange(context, { fromStep, kind: KEY, member, key, transaction });
     addAction(context, { kind: 'rotate-key', member, fromStep, untilStep: 0, transaction });
   },
@@ -137,12 +149,14 @@ export const policyRule: Rule = decreeRule({
     if (fromStep < earliest) {
       return violation('POLICY_TIME_LOCK', `step ${fromStep} is too early: the earliest is ${earliest}`);
     }
+
     return checkTransactionVersion(context.state, body) ?? checkRoom(context) ?? checkPolicy(policy);
   },
   apply(context, body) {
     const { policy, fromStep } = payloadOf(body, 'policy');
     const { state } = context;
     state.setPendingPolicies([...state.pendingPolicies(), { fromStep, policy }]);
+
     addAction(context, {
       kind: 'policy',
       member: NOBODY,
@@ -160,6 +174,7 @@ export function checkMemberSlot(context: BlockContext, body: TransactionBody): V
     checkWindow(context, step, orderWindow(context.genesis, step)) ??
     (account < context.state.memberCount() ? null : violation('TX_UNKNOWN_ACCOUNT', `no member ${account}`));
   if (refused) return refused;
+
   return sequence === 0 ? null : violation('TX_OVER_QUOTA', 'one per member and step, with sequence 0');
 }
 
@@ -174,6 +189,8 @@ export const appealRule: Rule = {
     const { state } = context;
     const putOff = lockedUntilStep(context);
     const changes = state.pendingChanges();
+
+    // An appealed expulsion changes its kind, so a second appeal causes no further delay.
     const isMeant = ({ kind, member, transaction }: PendingChange) =>
       kind === EXPULSION && member === body.account && equalBytes(transaction, action);
     if (changes.some(isMeant)) {
@@ -181,6 +198,7 @@ export const appealRule: Rule = {
         isMeant(change) ? { ...change, kind: APPEALED, fromStep: Math.max(change.fromStep, putOff) } : change;
       state.setPendingChanges(changes.map(later));
     }
+
     const fromStep = state.market().nextToClear;
     addAction(context, { kind: 'appeal', member: body.account, fromStep, untilStep: 0, transaction: action });
   },
@@ -192,6 +210,7 @@ function checkOffence(context: BlockContext, author: number, parent: Uint8Array)
   if (known.some((offence) => equalBytes(offence.parent, parent))) {
     return violation('TX_DUPLICATE', `two blocks of member ${author} on this parent are on record`);
   }
+
   return known.length < MAX_OFFENCES_PER_MINER
     ? null
     : violation('EVIDENCE_ENOUGH', `${known.length} offences of member ${author} are on record`);
@@ -202,6 +221,7 @@ export const evidenceRule: Rule = {
   check(context, body) {
     const refused = checkMemberSlot(context, body);
     if (refused) return refused;
+
     const { first, second } = payloadOf(body, 'evidence');
     const [a, b] = [first.header, second.header];
     const isSame = a.body.author === b.body.author && equalBytes(a.body.parent, b.body.parent);
@@ -210,6 +230,7 @@ export const evidenceRule: Rule = {
       !equalBytes(a.body.transactionsRoot, b.body.transactionsRoot) ||
       !equalBytes(a.body.conflicts, b.body.conflicts) ||
       a.body.timestampMs !== b.body.timestampMs;
+
     return isSame && differs
       ? checkOffence(context, a.body.author, a.body.parent)
       : violation('EVIDENCE_NONE', 'these are not two blocks of one author on one parent');
@@ -217,6 +238,7 @@ export const evidenceRule: Rule = {
   apply(context, body) {
     const { author, height, parent } = payloadOf(body, 'evidence').first.header.body;
     context.state.pushOffence({ author, parent });
+
     const action = { member: author, fromStep: context.state.market().nextToClear, untilStep: height };
     addAction(context, { kind: 'equivocation', ...action, transaction: bodyRoot(body) });
   },
@@ -228,7 +250,7 @@ function resetCounters(context: BlockContext): void {
   for (let member = 0; member < context.state.memberCount(); member++) context.ledger.change(member, counts);
 }
 
-function effectOf(kind: number, key: Uint8Array): [ActionKind, Partial<Member>] {
+function describeEffect(kind: number, key: Uint8Array): [ActionKind, Partial<Member>] {
   if (kind === KEY) return ['key-rotated', { key }];
   if (kind === CHANGE.meterKey) return ['meter-key-rotated', { meterKey: key }];
   if (kind === CHANGE.departure) return ['left', { status: STATUS.left }];
@@ -243,19 +265,22 @@ export function applyPending(context: BlockContext, step: number): void {
   for (const [i, { policy, fromStep }] of duePolicies.entries()) {
     const isSuperseded = duePolicies.slice(i + 1).some((later) => later.fromStep === fromStep);
     if (isSuperseded && rulesOfStep(state, fromStep).skipsSupersededPolicies) continue;
+
     if (policy.objective !== state.policy().objective) resetCounters(context);
     state.setPolicy(policy);
     const action = { member: NOBODY, fromStep, untilStep: 0, transaction: new Uint8Array(32) };
     addAction(context, { kind: 'policy-in-force', ...action });
   }
   if (duePolicies.length > 0) state.setPendingPolicies(policies.filter(({ fromStep }) => fromStep > step));
+
   const changes = state.pendingChanges();
   const due = changes.filter(({ fromStep }) => fromStep <= step);
   for (const { kind, member, key, fromStep, transaction } of due) {
-    const [name, change] = effectOf(kind, key);
+    const [name, change] = describeEffect(kind, key);
     state.setMember(member, { ...state.member(member), ...change });
     addAction(context, { kind: name, member, fromStep, untilStep: 0, transaction });
   }
+
   const isObsolete = ({ kind, member }: PendingChange) =>
     kind === CHANGE.departure && state.member(member).status !== STATUS.active;
   if (due.length > 0)

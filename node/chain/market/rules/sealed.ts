@@ -39,7 +39,7 @@ export function commitmentOf(terms: {
 const OPENED = new Uint8Array(32);
 
 /** Position of a sealed order that was not revealed, or -1. */
-function hiddenAt(context: BlockContext, body: TransactionBody): number {
+function findHidden(context: BlockContext, body: TransactionBody): number {
   return context.state
     .sealed(body.step)
     .findIndex(
@@ -52,39 +52,50 @@ function checkSealed(context: BlockContext, body: TransactionBody): Violation | 
   const { step, account, sequence } = body;
   const { sealedOrders, orderQuota, depositNanoEur } = context.genesis.params;
   if (!sealedOrders) return violation('ORDER_NOT_OPEN_RULE', 'this community accepts only open orders');
+
   const refused =
     checkWindow(context, step, commitWindow(context.genesis, step)) ?? checkTrader(context, account, step);
   if (refused) return refused;
+
   if (sequence >= orderQuota) {
     return violation('TX_OVER_QUOTA', `sequence ${sequence}, the quota is ${orderQuota} orders per step`);
   }
+
+  // A zero commitment marks an entry that was revealed.
   if (equalBytes(payloadOf(body, 'sealedOrder').commitment, OPENED)) {
     return violation('SEALED_COMMITMENT', 'the commitment must not be zero');
   }
+
   if (context.state.sealed(step).some((held) => held.account === account && held.sequence === sequence)) {
     return violation('TX_DUPLICATE', `order ${sequence} of member ${account} exists`);
   }
+
+  // The deposit is forfeited if the order is never revealed.
   return checkCredit(context, account, depositNanoEur);
 }
 
 function checkReveal(context: BlockContext, body: TransactionBody): Violation | null {
   const { step, account, sequence } = body;
   const { order, salt } = payloadOf(body, 'reveal');
+
   const refused =
     checkWindow(context, step, revealWindow(context.genesis, step)) ?? checkTrader(context, account, step);
   if (refused) return refused;
   if (step < context.state.market().nextToClear) {
     return violation('REVEAL_LATE', `step ${step} was cleared`);
   }
-  const position = hiddenAt(context, body);
+
+  const position = findHidden(context, body);
   if (position < 0) {
     return violation('REVEAL_UNKNOWN', `member ${account} has no sealed order ${sequence} to reveal`);
   }
+
   const { genesisRoot } = context;
   const commitment = commitmentOf({ genesisRoot, step, account, sequence, order, salt });
   if (!equalBytes(commitment, context.state.sealed(step)[position]!.commitment)) {
     return violation('REVEAL_MISMATCH', 'order and salt do not match the commitment');
   }
+
   return checkOrderTerms(context, body, order);
 }
 
@@ -93,6 +104,7 @@ export const sealedOrderRule: Rule = {
   apply(context, body) {
     const { account, sequence } = body;
     const { commitment } = payloadOf(body, 'sealedOrder');
+
     context.state.pushSealed(body.step, { account, sequence, commitment });
     reserve(context, account, context.genesis.params.depositNanoEur);
   },
@@ -102,7 +114,8 @@ export const revealRule: Rule = {
   check: checkReveal,
   apply(context, body) {
     const { step, account, sequence } = body;
-    const position = hiddenAt(context, body);
+    const position = findHidden(context, body);
+
     context.state.setSealed(step, position, { account, sequence, commitment: OPENED });
     reserve(context, account, -context.genesis.params.depositNanoEur);
     enterOrder(context, body, payloadOf(body, 'reveal').order);
@@ -114,13 +127,12 @@ export function hiddenOrders({ state }: Pick<BlockContext, 'state'>, step: numbe
   return state.sealed(step).filter(({ commitment }) => !equalBytes(commitment, OPENED));
 }
 
-/**
- * Market clock from which a step may clear: gate closure. While orders are unrevealed, clearing waits until blocks of
- * three authors could have included the reveals, or twice the reveal window has passed.
- */
+/** Market clock from which a step may clear: gate closure, or later while orders are unrevealed. */
 export function clearDueMs(context: BlockContext, step: number): number {
   const startMs = deliveryStartMs(context.genesis, step);
   if (!context.genesis.params.sealedOrders || hiddenOrders(context, step).length === 0) return startMs;
+
+  // A miner could censor reveals, so clearing waits for blocks of three authors or the end of the reveal window.
   const authors = context.state.revealAuthors(step).length;
   return authors >= REVEAL_AUTHORS ? startMs : revealWindow(context.genesis, step).untilMs;
 }
@@ -129,10 +141,12 @@ export function clearDueMs(context: BlockContext, step: number): number {
 export function noteRevealAuthor(context: BlockContext): void {
   const { genesis, state, clockMs, author } = context;
   if (!genesis.params.sealedOrders) return;
+
   for (let step = state.market().nextToClear; revealWindow(genesis, step).fromMs <= clockMs; step++) {
     const authors = state.revealAuthors(step);
     if (state.sealed(step).length === 0 || authors.length >= REVEAL_AUTHORS || authors.includes(author))
       continue;
+
     state.addRevealAuthor(step, author);
   }
 }

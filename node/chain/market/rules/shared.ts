@@ -39,22 +39,27 @@ export function checkWindow(
       `the window of step ${step} is ${window.fromMs} to ${window.untilMs}; the market clock is ${clockMs}`,
     );
   }
+
+  // The state holds a ring of step books, and a slot is free only once its earlier step is settled.
   const { nextToSettle } = context.state.market();
   if (step >= nextToSettle + STEP_RING + leadSteps) {
     return violation('TX_STEP_TOO_FAR', `step ${step} cannot open until step ${step - STEP_RING} is settled`);
   }
+
   return null;
 }
 
 /** Checks that the account is a member that has neither left nor been expelled. */
 export function checkMember(context: BlockContext, account: number): Violation | null {
   if (account >= context.state.memberCount()) return violation('TX_UNKNOWN_ACCOUNT', `no member ${account}`);
+
   const { status } = context.state.member(account);
   if (status !== 0)
     return violation(
       'TX_EXPELLED',
       `member ${account} ${status === STATUS.left ? 'has left' : 'was expelled'}`,
     );
+
   return null;
 }
 
@@ -62,6 +67,7 @@ export function checkMember(context: BlockContext, account: number): Violation |
 export function checkTrader(context: BlockContext, account: number, step: number): Violation | null {
   const refused = checkMember(context, account);
   if (refused) return refused;
+
   const { suspendedUntilStep } = context.state.member(account);
   return suspendedUntilStep > step
     ? violation('TX_SUSPENDED', `member ${account} is suspended until step ${suspendedUntilStep}`)
@@ -79,6 +85,7 @@ export function checkHeadroom(
   if ((side === BID ? use.sellWh : use.buyWh) > 0) {
     return violation('ORDER_BOTH_SIDES', `member ${account} is on the other side of step ${step} already`);
   }
+
   const limitWh = connectionLimitWh(context.genesis, context.state.member(account).connectionW);
   const usedWh = side === BID ? use.buyWh : use.sellWh;
   if (energyWh === 0 || usedWh + energyWh > limitWh) {
@@ -87,6 +94,7 @@ export function checkHeadroom(
       `${energyWh} Wh requested with ${usedWh} Wh committed; the connection capacity is ${limitWh} Wh`,
     );
   }
+
   return null;
 }
 
@@ -96,6 +104,7 @@ export function checkCredit(context: BlockContext, account: number, costNanoEur:
   const reservedNanoEur = context.state.reservedNanoEur(account);
   const balanceNanoEur = context.ledger.balanceNanoEur(account);
   const freeNanoEur = balanceNanoEur + creditLimitNanoEur - reservedNanoEur;
+
   if (costNanoEur > freeNanoEur) {
     const money = (nanoEur: bigint) => amountText(nanoEur, localeOf(context.state.policy()).currency);
     return violation(
@@ -103,6 +112,7 @@ export function checkCredit(context: BlockContext, account: number, costNanoEur:
       `not enough credit: this may cost ${money(costNanoEur)}, but the balance is ${money(balanceNanoEur)}, the credit limit is ${money(creditLimitNanoEur)} and open orders reserve ${money(reservedNanoEur)}`,
     );
   }
+
   return null;
 }
 

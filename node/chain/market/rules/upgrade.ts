@@ -31,8 +31,10 @@ export function checkTransactionVersion(state: StateStore, body: TransactionBody
       `protocol ${stateVersion(state)} ${UNSUPPORTED_REASONS[kind] ?? `has no ${kind} transaction`}`,
     );
   }
+
   if (kind !== 'policy') return null;
   const { policy, fromStep } = payloadOf(body, 'policy');
+
   if (policy.tariff.local?.pricing !== undefined && !rulesOfStep(state, fromStep).hasPricingTerms) {
     return violation('TX_VERSION', `the protocol version of step ${fromStep} has no pricing terms`);
   }
@@ -52,16 +54,23 @@ export function versioned(rule: Rule): Rule {
 /** The time-independent checks of an upgrade file, excluding signatures. */
 export function checkUpgradeFileBody(body: TransactionBody): Violation | null {
   if (kindOf(body) !== 'upgrade') return violation('UPGRADE_FILE', 'the transaction is not an upgrade');
+
   const { version, fromStep } = payloadOf(body, 'upgrade');
   if (body.step !== fromStep || body.account !== 0 || body.sequence !== 0) {
     return violation('UPGRADE_FILE', `expected step ${fromStep}, account 0 and sequence 0`);
   }
+
   return version === BASE_VERSION + 1
     ? null
     : violation('UPGRADE_VERSION', `an upgrade file activates version ${BASE_VERSION + 1}, not ${version}`);
 }
 
-function record(context: BlockContext, kind: ActionKind, body: TransactionBody, upgrade: Upgrade): void {
+function recordUpgrade(
+  context: BlockContext,
+  kind: ActionKind,
+  body: TransactionBody,
+  upgrade: Upgrade,
+): void {
   const { fromStep, version } = upgrade;
   addAction(context, { kind, member: NOBODY, fromStep, untilStep: version, transaction: bodyRoot(body) });
 }
@@ -73,6 +82,7 @@ const activateFromFile: Rule = {
   check(context, body) {
     const dueMs = activationMs(context.genesis, payloadOf(body, 'upgrade'));
     if (context.clockMs >= dueMs) return checkUpgradeFileBody(body);
+
     return violation(
       'TX_WINDOW_CLOSED',
       `the upgrade is due at ${dueMs}, the market clock is ${context.clockMs}`,
@@ -80,21 +90,25 @@ const activateFromFile: Rule = {
   },
   apply(context, body) {
     const { version, fromStep } = payloadOf(body, 'upgrade');
+
+    // Steps that are already open keep their rules.
     const upgrade = { version, fromStep: Math.max(fromStep, firstUnopenedStep(context)) };
     upgradeState(context.state, upgrade);
-    record(context, 'upgrade-in-force', body, upgrade);
+    recordUpgrade(context, 'upgrade-in-force', body, upgrade);
   },
 };
 
 /** Schedules the next version, replacing a pending upgrade; naming the current version cancels it. */
-const schedule: Rule = decreeRule({
+const scheduleUpgrade: Rule = decreeRule({
   check(context, body) {
     const { version, fromStep } = payloadOf(body, 'upgrade');
     const current = stateVersion(context.state);
+
     if (version === current && fromStep === 0 && context.state.schedule().pending.length > 0) return null;
     if (version !== current + 1) {
       return violation('UPGRADE_VERSION', `version ${version}, the next is ${current + 1}`);
     }
+
     const earliest = firstUnopenedStep(context) + 1 + context.genesis.params.timeLockSteps;
     return fromStep < earliest
       ? violation('UPGRADE_TIME_LOCK', `from step ${fromStep}, step ${earliest} is the earliest`)
@@ -103,18 +117,19 @@ const schedule: Rule = decreeRule({
   apply(context, body) {
     const { state } = context;
     const upgrade = payloadOf(body, 'upgrade');
+
     state.setSchedule({
       ...state.schedule(),
       pending: upgrade.version === stateVersion(state) ? [] : [upgrade],
     });
-    record(context, 'upgrade', body, upgrade);
+    recordUpgrade(context, 'upgrade', body, upgrade);
   },
 });
 
-const ruleOf = ({ state }: BlockContext): Rule =>
-  rulesOfState(state).schedulesUpgrades ? schedule : activateFromFile;
+const selectRule = ({ state }: BlockContext): Rule =>
+  rulesOfState(state).schedulesUpgrades ? scheduleUpgrade : activateFromFile;
 
 export const upgradeRule: Rule = {
-  check: (context, body) => ruleOf(context).check(context, body),
-  apply: (context, body) => ruleOf(context).apply(context, body),
+  check: (context, body) => selectRule(context).check(context, body),
+  apply: (context, body) => selectRule(context).apply(context, body),
 };

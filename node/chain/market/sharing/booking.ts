@@ -27,6 +27,7 @@ export function bookSharing(
   const savings = state.savingsNanoEur();
   const announced = state.announced().find(({ step }) => step === cleared.step);
   const openLevies = new Map(state.openLevies().map(({ member, ...levy }) => [member, levy]));
+
   const input: StepInput = {
     terms: sharingTerms(genesis, tariff),
     prices,
@@ -45,11 +46,14 @@ export function bookSharing(
       return { metered, bonusBps, penaltyBps, savingNanoEur: savings[metered.member]!, openLevy };
     }),
   };
+
   const { participants, reliefs, rewardsDueNanoEur, fundNanoEur } = settleSharing(input);
   context.observer?.onStep(context, cleared, input, fundNanoEur);
+
   for (const participant of participants) {
     const { metered, sharing, penaltyNanoEur, savingNanoEur } = participant;
     const { member } = metered;
+
     // The aggregator's account clears the pool, without a margin.
     const nettedWh = sharing.nettedBoughtWh - sharing.nettedSoldWh;
     ledger.pay(member, AGGREGATOR, valueNanoEur(nettedWh, sharing.poolMicroEurPerKwh));
@@ -59,9 +63,11 @@ export function bookSharing(
     savings[member] = savingNanoEur;
   }
   for (const { from, to, amountNanoEur } of reliefs) ledger.transfer(from, to, amountNanoEur);
+
   context.bonusesDue.push({ step: cleared.step, nanoEur: rewardsDueNanoEur });
   state.setSavingsNanoEur(savings);
   closeStep(state, cleared.step, announced ?? NO_RATES, participants);
+
   return participants.map(({ sharing, penaltyNanoEur, incentives }, i) => ({
     metered: members[i]!,
     sharing,

@@ -14,11 +14,14 @@ export function apportion(total: number, weights: readonly number[]): number[] {
   if (total === 0) return weights.map(() => 0);
   const whole = BigInt(sum(weights));
   if (whole === BigInt(total)) return [...weights];
+
   const products = weights.map((weight) => BigInt(weight) * BigInt(total));
   const parts = products.map((product) => Number(product / whole));
   const remainders = products.map((product) => Number(product % whole));
+
   const order = [...parts.keys()].sort((a, b) => remainders[b]! - remainders[a]! || a - b);
   for (const index of order.slice(0, total - sum(parts))) parts[index]!++;
+
   return parts;
 }
 
@@ -53,6 +56,7 @@ const redistributed: Key = (supplyWh, claims) => {
       const unmet = claims.map(({ shortWh }, i) => shortWh - received[i]!);
       return proRata(leftWh, unmet).map((wh, i) => received[i]! + wh);
     }
+
     received = apportion(leftWh, weights).map((wh, i) => Math.min(claims[i]!.capWh, received[i]! + wh));
   }
 };
@@ -79,6 +83,7 @@ export function allocate(
     capWh: Math.min(shortWh, netImportWh),
     shareBps: sharesBps[member] ?? 0,
   }));
+
   const boughtWh = KEYS[SHARING_KEYS[key]!](sum(offers), claims);
   return { boughtWh, soldWh: apportion(sum(boughtWh), offers) };
 }

@@ -24,6 +24,7 @@ export function extendGap(
   const importLevyMicroEurPerKwh = Math.max(gap.importLevyMicroEurPerKwh, announced.importLevyMicroEurPerKwh);
   const exportLevyMicroEurPerKwh = Math.max(gap.exportLevyMicroEurPerKwh, announced.exportLevyMicroEurPerKwh);
   if (importLevyMicroEurPerKwh + exportLevyMicroEurPerKwh === 0) return undefined;
+
   return { importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh, paidNanoEur: gap.paidNanoEur + paidNanoEur };
 }
 
@@ -31,8 +32,8 @@ export function extendGap(
 export const sharedWhOf = ({ allocatedWh, sharing, netImportWh, netExportWh }: Participant): number =>
   Math.min(allocatedWh ?? sharing.sharedWh, netImportWh + netExportWh);
 
-/** A late reading may hold energy of any step of its gap, so it pays the highest levies of all of them. */
-function ratesOf(
+/** The rates that apply to a member, by its kind of metering. */
+function selectRates(
   participant: Participant,
   announced: IncentiveRates,
   capped: IncentiveRates,
@@ -41,6 +42,8 @@ function ratesOf(
   if (metering === 'exact') return capped;
   if (metering === 'substituted')
     return { ...NO_RATES, importLevyMicroEurPerKwh: capped.importLevyMicroEurPerKwh };
+
+  // A late reading may hold energy of any step of its gap, so it pays the highest levies of all of them.
   const gap = extendGap(participant.openLevy, announced) ?? NO_GAP;
   return {
     importLevyMicroEurPerKwh: gap.importLevyMicroEurPerKwh,
@@ -55,8 +58,9 @@ export function levyOf(
   announced: IncentiveRates,
   capped: IncentiveRates,
 ): SettledIncentives | undefined {
-  const rates = ratesOf(participant, announced, capped);
+  const rates = selectRates(participant, announced, capped);
   if (isSameRates(rates, NO_RATES)) return undefined;
+
   const { metered, isExact, netImportWh, netExportWh, openLevy } = participant;
   const leviedWh = (rate: number, netWh: number, meteredWh: number): number => {
     if (rate === 0) return 0;
@@ -64,9 +68,11 @@ export function levyOf(
   };
   const leviedImportWh = leviedWh(rates.importLevyMicroEurPerKwh, netImportWh, metered.importWh);
   const leviedExportWh = leviedWh(rates.exportLevyMicroEurPerKwh, netExportWh, metered.exportWh);
+
   const dueNanoEur =
     valueNanoEur(leviedImportWh, rates.importLevyMicroEurPerKwh) +
     valueNanoEur(leviedExportWh, rates.exportLevyMicroEurPerKwh);
+
   const paidNanoEur = metered.metering === 'catch-up' ? (openLevy?.paidNanoEur ?? 0n) : 0n;
   // The fund may have refunded levies paid on estimates, so any excess is left to the final settlement.
   const levyNanoEur = dueNanoEur > paidNanoEur ? dueNanoEur - paidNanoEur : 0n;

@@ -46,6 +46,7 @@ export function participantOf(member: StepMember, pool: PoolPrices): Participant
   const { metered, bonusBps, penaltyBps, savingNanoEur } = member;
   const isExact = metered.metering === 'exact';
   const netWh = isExact ? metered.importWh - metered.exportWh : 0;
+
   const sharing: Sharing = {
     metering: METERINGS.indexOf(metered.metering),
     nettedBoughtWh: 0,
@@ -64,6 +65,7 @@ export function participantOf(member: StepMember, pool: PoolPrices): Participant
     reliefPaidNanoEur: 0n,
     refundNanoEur: 0n,
   };
+
   const [netImportWh, netExportWh] = [Math.max(0, netWh), Math.max(0, -netWh)];
   return {
     metered,
@@ -93,6 +95,7 @@ export function net(participants: readonly Participant[], terms: SharingTerms, p
       netImportWh,
     })),
   );
+
   // Apply the same key to the meter readings alone, so that no agreement can change the base of the incentive.
   const shared = allocate(
     terms,
@@ -103,14 +106,17 @@ export function net(participants: readonly Participant[], terms: SharingTerms, p
       netImportWh,
     })),
   );
+
   for (const [i, { sharing }] of exact.entries()) {
     sharing.nettedBoughtWh = netted.boughtWh[i]!;
     sharing.nettedSoldWh = netted.soldWh[i]!;
     sharing.sharedWh = shared.boughtWh[i]! + shared.soldWh[i]!;
   }
+
   const fromMembersWh = exact.map(({ metered, sharing, netImportWh }) =>
     Math.max(0, netImportWh - (metered.shortWh - sharing.nettedBoughtWh)),
   );
+
   // Sellers bought the rest from the aggregator, whose price already includes charges.
   const exportedWh = sum(exact.map(({ netExportWh }) => netExportWh));
   for (const [i, chargedWh] of proRata(exportedWh, fromMembersWh).entries()) {
@@ -126,10 +132,12 @@ export function measureDeliveries(
   return agreements.map((agreement) => {
     const seller = byMember.get(agreement.seller)!;
     const buyer = byMember.get(agreement.buyer)!;
+
     const covered = (flowWh: number, agreedWh: number) =>
       fraction(agreement.energyWh, Math.min(flowWh, agreedWh), agreedWh);
     const exportedWh = covered(seller.netExportWh, seller.metered.soldWh);
     const importedWh = covered(buyer.netImportWh, buyer.metered.boughtWh);
+
     for (const { sharing } of [seller, buyer]) sharing.deliveredWh += Math.min(exportedWh, importedWh);
     return { agreement, seller, buyer, exportedWh, importedWh };
   });
@@ -147,6 +155,7 @@ export function measureAvoidable(
     const { isExact, metered } = byMember.get(seller)!;
     return isExact && metered.shortWh === 0 ? Math.max(0, energyWh - metered.longWh) : 0;
   });
+
   const buyers = [...byMember.values()].filter(({ metered }) => metered.metering !== 'catch-up');
   const purchasesWh = buyers.map(({ metered, sharing }) => metered.shortWh - sharing.nettedBoughtWh);
   for (const [i, wh] of proRata(sum(unusedWh), purchasesWh).entries()) buyers[i]!.sharing.avoidableWh = wh;

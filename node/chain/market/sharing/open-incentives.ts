@@ -22,6 +22,7 @@ export function closeStep(
     const gap = metered.metering === 'substituted' && extendGap(openLevy, announced, incentives?.levyNanoEur);
     return gap ? { member: metered.member, ...gap } : [];
   });
+
   if (open.length + state.openLevies().length > 0) state.setOpenLevies(open);
   dropAnnounced(state, step + 1);
 }
@@ -30,6 +31,7 @@ export function closeStep(
 export function closeOutage({ state, ledger }: BlockContext, end: number): void {
   const missed = state.announced().filter(({ step }) => step < end);
   if (missed.length === 0) return;
+
   const before = new Map(state.openLevies().map((levy) => [levy.member, levy]));
   const open: OpenLevy[] = [];
   for (let member = 0; member < state.memberCount(); member++) {
@@ -38,6 +40,7 @@ export function closeOutage({ state, ledger }: BlockContext, end: number): void 
     for (const entry of missed) if (entry.step >= nextMeteredStep) gap = extendGap(gap, entry);
     if (gap) open.push({ ...gap, member });
   }
+
   state.setOpenLevies(open);
   dropAnnounced(state, end);
 }

@@ -67,7 +67,10 @@ export function settleSharing(input: StepInput): StepResult {
   const { terms, pool, prices, fundNanoEur } = input;
   const participants = input.members.map((member) => participantOf(member, pool));
   const byMember = new Map(participants.map((participant) => [participant.metered.member, participant]));
+
+  // An inverted step is not netted: at any pool price one side would gain by withholding its reading.
   if (input.netsAtAnyPrice || !isInverted(prices)) net(participants, terms, pool);
+
   const deliveries = measureDeliveries(byMember, input.agreements);
   if (input.sharesOnlyDeliveries)
     for (const { sharing } of participants) sharing.sharedWh = sharing.deliveredWh;
@@ -81,10 +84,11 @@ export function settleSharing(input: StepInput): StepResult {
   chargeLevies(result, input);
   payRewards(result, input);
   if (input.endsDay) refundSurplus(result, terms.fundReserveNanoEur);
+
   return result;
 }
 
-/** With `guardsRelief`, a price worse than the pool's counts as the pool's, so members cannot transfer savings. */
+/** Adds each exact member's gain over its stand-alone cost to its saving. */
 function countSavings(
   { participants, deliveries }: StepResult,
   prices: AggregatorPrices,
@@ -93,14 +97,18 @@ function countSavings(
   for (const { agreement, seller, buyer } of deliveries) {
     const { energyWh, sellerMicroEurPerKwh, buyerMicroEurPerKwh } = agreement;
     const pool = seller.sharing.poolMicroEurPerKwh;
+    // With `guardsRelief`, a price worse than the pool's counts as the pool's, so savings cannot be passed on.
     const earned = isGuarded ? Math.max(sellerMicroEurPerKwh, pool) : sellerMicroEurPerKwh;
     const paid = isGuarded ? Math.min(buyerMicroEurPerKwh, pool) : buyerMicroEurPerKwh;
+
     if (seller.isExact) seller.savingNanoEur += valueNanoEur(energyWh, earned);
     if (buyer.isExact) buyer.savingNanoEur -= valueNanoEur(energyWh, paid);
   }
+
   for (const participant of participants) {
     const { metered, sharing, isExact } = participant;
     if (!isExact) continue;
+
     const importWh = metered.shortWh - sharing.nettedBoughtWh;
     const exportWh = metered.longWh - sharing.nettedSoldWh;
     const cost = netFlowCostNanoEur({ importWh, exportWh }, prices) + sharingCostNanoEur(participant);
@@ -109,43 +117,48 @@ function countSavings(
 }
 
 /** Mean price that a short member paid to the pool and the aggregator, rounded up. */
-function buyBackPrice({ metered: { shortWh }, sharing }: Participant): number {
+function computeBuyBackPrice({ metered: { shortWh }, sharing }: Participant): number {
   const saved = valueNanoEur(sharing.nettedBoughtWh, sharing.buyMicroEurPerKwh - sharing.poolMicroEurPerKwh);
   return sharing.buyMicroEurPerKwh - Number(saved / BigInt(shortWh));
 }
 
 /** Mean price that a long member got from the pool and the aggregator, rounded down. */
-function resalePrice({ metered: { longWh }, sharing }: Participant): number {
+function computeResalePrice({ metered: { longWh }, sharing }: Participant): number {
   const gained = valueNanoEur(sharing.nettedSoldWh, sharing.poolMicroEurPerKwh - sharing.sellMicroEurPerKwh);
   return sharing.sellMicroEurPerKwh + Number(gained / BigInt(longWh));
 }
 
 /**
- * A member whose total saving is negative recovers its loss on undelivered energy from the other party of that
- * agreement, out of that party's saving. The fund pays nothing, or two members could stage a loss and collect it. With
- * `guardsRelief`, a party with a better price than the pool's has no claim, because it gains whenever the pool covers
- * its shortfall; the others claim only the distance to the pool price.
+ * A member whose total saving is negative recovers its loss on undelivered energy from the other party's saving.
+ * The fund pays nothing, or two members could stage a loss and collect it.
  */
 function relieveLosses({ deliveries, reliefs }: StepResult, isGuarded: boolean): void {
   const relieve = (claimant: Participant, payer: Participant, lossNanoEur: bigint): void => {
     const [to, from] = [claimant.metered.member, payer.metered.member];
     const amount = payable(lossNanoEur, -claimant.savingNanoEur, payer.savingNanoEur);
+
     reliefs.push({ from, to, amountNanoEur: amount });
     claimant.sharing.reliefNanoEur += amount;
     payer.sharing.reliefPaidNanoEur += amount;
     claimant.savingNanoEur += amount;
     payer.savingNanoEur -= amount;
   };
+
   for (const { agreement, seller, buyer, exportedWh, importedWh } of deliveries) {
     if (!seller.isExact || !buyer.isExact) continue;
+
     const { energyWh, sellerMicroEurPerKwh, buyerMicroEurPerKwh } = agreement;
     const pool = seller.sharing.poolMicroEurPerKwh;
+
+    // With `guardsRelief`, a party with a better price than the pool's has no claim: it gains whenever the pool
+    // covers its shortfall. The others claim only the distance to the pool price.
     if (seller.metered.shortWh > 0 && !(isGuarded && sellerMicroEurPerKwh > pool)) {
-      const loss = buyBackPrice(seller) - (isGuarded ? pool : sellerMicroEurPerKwh);
+      const loss = computeBuyBackPrice(seller) - (isGuarded ? pool : sellerMicroEurPerKwh);
       relieve(seller, buyer, valueNanoEur(energyWh - exportedWh, loss));
     }
+
     if (buyer.metered.longWh > 0 && !(isGuarded && buyerMicroEurPerKwh < pool)) {
-      const loss = (isGuarded ? pool : buyerMicroEurPerKwh) - resalePrice(buyer);
+      const loss = (isGuarded ? pool : buyerMicroEurPerKwh) - computeResalePrice(buyer);
       relieve(buyer, seller, valueNanoEur(energyWh - importedWh, loss));
     }
   }
@@ -159,6 +172,7 @@ function chargePenalties(result: StepResult, prices: AggregatorPrices): void {
   for (const { seller, buyer } of deliveries) {
     buyersBps.set(seller, Math.max(buyersBps.get(seller) ?? 0, buyer.penaltyBps));
   }
+
   for (const participant of participants) {
     const factorBps = Math.max(participant.penaltyBps, buyersBps.get(participant) ?? 0);
     participant.penaltyNanoEur = penaltyNanoEur(participant.sharing.avoidableWh, prices, factorBps);
@@ -182,7 +196,7 @@ function chargeLevies(result: StepResult, { announced = NO_RATES, caps }: StepIn
 }
 
 /** A member's bonus, incentive and announced reward. Bonuses are valued at the pool price, which it cannot choose. */
-function rewardsDue(participant: Participant, { incentiveMicroEurPerKwh, caps }: StepInput): bigint[] {
+function computeRewardsDue(participant: Participant, { incentiveMicroEurPerKwh, caps }: StepInput): bigint[] {
   const { sharing, netImportWh, bonusBps, incentives } = participant;
   const { sellerNanoEur, buyerNanoEur } = promisedBonus({
     energyWh: sharing.deliveredWh,
@@ -191,11 +205,14 @@ function rewardsDue(participant: Participant, { incentiveMicroEurPerKwh, caps }:
     sellerBonusBps: bonusBps,
     buyerBonusBps: bonusBps,
   });
+
   const isConsumer = netImportWh > 0;
   const bonus = isConsumer ? buyerNanoEur : sellerNanoEur;
   const incentive = isConsumer ? valueNanoEur(sharing.sharedWh, incentiveMicroEurPerKwh) : 0n;
+
   const rate = incentives?.sharedRewardMicroEurPerKwh ?? 0;
   if (rate === 0) return [bonus, incentive, 0n];
+
   // The cap holds for the reward and the bonus together.
   const sharedWh = sharedWhOf(participant);
   const room = valueNanoEur(sharedWh, caps.sharedRewardMicroEurPerKwh - rate);
@@ -204,16 +221,19 @@ function rewardsDue(participant: Participant, { incentiveMicroEurPerKwh, caps }:
 
 function payRewards(result: StepResult, input: StepInput): void {
   const { participants } = result;
-  if (participants.every((participant) => rewardsDue(participant, input).every((due) => due === 0n))) return;
+  if (participants.every((participant) => computeRewardsDue(participant, input).every((due) => due === 0n)))
+    return;
 
   const due = participants.flatMap((participant) =>
-    rewardsDue(participant, input).map((amountNanoEur) => ({
+    computeRewardsDue(participant, input).map((amountNanoEur) => ({
       member: participant.metered.member,
       amountNanoEur,
     })),
   );
+
   for (const { amountNanoEur } of due) result.rewardsDueNanoEur += amountNanoEur;
   if (result.rewardsDueNanoEur === 0n) return;
+
   const paid = scaledBonuses(due, result.fundNanoEur);
   for (const [i, participant] of participants.entries()) {
     const { sharing, incentives } = participant;

@@ -31,6 +31,7 @@ export function standAloneCostNanoEur(line: Flows & { correctedWh: number }, sha
 /** Net payment of a member that its settlement line records and no trade does. */
 export function sharingCostNanoEur({ sharing, incentives }: SharingPayments): bigint {
   if (sharing === undefined) return 0n;
+
   const pool = valueNanoEur(sharing.nettedBoughtWh - sharing.nettedSoldWh, sharing.poolMicroEurPerKwh);
   const fromFund = sharing.bonusNanoEur + sharing.incentiveNanoEur + sharing.refundNanoEur;
   const cost = pool + sharing.chargesNanoEur + sharing.reliefPaidNanoEur - sharing.reliefNanoEur - fromFund;
@@ -67,5 +68,6 @@ export function sharedEnergyWh(lines: readonly SettlementLine[]): number {
     importsWh += Math.max(0, importWh - exportWh);
     exportsWh += Math.max(0, exportWh - importWh);
   }
+
   return Math.min(importsWh, exportsWh);
 }

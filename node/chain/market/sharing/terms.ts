@@ -20,6 +20,7 @@ export function poolPrices(tariff: Tariff, prices: AggregatorPrices): PoolPrices
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = prices;
   // Nothing is netted. On energy that a grid operator allocates anyway, the producer is owed its feed-in price.
   if (isInverted(prices)) return { poolMicroEurPerKwh: sell, chargesMicroEurPerKwh: 0 };
+
   const { networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps } = tariff.sharing ?? DEFAULT_SHARING;
   const gross = scalePriceUp(networkMicroEurPerKwh + leviesMicroEurPerKwh, BPS_ONE + vatBps);
   const charges = Math.min(gross, buy - sell);
