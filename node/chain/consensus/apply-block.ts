@@ -67,7 +67,7 @@ function forkParent({ genesis, genesisRoot }: ChainRules, input: ExecutionInput)
   return { genesis, genesisRoot, state: input.parentState.fork(), clockMs, height, author };
 }
 
-function withRoots(
+function computeRoots(
   { state, receipts }: Pick<Execution, 'state' | 'receipts'>,
   transactions: readonly Transaction[],
 ): Execution {
@@ -153,6 +153,7 @@ function checkBody(
   const bytes = bodyBytes(transactions);
   if (bytes > maxBlockBytes) return violation('BLOCK_BYTES', `${bytes} bytes, ${maxBlockBytes} are allowed`);
 
+  // The order is strict, so a body has one encoding and holds no slot twice.
   for (let i = 1; i < transactions.length; i++) {
     if (compareTransactions(transactions[i - 1]!, transactions[i]!) >= 0) {
       return violation('BLOCK_ORDER', `transaction ${i} is out of canonical order`);
@@ -172,6 +173,7 @@ export function executeBody(
   input: ExecutionInput,
   body: { transactions: readonly Transaction[]; isKnown: KnownSignatures },
 ): Execution | Violation {
+  // A node that lacks the rules of a due upgrade must stop at that block.
   const malformed =
     checkSupported(rules.genesis, input.parentState, input.clockMs) ??
     checkBody(rules, input.parentState, body);
@@ -184,7 +186,7 @@ export function executeBody(
     }
     return null;
   });
-  return executed.outcome ?? withRoots(executed, body.transactions);
+  return executed.outcome ?? computeRoots(executed, body.transactions);
 }
 
 /**
@@ -212,6 +214,7 @@ export function buildBody(
       if (transactions.length === maxBlockTransactions) break;
       const size = transactionBytes(transaction);
       const slot = slotKey(transaction.body);
+      // A transaction that does not fit breaks no rule, so it is skipped and not refused.
       if (slots.has(slot) || bytes + size > maxBlockBytes) continue;
 
       const broken = checkSigned(rules, input.parentState, transaction, isKnown) ?? apply(transaction.body);
@@ -225,7 +228,7 @@ export function buildBody(
     }
   });
 
-  return { transactions, execution: withRoots(executed, transactions), refused };
+  return { transactions, execution: computeRoots(executed, transactions), refused };
 }
 
 /** Header, signature and offsets of an encoded block, rounded up. */
@@ -253,6 +256,7 @@ export function bodyBytes(transactions: readonly Transaction[]): number {
 export function checkExecution(block: Block, execution: Execution): Violation | null {
   const { body } = block.signedHeader.header;
   const version = stateVersion(execution.state);
+  // The header check cannot tell whether a higher version was authorised.
   if (body.version !== version) {
     return violation('BLOCK_VERSION', `version ${body.version}, execution gives ${version}`);
   }

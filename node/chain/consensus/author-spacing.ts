@@ -46,7 +46,9 @@ export function mayAuthor(
   given: Partial<AuthorSpacing> = {},
 ): boolean {
   const { waiverMs = WAIVER_SPACINGS * spacingMs } = given;
+  // The waiver keeps the chain growing when too few miners are left to take turns.
   if (block.timestampMs - parent.timestampMs >= waiverMs) return true;
+
   const spacing = given.spacing ?? requiredSpacing(parent);
   let node: HeaderNode | null = parent;
   for (let i = 1; i < spacing && node !== null && node.height > 0; i++, node = node.parent) {

@@ -61,9 +61,10 @@ export function mayHideLargerQuorum(finality: Finality, tip: HeaderNode): boolea
 }
 
 function checkFinality(proof: FinalityProof, context: Context): CheckedFinality | ProofFailure {
-  const founding = foundingSchedule(proof, context.genesisRoot);
+  const founding = proveFoundingMiners(proof, context.genesisRoot);
   if ('ok' in founding) return founding;
   if (proof.headers.length === 0) return invalid('headers', 'is empty');
+
   const finalIds = new Set<string>();
   const unprovenQuorums = new Map<string, UnprovenQuorum>();
   const untrustedCheckpoints: Uint8Array[] = [];
@@ -73,26 +74,34 @@ function checkFinality(proof: FinalityProof, context: Context): CheckedFinality 
   for (const [i, bytes] of proof.headers.entries()) {
     const signed = decode(SignedHeader, bytes);
     if (signed === null) return invalid(`headers[${i}]`, 'is not a signed header');
+
     const { body } = signed.header;
     const lastHeight = run?.tip.height ?? 0;
     if (body.height <= lastHeight) return invalid(`headers[${i}].height`, 'is out of order');
+
+    // Runs may be separated by gaps, because votes for a block come only from blocks above it.
     if (run === undefined || body.height > lastHeight + 1) {
       const schedule = run?.finality.minerSchedule(run.tip) ?? founding;
+      // A gap would hide where a pending change came into force, and so which set votes.
       if (pendingSets(schedule).length > 0) {
         return invalid(`headers[${i}]`, 'follows a gap while a miner change is not in force');
       }
       isQuorumUnknown ||= run !== undefined && mayHideLargerQuorum(run.finality, run.tip);
       run = startRun(signed, schedule, proof.depth);
     }
+
     const miners = run.finality.minerSchedule(run.tip).inForce.miners.length;
     const fault = extendRun(run, signed, context);
     if (fault !== null) return invalid(`headers[${i}]`, fault);
+
     const signal = signalOf(body);
     if (signal?.kind === 'recovery' && !context.checkpoints.includes(toHex(signal.checkpoint))) {
       untrustedCheckpoints.push(signal.checkpoint);
     }
+
     // One miner can write a recovery header, so nothing counts after one that the reader does not trust.
     if (untrustedCheckpoints.length > 0) continue;
+
     const finalHeight = run.finality.finalHeight(run.tip);
     const { notYetFinal } = run;
     while (notYetFinal.length > 0 && notYetFinal[0]!.height <= finalHeight) {
@@ -101,17 +110,20 @@ function checkFinality(proof: FinalityProof, context: Context): CheckedFinality 
       else finalIds.add(idHex);
     }
   }
+
   return { finalIds, unprovenQuorums, untrustedCheckpoints };
 }
 
 /** Checks the founding miners and the finality depth against the genesis root. */
-function foundingSchedule(proof: FinalityProof, root: Uint8Array): MinerSchedule | ProofFailure {
+function proveFoundingMiners(proof: FinalityProof, root: Uint8Array): MinerSchedule | ProofFailure {
   const miners = decode(Miners, proof.miners);
   if (miners === null) return invalid('miners', 'is not a list of miners');
+
   const leaf = Miners.hashTreeRoot(miners);
   if (!verifyBranch({ leaf, gindex: MINERS_GINDEX, branch: proof.minersBranch, root })) {
     return invalid('miners', 'does not match the genesis root');
   }
+
   const isDepth =
     proof.depth < 2 ** 32 &&
     verifyBranch({
@@ -132,6 +144,7 @@ function startRun(first: SignedHeader, schedule: MinerSchedule, depth: number): 
   const { miners } = schedule.inForce;
   const height = body.height - 1;
   const header = { ...first.header, body: { ...body, height, minersRoot: Miners.hashTreeRoot([...miners]) } };
+
   const tip = linkHeader(null, { ...first, header }, body.parent);
   const finality = createFinality({ depth, miners });
   finality.restore(tip, { justified: height, settled: height, schedule });
@@ -144,8 +157,10 @@ function extendRun(run: Run, signed: SignedHeader, { genesisRoot, rules }: Conte
   const { body } = header;
   if (!isKnownVersion(body.version)) return `has the unknown version ${body.version}`;
   if (!equalBytes(body.parent, run.tip.id)) return 'is not a child of the previous header';
+
   const node = linkHeader(run.tip, signed);
   if (!rules.hasWork(header, node.id)) return 'does not meet its target';
+
   const schedule = run.finality.minerSchedule(run.tip);
   const parent = run.tip.signed.header.body;
   // Honest headers name the decreed miners, so their votes cannot be counted against an outdated set.
@@ -153,6 +168,7 @@ function extendRun(run: Run, signed: SignedHeader, { genesisRoot, rules }: Conte
     ? checkSignal(schedule, parent, body) !== null
     : !equalBytes(body.minersRoot, parent.minersRoot);
   if (hasOtherMiners) return 'does not follow from the miner changes before it';
+
   const name = accountName(body.author);
   const miner = authorsOf(schedule, body).find(({ member }) => member === body.author);
   if (miner === undefined) return `is by ${name}, who is not a miner at that height`;
@@ -160,6 +176,7 @@ function extendRun(run: Run, signed: SignedHeader, { genesisRoot, rules }: Conte
   if (!verifySignature(rules.verifier, { publicKey: miner.key, message, signature })) {
     return `is not signed by ${name}`;
   }
+
   run.tip = node;
   run.notYetFinal.push(node);
   return null;

@@ -73,15 +73,17 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
   const finalAt = (tip: HeaderNode, settled: number) =>
     Math.max(0, Math.min(settled, tip.height - given.depth));
 
-  const standingOf = (tip: HeaderNode): FinalityState => {
+  const evaluateBranch = (tip: HeaderNode): FinalityState => {
     const known = standings.get(tip);
     if (known !== undefined) return known;
+
     const path: HeaderNode[] = [];
     let node = tip;
     while (!standings.has(node) && node.parent !== null) {
       path.push(node);
       node = node.parent;
     }
+
     let standing = standings.get(node) ?? {
       justified: 0,
       settled: 0,
@@ -89,14 +91,16 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
     };
     standings.set(node, standing);
     for (const next of path.reverse()) {
-      standing = follow(next, standing);
+      standing = evaluateHeader(next, standing);
       standings.set(next, standing);
     }
     return standing;
   };
 
-  const follow = (tip: HeaderNode, before: FinalityState): FinalityState => {
+  const evaluateHeader = (tip: HeaderNode, before: FinalityState): FinalityState => {
     const { schedule } = before;
+
+    // A recovery counts no votes: each operator has accepted its checkpoint, which is thereby settled.
     const recovered = recoveredSet(schedule, tip.signed.header.body);
     if (recovered !== undefined) {
       return {
@@ -105,27 +109,31 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
         schedule: { ...schedule, inForce: recovered, sinceHeight: tip.height },
       };
     }
+
     const minerCount = schedule.inForce.miners.length;
     const quorum = quorumOf(minerCount);
     // Only blocks authored under the set in force vote.
     const lowest = Math.max(before.settled + 1, schedule.sinceHeight + 1, tip.height - VOTE_WINDOW);
+
     // Each author's newest block votes: its declared conflicts also cover the author's older blocks.
     const newest = newestByAuthor(tip, lowest, minerCount);
+
+    // One quorum is not enough for finality, because authoring a block is no commitment to stay on its branch.
     const justifying = newest.map((block) => ({ block, upTo: block.height - 1 }));
     const settling = newest.map((block) => ({ block, upTo: standings.get(block.parent!)!.justified }));
-    const settled = highestVotedFor(settling, quorum, before.settled);
+    const settled = findHighestVotedFor(settling, quorum, before.settled);
     return {
-      justified: highestVotedFor(justifying, quorum, before.justified),
+      justified: findHighestVotedFor(justifying, quorum, before.justified),
       settled,
       schedule: nextSchedule(schedule, tip.signed, finalAt(tip, settled)),
     };
   };
 
   return {
-    justifiedHeight: (tip) => standingOf(tip).justified,
-    finalHeight: (tip) => finalAt(tip, standingOf(tip).settled),
-    minerSchedule: (tip) => standingOf(tip).schedule,
-    standing: standingOf,
+    justifiedHeight: (tip) => evaluateBranch(tip).justified,
+    finalHeight: (tip) => finalAt(tip, evaluateBranch(tip).settled),
+    minerSchedule: (tip) => evaluateBranch(tip).schedule,
+    standing: evaluateBranch,
     restore: (node, standing) => void standings.set(node, standing),
   };
 }
@@ -146,9 +154,10 @@ export function newestByAuthor(tip: HeaderNode, lowest: number, minerCount: numb
  * Heights below the vote window of the first (the tip's) are skipped: a quorum there would already have existed at the
  * tip's parent, so `floor` would be at least that high.
  */
-function highestVotedFor(votes: readonly Vote[], quorum: number, floor: number): number {
+function findHighestVotedFor(votes: readonly Vote[], quorum: number, floor: number): number {
   const highest = votes[quorum - 1]?.upTo ?? floor;
   const lowest = Math.max(floor + 1, votes[0]!.block.height - VOTE_WINDOW);
+
   for (let height = highest; height >= lowest; height--) {
     let voteCount = 0;
     for (const { block, upTo } of votes) if (upTo >= height && votesFor(block, height)) voteCount++;

@@ -50,8 +50,11 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
     return violation('GENESIS_MINERS', `${miners.length} miners; at least ${MIN_MINERS} outside development`);
   }
   if (miners.length === 0) return violation('GENESIS_MINERS', 'a chain needs a miner');
+
   const misfit = checkSpacing(genesis) ?? checkWindows(genesis);
   if (misfit) return misfit;
+
+  // Signature libraries disagree on keys of small order, which would split the chain.
   const keys = [...members.flatMap((m) => [m.key, m.meterKey]), ...oracles, ...regulators];
   const hasFeeder = genesis.feederKey.some((byte) => byte !== 0);
   if (hasFeeder) keys.push(genesis.feederKey);
@@ -59,6 +62,7 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
   if (hasDuplicates(members.map((m) => m.key)) || hasDuplicates(oracles) || hasDuplicates(regulators)) {
     return violation('GENESIS_KEY', 'two members, oracles or regulators have the same key');
   }
+
   for (const miner of miners) {
     const member = members[miner.member];
     if (member === undefined) return violation('GENESIS_MINERS', `miner ${miner.member} is not a member`);
@@ -69,6 +73,7 @@ export function checkGenesis(genesis: GenesisValue, options: { development: bool
   if (new Set(miners.map((miner) => miner.member)).size !== miners.length) {
     return violation('GENESIS_MINERS', 'a miner is listed twice');
   }
+
   return (
     checkVersion(genesis) ??
     checkSizes(genesis) ??
@@ -94,9 +99,12 @@ function checkVersion(genesis: GenesisValue): Violation | null {
   if (!isKnownVersion(version)) {
     return violation('GENESIS_VERSION', `this release does not support protocol ${version}`);
   }
+
+  // A released version never changes, so its genesis may hold no field of a later one.
   if (genesis.policy.tariff.local?.pricing !== undefined && !rulesOfVersion(version).hasPricingTerms) {
     return violation('GENESIS_VERSION', `a genesis of protocol ${version} has no pricing terms`);
   }
+
   const isExtended =
     genesis.version !== undefined ||
     genesis.membersOnly !== undefined ||
@@ -120,6 +128,7 @@ function checkWindows({ params, members }: GenesisValue): Violation | null {
   if (params.orderWindowMs < 12 * params.spacingMs || params.readingWindowMs < 6 * params.spacingMs) {
     return violation('GENESIS_WINDOWS', 'the order window needs 12 spacings, the reading window 6');
   }
+
   const leastMs = leastStepMs(params, members.length);
   if (params.stepMs < leastMs) {
     return violation(
@@ -127,6 +136,8 @@ function checkWindows({ params, members }: GenesisValue): Violation | null {
       `steps of ${params.stepMs} ms are too short for this community, it needs ${leastMs} ms`,
     );
   }
+
+  // The state keeps the books of open steps in a ring, so more steps would share a slot.
   const openSteps = (params.orderWindowMs + params.readingWindowMs) / params.stepMs + 2;
   if (openSteps > STEP_RING) {
     return violation(
@@ -134,6 +145,7 @@ function checkWindows({ params, members }: GenesisValue): Violation | null {
       `the windows keep ${openSteps} steps open, the state holds ${STEP_RING}`,
     );
   }
+
   if (params.firstStepDelayMs < params.orderWindowMs) {
     return violation('GENESIS_WINDOWS', 'the first step begins before its order window is over');
   }
@@ -150,6 +162,8 @@ function checkRanges(genesis: GenesisValue): Violation | null {
   if (Math.abs(price) > MAX_WHOLESALE_MICRO_EUR_PER_KWH || Math.abs(centiC) > MAX_TEMPERATURE_CENTI_C) {
     return violation('GENESIS_RANGE', `defaults out of range: ${price} microEUR/kWh, ${centiC} centiC`);
   }
+
+  // The meter limit keeps the energy of every trade within 32 bits.
   const limitWh = meterLimitWh(members.length);
   if (members.some(({ connectionW }) => connectionLimitWh(genesis, connectionW) > limitWh)) {
     return violation(
@@ -157,6 +171,7 @@ function checkRanges(genesis: GenesisValue): Violation | null {
       `a connection carries more than the ${limitWh} Wh per step of a community of ${members.length}`,
     );
   }
+
   const amounts = [grantNanoEur, ...members.map((member) => member.creditLimitNanoEur)];
   if (amounts.some((amount) => amount > MAX_GENESIS_NANO_EUR)) {
     return violation('GENESIS_RANGE', `the grant or a credit limit exceeds ${MAX_GENESIS_NANO_EUR} nanoEUR`);
@@ -185,6 +200,7 @@ function checkChoices({ params, regulators, regulatorThreshold }: GenesisValue):
   if (params.clearingRule >= Object.keys(AUCTION_RULES).length) {
     return violation('GENESIS_RULE', `unknown clearing rule ${params.clearingRule}`);
   }
+
   const { sealedOrders, revealWindowMs, orderWindowMs, spacingMs } = params;
   if (sealedOrders && (revealWindowMs < 6 * spacingMs || orderWindowMs - revealWindowMs < 6 * spacingMs)) {
     return violation('GENESIS_WINDOWS', 'sealed orders need 6 spacings to commit and 6 to reveal');
@@ -192,6 +208,7 @@ function checkChoices({ params, regulators, regulatorThreshold }: GenesisValue):
   if (sealedOrders && revealWindowMs > params.readingWindowMs + params.stepMs) {
     return violation('GENESIS_WINDOWS', 'a step could be settled before it was cleared');
   }
+
   if (regulatorThreshold < 1 || regulatorThreshold > Math.min(regulators.length, MAX_SIGNATURES)) {
     return violation(
       'GENESIS_REGULATORS',
@@ -271,7 +288,8 @@ export function createGenesisBlock(genesis: GenesisValue, state: StateStore, kno
     minersRoot: state.minersRoot(),
     conflicts: NO_CONFLICTS,
   };
-  const header = { body, nonce: knownNonce ?? leastNonce(body) };
+
+  const header = { body, nonce: knownNonce ?? findLeastNonce(body) };
   if (!isBelowTarget(blockId(header), FLOOR_TARGET)) {
     throw new WattmeshError({
       code: 'GENESIS_NONCE',
@@ -283,10 +301,11 @@ export function createGenesisBlock(genesis: GenesisValue, state: StateStore, kno
 }
 
 /** The id is the hash of the body root and the nonce, so the body is hashed once for all attempts. */
-function leastNonce(body: HeaderBodyValue): Uint8Array {
+function findLeastNonce(body: HeaderBodyValue): Uint8Array {
   const hashed = new Uint8Array(64);
   hashed.set(HeaderBody.hashTreeRoot(body));
   const view = new DataView(hashed.buffer);
+
   for (let i = 0; ; i++) {
     view.setUint32(60, i);
     const id = digest64(hashed);

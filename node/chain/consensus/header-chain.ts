@@ -35,19 +35,20 @@ const linked = new WeakMap<SignedHeader, HeaderNode>();
 export function linkHeader(parent: HeaderNode | null, signed: SignedHeader, id?: Uint8Array): HeaderNode {
   const known = linked.get(signed);
   if (known?.source === null && known.parent === parent) return known;
-  const node = newNode(parent, signed, id ?? blockId(signed.header));
+
+  const node = createNode(parent, signed, id ?? blockId(signed.header));
   linked.set(signed, node);
   return node;
 }
 
-function newNode(parent: HeaderNode | null, signed: SignedHeader, id: Uint8Array): HeaderNode {
+function createNode(parent: HeaderNode | null, signed: SignedHeader, id: Uint8Array): HeaderNode {
   const { height, timestampMs, author, target } = signed.header.body;
   return {
     id,
     idHex: toHex(id),
     signed,
     parent,
-    jump: parent === null ? null : jumpOf(parent),
+    jump: parent === null ? null : chooseJump(parent),
     source: null,
     height,
     timestampMs,
@@ -69,11 +70,11 @@ export function markArchived(node: HeaderNode, source: HeaderSource): HeaderNode
 
 /** The node of a header that was read from `source`. */
 export function archivedNode(source: HeaderSource, signed: SignedHeader, work: bigint): HeaderNode {
-  return markArchived({ ...newNode(null, signed, blockId(signed.header)), work }, source);
+  return markArchived({ ...createNode(null, signed, blockId(signed.header)), work }, source);
 }
 
 /** The jump target for a child of `parent`: two consecutive jumps of equal length merge into one, plus one step. */
-function jumpOf(parent: HeaderNode): HeaderNode {
+function chooseJump(parent: HeaderNode): HeaderNode {
   const { jump } = parent;
   if (jump?.jump == null) return parent;
   return parent.height - jump.height === jump.height - jump.jump.height ? jump.jump : parent;
@@ -82,6 +83,7 @@ function jumpOf(parent: HeaderNode): HeaderNode {
 /** The node at `height` on the branch that ends in `tip`. */
 export function ancestorAt(tip: HeaderNode, height: number): HeaderNode | null {
   if (height < 0 || height > tip.height) return null;
+
   let node = tip;
   while (node.height > height) {
     if (node.source !== null) return node.source.at(height);
@@ -95,6 +97,7 @@ export function commonAncestor(a: HeaderNode, b: HeaderNode): HeaderNode {
   const height = Math.min(a.height, b.height);
   let left = ancestorAt(a, height)!;
   let right = ancestorAt(b, height)!;
+
   while (left !== right) {
     // Jumps from one height are equally long, unless archiving cut one short.
     const isFar = left.jump !== right.jump && left.jump?.height === right.jump?.height;
@@ -114,7 +117,8 @@ export const CLOCK_WINDOW = 5;
 export function marketClockMs(parent: HeaderNode): number {
   const known = clocks.get(parent);
   if (known !== undefined) return known;
-  const clockMs = medianBefore(parent);
+
+  const clockMs = computeMedianMs(parent);
   clocks.set(parent, clockMs);
   return clockMs;
 }
@@ -122,13 +126,14 @@ export function marketClockMs(parent: HeaderNode): number {
 /** Cache by parent: every incoming transaction needs the clock. */
 const clocks = new WeakMap<HeaderNode, number>();
 
-function medianBefore(parent: HeaderNode): number {
+function computeMedianMs(parent: HeaderNode): number {
   const timestamps: number[] = [];
   let node: HeaderNode | null = parent;
   while (node !== null && timestamps.length < CLOCK_WINDOW) {
     timestamps.push(node.timestampMs);
     node = node.parent;
   }
+
   timestamps.sort((x, y) => x - y);
   return timestamps[Math.floor((timestamps.length - 1) / 2)]!;
 }

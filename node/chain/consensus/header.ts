@@ -38,6 +38,7 @@ export function earliestTimestampMs(parent: HeaderNode, spacingMs: number): numb
 export function targetAfter(parent: HeaderNode, spacingMs: number): bigint {
   const known = targets.get(parent);
   if (known?.spacingMs === spacingMs) return known.target;
+
   const target = nextTarget(parent, parent.parent?.timestampMs ?? null, spacingMs);
   targets.set(parent, { spacingMs, target });
   return target;
@@ -53,6 +54,7 @@ const targets = new WeakMap<HeaderNode, { spacingMs: number; target: bigint }>()
 export function checkHeader(rules: ChainRules, parent: HeaderNode, signed: SignedHeader): Violation | null {
   const { body } = signed.header;
   const { spacingMs, authorSpacing } = rules.genesis.params;
+
   // Execution decides whether a higher version was authorised.
   if (!isKnownVersion(body.version) || body.version < parent.signed.header.body.version) {
     return violation('BLOCK_VERSION', `unsupported version ${body.version}`);
@@ -61,21 +63,29 @@ export function checkHeader(rules: ChainRules, parent: HeaderNode, signed: Signe
   if (body.height !== parent.height + 1) {
     return violation('BLOCK_HEIGHT', `height ${body.height} on a parent at ${parent.height}`);
   }
+
+  // The target depends only on earlier blocks, so a miner gains nothing by choosing its timestamp.
   const target = targetAfter(parent, spacingMs);
   if (body.target !== target)
     return violation('BLOCK_TARGET', `invalid target ${body.target}: expected ${target}`);
   if (body.timestampMs < earliestTimestampMs(parent, spacingMs)) {
     return violation('BLOCK_TIME_TOO_OLD', `timestamp ${body.timestampMs}, parent ${parent.timestampMs}`);
   }
+
   const id = blockId(signed.header);
   const hasWork = rules.hasWork?.(signed.header, id) ?? isBelowTarget(id, target);
   if (!hasWork) return violation('BLOCK_WORK', 'the block hash is above the target');
+
+  // Light nodes and header-first sync execute no blocks, so headers alone must determine the miners.
   const schedule = finalityOf(rules.genesis).minerSchedule(parent);
   const wrongSignal = checkSignal(schedule, parent.signed.header.body, body);
   if (wrongSignal) return wrongSignal;
+
   const miners = authorsOf(schedule, body);
   const miner = miners.find((candidate) => candidate.member === body.author);
   if (miner === undefined) return violation('BLOCK_AUTHOR', `member ${body.author} is not an admitted miner`);
+
+  // Author spacing bounds one miner's share of the blocks, whatever its hash power.
   const minerCount = miners.length;
   if (
     authorSpacing === 1 &&
@@ -83,6 +93,7 @@ export function checkHeader(rules: ChainRules, parent: HeaderNode, signed: Signe
   ) {
     return violation('BLOCK_AUTHOR_SPACING', `member ${body.author} authored too recently`);
   }
+
   const message = headerMessage(rules.genesisRoot, signed.header);
   if (!verifySignature(rules.verifier, { publicKey: miner.key, message, signature: signed.signature })) {
     return violation('BLOCK_SIGNATURE', 'the author did not sign this header');

@@ -77,8 +77,11 @@ export function nextSchedule(
     const previous = before.decreed;
     schedule = { ...before, decreed: { miners: changedMiners(previous.miners, signal), previous, signed } };
   }
+
   // Each set finalises its own start before it hands over, so only consecutive sets can compete.
   if (finalHeight < schedule.sinceHeight) return schedule;
+
+  // A change waits until its block is final, so a signal without a decree never comes into force.
   const [next] = pendingSets(schedule);
   if (next === undefined || finalHeight < heightOf(next)) return schedule;
   return { ...schedule, inForce: next, sinceHeight: body.height };
@@ -95,14 +98,18 @@ export function changeSignal(transactions: readonly Transaction[]): Uint8Array |
 /** Checks signals against `minersRoot`; execution in turn checks that root against the regulator's decrees. */
 export function checkSignal(schedule: MinerSchedule, parent: HeaderBody, body: HeaderBody): Violation | null {
   if (!rulesOfVersion(body.version).changesAuthorities) return null;
+
   const signal = signalOf(body);
   if (signal?.kind === 'recovery' && recoveredSet(schedule, body) === undefined) {
     return violation('BLOCK_RECOVERY', 'the checkpoint is not a pending miner change of this branch');
   }
+
+  // Headers must show every change, because nodes that execute no blocks learn the miners from them.
   const isUnchanged = equalBytes(body.minersRoot, parent.minersRoot);
   if (signal?.kind !== 'change') {
     return isUnchanged ? null : violation('BLOCK_MINERS_ROOT', 'the miners changed without a signal');
   }
+
   const miners = changedMiners(schedule.decreed.miners, signal);
   return isUnchanged ||
     miners.length > MAX_MINERS ||

@@ -14,14 +14,14 @@ export interface Signers {
   readonly needed: number;
 }
 
-function all(...keys: (Uint8Array | undefined)[]): Signers | null {
+function requireAll(...keys: (Uint8Array | undefined)[]): Signers | null {
   return keys.every((key) => key !== undefined) ? { keys: keys as Uint8Array[], needed: keys.length } : null;
 }
 
 /** Cache of single-signer names by key: most transactions have one signer, and lookups repeat often. */
 const names = new WeakMap<Uint8Array, string>();
 
-function nameOf(key: Uint8Array): string {
+function formatKey(key: Uint8Array): string {
   let name = names.get(key);
   if (name === undefined) {
     name = `1/${toHex(key)}`;
@@ -34,29 +34,34 @@ function nameOf(key: Uint8Array): string {
 export function signersName(genesis: Genesis, state: StateStore, body: TransactionBody): string {
   const signers = signersOf(genesis, state, body);
   if (signers === null) return 'nobody';
+
   const { needed, keys } = signers;
   // The headers in evidence are verified against the miners' keys.
   if (kindOf(body) === 'evidence') {
-    return [nameOf(keys[0]!), ...state.miners().map(({ member, key }) => `${member}:${nameOf(key)}`)].join();
+    return [
+      formatKey(keys[0]!),
+      ...state.miners().map(({ member, key }) => `${member}:${formatKey(key)}`),
+    ].join();
   }
-  return keys.length === 1 ? nameOf(keys[0]!) : `${needed}/${keys.map(nameOf).join(',')}`;
+  return keys.length === 1 ? formatKey(keys[0]!) : `${needed}/${keys.map(formatKey).join(',')}`;
 }
 
 /** Null when the account does not exist. */
 export function signersOf(genesis: Genesis, state: StateStore, body: TransactionBody): Signers | null {
   const { account } = body;
   const member = (index: number) => (index < state.memberCount() ? state.member(index) : undefined);
+
   switch (KINDS[kindOf(body)].signer) {
     case 'oracle':
-      return all(oracleKey(genesis, state, account));
+      return requireAll(oracleKey(genesis, state, account));
     case 'meter':
-      return all(account === NETWORK_OPERATOR ? genesis.feederKey : member(account)?.meterKey);
+      return requireAll(account === NETWORK_OPERATOR ? genesis.feederKey : member(account)?.meterKey);
     case 'parties':
-      return all(member(account)?.key, member(payloadOf(body, 'contract').buyer)?.key);
+      return requireAll(member(account)?.key, member(payloadOf(body, 'contract').buyer)?.key);
     case 'applicant':
-      return all(payloadOf(body, 'register').member.key);
+      return requireAll(payloadOf(body, 'register').member.key);
     case 'member':
-      return all(member(account)?.key);
+      return requireAll(member(account)?.key);
     case 'regulator': {
       const { regulators, regulatorThreshold } = authoritiesOf(genesis, state);
       return { keys: regulators, needed: regulatorThreshold };

@@ -36,11 +36,13 @@ export function nextTarget(
   spacingMs: number,
 ): bigint {
   if (grandparentTimestampMs === null) return parent.target;
+
   const n = BigInt(Math.min(RETARGET_WINDOW, Math.max(WARM_UP_WINDOW, parent.height >> 1)));
   const spacing = BigInt(spacingMs);
   const elapsed = parent.timestampMs - grandparentTimestampMs;
   const clamped = Math.min(Math.max(elapsed, minSpacingMs(spacingMs)), SPACING_CLAMP * spacingMs);
   const next = (parent.target * ((n - 1n) * spacing + BigInt(clamped))) / (n * spacing);
+
   if (next > FLOOR_TARGET) return FLOOR_TARGET;
   return next > 1n ? next : 1n;
 }

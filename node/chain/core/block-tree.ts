@@ -73,12 +73,14 @@ export function createTree(
   options: { finality: Finality; maxSideHeaders: number; reorgDepth?: number; isLight?: boolean },
 ): BlockTree {
   const { finality, maxSideHeaders, reorgDepth = MAX_REORG_DEPTH, isLight = false } = options;
+
   let node = start.archive?.top() ?? linkHeader(null, start.genesis.signedHeader);
   const main = [node];
   for (const signed of start.headers) {
     node = linkHeader(node, signed);
     main.push(node);
   }
+
   return {
     finality,
     maxSideHeaders,
@@ -156,9 +158,11 @@ function addLeaf(tree: BlockTree, leaf: HeaderNode): void {
 export function switchTo(tree: BlockTree, tip: HeaderNode, fork: HeaderNode): void {
   const { finality, leaves, rivals } = tree;
   const before = tipOf(tree);
+
   tree.main.length = fork.height - rootOf(tree).height + 1;
   for (const node of branch(tip, fork).reverse()) tree.main.push(node);
   tree.highestBody = Math.max(tree.highestBody, tip.height);
+
   // If the new tip has at least as much work and justified height, no other leaf becomes a rival.
   const isNoLess =
     tip.work >= before.work && finality.justifiedHeight(tip) >= finality.justifiedHeight(before);
@@ -186,6 +190,7 @@ export function addNode(tree: BlockTree, node: HeaderNode): boolean {
   tree.leaves.delete(parent);
   tree.rivals.delete(parent);
   addLeaf(tree, node);
+
   while (tree.nodes.size - tree.main.length > tree.maxSideHeaders && dropWeakest(tree)) {
     // Each pass evicts the headers of one author.
   }
@@ -209,6 +214,7 @@ function dropWeakest(tree: BlockTree): boolean {
     if (own.length > most.length) most = own;
   }
   if (most.length < 2) return false;
+
   most.sort((a, b) => (a.work < b.work ? -1 : Number(a.work > b.work)));
   const dropped = Math.max(1, Math.floor(tree.maxSideHeaders * DROPPED_SHARE));
   for (const leaf of most.slice(0, Math.min(dropped, most.length - 1))) removeLeaf(tree, leaf);
@@ -224,12 +230,14 @@ function removeLeaf(tree: BlockTree, leaf: HeaderNode): void {
   invalid.delete(leaf.idHex);
   bodies.delete(leaf.idHex);
   executions.delete(leaf.idHex);
+
   const parent = leaf.parent!;
   const left = children.get(parent)!.filter((child) => child !== leaf);
   if (left.length > 0) {
     children.set(parent, left);
     return;
   }
+
   children.delete(parent);
   if (parent === tipOf(tree) || !isOnMain(tree, parent)) addLeaf(tree, parent);
 }
@@ -260,6 +268,7 @@ export function evictBelow(tree: BlockTree, root: HeaderNode): void {
   const tip = tipOf(tree);
   tree.justified = ancestorAt(tip, tree.finality.justifiedHeight(tip));
   for (const leaf of tree.leaves) if (leaf.height <= root.height) removeBranch(tree, leaf, tree.witness);
+
   for (const node of tree.main.splice(0, root.height - rootOf(tree).height)) {
     tree.nodes.delete(node.idHex);
     tree.bodies.delete(node.idHex);
@@ -308,6 +317,7 @@ export function pruneTree(tree: BlockTree): void {
   const tipHeight = tipOf(tree).height;
   const oldest = tipHeight - MAX_REORG_DEPTH - RECENT_STATES;
   const kept = lastKeptHeight(tree, Math.max(oldest, Math.min(final.height, tipHeight - RECENT_STATES)));
+
   // Blocks above the lowest kept state may have to be re-executed.
   if (kept >= tree.bodilessHeight + PRUNE_SCAN_INTERVAL) {
     for (const [idHex, { signedHeader }] of bodies) {
@@ -315,13 +325,17 @@ export function pruneTree(tree: BlockTree): void {
     }
     tree.bodilessHeight = kept;
   }
+
   for (const idHex of executions.keys()) {
     const { height } = nodes.get(idHex)!;
     const isOld = height < tipHeight - RECENT_STATES && height % KEPT_STATE_INTERVAL !== 0 && height !== kept;
     if (height < kept || isOld) executions.delete(idHex);
   }
   if (tree.oldestState !== null) tree.oldestState = Math.max(tree.oldestState, kept);
+
   removeDeepBranches(tree);
+
+  // A node never leaves its final block, so branches without it are of no use.
   if (tree.trimmedTo === final) return;
   tree.trimmedTo = final;
   for (const leaf of leaves) {

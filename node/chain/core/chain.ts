@@ -171,7 +171,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     firstHeader: () => firstHeader(tree),
     evictBelow: (root) => evictBelow(tree, root),
     sideBlocks: () => [...tree.nodes.values()].filter((node) => !isOnMain(tree, node)),
-    sizes: () => sizesOf(tree),
+    sizes: () => measureTree(tree),
     addHeader: (signed, nowMs) => ifReadable(() => addHeader(data, signed, nowMs)) ?? { outcome: 'stale' },
     checkChild: (parent, signed, nowMs) => checkChild(data, parent, { signed, nowMs }),
     executeOn: (parentState, child) => executeOn(data, parentState, child),
@@ -219,15 +219,18 @@ function addBody(tree: BlockTree, node: HeaderNode, block: Block): Violation | n
   if (!equalBytes(blockId(block.signedHeader.header), node.id)) {
     return violation('BLOCK_BODY', 'the body belongs to a different header');
   }
+  // A mismatch does not invalidate the header: any peer can pair it with other transactions.
   if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot)) {
     return violation('BLOCK_BODY', 'the transactions do not match the header');
   }
+
   keepBody(tree, node, withVerifiedSignature(node, block));
   return null;
 }
 
 function adopt(tree: BlockTree, node: HeaderNode, execution: Execution): void {
   assert(tipOf(tree).height === 0, 'a state is adopted by a chain without blocks');
+
   tree.executions.set(node.idHex, execution);
   switchTo(tree, node, tree.main[0]!);
   raiseFinal(tree, node.height);
@@ -259,7 +262,7 @@ function createDiskFinality(tree: BlockTree): Pick<Chain, 'finalOnDisk' | 'persi
   };
 }
 
-const sizesOf = ({ nodes, main, bodies, executions }: BlockTree) => ({
+const measureTree = ({ nodes, main, bodies, executions }: BlockTree) => ({
   sideHeaders: nodes.size - main.length,
   bodies: bodies.size,
   states: executions.size,

@@ -24,6 +24,7 @@ function checkpointOf({ header }: SignedHeader): string | null {
 export function createCheckpoints(): Checkpoints {
   const accepted = new Set<string>();
   let refused: string | null = null;
+
   return {
     accept: (id) => void accepted.add(toHex(id)),
     has: (id) => accepted.has(toHex(id)),

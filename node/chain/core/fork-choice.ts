@@ -19,10 +19,13 @@ export function chooseBranch(
   highest = Number.POSITIVE_INFINITY,
 ): ForkChoice {
   const tip = tipOf(tree);
-  const usable = usableParts(tree, isMissing);
+  const usable = createUsablePartFinder(tree, isMissing);
   const partOf = (leaf: HeaderNode) => usable(ancestorAt(leaf, Math.min(leaf.height, highest))!);
-  const justifier = highestJustifier(tree, partOf);
+
+  const justifier = findHighestJustifier(tree, partOf);
   const anchor = justifiedOf(tree, justifier);
+
+  // Work decides only above the justified block, so a majority of work cannot revert it.
   let best: HeaderNode | null = branchContains(tip, anchor) ? tip : null;
   for (const leaf of tree.rivals) {
     // An ancestor has no more work than its leaf.
@@ -33,23 +36,28 @@ export function chooseBranch(
       best = node;
   }
   best ??= tip;
+
+  // The quorum may be complete only on a side branch, which peers need in order to make the same choice.
   const isJustifiedByBest = tree.finality.justifiedHeight(best) >= anchor.height;
   return { best, witness: isJustifiedByBest ? null : lowestJustifier(tree, justifier) };
 }
 
 /** The usable block that justifies the highest block that the tip holds or may leave its branch for. */
-function highestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderNode): HeaderNode {
+function findHighestJustifier(tree: BlockTree, partOf: (leaf: HeaderNode) => HeaderNode): HeaderNode {
   const tip = tipOf(tree);
   const { justifiedHeight } = tree.finality;
   let justifier = heldWitness(tree) ?? tip;
   let anchor = justifiedOf(tree, justifier);
+
   for (const leaf of tree.rivals) {
     // A block justifies only its ancestors, and at least as much as they do.
     if (leaf.height <= anchor.height || justifiedHeight(leaf) <= anchor.height) continue;
+
     const node = partOf(leaf);
     const justified = justifiedOf(tree, node);
     if (justified.height <= anchor.height || !branchContains(node, tree.final)) continue;
     if (!branchContains(tip, justified) && forksTooDeep(tree, node)) continue;
+
     anchor = justified;
     justifier = node;
   }
@@ -72,13 +80,14 @@ function branchContains(branch: HeaderNode, node: HeaderNode): boolean {
  * Returns a function that finds a branch's highest block with no invalid or missing block between it and an executed
  * one. Results are memoised, because thousands of branches may share most of their blocks.
  */
-function usableParts(
+function createUsablePartFinder(
   tree: BlockTree,
   isMissing: (node: HeaderNode) => boolean,
 ): (top: HeaderNode) => HeaderNode {
   const known = new Map<HeaderNode, HeaderNode>();
   // An initial sync has one long branch, queried on every message: memoising would cost more than it saves.
   const isShared = tree.rivals.size > 1;
+
   return (top) => {
     const path: HeaderNode[] = [];
     let at = top;
@@ -86,6 +95,7 @@ function usableParts(
       path.push(at);
       at = at.parent!;
     }
+
     let usable = known.get(at) ?? at;
     for (const node of path.reverse()) {
       if (usable === node.parent && !tree.invalid.has(node.idHex) && !isMissing(node)) usable = node;
@@ -101,12 +111,12 @@ function justifiedOf(tree: BlockTree, node: HeaderNode): HeaderNode {
 
 /** Blocks whose bodies are needed to follow a choice, each branch lowest first. */
 export function missingBodies(tree: BlockTree, { best, witness }: ForkChoice, limit: number): HeaderNode[] {
-  const missing = missingOnBranch(tree, best, limit);
+  const missing = listMissingOnBranch(tree, best, limit);
   if (witness === null || witness === tree.witness) return missing;
-  return [...new Set([...missing, ...missingOnBranch(tree, witness, limit)])].slice(0, limit);
+  return [...new Set([...missing, ...listMissingOnBranch(tree, witness, limit)])].slice(0, limit);
 }
 
-function missingOnBranch(tree: BlockTree, top: HeaderNode, limit: number): HeaderNode[] {
+function listMissingOnBranch(tree: BlockTree, top: HeaderNode, limit: number): HeaderNode[] {
   const missing: HeaderNode[] = [];
   // Above the highest body all are missing.
   let node = ancestorAt(top, Math.min(top.height, tree.highestBody + limit));

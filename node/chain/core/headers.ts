@@ -37,13 +37,18 @@ export function addHeader(context: HeaderContext, signed: SignedHeader, nowMs: n
   const { tree } = context;
   const id = blockId(signed.header);
   const { height, parent: parentId } = signed.header.body;
-  const known = find(tree, height, id);
+
+  const known = findHeader(tree, height, id);
   if (known !== undefined) return { outcome: 'known', node: known };
-  const parent = find(tree, height - 1, parentId);
+  const parent = findHeader(tree, height - 1, parentId);
   if (parent === undefined) return { outcome: 'orphan' };
+
+  // A node never leaves its final block.
   if (ancestorAt(parent, tree.final.height) !== tree.final) return { outcome: 'stale' };
   if (tree.invalid.has(parent.idHex)) return { outcome: 'invalid', violation: PARENT_INVALID };
+  // Memory must not grow with the length of an outage, so a deep fork is executed onto the disk instead.
   if (exceedsMemory(context, parent)) return { outcome: 'deep' };
+
   const refusal = checkChild(context, parent, { signed, nowMs });
   if (refusal !== null) return refusal;
   const node = linkHeader(parent, signed, id);
@@ -57,9 +62,14 @@ export function checkChild(
   { signed, nowMs }: { signed: SignedHeader; nowMs: number },
 ): HeaderRefusal | null {
   if (mayBeUpgrade(parent, signed)) return { outcome: 'stale' };
+
   const broken = checkHeader(rules, parent, signed);
   if (broken) return { outcome: 'invalid', violation: broken };
+
+  // One miner can write a recovery header, so it counts only once the operator has accepted its checkpoint.
   if (!checkpoints.admit(signed)) return { outcome: 'stale' };
+
+  // Clocks differ, so a header from the future is deferred and never invalid.
   const { spacingMs } = rules.genesis.params;
   const { timestampMs } = signed.header.body;
   if (timestampMs <= latestTimestampMs(nowMs, spacingMs)) return null;
@@ -79,24 +89,27 @@ export function pinWitness(tree: BlockTree, headers: readonly SignedHeader[]): v
   const first = headers[0]?.header.body;
   // An obsolete witness may fork among headers that are pruned.
   if (first === undefined || first.height <= tree.final.height) return;
-  const fork = find(tree, first.height - 1, first.parent);
+  const fork = findHeader(tree, first.height - 1, first.parent);
   if (fork === undefined || ancestorAt(fork, tree.final.height) !== tree.final) return;
+
   const path: HeaderNode[] = [];
   for (const signed of headers) {
     const id = blockId(signed.header);
     // A copy, because the node of a downloaded header is later detached from its parent.
     path.push(
-      find(tree, signed.header.body.height, id) ?? linkHeader(path.at(-1) ?? fork, { ...signed }, id),
+      findHeader(tree, signed.header.body.height, id) ?? linkHeader(path.at(-1) ?? fork, { ...signed }, id),
     );
   }
+
   const { justifiedHeight } = tree.finality;
   const tip = tipOf(tree);
   const witness = lowestJustifier(tree, path.at(-1)!);
   const justified = justifiedHeight(witness);
   const isHeld = justified <= commonAncestor(witness, tip).height;
   if (!isHeld || justified <= justifiedHeight(heldWitness(tree) ?? tip)) return;
+
   for (const node of path) {
-    if (node.height > witness.height || find(tree, node.height, node.id) !== undefined) continue;
+    if (node.height > witness.height || findHeader(tree, node.height, node.id) !== undefined) continue;
     // Set first, so that a full tree does not evict the branch as it grows.
     tree.witness = node;
     addNode(tree, node);
@@ -105,9 +118,10 @@ export function pinWitness(tree: BlockTree, headers: readonly SignedHeader[]): v
   tree.version++;
 }
 
-function find(tree: BlockTree, height: number, id: Uint8Array): HeaderNode | undefined {
+function findHeader(tree: BlockTree, height: number, id: Uint8Array): HeaderNode | undefined {
   const held = tree.nodes.get(toHex(id));
   if (held !== undefined) return held;
+
   const archived = height < rootOf(tree).height ? mainAt(tree, height) : null;
   return archived !== null && equalBytes(archived.id, id) ? archived : undefined;
 }

@@ -17,6 +17,7 @@ export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8
     if (height <= 0) break;
     node = ifReadable(() => ancestorAt(tip, height)) ?? null;
   }
+
   if (node === null || node.height > 0) ids.push(chain.genesis.id);
   return ids;
 }

@@ -115,13 +115,16 @@ export function admit(machine: Machine, transaction: Transaction): Admission {
 export function advance(machine: Machine, authored: PersistBatch['authored'] = null): number | null {
   const { chain, mempool, stats, sealed } = machine;
   if (machine.switchBatch !== null) return null;
+
   const { connected, disconnected, invalid } = chain.advance(mempool.isKnown);
   for (const { node, violation: broken } of invalid) {
     // Blocks are relayed before execution, so the sender may not have known that this one is invalid.
     emit(machine, { type: 'notify', notice: { type: 'invalid', node, violation: broken } });
   }
   if (connected.length === 0 && disconnected.length === 0) return null;
+
   updatePool(machine, connected, disconnected);
+
   if (disconnected.length > 0) {
     machine.producer?.traceBranches(disconnected.at(-1)!.height - 1);
     stats.reorganisations++;
@@ -129,6 +132,7 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
     stats.deepestReorganisation = Math.max(stats.deepestReorganisation, disconnected.length);
     stats.blocksStale += disconnected.filter((node) => sealed.has(node.idHex)).length;
   }
+
   const batch = persist(machine, { connected, authored });
   emit(machine, {
     type: 'notify',
@@ -143,6 +147,7 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
       finalHeight: chain.final().height,
     },
   });
+
   chain.forget();
   return batch;
 }
@@ -155,12 +160,14 @@ function updatePool(
 ): void {
   const { chain, mempool, omissions } = machine;
   const left = createReorgedTransactions();
+
   for (const node of disconnected) {
     for (const transaction of chain.block(node.idHex)?.transactions ?? []) {
       mempool.release(transaction);
       left.readmitted(transaction, admit(machine, transaction));
     }
   }
+
   for (const node of connected) {
     const { transactions } = chain.block(node.idHex)!;
     omissions.note(node, { transactions, state: chain.execution(node).state }, mempool.list);
@@ -170,6 +177,7 @@ function updatePool(
     }
   }
   for (const notice of left.notices()) emit(machine, { type: 'notify', notice });
+
   for (const { transaction } of mempool.expire(nextClockMs(machine))) {
     const late = violation('TX_EXPIRED', 'its window closed before a block included it');
     emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: late } });

@@ -38,10 +38,12 @@ export function minerIdentityAfter(chain: Chain, parent: HeaderNode, keys: Miner
   const schedule = chain.minerSchedule(parent);
   const { miners } = schedule.inForce;
   const seat = minerIdentityAmong(miners, keys);
+
   const accepted = pendingSets(schedule).findLast(({ signed }) =>
     chain.checkpoints.has(blockId(signed.header)),
   );
   if (accepted === undefined) return seat;
+
   const addsKey = accepted.miners.some(({ key }) => !miners.some((old) => equalBytes(old.key, key)));
   const recovered = minerIdentityAmong(accepted.miners, keys);
   if (recovered === null || (addsKey && recovered.signer === seat?.signer)) return seat;

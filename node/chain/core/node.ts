@@ -109,20 +109,23 @@ export function createCore(options: CoreOptions): Core {
       toleranceMs: machine.omissions.toleranceMs,
       authors: machine.omissions.totals(),
     }),
-    sizes: () => sizesOf(machine),
+    sizes: () => measureCollections(machine),
     step(event, now) {
       machine.now = now;
       machine.effects = [];
       handle(machine, event);
+
       if (machine.switchBatch === null) machine.deepForks.resume(machine);
       retryLater(machine);
       flushOutbox(machine);
       produce(machine);
+
       const snapshot = nextPart(machine);
       const targets = { damaged: machine.repairs, bodies: machine.transfer === null, snapshot };
       for (const request of machine.sync.requests(now.monoMs, targets)) {
         emit(machine, { type: 'request', ...request });
       }
+
       emitSafeModeNotice(machine);
       emit(machine, { type: 'wake', atMonoMs: nextWakeMs(machine) });
       return machine.effects;
@@ -135,14 +138,18 @@ function createMachine(options: CoreOptions): Machine {
   const chain = createChain(options.rules, options.start, { limits, execute: options.execute });
   replay(chain, options.replay);
   restoreWitness(chain, options);
+
   // A branch that justifies more may have finalised less; finality is never reverted.
   chain.keepFinal(options.start.finalHeight);
   chain.persisted(FROM_DISK);
   chain.forget();
+
   const mempool = createMempool(options.rules, limits);
   for (const { transactions } of options.replay) for (const held of transactions) mempool.include(held);
+
   const { miner } = options;
   const producer = miner === null ? null : createProducer(chain, miner, miner, limits);
+
   const machine: Machine = {
     limits,
     chain,
@@ -202,6 +209,7 @@ function replay(chain: Chain, blocks: readonly Block[]): void {
     const refused = chain.addBody(added.node, block);
     if (refused) throw new Error(`a stored block is corrupt: ${refused.message}`);
   }
+
   // Stored blocks were executed before they were written, so their signatures are already verified.
   const { invalid } = chain.advance(() => true);
   if (invalid.length > 0) throw new Error(`a stored block is invalid: ${invalid[0]!.violation.message}`);
@@ -250,6 +258,7 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
   const { from, protocol, bytes } = event;
   const status = protocol === 'status' ? decode(Status, bytes) : null;
   if (status !== null) sync.onStatus(from, status, now.monoMs);
+
   const answer = answerRequest(chain, event);
   if (answer.type === 'respond' && answer.bytes === null) {
     penalise(machine, from, 20, violation('PEER_MALFORMED', `malformed ${protocol} request`));
@@ -257,7 +266,7 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
   emit(machine, answer);
 }
 
-function sizesOf(machine: Machine): Record<string, number> {
+function measureCollections(machine: Machine): Record<string, number> {
   const { chain, mempool, later, incompletes, outbox, unpublished, sealed, repairs, sync } = machine;
   const pool = mempool.stats();
   const { sideHeaders, bodies, states } = chain.sizes();

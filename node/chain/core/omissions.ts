@@ -49,15 +49,18 @@ export function createOmissions(rules: ChainRules): Omissions {
   const authors = new Map<number, { blocks: number; withOmissions: number; transactions: number }>();
   /** A block that comes back after a reorganisation is not counted twice. */
   const counted = new WeakSet<HeaderNode>();
+
   return {
     toleranceMs,
     note(node, block, pending) {
       if (counted.has(node)) return;
       counted.add(node);
+
       const { timestampMs } = node.signed.header.body;
       const own = getOrInsert(authors, node.author, () => ({ blocks: 0, withOmissions: 0, transactions: 0 }));
       const old = pending().filter(({ receivedMs }) => receivedMs + toleranceMs <= timestampMs);
       const omitted = old.length === 0 ? 0 : countOmitted(rules, node, block, old);
+
       own.blocks++;
       own.transactions += omitted;
       if (omitted > 0) own.withOmissions++;
@@ -86,6 +89,7 @@ function countOmitted(
   const left = candidates.filter(({ idHex }) => !included.has(idHex)).slice(0, MAX_TRIED);
   // The usual case: the block includes every transaction that was old enough.
   if (left.length === 0) return 0;
+
   let transactions = genesis.params.maxBlockTransactions - block.transactions.length;
   let bytes = genesis.params.maxBlockBytes - bodyBytes(block.transactions);
   const context = createBlockContext({
@@ -96,6 +100,7 @@ function countOmitted(
     height: node.height,
     author: node.author,
   });
+
   let omitted = 0;
   for (const entry of left) {
     if (transactions === 0) break;

@@ -33,9 +33,11 @@ export function persist(machine: Persister, { connected = [], authored = null, s
   const { write, drop, restart, baseHeight } = snapshots.plan(chain, connected);
   chain.raiseBase(baseHeight);
   for (const [idHex, { height }] of machine.repairs) if (height <= baseHeight) machine.repairs.delete(idHex);
+
   const [tip, final] = [chain.tip(), chain.final()];
   const batch = machine.nextBatch++;
   chain.persisting(batch);
+
   const blocks = connected.map((node) => ({
     node,
     block: chain.block(node.idHex)!,
@@ -48,6 +50,7 @@ export function persist(machine: Persister, { connected = [], authored = null, s
   });
   // A staged state is written and deleted at once: only its milestone, if it has one, stays.
   const transient = staged?.snapshots ?? [];
+
   machine.effects.push({
     type: 'persist',
     batch: {
@@ -65,19 +68,21 @@ export function persist(machine: Persister, { connected = [], authored = null, s
       },
       authored,
       forgetAuthored: machine.producer?.forget(final.height, chain.archivedHeight()) ?? [],
-      ...newDeepWitness(machine),
+      ...recordDeepWitness(machine),
     },
   });
   return batch;
 }
 
 /** The witness's branch, in the first batch after which a restart could no longer execute it. */
-function newDeepWitness(machine: Persister): Pick<PersistBatch, 'witness'> {
+function recordDeepWitness(machine: Persister): Pick<PersistBatch, 'witness'> {
   const { chain } = machine;
   const witness = chain.witness();
   if (witness === chain.tip() || witness === machine.storedWitness) return {};
+
   const side = sideBranch(chain, witness);
   if (side[0]!.height > chain.lowestFork()) return {};
+
   machine.storedWitness = witness;
   return witnessRecord(chain, side);
 }

@@ -33,6 +33,7 @@ export function createRefusals(chain: Chain): Refusals {
     if (refusals.get(idHex)?.sinceMs !== null) chain.setWithheld(idHex, false);
     refusals.delete(idHex);
   };
+
   return {
     note({ peer, protocol, ids: [idHex] }, score) {
       if (protocol !== 'blocks' || idHex === undefined) return;
@@ -50,6 +51,7 @@ export function createRefusals(chain: Chain): Refusals {
           forgive(idHex);
           continue;
         }
+
         const isLost = isBodyUnavailable(node);
         if (isLost === (refusal.sinceMs !== null)) continue;
         // A newly connected peer may have it.

@@ -31,12 +31,13 @@ export function answerRequest(
       return { type: 'respond', requestId, bytes: ownStatus(chain) };
     case 'headers': {
       const asked = decode(HeadersRequest, request.bytes);
-      const bytes = asked === null ? null : encodeShared(HeadersAnswer, headersFor(chain, asked));
+      const bytes = asked === null ? null : encodeShared(HeadersAnswer, selectHeaders(chain, asked));
       return { type: 'respond', requestId, bytes };
     }
     case 'snapshot': {
       const asked = decode(SnapshotRequest, request.bytes);
       if (asked === null) return { type: 'respond', requestId, bytes: null };
+
       const node = chain.node(toHex(asked.blockId));
       if (node === undefined) {
         return {
@@ -50,23 +51,25 @@ export function answerRequest(
     case 'blocks': {
       const asked = decode(BlocksRequest, request.bytes);
       if (asked === null) return { type: 'respond', requestId, bytes: null };
-      return { type: 'respondBlocks', requestId, blocks: blocksOf(chain, asked) };
+      return { type: 'respondBlocks', requestId, blocks: listBlocks(chain, asked) };
     }
   }
 }
 
 /** Main-chain headers, then on request the witness's side branch, if they reach the tip and all of it fits. */
-function headersFor(chain: Chain, { locator, limit }: HeadersRequest): SignedHeader[] {
+function selectHeaders(chain: Chain, { locator, limit }: HeadersRequest): SignedHeader[] {
   const top = limit === LIMIT_ALONG_WITNESS ? chain.witness() : chain.tip();
-  const from = commonHeight(chain, top, locator);
-  const headers = headersAfter(chain, top, from, limit);
+  const from = findCommonHeight(chain, top, locator);
+  const headers = listHeadersAfter(chain, top, from, limit);
   if (limit !== LIMIT_WITH_WITNESS || from + headers.length < top.height) return headers;
+
+  // A peer that lacks the witness could follow a different branch for good.
   const side = sideBranch(chain, chain.witness()).map(({ signed }) => signed);
   return headers.length + side.length <= MAX_HEADERS ? [...headers, ...side] : headers;
 }
 
 /** Height of the first locator entry that lies on the branch of `top`. */
-function commonHeight(chain: Chain, top: HeaderNode, locator: readonly Uint8Array[]): number {
+function findCommonHeight(chain: Chain, top: HeaderNode, locator: readonly Uint8Array[]): number {
   for (const id of locator) {
     const node = chain.node(toHex(id));
     if (node !== undefined && ancestorAt(top, node.height) === node) return node.height;
@@ -74,7 +77,7 @@ function commonHeight(chain: Chain, top: HeaderNode, locator: readonly Uint8Arra
   return 0;
 }
 
-function headersAfter(chain: Chain, top: HeaderNode, from: number, limit: number): SignedHeader[] {
+function listHeadersAfter(chain: Chain, top: HeaderNode, from: number, limit: number): SignedHeader[] {
   const headers: SignedHeader[] = [];
   for (let height = from + 1; headers.length < Math.min(limit, MAX_HEADERS); height++) {
     const node = ifReadable(() =>
@@ -87,7 +90,7 @@ function headersAfter(chain: Chain, top: HeaderNode, from: number, limit: number
 }
 
 /** Known blocks in the order asked for, up to the first unknown one. */
-function blocksOf(
+function listBlocks(
   chain: Chain,
   ids: readonly Uint8Array[],
 ): Extract<Effect, { type: 'respondBlocks' }>['blocks'] {
@@ -96,6 +99,7 @@ function blocksOf(
     const idHex = toHex(id);
     const node = chain.node(idHex);
     if (node === undefined || node.height <= chain.baseHeight()) break;
+
     const block = chain.block(idHex);
     if (block !== undefined) blocks.push({ block });
     else if (isStored(chain, node)) blocks.push({ height: node.height, id: node.id });

@@ -24,11 +24,13 @@ export function createSlowRequests(): SlowRequests {
   const responseMs = new Map<Protocol, number>();
   const slowAtMs = ({ protocol, sentMs }: { protocol: Protocol; sentMs: number }): number =>
     sentMs + Math.max(MIN_SLOW_MS, SLOW_FACTOR * (responseMs.get(protocol) ?? 0));
+
   return {
     sent: (requestId, protocol, sentMs) => void open.set(requestId, { protocol, sentMs, overtaken: 0 }),
     answered(requestId, monoMs) {
       const request = open.get(requestId);
       if (request === undefined) return;
+
       open.delete(requestId);
       responseMs.set(request.protocol, monoMs - request.sentMs);
       for (const [id, other] of open)

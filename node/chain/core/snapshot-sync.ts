@@ -25,23 +25,27 @@ const GIVE_UP_MS = 60_000;
 export function nextPart(machine: Machine): SnapshotRequestPlan | null {
   const { transfer, chain, sync, now } = machine;
   if (transfer === null) return null;
+
   if (transfer.giveUpMs === Number.POSITIVE_INFINITY) transfer.giveUpMs = now.monoMs + GIVE_UP_MS;
   if (chain.tip().height > 0 || now.monoMs >= transfer.giveUpMs) {
     machine.transfer = null;
     return null;
   }
+
   if (!sync.hasMostHeaders()) return null;
-  const target = targetOf(chain);
+  const target = chooseTarget(chain);
   if (target.height === 0) {
     machine.transfer = null;
     return null;
   }
+
   // Peers keep the states after their newest final blocks only.
   if (transfer.target !== target) {
     restart(transfer);
     transfer.refused.clear();
     transfer.target = target;
   }
+
   const { sources, refused, isStrict, receivedBytes } = transfer;
   return {
     bytes: encode(SnapshotRequest, { blockId: target.id, offset: receivedBytes }),
@@ -50,7 +54,7 @@ export function nextPart(machine: Machine): SnapshotRequestPlan | null {
 }
 
 /** The highest final block after which nodes write their state. */
-function targetOf(chain: Chain): HeaderNode {
+function chooseTarget(chain: Chain): HeaderNode {
   const best = chain.bestHeader();
   const height = chain.finalHeight(best);
   return ancestorAt(best, height - (height % SNAPSHOT_INTERVAL))!;
@@ -72,6 +76,7 @@ export function onSnapshotAnswer(machine: Machine, peer: string, answer: Snapsho
     if (transfer.isStrict && transfer.sources.has(peer)) restart(transfer);
     return;
   }
+
   const { size, part } = answer;
   const expected = Math.min(SNAPSHOT_PART_BYTES, size - transfer.receivedBytes);
   const isOfOne = transfer.sizeBytes === 0 || transfer.sizeBytes === size;
@@ -81,6 +86,7 @@ export function onSnapshotAnswer(machine: Machine, peer: string, answer: Snapsho
     if (!isOfOne) transfer.isStrict = true;
     return restart(transfer);
   }
+
   transfer.parts.push(part);
   transfer.receivedBytes += part.length;
   transfer.sizeBytes = size;
@@ -96,6 +102,8 @@ function finish(machine: Machine, transfer: Transfer, target: HeaderNode): void 
     adopt(machine, target, state);
     return;
   }
+
+  // Only a sole source can be blamed for a mismatch; otherwise the download is repeated from one peer.
   const [only, ...others] = transfer.sources;
   if (others.length === 0) {
     transfer.refused.add(only!);
@@ -114,6 +122,7 @@ function adopt(machine: Machine, node: HeaderNode, state: StateStore): void {
   chain.adopt(node, { state, receipts: emptyReceipts(), ...roots });
   machine.snapshots.adopt(node);
   machine.poolVersion++;
+
   const headers = Array.from({ length: node.height }, (_, i) => chain.mainChainAt(i + 1)!);
   const batch = machine.nextBatch++;
   chain.persisting(batch);

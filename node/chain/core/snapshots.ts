@@ -40,12 +40,14 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
     keepBlocks === null
       ? null
       : Math.max(1, Math.ceil(pruningStep(keepBlocks) / SNAPSHOT_INTERVAL)) * SNAPSHOT_INTERVAL;
+
   return {
     adopt: (node) => void written.push(node),
     above: (height) => written.filter((node) => node.height > height),
     plan(chain, connected) {
       const write = connected.filter((node) => node.height % SNAPSHOT_INTERVAL === 0);
       written.push(...write);
+
       const tipHeight = chain.tip().height;
       // After losing blocks, the tip may be within the reorganisation depth of the base; restart from the base anyway.
       const floor = Math.max(chain.final().height, chain.lowestFork(), chain.baseHeight());
@@ -59,6 +61,7 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
           baseHeight = Math.max(baseHeight, node.height);
         }
       }
+
       const unheldHeight = baseHeight;
       const prunable = written.filter(
         (node) =>
@@ -67,6 +70,7 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
           chain.mainChainAt(node.height) === node,
       );
       baseHeight = Math.max(chain.baseHeight(), ...prunable.map(({ height }) => height));
+
       const isKept = (node: HeaderNode): boolean => {
         if (node.height >= restart.height) return true;
         if (chain.mainChainAt(node.height) !== node || node.height < baseHeight) return false;
@@ -75,6 +79,7 @@ export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: numb
         const strides = node.height < unheldHeight ? Math.ceil(HELD_INTERVAL / stride) : 1;
         return node.height % (strides * stride) === 0;
       };
+
       const drop = written.filter((node) => !isKept(node));
       written = written.filter(isKept);
       return { write, drop, restart, baseHeight };

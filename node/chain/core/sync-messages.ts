@@ -33,12 +33,14 @@ export function ownStatus(chain: Chain): Uint8Array {
   const finalHeight = chain.final().height;
   const baseHeight = chain.baseHeight();
   const justifiedHeight = chain.justifiedHeight(chain.witness());
+
   const known = statuses.get(tip);
   const isCurrent =
     known?.finalHeight === finalHeight &&
     known.justifiedHeight === justifiedHeight &&
     known.baseHeight === baseHeight;
   if (isCurrent) return known.bytes;
+
   const bytes = encode(Status, {
     genesisId: chain.genesis.id,
     tipId: tip.id,
@@ -56,6 +58,7 @@ export function ownStatus(chain: Chain): Uint8Array {
 export function parseAnswer(request: Pending, bytes: Uint8Array | null): Answer {
   const { peer, protocol } = request;
   if (bytes === null) return { kind: 'failed', peer, protocol };
+
   if (protocol === 'status') {
     const status = decode(Status, bytes);
     return status === null ? { kind: 'malformed', peer, protocol } : { kind: 'status', peer, status };

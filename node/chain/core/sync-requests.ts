@@ -101,8 +101,9 @@ export const NEVER_MS = Number.MIN_SAFE_INTEGER;
 const STATUS_FANOUT = 3;
 
 /** Queries new peers immediately, then those with the oldest status, and one that has given no usable status. */
-function statusRequests(sync: SyncState, monoMs: number): readonly OutgoingRequest[] {
+function requestStatuses(sync: SyncState, monoMs: number): readonly OutgoingRequest[] {
   if (monoMs < nextStatusMs(sync)) return NONE;
+
   const soonMs = statusIntervalMs(sync) / 2;
   // When one request is due, batch it with those that are due soon.
   const due = [...sync.peers.values()]
@@ -137,10 +138,12 @@ export function nextStatusMs(sync: SyncState): number {
 
 function nextRoundMs(sync: SyncState): number {
   if (sync.statusDueMs !== null) return sync.statusDueMs;
+
   let oldestMs = Number.POSITIVE_INFINITY;
   for (const peer of sync.peers.values()) {
     if (!peer.pending.has('status')) oldestMs = Math.min(oldestMs, peer.statusAskedMs);
   }
+
   const isInTurn = oldestMs !== NEVER_MS && sync.peers.size > STATUS_FANOUT;
   sync.statusDueMs = (isInTurn ? Math.max(oldestMs, sync.askedMs) : oldestMs) + statusIntervalMs(sync);
   return sync.statusDueMs;
@@ -171,14 +174,15 @@ function markSlow(sync: SyncState, monoMs: number): void {
 }
 
 /** The open requests of a protocol that are not slow. */
-const awaited = ({ pending }: SyncState, protocol: Protocol): Pending[] =>
+const listAwaited = ({ pending }: SyncState, protocol: Protocol): Pending[] =>
   [...pending.values()].filter((request) => request.protocol === protocol && !request.isSlow);
 
-function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
+function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
   const { chain } = sync;
   const version = chain.version();
   if (sync.comparedVersion === version) return NONE;
   sync.comparedVersion = version;
+
   const best = chain.bestHeader();
   const justified = chain.justifiedHeight(chain.headerWitness());
   const isAhead = ({ status }: PeerState): boolean => {
@@ -187,19 +191,23 @@ function headerRequests(sync: SyncState): readonly OutgoingRequest[] {
     // Even if its tip is known, the peer may have a witness that this node lacks.
     return tip === undefined || status.justifiedHeight > Math.max(justified, chain.justifiedHeight(tip));
   };
+
   let isBehind = sync.wantHeaders.size > 0;
   for (const peer of sync.peers.values()) isBehind ||= isAhead(peer);
   if (!isBehind) return NONE;
+
   const out: OutgoingRequest[] = [];
   const peers = [...sync.peers.values()].sort((a, b) => a.failures - b.failures);
   // In a bulk sync one peer that delivers is enough: the others would send the same headers.
   const source = isBulk(sync) ? peers.find((peer) => isDelivering(sync, peer) && isAhead(peer)) : undefined;
-  let open = awaited(sync, 'headers').length;
+  let open = listAwaited(sync, 'headers').length;
+
   for (const peer of peers) {
     if (peer.pending.has('headers')) continue;
     const isWanted = sync.wantHeaders.delete(peer.peer);
     const hasTurn = source === undefined ? open < HEADER_REQUESTS : peer === source;
     if (!isWanted && !(isAhead(peer) && hasTurn)) continue;
+
     open++;
     const locator = locatorOf(chain, headerRequestStart(chain, peer.reached));
     const bytes = encode(HeadersRequest, { locator, limit: LIMIT_WITH_WITNESS });
@@ -222,22 +230,25 @@ function hasBody({ status, announced }: PeerState, node: HeaderNode): boolean {
   return status !== null && status.work >= node.work && status.baseHeight < node.height;
 }
 
-function bodyRequests(sync: SyncState, damaged: SyncTargets['damaged']): readonly OutgoingRequest[] {
+function requestBodies(sync: SyncState, damaged: SyncTargets['damaged']): readonly OutgoingRequest[] {
   const { limits } = sync;
   const wanted = sync.chain.missingBodies(MAX_BLOCKS * limits.bodyRequests * 2);
   if (wanted.length === 0 && damaged.size === 0) return NONE;
-  const bodies = awaited(sync, 'blocks');
+
+  const bodies = listAwaited(sync, 'blocks');
   const inFlight = new Set(bodies.flatMap((request) => request.ids));
   const missing = [...wanted, ...damaged.values()].filter((node) => !inFlight.has(node.idHex));
   const idle = [...sync.peers.values()].filter((peer) => !peer.pending.has('blocks'));
   const out: OutgoingRequest[] = [];
   let open = bodies.length;
+
   while (missing.length > 0 && idle.length > 0 && open < limits.bodyRequests) {
     const batch = missing.splice(0, MAX_BLOCKS);
     const able = idle.filter((peer) => hasBody(peer, batch[0]!));
     if (able.length === 0) continue;
+
     open++;
-    const peer = mostReliable(able, sync.rng);
+    const peer = chooseMostReliable(able, sync.rng);
     idle.splice(idle.indexOf(peer), 1);
     const ids = batch.map((node) => node.id);
     out.push(
@@ -251,15 +262,16 @@ function bodyRequests(sync: SyncState, damaged: SyncTargets['damaged']): readonl
 }
 
 /** Requests one part at a time, because the size is not known in advance. */
-function snapshotRequests(sync: SyncState, { bytes, mayGive }: SnapshotRequestPlan): OutgoingRequest[] {
+function requestSnapshotPart(sync: SyncState, { bytes, mayGive }: SnapshotRequestPlan): OutgoingRequest[] {
   const peers = [...sync.peers.values()];
   if (peers.some(({ pending }) => pending.has('snapshot'))) return [];
+
   const able = peers.filter(({ peer, status }) => status !== null && mayGive(peer));
   if (able.length === 0) return [];
-  return [trackRequest(sync, mostReliable(able, sync.rng), 'snapshot', { bytes, ids: [] })];
+  return [trackRequest(sync, chooseMostReliable(able, sync.rng), 'snapshot', { bytes, ids: [] })];
 }
 
-function mostReliable(peers: readonly PeerState[], rng: Rng): PeerState {
+function chooseMostReliable(peers: readonly PeerState[], rng: Rng): PeerState {
   // Prefer peers with fewer failures and pending requests.
   const unreliability = ({ failures, pending }: PeerState) => failures + pending.size;
   const least = Math.min(...peers.map(unreliability));
@@ -284,13 +296,15 @@ export function nextRequests(
 
   sync.refusals.review(monoMs, (node) => isBodyUnavailable(sync, node));
   markSlow(sync, monoMs);
+
   const wanted = [
-    statusRequests(sync, monoMs),
-    bodies && isFarAhead(sync) ? NONE : headerRequests(sync),
-    bodies ? bodyRequests(sync, damaged) : NONE,
-    snapshot === null ? NONE : snapshotRequests(sync, snapshot),
+    requestStatuses(sync, monoMs),
+    bodies && isFarAhead(sync) ? NONE : requestHeaders(sync),
+    bodies ? requestBodies(sync, damaged) : NONE,
+    snapshot === null ? NONE : requestSnapshotPart(sync, snapshot),
   ];
   if (wanted.every((requests) => requests.length === 0)) return NONE;
+
   const requests = wanted.flat();
   for (const { requestId, protocol } of isBulk(sync) ? requests : NONE) {
     if (protocol === 'headers' || protocol === 'blocks') sync.slow.sent(requestId, protocol, monoMs);

@@ -16,6 +16,7 @@ export function onTransactionGossip(
   const { messageId, from } = message;
   const batch = decode(TransactionBatch, message.bytes);
   let verdict: 'accept' | 'ignore' | 'reject' = batch === null || batch.length === 0 ? 'reject' : 'ignore';
+
   for (const transaction of batch ?? []) {
     const admission = admit(machine, transaction);
     if (admission.outcome === 'invalid') {
@@ -30,6 +31,7 @@ export function onTransactionGossip(
     }
     if (admission.outcome === 'added') verdict = 'accept';
   }
+
   emit(machine, { type: 'verdict', messageId, from, verdict });
 }
 
@@ -37,6 +39,7 @@ export function onSubmit(machine: Machine, requestId: number, transaction: Trans
   const idHex = transactionIdHex(transaction);
   const admission = admit(machine, transaction);
   const refused = admission.outcome === 'refused' || admission.outcome === 'invalid';
+
   if (admission.outcome === 'added') {
     machine.outbox.push(transaction);
     const dueMs = Math.max(machine.now.monoMs + PUBLISH_DELAY_MS, machine.outboxSentMs + PUBLISH_SPACING_MS);
@@ -47,6 +50,7 @@ export function onSubmit(machine: Machine, requestId: number, transaction: Trans
 
 export function flushOutbox(machine: Machine): void {
   if (machine.now.monoMs < machine.outboxDueMs) return;
+
   machine.outboxDueMs = Number.POSITIVE_INFINITY;
   machine.outboxSentMs = machine.now.monoMs;
   while (machine.outbox.length > 0) {

@@ -39,6 +39,7 @@ export function announce(
     if (isKnownToPeers(transaction)) knownIds.push(transactionId(transaction));
     else transactions.push(transaction);
   }
+
   const announcement = { signedHeader: block.signedHeader, knownIds, transactions };
   blocks.set(announcement, block);
   return announcement;
@@ -59,6 +60,7 @@ export function announcedBlock(
     if (found === undefined) return null;
     all.push(found);
   }
+
   let block = blocks.get(announcement);
   if (block === undefined) {
     block = { signedHeader, transactions: all.sort(compareTransactions) };

@@ -42,6 +42,7 @@ const encodings = new WeakMap<object, Uint8Array>();
 export function encodeOnce<V extends object>(type: AnyType<V>, value: V): Uint8Array {
   const known = encodings.get(value);
   if (known !== undefined) return known;
+
   const bytes = type.serialize(value);
   encodings.set(value, bytes);
   origins.set(bytes, { type, value });
@@ -92,6 +93,7 @@ function decodeUncached<V>(type: AnyType<V>, bytes: Uint8Array): V | null {
   try {
     // The library's copies keep the input's class. No value may hold a Buffer, whose `slice` shares memory.
     const value = type.deserialize(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
+    // Only the canonical encoding is valid, so that a value has exactly one sequence of bytes.
     return equalBytes(type.serialize(value), bytes) ? value : null;
   } catch {
     return null;
@@ -109,6 +111,7 @@ const transactionsRoots = new WeakMap<readonly Transaction[], Uint8Array>();
 export function blockId(header: Header): Uint8Array {
   const known = blockIds.get(header);
   if (known !== undefined) return known;
+
   const id = Header.hashTreeRoot(header);
   blockIds.set(header, id);
   return id;
@@ -120,6 +123,7 @@ export function blockId(header: Header): Uint8Array {
  */
 export function decodeStoredHeader(bytes: Uint8Array, id: Uint8Array): SignedHeader | null {
   if (decodings.has(bytes)) return decode(SignedHeader, bytes);
+
   try {
     const signed = SignedHeader.deserialize(bytes);
     blockIds.set(signed.header, id);
@@ -133,6 +137,7 @@ export function decodeStoredHeader(bytes: Uint8Array, id: Uint8Array): SignedHea
 export function bodyRoot(body: TransactionBody): Uint8Array {
   const known = bodyRoots.get(body);
   if (known !== undefined) return known;
+
   const root = TransactionBody.hashTreeRoot(body);
   bodyRoots.set(body, root);
   return root;
@@ -141,6 +146,7 @@ export function bodyRoot(body: TransactionBody): Uint8Array {
 export function transactionId(transaction: Transaction): Uint8Array {
   const known = transactionIds.get(transaction);
   if (known !== undefined) return known;
+
   // The root of a container of two fields is the hash of their roots.
   const signaturesRoot = Transaction.fields.signatures.hashTreeRoot(transaction.signatures);
   const id = digest64(concatBytes(bodyRoot(transaction.body), signaturesRoot));
@@ -152,6 +158,7 @@ export function transactionId(transaction: Transaction): Uint8Array {
 export function transactionIdHex(transaction: Transaction): string {
   const known = idTexts.get(transaction);
   if (known !== undefined) return known;
+
   const idHex = toHex(transactionId(transaction));
   idTexts.set(transaction, idHex);
   return idHex;
@@ -161,6 +168,7 @@ export function transactionIdHex(transaction: Transaction): string {
 export function transactionsRoot(transactions: readonly Transaction[]): Uint8Array {
   const known = transactionsRoots.get(transactions);
   if (known !== undefined) return known;
+
   const root = TransactionIds.hashTreeRoot(transactions.map(transactionId));
   transactionsRoots.set(transactions, root);
   return root;

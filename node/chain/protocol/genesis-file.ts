@@ -19,7 +19,9 @@ export function genesisFromJson(text: string): GenesisDocument {
     const parsed = JSON.parse(text) as { genesis: unknown; nonce: unknown };
     const nonce = typeof parsed.nonce === 'string' ? fromHex(parsed.nonce) : null;
     if (nonce === null || nonce.length !== 32) throw new TypeError('the nonce is not 32 bytes of hex');
+
     const genesis = Genesis.fromJson(parsed.genesis);
+    // Encoding throws for a number outside its range.
     Genesis.serialize(genesis);
     return { genesis, nonce };
   } catch (cause) {

@@ -37,9 +37,11 @@ export function signalOf({
 }: Pick<HeaderBody, 'version' | 'conflicts'>): MinerSignal | null {
   if (conflicts[0] === 0 || !isKnownVersion(version) || !rulesOfVersion(version).changesAuthorities)
     return null;
+
   const first = conflicts.slice(FIRST, SECOND);
   if (startsWith(conflicts, TAGS.recovery)) return { kind: 'recovery', checkpoint: first };
   if (!startsWith(conflicts, TAGS.change)) return null;
+
   const member = new DataView(conflicts.buffer, conflicts.byteOffset).getUint32(MEMBER, true);
   return { kind: 'change', oldKey: first, newKey: conflicts.slice(SECOND, MEMBER), member };
 }

@@ -5,7 +5,7 @@
 import { BranchNode, LeafNode, type Node } from '@chainsafe/persistent-merkle-tree';
 
 /** Every node between the root and a part. */
-function ancestorsOf(parts: Iterable<bigint>): Set<bigint> {
+function listAncestors(parts: Iterable<bigint>): Set<bigint> {
   const ways = new Set<bigint>();
   for (const part of parts) {
     for (let at = part >> 1n; at >= 1n && !ways.has(at); at >>= 1n) ways.add(at);
@@ -15,9 +15,10 @@ function ancestorsOf(parts: Iterable<bigint>): Set<bigint> {
 
 /** Sibling hashes of the parts at these generalised indices, from left to right. Parts must not be nested. */
 export function siblingHashes(root: Node, parts: readonly bigint[]): Uint8Array[] {
-  const ways = ancestorsOf(parts);
+  const ways = listAncestors(parts);
   const wanted = new Set(parts);
   const hashes: Uint8Array[] = [];
+
   const walk = (node: Node, at: bigint): void => {
     if (wanted.has(at)) return;
     if (!ways.has(at)) {
@@ -27,14 +28,16 @@ export function siblingHashes(root: Node, parts: readonly bigint[]): Uint8Array[
     walk(node.left, at << 1n);
     walk(node.right, (at << 1n) | 1n);
   };
+
   walk(root, 1n);
   return hashes;
 }
 
 /** Rebuilds a tree from parts and sibling hashes; null if there are too few or too many hashes. */
 export function joinParts(parts: ReadonlyMap<bigint, Node>, hashes: readonly Uint8Array[]): Node | null {
-  const ways = ancestorsOf(parts.keys());
+  const ways = listAncestors(parts.keys());
   let next = 0;
+
   const build = (at: bigint): Node | null => {
     const part = parts.get(at);
     if (part !== undefined) return part;
@@ -46,6 +49,7 @@ export function joinParts(parts: ReadonlyMap<bigint, Node>, hashes: readonly Uin
     const right = left === null ? null : build((at << 1n) | 1n);
     return left === null || right === null ? null : new BranchNode(left, right);
   };
+
   const root = build(1n);
   return next === hashes.length ? root : null;
 }

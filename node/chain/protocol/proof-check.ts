@@ -154,16 +154,21 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
   const file = proofFileFromText(text);
   if ('ok' in file) return file;
   if (file.proofs.length === 0) return failure('format', 'proofs', 'is empty');
+
   const keys = checkMiners(file);
   if ('ok' in keys) return keys;
   const unproven = addLaterKeys(file, keys, rules);
   if (unproven !== null) return unproven;
+
   const headers = checkHeaders(file, keys, rules);
   if ('ok' in headers) return headers;
   const broken = checkLinks(file, headers);
   if (broken !== null) return broken;
+
+  // A signed header is only the word of one miner; the headers that finalise it show that it is on the chain.
   const finality = file.finality ? rules.checkFinality(file.finality, file.genesisRoot, rules) : NO_FINALITY;
   if ('ok' in finality) return finality;
+
   const isFinal = ({ id }: ProvenHeader) => finality.finalIds.has(toHex(id));
   const byHeight = new Map(headers.map((header) => [header.height, header]));
   const facts: ProvenFact[] = [];
@@ -177,12 +182,15 @@ export function checkProofText(text: string, rules: ProofRules): ProvenFile | Pr
     const unprovenQuorum = finality.unprovenQuorums.get(toHex(header.id));
     facts.push(unprovenQuorum === undefined ? fact : { ...fact, unprovenQuorum });
   }
+
+  // Only the canonical text is accepted, so that any changed byte is detected.
   const canonical = proofFileToText(file);
   if (text !== canonical) {
     let at = 0;
     while (at < text.length && text[at] === canonical[at]) at++;
     return failure('text', `character ${at}`, 'differs from the canonical text');
   }
+
   const vouchedBy = [...new Set(facts.flatMap((fact) => fact.vouchedBy ?? []))];
   return {
     ok: true,
@@ -215,10 +223,12 @@ function checkMiners(file: ProofFile): Map<number, ProvenKey[]> | ProofFailure {
     if (miner === null) return failure('key', `${where}.encoded`, 'is not a valid genesis miner');
     const gindex = minerGindex(index);
     if (gindex === null) return failure('key', `${where}.index`, 'is outside the miner list');
+
     const leaf = Miner.hashTreeRoot(miner);
     if (!verifyBranch({ leaf, gindex, branch, root: file.genesisRoot })) {
       return failure('genesis', where, 'the key proof does not match the genesis root');
     }
+
     if (keys.has(miner.member)) return failure('key', where, 'is given twice');
     keys.set(miner.member, [{ publicKey: miner.key }]);
   }
@@ -234,9 +244,11 @@ function checkAuthor(
   if (!rules.hasWork(header, blockId(header))) {
     return failure('work', where, 'the hash of the header does not meet its target');
   }
+
   const name = accountName(header.body.author);
   const known = keys.get(header.body.author);
   if (known === undefined) return failure('author', `${where}.author`, `the file has no key of ${name}`);
+
   const message = headerMessage(file.genesisRoot, header);
   const { changesAuthorities } = rulesOfVersion(header.body.version);
   const key = known
@@ -258,8 +270,10 @@ function addLaterKeys(
     if (signed === null || signal?.kind !== 'change' || !isAcceptableKey(signal.newKey)) {
       return failure('key', where, 'is not a header that adds a miner key');
     }
+
     const key = checkAuthor(signed, where, { file, keys, rules });
     if ('ok' in key) return key;
+
     const { height, author } = signed.header.body;
     const later = { height, vouchedBy: key.later?.vouchedBy ?? author };
     keys.set(signal.member, [...(keys.get(signal.member) ?? []), { publicKey: signal.newKey, later }]);
@@ -277,15 +291,19 @@ function checkHeaders(
     const where = `headers[${i}]`;
     const signed: SignedHeaderValue | null = decode(SignedHeader, bytes);
     if (signed === null) return failure('header', where, 'is not a signed header');
+
     const { version, height, author, timestampMs, parent } = signed.header.body;
     if (!isKnownVersion(version)) return failure('header', `${where}.version`, `is ${version}`);
     if (height === 0) return failure('header', `${where}.height`, 'is 0: the genesis block is unsigned');
+
     const last = headers.at(-1);
     if (last !== undefined && height <= last.height) {
       return failure('header', `${where}.height`, `is ${height} after ${last.height}`);
     }
+
     const key = checkAuthor(signed, where, { file, keys, rules });
     if ('ok' in key) return key;
+
     const id = blockId(signed.header);
     headers.push({
       height,
@@ -310,6 +328,7 @@ function checkLinks(file: ProofFile, headers: readonly CheckedHeader[]): ProofFa
     }
     if (file.tip !== null) return failure('chain', `headers[${i}].height`, 'is out of order');
   }
+
   const last = headers.at(-1);
   if (file.tip === null || (last !== undefined && equalBytes(last.id, file.tip))) return null;
   return failure('chain', 'tip', 'is not the last header');
@@ -321,17 +340,22 @@ function checkProof(
   { header, final }: { header: CheckedHeader; final: boolean },
 ): ProvenFact | ProofFailure {
   const { subject, height, gindex, encoded, branch } = proof;
+
+  // A branch proves only a hash: its index decides what kind of value that is.
   const place = placeAt(gindex);
   if (place === null || place.subject !== subject) {
     return failure('subject', `${where}.gindex`, `is not a valid index for a ${subject}`);
   }
+
   const type = TYPES[subject] as typeof Trade;
   const value = decode(type, encoded);
   if (value === null) return failure('subject', `${where}.encoded`, `is not a valid ${subject}`);
+
   const root = type.hashTreeRoot(value);
   if (!verifyBranch({ leaf: root, gindex, branch, root: header.id })) {
     return failure('branch', where, `does not match the hash of block ${height}`);
   }
+
   const index = subject === 'system-balance' ? SYSTEM_ACCOUNT_BASE + place.index : place.index;
   const witness = final ? {} : { vouchedBy: header.vouchedBy ?? header.author };
   return {

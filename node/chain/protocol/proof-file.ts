@@ -118,7 +118,7 @@ class ProofParseError extends Error {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function objectAt(
+function parseObject(
   value: unknown,
   where: string,
   keys: readonly string[],
@@ -127,6 +127,7 @@ function objectAt(
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new ProofParseError(where, 'is not an object');
   }
+
   for (const key of keys)
     if (!Object.hasOwn(value, key)) throw new ProofParseError(`${where}.${key}`, 'is missing');
   for (const key of Object.keys(value)) {
@@ -136,12 +137,12 @@ function objectAt(
   return value as Fields;
 }
 
-function listAt(value: unknown, where: string): readonly unknown[] {
+function parseList(value: unknown, where: string): readonly unknown[] {
   if (!Array.isArray(value)) throw new ProofParseError(where, 'is not an array');
   return value;
 }
 
-function bytesAt(value: unknown, where: string, length?: number): Uint8Array {
+function parseBytes(value: unknown, where: string, length?: number): Uint8Array {
   const bytes = typeof value === 'string' && value === value.toLowerCase() ? fromHex(value) : null;
   if (bytes === null) throw new ProofParseError(where, 'is not lower-case hex');
   if (length !== undefined && bytes.length !== length) {
@@ -150,90 +151,92 @@ function bytesAt(value: unknown, where: string, length?: number): Uint8Array {
   return bytes;
 }
 
-function numberAt(value: unknown, where: string): number {
+function parseNumber(value: unknown, where: string): number {
   if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number;
   throw new ProofParseError(where, 'is not a whole number');
 }
 
-function branchAt(value: unknown, where: string): Uint8Array[] {
-  const bytes = bytesAt(value, where);
+function parseBranch(value: unknown, where: string): Uint8Array[] {
+  const bytes = parseBytes(value, where);
   if (bytes.length % 32 !== 0) throw new ProofParseError(where, 'is not a sequence of 32-byte nodes');
   return Array.from({ length: bytes.length / 32 }, (_, i) => bytes.slice(32 * i, 32 * (i + 1)));
 }
 
-function gindexAt(value: unknown, where: string): bigint {
+function parseGindex(value: unknown, where: string): bigint {
   if (typeof value === 'string' && /^[1-9][0-9]{0,39}$/.test(value)) return BigInt(value);
   throw new ProofParseError(where, 'is not a generalised index');
 }
 
-function subjectAtField(value: unknown, where: string): ProofSubject {
+function parseSubject(value: unknown, where: string): ProofSubject {
   const subject = PROOF_SUBJECTS.find((known) => known === value);
   if (subject === undefined) throw new ProofParseError(where, 'is not a known proof subject');
   return subject;
 }
 
-function finalityAt(value: unknown, where: string): FinalityProof {
-  const fields = objectAt(value, where, ['miners', 'minersBranch', 'depth', 'depthBranch', 'headers']);
+function parseFinality(value: unknown, where: string): FinalityProof {
+  const fields = parseObject(value, where, ['miners', 'minersBranch', 'depth', 'depthBranch', 'headers']);
   return {
-    miners: bytesAt(fields.miners, `${where}.miners`),
-    minersBranch: branchAt(fields.minersBranch, `${where}.minersBranch`),
-    depth: numberAt(fields.depth, `${where}.depth`),
-    depthBranch: branchAt(fields.depthBranch, `${where}.depthBranch`),
-    headers: listAt(fields.headers, `${where}.headers`).map((entry, i) =>
-      bytesAt(entry, `${where}.headers[${i}]`),
+    miners: parseBytes(fields.miners, `${where}.miners`),
+    minersBranch: parseBranch(fields.minersBranch, `${where}.minersBranch`),
+    depth: parseNumber(fields.depth, `${where}.depth`),
+    depthBranch: parseBranch(fields.depthBranch, `${where}.depthBranch`),
+    headers: parseList(fields.headers, `${where}.headers`).map((entry, i) =>
+      parseBytes(entry, `${where}.headers[${i}]`),
     ),
   };
 }
 
-function read(text: string): ProofFile {
+function parseFile(text: string): ProofFile {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
     throw new ProofParseError('file', `is not JSON: ${(error as Error).message}`);
   }
+
   const keys = ['format', 'genesisRoot', 'miners', 'headers', 'tip', 'proofs'];
-  const fields = objectAt(value, 'file', keys, ['minerChanges', 'finality']);
+  const fields = parseObject(value, 'file', keys, ['minerChanges', 'finality']);
   if (fields.format !== PROOF_FORMAT) throw new ProofParseError('format', `is not "${PROOF_FORMAT}"`);
+
   return {
-    genesisRoot: bytesAt(fields.genesisRoot, 'genesisRoot', 32),
-    miners: listAt(fields.miners, 'miners').map((entry, i) => {
+    genesisRoot: parseBytes(fields.genesisRoot, 'genesisRoot', 32),
+    miners: parseList(fields.miners, 'miners').map((entry, i) => {
       const where = `miners[${i}]`;
-      const miner = objectAt(entry, where, ['index', 'encoded', 'branch']);
+      const miner = parseObject(entry, where, ['index', 'encoded', 'branch']);
       return {
-        index: numberAt(miner.index, `${where}.index`),
-        encoded: bytesAt(miner.encoded, `${where}.encoded`),
-        branch: branchAt(miner.branch, `${where}.branch`),
+        index: parseNumber(miner.index, `${where}.index`),
+        encoded: parseBytes(miner.encoded, `${where}.encoded`),
+        branch: parseBranch(miner.branch, `${where}.branch`),
       };
     }),
     ...(fields.minerChanges === undefined
       ? {}
       : {
-          minerChanges: listAt(fields.minerChanges, 'minerChanges').map((entry, i) =>
-            bytesAt(entry, `minerChanges[${i}]`),
+          minerChanges: parseList(fields.minerChanges, 'minerChanges').map((entry, i) =>
+            parseBytes(entry, `minerChanges[${i}]`),
           ),
         }),
-    headers: listAt(fields.headers, 'headers').map((entry, i) => bytesAt(entry, `headers[${i}]`)),
-    tip: fields.tip === null ? null : bytesAt(fields.tip, 'tip', 32),
-    proofs: listAt(fields.proofs, 'proofs').map((entry, i) => {
+    headers: parseList(fields.headers, 'headers').map((entry, i) => parseBytes(entry, `headers[${i}]`)),
+    tip: fields.tip === null ? null : parseBytes(fields.tip, 'tip', 32),
+    proofs: parseList(fields.proofs, 'proofs').map((entry, i) => {
       const where = `proofs[${i}]`;
-      const proof = objectAt(entry, where, ['subject', 'height', 'gindex', 'encoded', 'branch']);
+      const proof = parseObject(entry, where, ['subject', 'height', 'gindex', 'encoded', 'branch']);
       return {
-        subject: subjectAtField(proof.subject, `${where}.subject`),
-        height: numberAt(proof.height, `${where}.height`),
-        gindex: gindexAt(proof.gindex, `${where}.gindex`),
-        encoded: bytesAt(proof.encoded, `${where}.encoded`),
-        branch: branchAt(proof.branch, `${where}.branch`),
+        subject: parseSubject(proof.subject, `${where}.subject`),
+        height: parseNumber(proof.height, `${where}.height`),
+        gindex: parseGindex(proof.gindex, `${where}.gindex`),
+        encoded: parseBytes(proof.encoded, `${where}.encoded`),
+        branch: parseBranch(proof.branch, `${where}.branch`),
       };
     }),
-    ...(fields.finality === undefined ? {} : { finality: finalityAt(fields.finality, 'finality') }),
+    ...(fields.finality === undefined ? {} : { finality: parseFinality(fields.finality, 'finality') }),
   };
 }
 
 /** Parses a proof file; never throws on untrusted input. */
 export function proofFileFromText(text: string): ProofFile | ProofFailure {
   try {
-    return read(text);
+    return parseFile(text);
   } catch (error) {
     if (error instanceof ProofParseError) return failure('format', error.where, error.message);
     throw error;

@@ -126,7 +126,7 @@ export function proveReceipts(
   wanted: readonly { subject: ReceiptSubject; index: number }[],
 ): BranchProof[] {
   const node = Receipts.value_toTree(receipts);
-  return wanted.map(({ subject, index }) => joined(header, subject, { node, index }));
+  return wanted.map(({ subject, index }) => joinBranches(header, subject, { node, index }));
 }
 
 /** Proof of one receipt of the block with this header; `index` is its position in the block's receipts. */
@@ -135,7 +135,7 @@ export function proveReceipt(
   receipts: ReceiptsValue,
   { subject, index }: { subject: ReceiptSubject; index: number },
 ): BranchProof {
-  return joined(header, subject, { node: Receipts.value_toTree(receipts), index });
+  return joinBranches(header, subject, { node: Receipts.value_toTree(receipts), index });
 }
 
 /** Proof of the trade at `index` of the receipts of the block with this header. */
@@ -149,7 +149,7 @@ export function proveTransaction(
   transactions: readonly Transaction[],
   index: number,
 ): BranchProof {
-  return joined(header, 'transaction', { node: Transactions.value_toTree([...transactions]), index });
+  return joinBranches(header, 'transaction', { node: Transactions.value_toTree([...transactions]), index });
 }
 
 /**
@@ -161,10 +161,10 @@ export function proveState(
   state: Node,
   { subject, index }: { subject: StateSubject; index: number },
 ): BranchProof {
-  return joined(header, subject, { node: state, index });
+  return joinBranches(header, subject, { node: state, index });
 }
 
-function joined(
+function joinBranches(
   header: HeaderValue,
   subject: ProofSubject,
   below: { node: Node; index: number },
@@ -173,6 +173,7 @@ function joined(
   const at = inner + BigInt(below.index);
   const lower = new Tree(below.node);
   const upper = new Tree(Header.value_toTree(header));
+
   return {
     leaf: lower.getRoot(at),
     gindex: concatGindices([outer, at]),
@@ -212,6 +213,7 @@ export function verifyBranch(proof: BranchProof & { root: Uint8Array }): boolean
   const { leaf, branch, gindex, root } = proof;
   if (gindex < 1n || gindex.toString(2).length !== branch.length + 1) return false;
   if ([leaf, root, ...branch].some((node) => node.length !== 32)) return false;
+
   let node = leaf;
   let at = gindex;
   for (const sibling of branch) {

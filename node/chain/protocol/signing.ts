@@ -16,18 +16,18 @@ export interface Signer {
 
 export type SigningDomain = 'header' | 'transaction' | 'reading' | 'intent' | 'checkpoint';
 
-function tagOf(domain: SigningDomain): Uint8Array {
+function encodeTag(domain: SigningDomain): Uint8Array {
   const tag = new Uint8Array(32);
   tag.set([...`wattmesh/${domain}/1`].map((c) => c.charCodeAt(0)));
   return tag;
 }
 
 const DOMAIN_TAGS: Readonly<Record<SigningDomain, Uint8Array>> = {
-  header: tagOf('header'),
-  transaction: tagOf('transaction'),
-  reading: tagOf('reading'),
-  intent: tagOf('intent'),
-  checkpoint: tagOf('checkpoint'),
+  header: encodeTag('header'),
+  transaction: encodeTag('transaction'),
+  reading: encodeTag('reading'),
+  intent: encodeTag('intent'),
+  checkpoint: encodeTag('checkpoint'),
 };
 
 /** `wattmesh/<domain>/1` padded to 32 bytes, then the genesis root, then the root of what is signed. */
@@ -53,6 +53,7 @@ const messages = new WeakMap<object, { genesisRoot: Uint8Array; message: Uint8Ar
 export function cachedMessage(signed: object, genesisRoot: Uint8Array, make: () => Uint8Array): Uint8Array {
   const known = messages.get(signed);
   if (known !== undefined && equalBytes(known.genesisRoot, genesisRoot)) return known.message;
+
   const message = make();
   messages.set(signed, { genesisRoot, message });
   return message;
@@ -84,6 +85,7 @@ function hasSmallOrder(point: Uint8Array): boolean {
   // Nearly every point differs in the first byte already: this runs once per signature.
   const candidates = SMALL_ORDER_BY_FIRST_BYTE[point[0]!];
   if (candidates === undefined) return false;
+
   // A copy; `slice` of a Buffer would be a view, and clear the sign bit of the caller's signature.
   const y = new Uint8Array(point.subarray(0, 32));
   y[31] = y[31]! & 0x7f;
@@ -93,6 +95,7 @@ function hasSmallOrder(point: Uint8Array): boolean {
 /** Whether a key may be admitted: y < 2^255 - 19 and not of small order. */
 export function isAcceptableKey(publicKey: Uint8Array): boolean {
   if (publicKey.length !== 32 || hasSmallOrder(publicKey)) return false;
+
   const top = publicKey[31]! & 0x7f;
   const full = top === 0x7f && publicKey.slice(1, 31).every((byte) => byte === 0xff);
   return !(full && publicKey[0]! >= 0xed);

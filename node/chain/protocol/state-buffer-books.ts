@@ -77,6 +77,7 @@ export function bufferedBooks(tree: StateStore, flushes: (() => void)[]) {
       book.isChanged = false;
     }
   });
+
   const read = (step: number): Book => {
     const owner = owners[step % STEP_RING];
     if (owner === undefined) return readBook(tree, step);
@@ -89,6 +90,7 @@ export function bufferedBooks(tree: StateStore, flushes: (() => void)[]) {
     owners[step % STEP_RING] = book;
     return book;
   };
+
   return {
     stepScalars: (step) => ({ ...read(step).scalars }),
     setStepScalars: (step, change) => void Object.assign(write(step).scalars, change),

@@ -65,6 +65,7 @@ function bufferedAccounts(tree: StateStore, flushes: Flushes) {
   const usage = cells(flushes, tree.usageWh, tree.setUsageWh);
   const savings = cell(flushes, tree.savingsNanoEur, tree.setSavingsNanoEur);
   const count = cell(flushes, tree.memberCount, () => {});
+
   return {
     memberCount: count.get,
     account: accounts.get,
@@ -130,11 +131,13 @@ export function bufferState(tree: StateStore): StateStore {
       for (const flush of flushes) flush();
       return call(...args);
     };
+
   const market = cell(flushes, tree.market, tree.setMarket);
   const miners = cachedList(flushes, tree.miners, tree.setMiners);
   const registrations = cachedList(flushes, tree.registrations, tree.setRegistrations);
   const policies = cachedList(flushes, tree.pendingPolicies, tree.setPendingPolicies);
   const changes = cachedList(flushes, tree.pendingChanges, tree.setPendingChanges);
+
   return {
     ...tree,
     fork: flushed(tree.fork),

@@ -27,10 +27,11 @@ interface Known {
   schedule: Readonly<VersionSchedule> | null;
 }
 
-function incentiveMethods(view: StateView, known: Known): IncentiveMethods {
+function createIncentiveMethods(view: StateView, known: Known): IncentiveMethods {
   const isPresent = () =>
     State.isExtendedTree(view.node) && StateExtension.isExtendedTree(view.extension.node);
   const { announced, openLevies } = IncentiveState.fields;
+
   return {
     addIncentives() {
       if (isPresent()) return;
@@ -59,8 +60,9 @@ export function extensionMethods(view: StateView, known: Known): ExtensionMethod
     list.commit();
     return list;
   };
+
   return {
-    ...incentiveMethods(view, known),
+    ...createIncentiveMethods(view, known),
     extend() {
       if (isExtended()) return;
       view.extension = StateExtension.extended.getViewDU(StateExtension.defaultViewDU().node);

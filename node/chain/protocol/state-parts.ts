@@ -31,7 +31,7 @@ interface Place {
 const known = new Map<string, Place>();
 
 /** `name` is the path; a basic value within a packed chunk is sent as the whole chunk. */
-function placeOf(...path: (string | number)[]): Place {
+function locatePart(...path: (string | number)[]): Place {
   const name = path.join('.');
   let place = known.get(name);
   if (place === undefined) {
@@ -42,16 +42,16 @@ function placeOf(...path: (string | number)[]): Place {
   return place;
 }
 
-const MEMBERS = placeOf('members');
+const MEMBERS = locatePart('members');
 const COMMON_PARTS = [
-  placeOf('market'),
+  locatePart('market'),
   MEMBERS,
-  placeOf('policy'),
-  placeOf('registrations'),
-  placeOf('pendingPolicies'),
-  placeOf('pendingChanges'),
-  placeOf('prediction', 'referenceFromPlus1'),
-  placeOf('prediction', 'referencesMicroEurPerKwh'),
+  locatePart('policy'),
+  locatePart('registrations'),
+  locatePart('pendingPolicies'),
+  locatePart('pendingChanges'),
+  locatePart('prediction', 'referenceFromPlus1'),
+  locatePart('prediction', 'referencesMicroEurPerKwh'),
 ];
 
 /** The account and step books to send in addition to the parts that every node needs. */
@@ -64,24 +64,26 @@ export interface StateScope {
 
 type Layout = Pick<VersionRules, 'hasExtensions' | 'announcesIncentives'>;
 
-function layoutOf(tree: Node): Layout {
+function detectLayout(tree: Node): Layout {
   const hasExtensions = State.isExtendedTree(tree);
-  const extension = getNode(tree, placeOf('extension').gindex);
+  const extension = getNode(tree, locatePart('extension').gindex);
   return { hasExtensions, announcesIncentives: hasExtensions && StateExtension.isExtendedTree(extension) };
 }
 
-function placesOf({ account, steps }: StateScope, layout: Layout): Place[] {
+function listPlaces({ account, steps }: StateScope, layout: Layout): Place[] {
   const { hasExtensions: isExtended, announcesIncentives } = layout;
   const places = [...COMMON_PARTS];
-  if (account !== null) places.push(placeOf('accounts', account), placeOf('reservedNanoEur', account));
+  if (account !== null) places.push(locatePart('accounts', account), locatePart('reservedNanoEur', account));
+
   for (let step = steps.first; step < steps.end; step++) {
     const slot = step % STEP_RING;
-    for (const field of ['step', 'observations', 'sealed']) places.push(placeOf('steps', slot, field));
+    for (const field of ['step', 'observations', 'sealed']) places.push(locatePart('steps', slot, field));
   }
-  if (isExtended) places.push(placeOf('extension', 'schedule'), placeOf('extension', 'authorities'));
+
+  if (isExtended) places.push(locatePart('extension', 'schedule'), locatePart('extension', 'authorities'));
   if (isExtended && account !== null)
-    places.push(placeOf('extension', 'meters'), placeOf('extension', 'nextOwnSteps'));
-  if (announcesIncentives) places.push(placeOf('extension', 'incentives', 'announced'));
+    places.push(locatePart('extension', 'meters'), locatePart('extension', 'nextOwnSteps'));
+  if (announcesIncentives) places.push(locatePart('extension', 'incentives', 'announced'));
   return places;
 }
 
@@ -107,13 +109,14 @@ export function exportStateParts(
   scope: StateScope,
   given: { block: Uint8Array; membersRoot: Uint8Array },
 ): StateFacts {
-  const places = placesOf(scope, layoutOf(tree));
+  const places = listPlaces(scope, detectLayout(tree));
   const parts = places.map((place) => {
     const node = getNode(tree, place.gindex);
     return place === MEMBERS && equalBytes(node.root, given.membersRoot)
       ? new Uint8Array()
       : encodePart(place, node);
   });
+
   const hashes = siblingHashes(
     tree,
     places.map(({ gindex }) => gindex),
@@ -141,8 +144,9 @@ export function readState(
   scope: StateScope,
   given: { version: number; stateRoot: Uint8Array; members: KnownMembers },
 ): ProvenParts | null {
-  const places = placesOf(scope, rulesOfVersion(given.version));
+  const places = listPlaces(scope, rulesOfVersion(given.version));
   if (facts.parts.length !== places.length) return null;
+
   const nodes = new Map<bigint, Node>();
   const values = new Map<string, unknown>();
   let { members } = given;
@@ -152,6 +156,7 @@ export function readState(
       nodes.set(place.gindex, LeafNode.fromRoot(members.root));
       continue;
     }
+
     const part = decodePart(place, bytes);
     if (part === null) return null;
     const { value, node } = part;
@@ -159,6 +164,8 @@ export function readState(
     values.set(place.name, value);
     if (place === MEMBERS) members = { members: value as Member[], root: node.root };
   }
+
+  // The parts come from a peer, so none is used unless the rebuilt tree has the header's state root.
   const tree = joinParts(nodes, facts.hashes);
   if (tree === null || !equalBytes(tree.root, given.stateRoot)) return null;
   return { tree, members, get: <V>(...path: (string | number)[]) => values.get(path.join('.')) as V };

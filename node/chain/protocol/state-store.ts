@@ -139,7 +139,7 @@ type StepMethods = Pick<
 >;
 
 /** The books of the open steps, in a ring. */
-function stepBooks(view: StateView): StepMethods {
+function createStepMethods(view: StateView): StepMethods {
   const slot = (step: number) => step % STEP_RING;
 
   /** The step's book for writing; takes the slot over from an older, closed step. */
@@ -149,11 +149,13 @@ function stepBooks(view: StateView): StepMethods {
     view.steps.set(slot(step), StepBook.toViewDU({ ...EMPTY_STEP, step }));
     return view.steps.get(slot(step));
   };
+
   /** The step's book for reading, or `null` when nothing was written for it. */
   const existing = (step: number) => {
     const current = view.steps.get(slot(step));
     return current.step === step ? current : null;
   };
+
   return {
     stepScalars(step) {
       const { trades, wholesaleMicroEurPerKwh, observedMicroEurPerKwh, temperatureCentiC } =
@@ -198,7 +200,7 @@ type PredictionMethods = Pick<
 >;
 
 /** Accessors for the price prediction's state. */
-function predictions(view: StateView, known: Known): PredictionMethods {
+function createPredictionMethods(view: StateView, known: Known): PredictionMethods {
   const { errorsBps, referencesMicroEurPerKwh } = PredictionState.fields;
   return {
     priceRows() {
@@ -210,6 +212,7 @@ function predictions(view: StateView, known: Known): PredictionMethods {
       while (rows.length <= index) rows.push(PriceRow.defaultViewDU());
       const stored = own(row);
       rows.set(index, PriceRow.toViewDU(stored));
+
       // Every settlement writes one row and reads all. Forks share the cached list, so it is copied.
       const cached = known.rows !== null && index <= known.rows.length ? known.rows.slice() : null;
       if (cached !== null) cached[index] = stored;
@@ -262,7 +265,7 @@ type GovernanceMethods = Pick<
 >;
 
 /** Accessors for miners, policy, offences, and pending registrations and changes. */
-function governance(view: StateView, known: Known): GovernanceMethods {
+function createGovernanceMethods(view: StateView, known: Known): GovernanceMethods {
   return {
     miners: () => all<Miner>(view.miners),
     setMiners(miners) {
@@ -377,10 +380,10 @@ function wrap(view: StateView, known: Known = { ...NOTHING_KNOWN }): StateStore 
     setSystemBalance: (account, balance) =>
       view.systemBalances.set(account - SYSTEM_ACCOUNT_BASE, Balance.toViewDU(own(balance))),
 
-    ...governance(view, known),
+    ...createGovernanceMethods(view, known),
     ...extensionMethods(view, known),
-    ...stepBooks(view),
-    ...predictions(view, known),
+    ...createStepMethods(view),
+    ...createPredictionMethods(view, known),
 
     usageWh: (index) => (index < view.usageWh.length ? view.usageWh.get(index) : 0),
     setUsageWh(index, energyWh) {

@@ -51,6 +51,7 @@ export function extend(
   nowMs: number,
 ): HeaderRefusal | null {
   const { top, recent } = rival;
+
   if (rival.fork === null) {
     const own = chain.mainChainAt(top.height + 1);
     // Ordinary sync fetches what extends the tip.
@@ -60,8 +61,10 @@ export function extend(
       return null;
     }
   }
+
   const refusal = chain.checkChild(top, signed, nowMs);
   if (refusal !== null) return refusal;
+
   // A copy: the node is detached in place later, so no other chain in this process may share it.
   rival.top = linkHeader(top, { ...signed });
   rival.fork ??= { node: top, childIdHex: rival.top.idHex };
@@ -75,6 +78,7 @@ export function isCurrent(chain: Chain, { top, fork }: CompetingBranch): boolean
   const mainAt = (height: number) => ifReadable(() => chain.mainChainAt(height));
   const common = fork?.node ?? top;
   if (mainAt(common.height) !== common) return false;
+
   if (fork === null) return true;
   return chain.final().height <= common.height && mainAt(common.height + 1)?.idHex !== fork.childIdHex;
 }
@@ -95,7 +99,9 @@ export function mayWin(chain: Chain, claim: Status, forkHeight = Number.POSITIVE
 export function compare(chain: Chain, rival: CompetingBranch, node: HeaderNode): 'better' | 'witness' | null {
   const forkHeight = rival.fork?.node.height ?? node.height;
   if (node.height <= forkHeight) return null;
+
   const [own, justified] = [ownJustified(chain), chain.justifiedHeight(node)];
+  // A higher justified block wins; work decides only the forks above the justified block.
   if (justified > Math.max(own, forkHeight)) return 'better';
   if (own <= forkHeight && node.work > chain.tip().work) return 'better';
   return justified > own && rival.recent[0]!.height === forkHeight + 1 ? 'witness' : null;

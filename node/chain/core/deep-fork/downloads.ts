@@ -60,13 +60,14 @@ export function createDeepForks(chain: Chain, start: (source: Source) => Task<Ou
     for (const peer of queue) {
       queue.delete(peer);
       if (step.now.monoMs < (backoffs.get(peer)?.untilMs ?? 0)) continue;
-      return { peer, task: start(sourceOf(chain, peer, step)), requestId: null, answer: null };
+      return { peer, task: start(createSource(chain, peer, step)), requestId: null, answer: null };
     }
     return null;
   }
 
   function finish(peer: string, outcome: Outcome, monoMs: number): void {
     if (outcome === 'done') return void backoffs.delete(peer);
+
     const failures = backoffs.get(peer)?.failures ?? 0;
     const waitMs = chain.rules.genesis.params.spacingMs * 2 ** Math.min(failures, MAX_DOUBLINGS);
     backoffs.set(peer, { failures: failures + 1, untilMs: monoMs + waitMs });
@@ -92,15 +93,16 @@ export function createDeepForks(chain: Chain, start: (source: Source) => Task<Ou
           running = null;
           continue;
         }
+
         running.requestId = --lastRequestId;
-        step.effects.push(effectOf(next.value, running.peer, running.requestId));
+        step.effects.push(createEffect(next.value, running.peer, running.requestId));
       }
     },
   };
 }
 
 /** `step` is read at each use: the core replaces its fields with every event. */
-function sourceOf(chain: Chain, peer: string, step: Step): Source {
+function createSource(chain: Chain, peer: string, step: Step): Source {
   return {
     chain,
     peer,
@@ -111,7 +113,7 @@ function sourceOf(chain: Chain, peer: string, step: Step): Source {
   };
 }
 
-function effectOf(call: Call, peer: string, requestId: number): Effect {
+function createEffect(call: Call, peer: string, requestId: number): Effect {
   if (call.type === 'loadState') return { ...call, requestId };
   return { ...call, requestId, peer, timeoutMs: REQUEST_TIMEOUT_MS };
 }

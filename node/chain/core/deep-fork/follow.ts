@@ -45,14 +45,18 @@ interface Download {
 export function* followDeepFork(machine: Machine, source: Source): Task<Outcome> {
   const { chain } = source;
   if (chain.safeMode() !== null) return 'done';
+
   const claim = yield* requestStatus(source);
   if (claim === null) return 'failed';
+
+  // Justification outranks work in the fork choice, so the witness's branch comes first.
   if (claim.justifiedHeight > ownJustified(chain)) {
     yield* followBranch(machine, source, { claim, limit: LIMIT_ALONG_WITNESS });
   }
   if (machine.switchBatch === null && claim.work > chain.tip().work) {
     yield* followBranch(machine, source, { claim, limit: MAX_HEADERS });
   }
+
   return mayWin(chain, claim) ? 'failed' : 'done';
 }
 
@@ -60,15 +64,18 @@ function* followBranch(machine: Machine, source: Source, branch: Branch): Task<v
   const { chain, peer } = source;
   const finding = yield* search(source, branch, ['better', 'witness']);
   if (finding === null) return;
+
   const forkHeight = finding.fork.height;
   const isBetter = finding.verdict === 'better';
   if (forkHeight < chain.baseHeight()) {
     const reason = `a better branch forks at ${forkHeight}, below the oldest stored block`;
     return isBetter ? chain.enterSafeMode(reason) : undefined;
   }
+
   if (isBetter) emit(machine, { type: 'notify', notice: { type: 'deepFork', peer, forkHeight } });
   const origin = yield* loadOrigin(source, forkHeight);
   if (origin === null) return;
+
   const rival = competingBranchFrom(origin.node);
   const download: Download = { machine, source, rival, last: origin, snapshots: [origin, origin] };
   yield* walk(source, branch, rival, (nodes) => executeAll(download, nodes));
@@ -78,6 +85,7 @@ function* followBranch(machine: Machine, source: Source, branch: Branch): Task<v
 function* loadOrigin({ chain }: Source, forkHeight: number): Task<Executed | null> {
   const height = Math.max(chain.baseHeight(), forkHeight - (forkHeight % SNAPSHOT_INTERVAL));
   const bytes = yield { type: 'loadState', height };
+
   const state = bytes && deserializeState(bytes);
   const node = ifReadable(() => chain.mainChainAt(height));
   return node && state && equalBytes(state.root(), node.signed.header.body.stateRoot)
@@ -96,6 +104,7 @@ function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boo
     );
     const blocks = yield* requestFromPeer(source, 'blocks', request, BlocksAnswer);
     if (blocks === null || blocks.length === 0 || !isCurrent(source.chain, rival)) return true;
+
     if (
       !blocks.every(
         ({ signedHeader }, i) => wanted[i] && equalBytes(blockId(signedHeader.header), wanted[i].id),
@@ -104,6 +113,7 @@ function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boo
       source.penalise(50, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
       return true;
     }
+
     if (!executeAndStage(download, wanted, blocks) || applyVerdict(download)) return true;
     done += blocks.length;
   }
@@ -118,6 +128,7 @@ function executeAndStage(
 ): boolean {
   const { machine, source, rival } = download;
   const staged: Pick<PersistBatch, 'blocks' | 'snapshots'> = { blocks: [], snapshots: [] };
+
   for (const [i, given] of blocks.entries()) {
     const node = nodes[i]!;
     const block = withVerifiedSignature(node, given);
@@ -128,14 +139,18 @@ function executeAndStage(
       source.penalise(100, execution);
       return false;
     }
+
     const { state } = execution;
     download.last = { node, state };
+
+    // Blocks up to the fork only rebuild the state: they are on disk already.
     if (rival.fork === null || node.height <= rival.fork.node.height) continue;
     staged.blocks.push({ node, block, receipts: execution.receipts });
     if (node.height % SNAPSHOT_INTERVAL !== 0) continue;
     download.snapshots = [download.snapshots[1], download.last];
     staged.snapshots.push({ height: node.height, id: node.id, state: state.serialize() });
   }
+
   if (staged.blocks.length > 0) persist(machine, { staged });
   return true;
 }

@@ -50,6 +50,7 @@ export function* requestFromPeer<T>(
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const answer = yield { type: 'request', protocol, bytes };
     if (answer === null) continue;
+
     const value = decode(type, answer);
     if (value === null) source.penalise(50, violation('PEER_MALFORMED', `malformed ${protocol} response`));
     return value;
@@ -73,8 +74,10 @@ export function* walk(
     const request = encode(HeadersRequest, { locator: [rival.top.id], limit });
     const headers = yield* requestFromPeer(source, 'headers', request, HeadersAnswer);
     if (headers === null || !isCurrent(chain, rival)) return;
-    const nodes = link(source, rival, headers);
+
+    const nodes = linkHeaders(source, rival, headers);
     if (!isCurrent(chain, rival)) return;
+
     const visited = visit(nodes);
     const isDone = typeof visited === 'boolean' ? visited : yield* visited;
     if (isDone || nodes.length < MAX_HEADERS) return;
@@ -82,11 +85,12 @@ export function* walk(
 }
 
 /** Links headers into nodes, stopping at the first unusable one. */
-function link(source: Source, rival: CompetingBranch, headers: readonly SignedHeader[]): HeaderNode[] {
+function linkHeaders(source: Source, rival: CompetingBranch, headers: readonly SignedHeader[]): HeaderNode[] {
   const nodes: HeaderNode[] = [];
   for (const signed of headers) {
     // The peer does not have the requested block, or has since switched to another branch.
     if (!equalBytes(signed.header.body.parent, rival.top.id)) break;
+
     const refusal = ifReadable(() => extend(source.chain, rival, signed, source.wallMs()));
     if (refusal?.outcome === 'invalid') source.penalise(100, refusal.violation);
     if (refusal !== null) break;
@@ -109,6 +113,7 @@ export function* search(
   const { chain } = source;
   const rival = competingBranchFrom(chain.final());
   let finding: Finding | null = null;
+
   yield* walk(source, branch, rival, (nodes) => {
     const verdicts = nodes.map((node) => compare(chain, rival, node));
     const verdict = wanted.find((each) => verdicts.includes(each));

@@ -22,8 +22,10 @@ export function switchBranch(
   const { chain } = machine;
   const final = chain.final();
   const { height, id } = restart.node;
+
   // A miner must retain every justified block that it has built on (ADR 14).
   const justifiesLess = chain.justifiedHeight(tip) < ownJustified(chain);
+
   machine.switchBatch = machine.nextBatch++;
   machine.effects.push({
     type: 'persist',
@@ -43,7 +45,10 @@ export function switchBranch(
       authored: null,
       forgetAuthored: [],
       abandoned: abandonedAbove(machine, fork),
-      ...witnessRecord(chain, justifiesLess ? sideBranch(chain, lowestJustifier(chain), fork.height) : []),
+      ...witnessRecord(
+        chain,
+        justifiesLess ? sideBranch(chain, findLowestJustifier(chain), fork.height) : [],
+      ),
     },
   });
 }
@@ -59,8 +64,9 @@ export function abandonedAbove(
 }
 
 /** The witness, or else the first main-chain block that justifies as much as the tip. */
-function lowestJustifier(chain: Chain): HeaderNode {
+function findLowestJustifier(chain: Chain): HeaderNode {
   if (chain.witness() !== chain.tip()) return chain.witness();
+
   const justified = ownJustified(chain);
   let node = chain.mainChainAt(justified)!;
   while (chain.justifiedHeight(node) < justified) node = chain.mainChainAt(node.height + 1)!;

@@ -35,6 +35,7 @@ export function servedBlock(given: {
     predictionsRoot: fields.predictions.hashTreeRoot(predictions),
     predictionInputsRoot: fields.predictionInputs.hashTreeRoot(predictionInputs),
   };
+
   return {
     receipts: facts,
     bytes: ReceiptFacts.serialize(facts).length,
@@ -65,6 +66,7 @@ export function blocksAfter(
 ): HeaderNode[] {
   const known = locator.map((id) => chain.node(toHex(id)));
   const from = known.find((node) => node !== undefined && chain.mainChainAt(node.height) === node);
+
   const nodes: HeaderNode[] = [];
   for (let height = (from?.height ?? 0) + 1; nodes.length < MAX_FOLLOWED; height++) {
     const node = ifReadable(() => chain.mainChainAt(height));

@@ -46,14 +46,16 @@ type PendingFollow = Extract<PendingRequest, { kind: 'follow' }>;
 export function followNext(machine: LightMachine, peers: readonly FullPeer[]): void {
   const { chain, now } = machine;
   if ([...machine.asked.values()].some(({ kind }) => kind === 'follow')) return;
+
   const able = peers.filter(({ restUntilMs }) => restUntilMs <= now.monoMs);
   const after = able.findIndex(({ peer }) => peer > machine.lastPeer);
   const next = able[Math.max(0, after)];
   if (next === undefined) return;
   machine.lastPeer = next.peer;
+
   const best = chain.bestHeader();
   const account = machine.account ?? NO_ACCOUNT;
-  const again = unconfirmed(machine, next.peer, account);
+  const again = listUnconfirmed(machine, next.peer, account);
   const bytes = encode(FollowRequest, {
     account,
     locator: locatorOf(chain, headerRequestStart(chain, next.reached)),
@@ -62,6 +64,7 @@ export function followNext(machine: LightMachine, peers: readonly FullPeer[]): v
     membersRoot: machine.members.root,
     again: again.map(({ id }) => id),
   });
+
   const timeoutMs = followWaitMs(chain.rules) + ANSWER_LIMIT_MS;
   sendRequest(machine, { kind: 'follow', peer: next.peer, account, again }, { bytes, timeoutMs });
 }
@@ -71,7 +74,7 @@ export function hasState({ blocks }: LightMachine, node: HeaderNode): boolean {
 }
 
 /** Blocks reported so far only by a different peer. */
-function unconfirmed({ blocks }: LightMachine, peer: string, account: number): HeaderNode[] {
+function listUnconfirmed({ blocks }: LightMachine, peer: string, account: number): HeaderNode[] {
   return [...blocks.values()]
     .filter(
       ({ reportedBy }) => reportedBy !== null && reportedBy.peer !== peer && reportedBy.account === account,
@@ -88,11 +91,13 @@ export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, byte
     if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
     return;
   }
+
   const answer = decode(FollowAnswer, bytes);
   if (answer === null || answer.facts.length !== answer.headers.length) {
     if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
     return penalise(machine, asked.peer, 50, violation('PEER_MALFORMED', 'malformed follow response'));
   }
+
   const before = machine.blocks.size;
   // Back off unless the whole response is processed, so that unusable data is not requested again at once.
   if (peer !== undefined) peer.restUntilMs = monoMs + IDLE_POLL_MS;
@@ -100,15 +105,18 @@ export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, byte
     if (!importBlock(machine, asked, { signed, facts: answer.facts[i]! })) return;
   }
   for (const state of answer.state) if (!importState(machine, asked, state)) return;
+
   for (const [i, node] of asked.again.entries()) {
     const recheck = answer.again[i];
-    if (recheck?.isKnown === 1 && !compare(machine, asked, { node, own: recheck.own })) return;
+    if (recheck?.isKnown === 1 && !crossCheck(machine, asked, { node, own: recheck.own })) return;
   }
+
   if (peer === undefined) return;
   peer.told = answer.tip;
   const last = answer.headers.at(-1);
   if (last !== undefined) peer.reached = machine.chain.node(toHex(blockId(last.header))) ?? null;
   if (endsBelowDeepFork(machine.chain, answer.headers, peer.reached)) machine.deepForks.examine(peer.peer);
+
   // The peer may be behind or on another branch, so query the other peers first.
   const isStuck = machine.blocks.size === before && !hasState(machine, machine.chain.bestHeader());
   if (!isStuck) peer.restUntilMs = monoMs;
@@ -126,6 +134,7 @@ function importBlock(
     penalise(machine, peer, 100, wrong);
     return false;
   }
+
   if (isAvoided(machine, signed)) return false;
   const result = chain.addHeader(signed, now.wallMs);
   if (result.outcome === 'known') return true;
@@ -135,6 +144,7 @@ function importBlock(
     penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));
   }
   if (result.outcome !== 'added') return false;
+
   const { node } = result;
   const unknown = new Proxy({} as LightBlock['execution']['state'], {
     get() {
@@ -143,6 +153,7 @@ function importBlock(
   });
   const execution = executionOf(signed, facts, unknown);
   chain.addExecution(node, execution);
+
   const block = { signedHeader: signed, transactions: facts.own.map(({ transaction }) => transaction) };
   machine.blocks.set(node.idHex, {
     node,
@@ -161,6 +172,7 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
   const known = blocks.get(toHex(facts.block));
   // The block may have a future timestamp or have been pruned.
   if (known === undefined || known.hasState) return true;
+
   const { version, stateRoot } = known.node.signed.header.body;
   const scope = scopeAfter(genesis, known.node, account);
   const parts = readState(facts, scope, { version, stateRoot, members: machine.members });
@@ -168,10 +180,12 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
     penalise(machine, peer, 100, violation('PEER_PROOF', 'the state does not match the header'));
     return false;
   }
+
   const { miners } = chain.minerSchedule(known.node).decreed;
   const state = provenState(parts, { miners, genesisRoot, ownOrders: (step) => ownOrders(machine, step) });
   Object.assign(known.execution, { state });
   known.hasState = true;
+
   if (parts.members !== machine.members) {
     machine.members = parts.members;
     const index = parts.members.members.findIndex(
@@ -183,7 +197,7 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
 }
 
 /** Cross-checks two peers' reports of a block, and penalises a peer that omitted a transaction the other proves. */
-function compare(
+function crossCheck(
   machine: LightMachine,
   { peer, account }: PendingFollow,
   { node, own }: { node: HeaderNode; own: readonly ProvenTransaction[] },
@@ -193,8 +207,11 @@ function compare(
     penalise(machine, peer, 100, wrong);
     return false;
   }
+
   const known = machine.blocks.get(node.idHex);
   if (known === undefined || known.reportedBy === null) return true;
+
+  // A proof shows that a transaction is in the block, but not that none was left out.
   const first = known.reportedBy.peer;
   const { transactions } = known.block;
   const held = new Set(transactions.map(transactionIdHex));
@@ -204,8 +221,10 @@ function compare(
     penalise(machine, peer, 100, withheld);
     return false;
   }
+
   known.reportedBy = null;
   if (missed.length === 0) return true;
+
   penalise(machine, first, 100, withheld);
   known.facts?.own.push(...missed);
   transactions.push(...missed.map(({ transaction }) => transaction));

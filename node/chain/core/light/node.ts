@@ -63,9 +63,10 @@ const never = (): never => {
 
 export function createLightCore(options: LightCoreOptions): LightCore {
   const machine = createMachine(options);
+
   const { mempool, sending, peers, stats } = machine;
   return {
-    chain: lightChain(machine),
+    chain: createQueryView(machine),
     mempool,
     facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
     account: () => machine.account ?? NO_ACCOUNT,
@@ -87,11 +88,13 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       machine.effects = [];
       pruneBlocks(machine);
       handle(machine, event);
+
       if (machine.switchBatch === null) {
         catchUp(machine);
         advance(machine);
         machine.deepForks.resume(machine);
       }
+
       const full = [...peers.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1));
       submitDue(machine, full);
       followNext(machine, full);
@@ -108,6 +111,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
   const state = height === 0 ? genesisState : memberState(members, rules.genesisRoot);
   const roots = { transactionsRoot, receiptsRoot, stateRoot, minersRoot };
   const execution = { state, receipts: emptyReceipts(), ...roots };
+
   const { archive, baseHeight = 0 } = options;
   const start = { genesis, archive, headers, execution, finalHeight, baseHeight };
   const chain = createChain(rules, start, {
@@ -115,6 +119,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     isLight: true,
     execute: never,
   });
+
   const begin = chain.tip();
   const first = {
     node: begin,
@@ -123,6 +128,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     execution,
   };
   const index = members.members.findIndex(({ key }) => accountKey !== null && equalBytes(key, accountKey));
+
   const machine: LightMachine = {
     chain,
     mempool: createMempool(rules, DEFAULT_LIMITS),
@@ -151,7 +157,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
 }
 
 /** The chain as seen by queries: only reported data is available, and nothing is re-executed. */
-function lightChain({ chain, blocks }: LightMachine): Chain {
+function createQueryView({ chain, blocks }: LightMachine): Chain {
   return {
     ...chain,
     block: (idHex) => blocks.get(idHex)?.block,
@@ -203,6 +209,7 @@ function catchUp(machine: LightMachine): void {
   const { chain } = machine;
   const best = chain.bestHeader();
   if (best.height - chain.tip().height < DEFAULT_LIMITS.headersAhead || hasState(machine, best)) return;
+
   const blocks = chain.advance(() => true).connected.map((node) => machine.blocks.get(node.idHex)!);
   const { execution } = machine.blocks.get(chain.tip().idHex)!;
   Object.assign(execution, { state: memberState(machine.members, chain.rules.genesisRoot) });
@@ -217,12 +224,14 @@ function advance(machine: LightMachine): void {
   const change = hasState(machine, chain.bestHeader())
     ? chain.advance(() => true)
     : { connected: [], disconnected: [] };
+
   const { connected, disconnected } = change;
   if (disconnected.length > 0) {
     stats.reorganisations++;
     stats.blocksReplaced += disconnected.length;
     stats.deepestReorganisation = Math.max(stats.deepestReorganisation, disconnected.length);
   }
+
   if (connected.length + corrected.length > 0) {
     const blocks = connected.map((node) => machine.blocks.get(node.idHex)!);
     settle(machine, [...corrected, ...blocks], disconnected);
@@ -249,12 +258,14 @@ function settle(
       left.readmitted(transaction, admission);
     }
   }
+
   for (const { block } of connected) {
     for (const transaction of block.transactions) {
       included(machine, transaction);
       left.included(transaction);
     }
   }
+
   for (const notice of left.notices()) emit(machine, { type: 'notify', notice });
 }
 
@@ -263,6 +274,7 @@ function persist(machine: LightMachine, blocks: readonly LightBlock[]): void {
   const tip = chain.tip();
   const finalHeight = chain.final().height;
   const commit = { tipId: tip.id, tipHeight: tip.height, finalHeight, snapshotHeight: 0 };
+
   const batch = machine.nextBatch++;
   chain.persisting(batch);
   emit(machine, {
@@ -300,6 +312,7 @@ function pruneBlocks(machine: LightMachine): void {
   const { chain, blocks } = machine;
   if (machine.trimmedAtBatch === machine.nextBatch) return;
   machine.trimmedAtBatch = machine.nextBatch;
+
   chain.forget();
   const recent = chain.tip().height - RECENT_BLOCKS;
   const lowest = Math.max(Math.min(chain.final().height, recent), recent - MAX_REORG_DEPTH);

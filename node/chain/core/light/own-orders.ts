@@ -6,6 +6,7 @@ import type { LightMachine } from './machine.ts';
 export function ownOrders({ blocks, chain, account }: LightMachine, step: number): OrderEntry[] {
   const orders = new Map<number, OrderEntry>();
   if (account === null) return [];
+
   for (const { node, block } of blocks.values()) {
     if (chain.mainChainAt(node.height) !== node) continue;
     for (const { body } of block.transactions) {

@@ -22,7 +22,7 @@ export function notStoredError(what: string): WattmeshError {
 }
 
 /** A state with only some methods; the others throw LIGHT_DISABLED, with `when` appended to the message. */
-function partial(known: Partial<StateStore>, when = ''): StateStore {
+function createPartialState(known: Partial<StateStore>, when = ''): StateStore {
   return new Proxy(known as StateStore, {
     get(target, name, receiver) {
       const held = Reflect.get(target, name, receiver) as unknown;
@@ -34,7 +34,7 @@ function partial(known: Partial<StateStore>, when = ''): StateStore {
 
 /** The state before any full node has responded: only the member list. */
 export function memberState({ members }: KnownMembers, genesisRoot: Uint8Array): StateStore {
-  return partial(
+  return createPartialState(
     {
       genesisRoot,
       memberCount: () => members.length,
@@ -63,7 +63,8 @@ export function provenState(
     if (found === null) throw notStoredError('other accounts');
     return found;
   };
-  return partial({
+
+  return createPartialState({
     genesisRoot,
     tree: () => parts.tree,
     root: () => parts.tree.root,

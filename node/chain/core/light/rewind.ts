@@ -16,8 +16,10 @@ export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<O
   const claim = yield* requestStatus(source);
   if (claim === null) return 'failed';
   if (!mayWin(chain, claim)) return 'done';
+
   const finding = yield* search(source, { claim, limit: MAX_HEADERS }, ['better']);
   if (finding === null) return 'failed';
+
   const { fork } = finding;
   const commit = {
     tipId: fork.id,
@@ -25,6 +27,7 @@ export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<O
     finalHeight: chain.final().height,
     snapshotHeight: 0,
   };
+
   machine.switchBatch = machine.nextBatch++;
   emit(machine, { type: 'notify', notice: { type: 'deepFork', peer, forkHeight: fork.height } });
   emit(machine, {

@@ -31,10 +31,12 @@ export function onSubmit(machine: LightMachine, requestId: number, transaction: 
   const idHex = transactionIdHex(transaction);
   const { state } = chain.execution(chain.tip());
   const admission = mempool.add(transaction, { state, clockMs: clockMs(machine), nowMs: now.wallMs });
+
   if (admission.outcome === 'added') {
     sending.set(idHex, { transaction, requestId, asked: new Set(), refusals: 0, againAtMs: now.monoMs });
     return;
   }
+
   const refused = admission.outcome === 'known' ? null : admission.violation;
   emit(machine, { type: 'submitted', requestId, idHex, violation: refused });
 }
@@ -50,15 +52,18 @@ export function submitDue(machine: LightMachine, peers: readonly FullPeer[]): vo
   const { sending, now, chain, rng } = machine;
   const due = [...sending].filter(([, entry]) => entry.againAtMs <= now.monoMs).slice(0, MAX_BATCH);
   if (due.length === 0) return;
+
   const fresh = peers.filter(({ peer }) => due.every(([, entry]) => !entry.asked.has(peer)));
   const able = fresh.length > 0 ? fresh : peers;
   const chosen = able[rng.below(Math.max(1, able.length))];
+
   for (const [, entry] of due) {
     const waitMs = chosen === undefined ? RETRY_MS : RESEND_SPACINGS * chain.rules.genesis.params.spacingMs;
     entry.againAtMs = now.monoMs + waitMs;
     if (chosen !== undefined) entry.asked.add(chosen.peer);
   }
   if (chosen === undefined) return;
+
   const bytes = encode(
     TransactionBatch,
     due.map(([, { transaction }]) => transaction),
@@ -76,6 +81,7 @@ export function onSubmitAnswer(
   if (bytes !== null && answer?.length !== ids.length) {
     penalise(machine, peer, 50, violation('PEER_MALFORMED', 'malformed submit response'));
   }
+
   const text = new TextDecoder();
   for (const [i, idHex] of ids.entries()) {
     const entry = machine.sending.get(idHex);
@@ -85,19 +91,21 @@ export function onSubmitAnswer(
       entry.againAtMs = machine.now.monoMs + RETRY_MS;
       continue;
     }
+
     const code = text.decode(outcome.code);
     if (code === '' || ALREADY_KNOWN.has(code)) reportResult(machine, idHex, null);
-    else refused(machine, idHex, violation(code as ErrorCode, text.decode(outcome.message)));
+    else countRefusal(machine, idHex, violation(code as ErrorCode, text.decode(outcome.message)));
   }
 }
 
-function refused(machine: LightMachine, idHex: string, broken: Violation): void {
+function countRefusal(machine: LightMachine, idHex: string, broken: Violation): void {
   const entry = machine.sending.get(idHex)!;
   entry.refusals++;
   if (entry.refusals < Math.min(REFUSALS, machine.peers.size)) {
     entry.againAtMs = machine.now.monoMs;
     return;
   }
+
   const wasReported = entry.requestId === null;
   reportResult(machine, idHex, broken);
   machine.sending.delete(idHex);
