@@ -24,6 +24,7 @@ export function memberIds({ source, books }: Community): Map<string, string> {
   const ids = new Map<string, string>();
   const used = new Set<string>();
   const invoices = listInvoices(books);
+
   for (const { account, member } of invoices.toReversed()) {
     // Books of format 1 may have given one id to several accounts. Its latest holder keeps it.
     if (!ids.has(account) && !used.has(member)) ids.set(account, member);
@@ -36,11 +37,13 @@ export function memberIds({ source, books }: Community): Map<string, string> {
   ]);
   for (const [position, account] of [...accounts].entries()) {
     if (ids.has(account)) continue;
+
     let number = position;
     while (used.has(accountName(number))) number++;
     ids.set(account, accountName(number));
     used.add(accountName(number));
   }
+
   return ids;
 }
 
@@ -50,6 +53,7 @@ function findRenamed(members: readonly MemberSection[], last: Invoice, invoices:
   const contemporaries = new Set(
     invoices.filter(({ from }) => from <= last.to).map(({ account }) => account),
   );
+
   return members.find((member) => {
     if (last.isFinal || contemporaries.has(accountKey(member)) || (member.joined ?? '') > last.to)
       return false;
@@ -71,10 +75,13 @@ export function checkAccounts({ source, books }: Community, month: string): void
 
   for (const [key, account] of buildLedger(books).accounts) {
     if (listed.has(key)) continue;
+
     const last = lastInvoices.get(key);
     const renamed = last && findRenamed(members, last, invoices);
     const former = `{name: ${JSON.stringify(key)}, left: "${last?.to ?? 'YYYY-MM-DD'}"}`;
     const rename = `account: ${JSON.stringify(key)}`;
+
+    // A member of the latest month must not get a second account under its new name.
     if (renamed && last.to === invoices.at(-1)!.to)
       throw new WattmeshError({
         code: 'BILLING_MISMATCH',
@@ -82,7 +89,9 @@ export function checkAccounts({ source, books }: Community, month: string): void
         remedy: `if so, give it ${rename}; otherwise give it "joined", and keep the former member as ${former}`,
       });
 
+    // Only a member without a balance, and without an invoice for this month, can leave the file.
     if (balanceCents(account) === 0 && !billed.has(key)) continue;
+
     const reason = billed.has(key)
       ? `an invoice for ${month}`
       : `a balance of ${centsText(balanceCents(account))}`;

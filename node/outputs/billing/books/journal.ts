@@ -104,6 +104,7 @@ export async function createFolder(
 export async function appendEntry(books: Books, entry: Entry): Promise<Books> {
   const { dir, entries } = books;
   const text = `${JSON.stringify({ format: 'wattmesh-books', version: FORMAT_VERSION, sha256: computeChecksum(entry), entry })}\n`;
+
   const isNew = await createFolder(entryFolder(dir, entries.length), (staging) =>
     writeFileAtomic(join(staging, ENTRY_FILE), text, { mode: 0o600 }),
   );

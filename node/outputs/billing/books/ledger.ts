@@ -101,6 +101,7 @@ function applyTie(ledger: Ledger, entry: EntryState, tie: Extract<MoneyRecord, {
   const payment = ledger.payments.get(tie.payment);
   if (payment === undefined) return;
 
+  // Only the first entry that shows a payment is assigned; any other repeats the same money.
   allot(entry, payment.entry === null ? 'assignedCents' : 'repeatedCents', payment.cents, tie.id);
   entry.payments.push(payment);
   Object.assign(payment, { entry: payment.entry ?? entry.id, order: payment.order ?? tie.order });
@@ -124,6 +125,7 @@ export function applyRecord(ledger: Ledger, record: Exclude<MoneyRecord, { type:
 
   const entry = ledger.entries.get(record.entry)!;
   ledger.bookedIds.add(record.id);
+
   if (record.type === 'tie') applyTie(ledger, entry, record);
   else if (record.type === 'doubt') entry.doubt = record.doubt;
   else if (record.type === 'return-reason') entry.returnReason = record.code;

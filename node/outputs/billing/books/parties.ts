@@ -9,25 +9,29 @@ const addressLines = (address: string | string[] = []): string[] => [address].fl
 /** Throws CONFIG_INVALID for a wrong IBAN or creditor identifier, which every invoice would print. */
 export function issuerOf({ file, fail }: CommunitySource): Issuer {
   const { name = file.name, address, vatId, email, bic, ...given } = file.billing?.issuer ?? {};
-  const checked = (key: 'iban' | 'creditorId', validate: (text: string) => string | null) => {
+
+  const readIdentifier = (key: 'iban' | 'creditorId', validate: (text: string) => string | null) => {
     const text = given[key];
     if (text === undefined) return null;
+
     const valid = validate(text);
     if (valid !== null) return valid;
+
     throw fail(
       ['billing', 'issuer', key],
       `"${text}" has a wrong length or check digits`,
       'copy it from a bank document',
     );
   };
+
   return {
     name,
     address: addressLines(address),
     vatId: vatId ?? null,
     email: email ?? null,
-    iban: checked('iban', validIban),
+    iban: readIdentifier('iban', validIban),
     bic: bic ?? null,
-    creditorId: checked('creditorId', validCreditorId),
+    creditorId: readIdentifier('creditorId', validCreditorId),
   };
 }
 

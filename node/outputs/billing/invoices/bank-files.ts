@@ -42,6 +42,7 @@ export function updateBankFiles(books: Books): string[] {
       const orders = batches.get(id) ?? [];
       const standing = orders.filter((order) => orderState(order) !== 'not-executed');
       const original = join(books.dir, 'withdrawn', `${id}.txt`);
+
       const isUntouched = standing.length === orders.length && !existsSync(original);
       if (isUntouched || standing.some((order) => orderState(order) !== 'ordered')) return [];
 

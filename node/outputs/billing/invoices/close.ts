@@ -12,7 +12,7 @@ import type { MonthData } from '../model/totals.ts';
 import { issueFolder, writeDocuments } from './documents.ts';
 import type { IssueRequest } from './issue.ts';
 
-const refusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: string, remedy: string) =>
+const createRefusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: string, remedy: string) =>
   new WattmeshError({ code, message, remedy });
 
 /** Whether the books are empty or this community's: its name or a member must match. */
@@ -27,7 +27,7 @@ export function isOwner(file: CommunityFile, books: Books): boolean {
 /** Throws BILLING_MISMATCH for the books of another community. */
 export function checkOwner({ books, source: { file } }: IssueRequest): void {
   if (isOwner(file, books)) return;
-  throw refusal(
+  throw createRefusal(
     'BILLING_MISMATCH',
     `${books.dir} holds the books of "${issuesOf(books).at(-1)!.community}"`,
     'choose another folder with --books',
@@ -42,26 +42,29 @@ export function checkOrder({ books, source, nowMs }: IssueRequest, month: string
 
   const { currency, timeZone } = source.file;
   if (last.terms.currency !== currency)
-    throw refusal(
+    throw createRefusal(
       'BILLING_MISMATCH',
       `the books in ${books.dir} are in ${last.terms.currency}, not ${currency}`,
       'use another folder',
     );
 
+  // Numbers run without gaps within the year of issue, so issue dates must not go back.
   const today = localDateAt(nowMs, timeZone);
   if (today < last.issueDate)
-    throw refusal(
+    throw createRefusal(
       'BILLING_ORDER',
       `today is ${today}, but the last invoice is dated ${last.issueDate}`,
       "check this computer's clock",
     );
 
+  // Months close in order, because each invoice starts from the balance after the one before.
   const months = issues.map((issue) => issue.month).sort();
   const next = addMonths(months.at(-1)!, 1);
   if (month === next || months.includes(month)) return;
+
   if (month > next)
-    throw refusal('BILLING_ORDER', `${next} is not closed yet`, `close it first, with --month ${next}`);
-  throw refusal(
+    throw createRefusal('BILLING_ORDER', `${next} is not closed yet`, `close it first, with --month ${next}`);
+  throw createRefusal(
     'BILLING_ORDER',
     `the books in ${books.dir} begin with ${months[0]}`,
     'an earlier month cannot be added to them',
@@ -87,7 +90,7 @@ export async function commitIssue(request: IssueRequest, issue: Issue): Promise<
   const { dir } = request.books;
   // A concurrent close creates the folder too, but after its journal entry, which `appendEntry` reports.
   if (existsSync(issueFolder(dir, issue)) && readBooks(dir).entries.length === request.books.entries.length) {
-    throw refusal(
+    throw createRefusal(
       'BILLING_MISMATCH',
       `${issueFolder(dir, issue)} exists, but the journal in ${dir} does not list it`,
       'restore the journal from a backup, or use another folder if these are not the books of this community',

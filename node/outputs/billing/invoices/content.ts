@@ -21,10 +21,12 @@ export function contentOf(
     localDateAt(totals.fromMs, terms.timeZone),
     localDateAt(totals.untilMs - 1, terms.timeZone),
   ];
+
   const lines = [
     ...linesOf(totals, terms, { ...own, account: accountKey(member), from, to }),
     ...own.charges,
   ];
+
   const { importWh, exportWh, receivedWh, suppliedWh, estimate, isAllocated = false } = totals;
   return {
     member: totals.member,
@@ -66,18 +68,19 @@ export function cancelled({ member, meters, from, to, supplyVatBps }: Invoice): 
 
 /** A revision issues a document only where an amount, the billed days or the recipient changes. */
 export function isUnchanged(earlier: Invoice, content: Content, member: MemberSection): boolean {
-  const stated = ({ lines, from, to }: Content) => [
+  const listStated = ({ lines, from, to }: Content) => [
     from,
     to,
     lines
       .filter(({ netCents }) => netCents !== 0)
       .map(({ kind, text, netCents, vatCents }) => [kind, text, netCents, vatCents]),
   ];
-  const printed = ({ name, address, vatId }: Invoice['recipient']) => [name, address, vatId];
+  const listPrinted = ({ name, address, vatId }: Invoice['recipient']) => [name, address, vatId];
+
   return (
-    isDeepStrictEqual(stated(earlier), stated(content)) &&
+    isDeepStrictEqual(listStated(earlier), listStated(content)) &&
     isCancellation(earlier) === isCancellation(content) &&
-    isDeepStrictEqual(printed(earlier.recipient), printed(recipientOf(member)))
+    isDeepStrictEqual(listPrinted(earlier.recipient), listPrinted(recipientOf(member)))
   );
 }
 

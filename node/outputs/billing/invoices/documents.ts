@@ -28,6 +28,7 @@ async function writeFiles(folder: string, issue: Issue, isDraft: boolean): Promi
   }
   write('invoices.csv', summaryCsv(issue));
 
+  // A preview orders nothing, and the bank already has the orders of a rebuilt month.
   if (isDraft || issue.isRebuilt) return;
   for (const kind of ORDER_KINDS) {
     const text = sepaFile(issue, kind);
@@ -75,6 +76,7 @@ export function scriptWarnings({ issuer, note, invoices }: Issue): string[] {
     name,
     ...address,
   ]);
+
   return [...texts, note]
     .filter((text) => printable(text).includes('\uFFFD'))
     .map(

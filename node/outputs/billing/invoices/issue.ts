@@ -61,6 +61,7 @@ export interface IssueRequest {
 export function updatedMembers(request: IssueRequest): MemberSection[] {
   const { source, update = [] } = request;
   const ids = memberIds(request);
+
   return update.map((given) => {
     const member =
       source.file.members.find(({ name }) => name.normalize() === given.normalize()) ??
@@ -76,6 +77,7 @@ export function updatedMembers(request: IssueRequest): MemberSection[] {
 /** Returns the terms that a closed month was issued with, or else the community file's. */
 export function termsOfMonth(request: IssueRequest, month: string): BillingTerms {
   const { source, books, reprice, pricing } = request;
+  // A revision prices the month as it was priced, whatever the community file says by now.
   const kept = reprice ? undefined : (pricing ?? issuesOf(books, month).at(-1))?.terms;
   if (kept !== undefined) return withSupplyVat(kept, updatedMembers(request), month);
 
@@ -151,6 +153,7 @@ function indexTotalsByName({ source }: IssueRequest, { members }: PeriodTotals):
   const names = new Set(source.file.members.map(({ name }) => name));
   const unknownMember = members.find(({ name }) => !names.has(name));
   if (unknownMember === undefined) return new Map(members.map(({ name }, index) => [name, index]));
+
   throw source.fail(
     ['members'],
     `has no entry for "${unknownMember.name}" (${unknownMember.member})`,
@@ -180,6 +183,7 @@ function describeMonth({ request, issue, updated }: Run, part: Part): Content | 
   const { member, totals, incentiveCents, earlier } = part;
   if (totals === undefined) return earlier && cancelled(earlier);
 
+  // VAT and one-off charges stay as closed, unless --update or --reprice asks for the file's.
   const isUpdated = updated.includes(member);
   const priced = earlier ?? request.pricing?.supplyVat.find(({ account }) => account === accountKey(member));
   const supplyVatBps =
@@ -190,6 +194,7 @@ function describeMonth({ request, issue, updated }: Run, part: Part): Content | 
     earlier && !request.reprice && !isUpdated
       ? earlier.lines.filter(({ kind }) => kind === 'charge')
       : listCharges(member, issue.terms, issue.month);
+
   return contentOf(totals, member, issue, { supplyVatBps, incentiveCents, charges });
 }
 
@@ -219,6 +224,8 @@ function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
   const key = accountKey(member);
   const account = accountIn(ledger, key);
   const openingCents = findOpening(run, account, member);
+
+  // A correction takes a new number, so only a member for whom something changes gets one.
   const isKept = earlier && openingCents === undefined && isUnchanged(earlier, content, member);
   if (isKept && !isReissued(run, earlier)) return undefined;
 
@@ -227,8 +234,11 @@ function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
   if (openingCents !== undefined) account.openingCents += openingCents - fileOpeningCents(account);
 
   const { billing = {} } = request.source.file;
+
+  // A correction states the whole month, less what was invoiced.
   const deductions = deductionsOf(earlier?.lines ?? []);
   const totalCents = grossCents([...content.lines, ...deductions]);
+
   const document = { account: key, member, billing, head: issue, lines: content.lines, totalCents };
   const { problem, ...money } = settleAccount(ledger, { ...document, recorded });
 

@@ -47,6 +47,7 @@ export function settledPart(
     { kind: 'penalties', energyWh: 0, netNanoEur: settled.penaltiesNanoEur },
     { kind: 'rewards', energyWh: 0, netNanoEur: -settled.rewardsNanoEur },
   ];
+
   return {
     importWh,
     exportWh,

@@ -32,7 +32,7 @@ const SUPPLIER_KINDS: readonly ItemKind[] = [
 
 const NO_QUANTITY = { energyWh: 0, priceMicroEurPerKwh: null, isMean: false };
 
-function amountLine(
+function buildAmountLine(
   kind: InvoiceLine['kind'],
   netCents: number,
   vatBps: number,
@@ -42,9 +42,10 @@ function amountLine(
   return { kind, ...NO_QUANTITY, netCents, vatBps, vatCents };
 }
 
-function itemLine({ kind, energyWh, netNanoEur }: Item, vatBps: number, currency: string): InvoiceLine {
-  const line = amountLine(kind, toCents(netNanoEur, currency), vatBps, currency);
+function buildItemLine({ kind, energyWh, netNanoEur }: Item, vatBps: number, currency: string): InvoiceLine {
+  const line = buildAmountLine(kind, toCents(netNanoEur, currency), vatBps, currency);
   if (energyWh === 0) return line;
+
   const value = isSaleKind(kind) || kind === 'shared-reward' ? -netNanoEur : netNanoEur;
   return {
     ...line,
@@ -76,6 +77,7 @@ function dateItem(
       ? energyWh
       : sumOf(days.slice(0, daysBetween(firstDay, to) + 1), (day) => day[`${kind}Wh`]),
   );
+
   return periods.map(({ from }, i) => {
     const [startWh = 0, endWh] = [ends[i - 1], ends[i]!];
     return { ...item, from, energyWh: endWh - startWh, netNanoEur: valueUpTo(endWh) - valueUpTo(startWh) };
@@ -94,7 +96,7 @@ function groupRuns<T>(parts: readonly T[], keyOf: (part: T) => unknown): T[][] {
 }
 
 /** The member's billed days within consecutive periods. */
-function billedDays(periods: readonly RatePeriod[], own: MemberTerms): { from: string; to: string } {
+function findBilledDays(periods: readonly RatePeriod[], own: MemberTerms): { from: string; to: string } {
   const [{ from }, { to }] = [periods[0]!, periods.at(-1)!];
   return { from: from > own.from ? from : own.from, to: to < own.to ? to : own.to };
 }
@@ -105,8 +107,10 @@ function priceItem(item: Item, period: RatePeriod, supplyVatBps: number) {
   const { prices } = period;
   const isSale = isSaleKind(kind) || (kind === 'trades' && item.netNanoEur < 0n);
   const purchaseVatBps = kind === 'received' || kind === 'trades' ? period.vatBps : 0;
+
   const price =
     prices && isShared(kind) ? (isSale ? -prices.sellMicroEurPerKwh : prices.buyMicroEurPerKwh) : null;
+
   return {
     period,
     price,
@@ -117,7 +121,7 @@ function priceItem(item: Item, period: RatePeriod, supplyVatBps: number) {
 }
 
 /** The lines of one kind of item. An amount without a date has the rates of the last billed day. */
-function itemLines(
+function buildItemLines(
   items: readonly Item[],
   periods: readonly RatePeriod[],
   terms: BillingTerms,
@@ -132,31 +136,32 @@ function itemLines(
   const runs = groupRuns(parts, ({ price, vatBps, period }) => [price ?? period.tariff, vatBps]);
   return runs.flatMap((run) => {
     const { price, vatBps } = run[0]!;
+    // With virtual sharing the suppliers bill all energy, so shared energy has no price unless one is fixed.
     if (terms.isVirtual && isShared(kind) && price === null) return [];
 
     const energyWh = sumOf(run, (part) => part.energyWh);
     const netNanoEur = run.reduce((sum, part) => sum + part.netNanoEur, 0n);
     const covered = run.map(({ period }) => period);
     return {
-      ...itemLine({ kind, energyWh, netNanoEur }, vatBps, terms.currency),
-      ...(runs.length > 1 && billedDays(covered, own)),
+      ...buildItemLine({ kind, energyWh, netNanoEur }, vatBps, terms.currency),
+      ...(runs.length > 1 && findBilledDays(covered, own)),
     };
   });
 }
 
-function feeLines(periods: readonly RatePeriod[], currency: string, own: MemberTerms): InvoiceLine[] {
+function buildFeeLines(periods: readonly RatePeriod[], currency: string, own: MemberTerms): InvoiceLine[] {
   const monthDays = BigInt(daysOfMonth(own.from.slice(0, 7)));
   const runs = groupRuns(periods, ({ feeCents, feeVatBps }) => [feeCents, feeVatBps]);
 
   // Rounding the running total keeps a fee whole when only its VAT changes.
   let centDays = 0n;
   return runs.map((run) => {
-    const { from, to } = billedDays(run, own);
+    const { from, to } = findBilledDays(run, own);
     const { feeCents, feeVatBps } = run[0]!;
     const beforeCents = lineCents(centDays, monthDays, currency);
     centDays += BigInt(feeCents) * BigInt(daysBetween(from, to) + 1);
     const netCents = lineCents(centDays, monthDays, currency) - beforeCents;
-    return { ...amountLine('fee', netCents, feeVatBps, currency), ...(runs.length > 1 && { from, to }) };
+    return { ...buildAmountLine('fee', netCents, feeVatBps, currency), ...(runs.length > 1 && { from, to }) };
   });
 }
 
@@ -164,6 +169,8 @@ export function linesOf(totals: MemberTotals, terms: BillingTerms, own: MemberTe
   const periods = ratePeriods(terms, own.from.slice(0, 7)).filter(
     ({ from, to }) => from <= own.to && own.from <= to,
   );
+
+  // Members' own suppliers bill the energy that is not shared, and the grid charges.
   const invoiced = totals.items.filter(
     ({ kind }) => terms.model === 'community' || (kind !== 'imbalance' && !SUPPLIER_KINDS.includes(kind)),
   );
@@ -172,9 +179,9 @@ export function linesOf(totals: MemberTotals, terms: BillingTerms, own: MemberTe
   ).map((group) => group.flatMap(([, item]) => dateItem(item, totals, periods, own.from)));
 
   return [
-    ...groups.flatMap((items) => itemLines(items, periods, terms, own)),
-    ...feeLines(periods, terms.currency, own),
-    amountLine('incentive', -own.incentiveCents, 0, terms.currency),
+    ...groups.flatMap((items) => buildItemLines(items, periods, terms, own)),
+    ...buildFeeLines(periods, terms.currency, own),
+    buildAmountLine('incentive', -own.incentiveCents, 0, terms.currency),
   ].filter(
     ({ netCents, energyWh, kind }) => netCents !== 0 || (energyWh !== 0 && kind !== 'sharing-charges'),
   );
@@ -192,7 +199,7 @@ export function listCharges(
     .map(({ text, amount, vatPercent }) => {
       const netCents = lineCents(BigInt(Math.round(amount * 100)), 1n, terms.currency);
       const vatBps = vatPercent === undefined ? feeVatBps : percentToBps(vatPercent);
-      return { ...amountLine('charge', netCents, vatBps, terms.currency), text };
+      return { ...buildAmountLine('charge', netCents, vatBps, terms.currency), text };
     });
 }
 
@@ -203,6 +210,7 @@ export function savingOf(
   lines: readonly InvoiceLine[],
 ): Invoice['saving'] {
   if (totals.standAloneNanoEur === null) return null;
+
   const standAloneCents = toCents(totals.standAloneNanoEur, terms.currency);
   const restNanoEur = totals.items
     .filter(({ kind }) => terms.model === 'own-suppliers' && SUPPLIER_KINDS.includes(kind))
@@ -210,8 +218,11 @@ export function savingOf(
       (sum, { netNanoEur, vatBps = 0 }) => sum + (netNanoEur * BigInt(BPS_ONE + vatBps)) / BigInt(BPS_ONE),
       0n,
     );
+
+  // One-off amounts and corrections of earlier months are no part of this month's saving.
   const ofMonth = lines.filter(({ kind }) => kind !== 'earlier' && kind !== 'charge');
   const monthCents = grossCents(ofMonth) - supplyVatCents(lines);
+
   const supplierCents = terms.isVirtual ? standAloneCents : toCents(restNanoEur, terms.currency);
   return { standAloneCents, supplierCents, cents: standAloneCents - supplierCents - monthCents };
 }
@@ -239,6 +250,7 @@ export function divideIncentive(
   const total = members.reduce((sum, { incentiveNanoEur = 0n }) => sum + incentiveNanoEur, 0n);
   const cents = paidCents ?? toCents(total, 'EUR');
   const divided = BigInt(divideRounded(BigInt(cents) * BigInt(BPS_ONE - keptBps), BigInt(BPS_ONE)));
+
   let [weight, given] = [0n, 0];
   const byMember = members.map(({ incentiveNanoEur = 0n }) => {
     weight += incentiveNanoEur;
@@ -246,5 +258,6 @@ export function divideIncentive(
     given += own;
     return own;
   });
+
   return { whole: { cents, isEstimate: paidCents === undefined }, byMember };
 }

@@ -36,12 +36,13 @@ export function lateNoticeWarnings(
   ];
 }
 
-function overpaymentWarnings(ledger: Ledger, issue: Issue): string[] {
+function warnOfOverpayments(ledger: Ledger, issue: Issue): string[] {
   return ordersOf(issue, 'payout').flatMap((invoice) => {
     const account = accountIn(ledger, invoice.account);
     const earlier = unconfirmedOrders(account).filter(
       ({ number, cents }) => number !== invoice.number && cents < 0,
     );
+
     const payout = -orderedCents(invoice);
     const overpaid = Math.min(payout, listOpenItems(account, earlier).unappliedCents);
     if (overpaid <= 0) return [];
@@ -51,7 +52,7 @@ function overpaymentWarnings(ledger: Ledger, issue: Issue): string[] {
 }
 
 /** SEPA lets a bank ask for the BIC of an account outside the EEA. */
-const missingBicWarnings = (issue: Issue): string[] =>
+const warnOfMissingBics = (issue: Issue): string[] =>
   ORDER_KINDS.flatMap((kind) => ordersOf(issue, kind))
     .filter(({ recipient, bank }) => bank?.bic === undefined && sepaArea(recipient.iban!) !== 'eea')
     .map(
@@ -59,7 +60,7 @@ const missingBicWarnings = (issue: Issue): string[] =>
         `the account of "${recipient.name}" is outside the EEA and has no bic; your bank may refuse the order`,
     );
 
-const chainRepeatWarnings = ({ invoices }: Issue): string[] =>
+const warnOfChainRepeats = ({ invoices }: Issue): string[] =>
   invoices.flatMap(({ account, listedPayments = [] }) =>
     listedPayments.map(
       ({ cents, date, twinDate }) =>
@@ -67,7 +68,7 @@ const chainRepeatWarnings = ({ invoices }: Issue): string[] =>
     ),
   );
 
-const possibleRepeatWarnings = (ledger: Ledger, { invoices }: Issue): string[] =>
+const warnOfPossibleRepeats = (ledger: Ledger, { invoices }: Issue): string[] =>
   invoices.flatMap((invoice) =>
     findPossibleRepeats(ledger, invoice).map(({ chain, books }) => {
       const { account, member, number } = invoice;
@@ -75,6 +76,7 @@ const possibleRepeatWarnings = (ledger: Ledger, { invoices }: Issue): string[] =
       const order = ledger.orders.has(number)
         ? `. After a close, also stop the order at your bank and run "billing pay --community FILE --not-executed ${number}"`
         : '';
+
       return `${centsText(chain.cents)} of "${account}" is on the chain (${chain.date}) and ${centsText(books.cents)} is in the books (${books.date}); both count. If they are one payment, the amount due on ${number} is wrong: reverse the chain's with "billing pay ${reversal}", without --community${order}`;
     }),
   );
@@ -107,10 +109,10 @@ export function moneyWarnings(
 ): string[] {
   const ledger = buildLedger({ entries: [...entries, issue] });
   const warnings = [
-    ...overpaymentWarnings(ledger, issue),
-    ...missingBicWarnings(issue),
-    ...chainRepeatWarnings(issue),
-    ...possibleRepeatWarnings(ledger, issue),
+    ...warnOfOverpayments(ledger, issue),
+    ...warnOfMissingBics(issue),
+    ...warnOfChainRepeats(issue),
+    ...warnOfPossibleRepeats(ledger, issue),
     ...lateNoticeWarnings(issue, billing, issue.issueDate),
   ];
 
@@ -136,6 +138,7 @@ export function listUploads({ batches }: Ledger, issue: Issue) {
   return ORDER_KINDS.flatMap((kind) => {
     const id = batchId(issue, kind);
     const orders = (batches.get(id) ?? []).filter((order) => orderState(order) !== 'not-executed');
+
     if (issue.isRebuilt || orders.length === 0 || orders.some((order) => orderState(order) !== 'ordered'))
       return [];
 

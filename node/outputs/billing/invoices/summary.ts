@@ -4,7 +4,7 @@ import { type Invoice, type InvoiceLine, type Issue, sumOf, supplierEnergy } fro
 import { sumVat, supplyVatCents } from '../model/vat.ts';
 
 /** Null for a correction whose deductions do not state their direction. */
-function vatFields({ lines, deductions }: Invoice) {
+function buildVatFields({ lines, deductions }: Invoice) {
   if (deductions.some(({ isSale }) => isSale === undefined))
     return { outputVat: null, inputVat: null, outputVatRates: null, inputVatRates: null };
 
@@ -14,6 +14,7 @@ function vatFields({ lines, deductions }: Invoice) {
     sumVat(all)
       .flatMap((sum) => (sum.isSale === isSale && sum.vatBps > 0 ? sum.vatBps / 100 : []))
       .join(' ');
+
   return {
     outputVat: (sumOf(all, ({ vatCents }) => vatCents) + inputCents) / 100,
     inputVat: inputCents / 100,
@@ -28,6 +29,7 @@ export function summaryOf(issue: Issue, invoice: Invoice) {
   const net = (...kinds: InvoiceLine['kind'][]) =>
     sumOf(lines, (line) => (kinds.includes(line.kind) ? line.netCents : 0)) / 100;
   const supplier = supplierEnergy(issue.terms, invoice);
+
   return {
     number: invoice.number,
     month: issue.month,
@@ -72,7 +74,7 @@ export function summaryOf(issue: Issue, invoice: Invoice) {
     saving: invoice.saving && invoice.saving.cents / 100,
     estimatedSteps: invoice.estimate?.steps ?? 0,
     finalBill: invoice.isFinal,
-    ...vatFields(invoice),
+    ...buildVatFields(invoice),
     oneOff: net('charge'),
   };
 }
@@ -84,6 +86,7 @@ export function summaryCsv(issue: Issue): string {
     typeof value === 'number' && name !== 'estimatedSteps'
       ? value.toFixed(name.endsWith('Kwh') ? 3 : 2)
       : value;
+
   return csvText(
     Object.keys(rows[0]!),
     rows.map((row) => Object.entries(row).map(cell)),

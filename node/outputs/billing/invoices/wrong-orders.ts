@@ -22,10 +22,10 @@ interface WrongOrders {
 export function findWrongOrders({ source, books }: IssueRequest, issue: Issue): WrongOrders {
   const ledger = buildLedger({ entries: [...books.entries, issue] });
   const members = new Map(source.file.members.map((member) => [accountKey(member), member]));
-  const billed = (key: string) =>
+  const isBilled = (key: string) =>
     accountIn(ledger, key).documents.some((document) => document.issue.month === issue.month);
   const open = [...ledger.orders.values()].filter(
-    (order) => order.issue !== issue && orderState(order) === 'ordered' && billed(order.invoice.account),
+    (order) => order.issue !== issue && orderState(order) === 'ordered' && isBilled(order.invoice.account),
   );
 
   const isCorrected = (order: Order) => correctedSince(accountIn(ledger, order.invoice.account), order) !== 0;
@@ -43,6 +43,7 @@ export function findWrongOrders({ source, books }: IssueRequest, issue: Issue): 
 
   // The due date of a rebuilt month is later than the day on which the bank executed its orders.
   const isPast = (order: Order) => order.issue.isRebuilt || order.issue.dueDate <= issue.issueDate;
+
   return {
     replaceable: open.filter((order) => !isPast(order) && (isCorrected(order) || hasOtherBank(order))),
     past: open.filter((order) => isPast(order) && isCorrected(order) && isTooLarge(order)),

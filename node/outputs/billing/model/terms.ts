@@ -37,7 +37,7 @@ export interface RatePeriod extends Rates {
 
 export const lastDayOf = (month: string): string => `${month}-${daysOfMonth(month)}`;
 
-const changesWithin = <T extends { from: string }>(month: string, changes: readonly T[] = []): T[] =>
+const listChangesWithin = <T extends { from: string }>(month: string, changes: readonly T[] = []): T[] =>
   changes.filter(({ from }) => from.startsWith(month) && from !== `${month}-01`);
 
 export function fileRatesOn({ billing = {}, tariff: firstTariff }: CommunityFile, day: string): Rates {
@@ -87,6 +87,7 @@ export const changesTariff = ({ tariff, changes = [] }: BillingTerms): boolean =
 export function ratePeriods(terms: BillingTerms, month: string): RatePeriod[] {
   const changes = [...(terms.changes ?? []), ...(terms.supplyVatChanges ?? [])];
   const starts = [...new Set([`${month}-01`, ...changes.map(({ from }) => from)])].sort();
+
   return starts.map((from, i) => ({
     ...ratesOn(terms, from),
     from,
@@ -102,16 +103,18 @@ export function withSupplyVat(
 ): BillingTerms {
   const { supplyVatChanges: before = [], ...rest } = terms;
   const replaced = new Set(members.map(accountKey));
+
   const supplyVatChanges = [
     ...before.filter(({ account }) => !replaced.has(account)),
     ...members.flatMap((member) =>
-      changesWithin(month, member.changes).map(({ from, vatPercent }) => ({
+      listChangesWithin(month, member.changes).map(({ from, vatPercent }) => ({
         account: accountKey(member),
         from,
         vatBps: percentToBps(vatPercent),
       })),
     ),
   ];
+
   return supplyVatChanges.length === 0 ? rest : { ...rest, supplyVatChanges };
 }
 
@@ -119,7 +122,7 @@ export function billingTermsOf(file: CommunityFile, month: string): BillingTerms
   const { stepMinutes, timeZone, currency, billing = {} } = file;
   const { model = 'community' } = billing;
   const { tariff, ...rates } = fileRatesOn(file, `${month}-01`);
-  const changes = changesWithin(month, billing.changes).map(({ from }) => ({
+  const changes = listChangesWithin(month, billing.changes).map(({ from }) => ({
     from,
     ...fileRatesOn(file, from),
   }));
@@ -141,8 +144,10 @@ export function billingTermsOf(file: CommunityFile, month: string): BillingTerms
 /** Invoices for all energy have one tariff and no supplier's charges. Throws CONFIG_INVALID. */
 export function requireBillable({ file, fail }: CommunitySource): void {
   if (file.billing?.model === 'own-suppliers') return;
+
   const remedy =
     'set billing: { model: "own-suppliers" } if members keep their suppliers; otherwise remove the key';
+
   const member = file.members.findIndex(({ tariff }) => tariff !== undefined);
   if (member >= 0) {
     throw fail(
@@ -151,9 +156,11 @@ export function requireBillable({ file, fail }: CommunitySource): void {
       remedy,
     );
   }
+
   for (const key of ['standingPerMonth', 'peakPerKwMonth'] as const) {
     const index = [file, ...(file.billing?.changes ?? [])].findIndex(({ tariff }) => tariff?.[key]);
     if (index < 0) continue;
+
     const at = index === 0 ? [] : ['billing', 'changes', index - 1];
     throw fail(
       [...at, 'tariff', key],
@@ -170,6 +177,7 @@ export function termsWarnings(file: CommunityFile, month: string): string[] {
   const vatPercent = vatBps / 100;
   const gridVatPercent = tariff.vatPercent ?? 0;
   const missing = (['address', 'iban'] as const).filter((key) => issuer[key] === undefined);
+
   return [
     model === undefined &&
       'billing.model is not set, so the invoices cover all energy. If members keep their own suppliers they would pay twice: set billing: { model: "own-suppliers" }, or "community" to confirm',

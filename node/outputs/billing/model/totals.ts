@@ -37,7 +37,7 @@ export interface Item {
   readonly netNanoEur: bigint;
   /** The tariff's rate. Default: the billing section's for `received`, `trades` and `supplied`, otherwise none. */
   readonly vatBps?: number;
-  /** The first day of its period in `ratePeriods`; such items are ordered by kind, then day. Default: the whole month. */
+  /** The first day of its `RatePeriod`; such items are ordered by kind, then day. Default: the whole month. */
   readonly from?: string;
 }
 

@@ -33,22 +33,23 @@ export const supplyVatCents = (lines: readonly InvoiceLine[]): number =>
 
 /** Warns of details that a document with VAT must state: the seller's VAT number and the addresses. */
 export function vatWarnings({ issuer, invoices }: Issue): string[] {
-  const taxed = (isSale: boolean) =>
+  const listTaxed = (isSale: boolean) =>
     invoices.filter(({ lines }) => lines.some((line) => line.vatCents !== 0 && isSaleLine(line) === isSale));
-  const names = (some: readonly Invoice[]) => listOf(some.map(({ recipient }) => recipient.name));
+  const listNames = (some: readonly Invoice[]) => listOf(some.map(({ recipient }) => recipient.name));
 
-  const [buyers, sellers] = [taxed(false), taxed(true)];
+  const [buyers, sellers] = [listTaxed(false), listTaxed(true)];
   const withoutNumber = sellers.filter(({ recipient }) => recipient.vatId === null);
   const withoutAddress = [...new Set([...buyers, ...sellers])].filter(
     ({ recipient }) => recipient.address.length === 0,
   );
+
   return [
     buyers.length > 0 &&
       issuer.vatId === null &&
       "the invoices charge VAT without the community's VAT number: add billing.issuer.vatId",
     withoutNumber.length > 0 &&
-      `VAT is paid on the supply of ${names(withoutNumber)} without a VAT number: add the member's vatId`,
+      `VAT is paid on the supply of ${listNames(withoutNumber)} without a VAT number: add the member's vatId`,
     withoutAddress.length > 0 &&
-      `documents with VAT lack the address of ${names(withoutAddress)}: add the member's address`,
+      `documents with VAT lack the address of ${listNames(withoutAddress)}: add the member's address`,
   ].filter((warning) => warning !== false);
 }

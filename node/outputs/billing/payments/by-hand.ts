@@ -24,7 +24,7 @@ interface HandPayment {
   readonly date?: string | undefined;
 }
 
-const duplicate = (what: string, { date, cents, account }: Booking, remedy: string) =>
+const createDuplicateError = (what: string, { date, cents, account }: Booking, remedy: string) =>
   new WattmeshError({
     code: 'POSTING_DUPLICATE',
     message: `${what} on ${date} for ${centsText(cents)} of "${account}"; nothing was booked`,
@@ -42,20 +42,22 @@ function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Bo
   const same = equal.find((other) => other.date === date && hasReference(other));
   if (same) return same;
 
+  // A payment that a statement has booked for this day and amount would count twice.
   const shown = equal.find(
     (other) => other.date === date && (other.entry !== null || other.source === 'format-1'),
   );
   if (shown)
-    throw duplicate(
+    throw createDuplicateError(
       'a bank statement shows a payment',
       shown,
       'if this is a second payment, assign its own entry or give another --date',
     );
 
+  // Each payment needs its own reference; only an invoice number serves for several instalments.
   if (number === null) {
     const used = [...ledger.payments.values()].find(hasReference);
     if (used)
-      throw duplicate(
+      throw createDuplicateError(
         'this reference was used',
         used,
         'give each payment, and each instalment, its own reference',
@@ -66,10 +68,11 @@ function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Bo
   const earlier = equal.findLast(hasReference);
   if (earlier === undefined) return undefined;
 
+  // An instalment has its own day and a debt left to pay; a repeated command has neither.
   const isOwed = openDemandCents(listOpenItems(account).items, number) / cents >= 1;
   if (isOwed && isDated) return undefined;
   if (!isOwed && !isDated) return earlier;
-  throw duplicate(
+  throw createDuplicateError(
     `${number} has a payment`,
     earlier,
     `if this is another one, give it its own ${isOwed ? '--date' : 'reference'}`,
@@ -88,7 +91,7 @@ function inferEvent({ ledger }: Draft, number: string, cents: number, date: stri
 }
 
 /** Ties a new booking to the listed entry of its day and amount, and warns of whatever else it may repeat. */
-function connect(draft: Draft, booking: Booking): void {
+function connectToListed(draft: Draft, booking: Booking): void {
   const { ledger, warnings } = draft;
   const { account, cents, date } = booking;
   const listed = suspenseList(ledger).filter(
@@ -164,6 +167,6 @@ export function bookByHand(draft: Draft, payment: HandPayment): void {
   }
 
   addRecord(draft, { type: 'booking', ...booking });
-  connect(draft, draft.ledger.payments.get(booking.id)!);
+  connectToListed(draft, draft.ledger.payments.get(booking.id)!);
   warnOfRepeat(draft, booking);
 }

@@ -36,6 +36,7 @@ const isOnlyOnChain = ({ source, entry }: Booking): boolean => source === 'chain
  */
 export function findPossibleRepeats(ledger: Ledger, invoice: Invoice): { chain: Booking; books: Booking }[] {
   const { payments } = accountIn(ledger, invoice.account);
+
   const undecided: Booking[] = [];
   for (const payment of payments) {
     const reversed = undecided.findLastIndex(
@@ -44,6 +45,7 @@ export function findPossibleRepeats(ledger: Ledger, invoice: Invoice): { chain: 
     if (isOnlyOnChain(payment) && reversed >= 0) undecided.splice(reversed, 1);
     else if (!isFromChain(ledger.entries.get(payment.entry ?? ''))) undecided.push(payment);
   }
+
   const openCents = invoice.dueCents - invoice.totalCents;
 
   return undecided.flatMap((payment, i) => {
@@ -54,6 +56,7 @@ export function findPossibleRepeats(ledger: Ledger, invoice: Invoice): { chain: 
     const others = (sign * openCents < 0 ? earlier : earlier.slice(-1)).filter(
       (other) => isOnlyOnChain(other) !== isOnlyOnChain(payment),
     );
+
     const gap = ({ cents }: Booking) => Math.abs(cents - payment.cents);
     const twin = others.sort((a, b) => gap(b) - gap(a)).at(-1);
     if (twin === undefined || (openCents === 0 && gap(twin) > 0)) return [];

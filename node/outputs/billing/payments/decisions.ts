@@ -87,9 +87,11 @@ function inferEvent(draft: Draft, entry: EntryState, account: string, part: numb
     ({ number }) => !isNamed || quotes(clues, number),
   );
 
+  // Money from another account than the order's is a transfer, and confirms no direct debit.
   const own = orders.filter(
     ({ invoice }) => cents < 0 || clues.ibans.length === 0 || clues.ibans.includes(invoice.recipient.iban!),
   );
+
   // A later transfer may have been taken for the order, if the statement of its execution day came late.
   const isOnItsDay = (order: Order) =>
     order.cents === cents &&
@@ -181,6 +183,7 @@ export function assignToOrder(draft: Draft, id: string, name: string): void {
       );
 
     const share = orderShare(order, isReturn ? 'returned' : 'confirmed');
+    // Any difference is booked as the bank's fee, which can only lower the entry.
     if (entry.cents > share.cents)
       throw usageError(
         `entry ${id} is not the ${centsText(share.cents)} of ${name} less a fee`,
@@ -243,6 +246,7 @@ export function undo(draft: Draft, name: string): void {
 
   if (entry.decisions.length === 0)
     throw usageError(`entry ${name} is not assigned`, 'there is nothing to undo');
+
   for (const payment of entry.payments.filter(({ id }) => !entry.decisions.includes(id)))
     draft.warnings.push(
       `the payment of "${payment.account}" that ${name} showed stays booked; its id is ${handleOf(payment)}`,
@@ -255,6 +259,7 @@ export function markNotExecuted(draft: Draft, name: string, date: string): void 
   const { batches, orders } = draft.ledger;
   const named = batches.get(name) ?? [orders.get(name) ?? []].flat();
   const open = named.filter((order) => orderState(order) === 'ordered');
+
   if (open.length === 0 && named.some(isUnconfirmed))
     throw usageError(
       `${name} was returned, so the bank executed it`,

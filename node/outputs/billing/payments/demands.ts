@@ -51,6 +51,7 @@ function relateDemands(
   const { settledBy, corrects, dueCents, totalCents, openingCents } = invoice;
   const openingChange = openingCents === undefined ? 0 : openingCents - fileOpeningCents(account);
   const open = listOpenDemands(account, dueCents - totalCents - openingChange);
+
   const others = open.filter(({ number }) => number !== corrects);
   const isReduced = writtenOffCents > 0 || openingChange < 0;
   const standing =

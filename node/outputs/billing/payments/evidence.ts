@@ -62,14 +62,15 @@ const usesAccount = ({ ibans }: Clues, { invoice }: Order): boolean =>
   ibans.includes(invoice.recipient.iban!);
 
 /** The orders that an entry names or, if it names no invoice, those of its bank account. */
-const namedOrders = ({ orders }: Account, clues: Clues): Order[] =>
+const listNamedOrders = ({ orders }: Account, clues: Clues): Order[] =>
   orders.filter((order) =>
     clues.quoted.length > 0 ? quotes(clues, order.number) : usesAccount(clues, order),
   );
 
 function matchOrder(account: Account, clues: Clues): Share | undefined {
   const { cents, date, isReturn, quoted, ibans } = clues;
-  const due = namedOrders(account, clues).filter(({ issue }) => date >= issue.dueDate);
+  const due = listNamedOrders(account, clues).filter(({ issue }) => date >= issue.dueDate);
+
   // The invoice of one of the community's own suppliers can have the same number and amount.
   const isOwn = (order: Order) => ibans.length === 0 || usesAccount(clues, order);
 
@@ -85,7 +86,7 @@ function matchOrder(account: Account, clues: Clues): Share | undefined {
 }
 
 /** Why a transfer cannot be assigned to this member; null if it can. */
-function transferProblem(key: string, account: Account, clues: Clues): string | null {
+function findTransferProblem(key: string, account: Account, clues: Clues): string | null {
   const { cents, date, quoted, holders } = clues;
   const { items } = listOpenItems(account, unconfirmedOrders(account));
   const uncovered = uncoveredCents(account);
@@ -101,16 +102,21 @@ function transferProblem(key: string, account: Account, clues: Clues): string | 
     items.find((item) => item.number === number)!.cents,
     openDemandCents(items, number),
   ]);
+
+  // Money that left is the member's only if it equals a credit that no order covers.
   if (cents < 0) {
     const isCredit =
       quoted.length > 0 ? issued.some(({ dueCents }) => dueCents === cents) : isHolder && cents === uncovered;
     return isCredit && cents >= uncovered ? null : 'it fits no payout, return or credit';
   }
+
+  // Without an invoice number, the evidence is the member's account together with an open amount.
   if (quoted.length === 0)
     return isHolder && [uncovered, ...openAmounts].includes(cents)
       ? null
       : 'it quotes no invoice and equals no open amount';
 
+  // From an unknown account, a quoted number is evidence only for a debt that is still open.
   if (isHolder) return null;
   if (!openAmounts.some((open) => open > 0)) return 'that invoice is not open, and the payer is unknown';
   return cents <= uncovered ? null : `only ${centsText(uncovered)} is open, and the payer is unknown`;
@@ -124,7 +130,7 @@ function suggestOrder(account: Account, clues: Clues): Order | undefined {
   const isNear = (cents: number) =>
     cents * clues.cents > 0 && cents >= clues.cents && cents - clues.cents <= maxFeeCents;
 
-  return namedOrders(account, clues)
+  return listNamedOrders(account, clues)
     .filter(({ issue }) => !isIncoming || clues.date >= issue.dueDate)
     .filter((order) => clues.ibans.length === 0 || usesAccount(clues, order))
     .findLast(
@@ -140,7 +146,7 @@ function judgeMember(draft: Draft, key: string, clues: Clues): Share | Doubt {
   const { cents, quoted } = clues;
   const number =
     (quoted.find(({ invoice }) => invoice.dueCents === cents) ?? quoted[0])?.invoice.number ?? null;
-  const problem = transferProblem(key, account, clues);
+  const problem = findTransferProblem(key, account, clues);
   if (problem === null) return { account: key, cents, number, order: null };
 
   const reason = `${number ? `it quotes ${number} of` : 'the account is that of'} "${key}", but ${problem}`;
@@ -181,6 +187,7 @@ export function judgeEntry(draft: Draft, entry: EntryState, clues: Clues): Share
   const verdicts = candidates.map((key) => judgeMember(draft, key, clues));
   const [share, second] = verdicts.filter((verdict) => 'account' in verdict);
   if (share === undefined && verdicts.length === 1) return verdicts[0]!;
+  // A wrong guess would become the next bank order, so the operator decides unless exactly one member fits.
   if (share === undefined || second !== undefined)
     return {
       reason: `the account is that of "${candidates.join('" and "')}", and the amount does not decide`,

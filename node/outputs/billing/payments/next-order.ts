@@ -31,7 +31,7 @@ type Method = Pick<Invoice, 'settledBy' | 'mandate' | 'carried' | 'bank' | 'retu
   readonly problem: string | null;
 };
 
-function schemeProblem({ member, head }: NewDocument, isDebit: boolean): string | null {
+function findSchemeProblem({ member, head }: NewDocument, isDebit: boolean): string | null {
   const { issuer, terms, issueDate } = head;
   if (terms.currency !== 'EUR') return `SEPA moves only EUR, not ${terms.currency}`;
   if (member.iban === undefined) return 'there is a mandate but no iban';
@@ -52,7 +52,7 @@ function schemeProblem({ member, head }: NewDocument, isDebit: boolean): string 
 }
 
 /** The member's estimated incentive as far as GSE has not paid it. */
-function unpaidIncentiveCents({ documents }: Account, { billing, head, lines }: NewDocument): number {
+function sumUnpaidIncentive({ documents }: Account, { billing, head, lines }: NewDocument): number {
   const { waitForPayment, paid = {} } = billing.incentive ?? {};
   if (!waitForPayment) return 0;
 
@@ -71,8 +71,9 @@ function unpaidIncentiveCents({ documents }: Account, { billing, head, lines }: 
 /** The part of the amount due that is not ordered now. A former member gets no later invoice to carry a small one. */
 function carryForward(account: Account, document: NewDocument, dueCents: number): Invoice['carried'] {
   const { billing, member, head } = document;
+  // A transfer cannot be recalled, so neither an unconfirmed debit nor an awaited incentive funds a payout.
   const debits = sumCents(unconfirmedOrders(account).filter(({ cents }) => cents > 0));
-  const incentive = unpaidIncentiveCents(account, document);
+  const incentive = sumUnpaidIncentive(account, document);
   const held = dueCents > 0 ? 0 : Math.max(dueCents, -debits - incentive);
 
   const lastMonth = [head.month, ...account.documents.map(({ issue }) => issue.month)].sort().at(-1)!;
@@ -128,7 +129,9 @@ function chooseMethod(account: Account, document: NewDocument, dueCents: number)
     bank,
     issuer: document.head.issuer,
   };
-  const obstacle = findStop(account, parties, isDebit) ?? { problem: schemeProblem(document, isDebit) };
+
+  // A member whose order would fail is asked for a transfer instead, or its credit is carried forward.
+  const obstacle = findStop(account, parties, isDebit) ?? { problem: findSchemeProblem(document, isDebit) };
   if (obstacle.problem !== null) return { ...manual, ...obstacle };
 
   const carried = carryForward(account, document, dueCents);
@@ -148,11 +151,13 @@ export function settleAccount(ledger: Ledger, document: NewDocument) {
   const account = accountIn(ledger, document.account);
   if (account.documents.length === 0) account.openingCents = document.recorded?.openingCents ?? 0;
 
+  // A chain's payment with an equal one in the books may be the same money, so it awaits the operator's decision.
   const recorded = document.recorded?.payments ?? [];
   const listedPayments = findChainRepeats(ledger, document.account, recorded);
   const certain = recorded.filter(({ id }) => !listedPayments.some((listed) => listed.id === id));
   adoptPayments(ledger, document.account, certain);
 
+  // An unconfirmed order counts as settled, or a late statement would collect it twice.
   const dueCents = uncoveredCents(account) + document.totalCents;
   return {
     previousCents: balanceCents(account) + sumCents(account.unprinted),

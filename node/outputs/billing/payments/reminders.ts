@@ -33,6 +33,7 @@ export interface Reminder {
 function listUnpaid(account: Account, { left }: MemberSection): Reminder['items'] {
   const { documents } = account;
   const demands = listOpenDemands(account, uncoveredCents(account));
+
   const hasLeft = left !== undefined && documents.some(({ invoice }) => invoice.to >= left);
   const awaitsBank = unconfirmedOrders(account).some(({ cents }) => cents < 0);
   const restCents = hasLeft && !awaitsBank ? uncoveredCents(account) - sumCents(demands) : 0;

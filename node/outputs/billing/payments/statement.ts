@@ -61,6 +61,7 @@ function isInCollective({ draft, entry }: NewEntry, payment: Booking): boolean {
 function isSame(item: NewEntry, payment: Booking): boolean {
   const { draft, entry, clues, collective, statement } = item;
   const shown = findEntry(draft, payment);
+  // Two equal entries of one statement are two payments.
   if (shown && statement.has(shown)) return false;
   if (shown && collective) return shown.date === entry.date && payment.order !== null;
   if (shown) return isInCollective(item, payment);
@@ -101,18 +102,20 @@ function mayBeSame(item: NewEntry, payment: Booking): boolean {
   if (isInCollective(item, payment)) return true;
 
   const shown = findEntry(draft, payment);
+  // Only a statement of another format can give the same entry another day.
   if (shown && (shown.layout === entry.layout || statement.has(shown))) return false;
 
   const daysLater = daysBetween(entry.date, (shown ?? payment).date);
   if ((shown && !isFromChain(shown)) || payment.source === 'format-1')
     return Math.abs(daysLater) <= VALUE_DATE_DAYS;
+
   const isOfOrder = payment.order !== null && quotes(clues, payment.order.number);
   return (
     isOfOrder || (daysLater >= -VALUE_DATE_DAYS && daysLater <= BY_HAND_DAYS) || hasSettled(item, payment)
   );
 }
 
-const repeatText = ({ account, date }: Booking): string =>
+const describeRepeat = ({ account, date }: Booking): string =>
   `the same amount of "${account}" is booked on ${date}; this may be that payment`;
 
 const listOrderPayments = ({ ledger }: Draft, { invoice, cents }: Order): Booking[] =>
@@ -185,7 +188,7 @@ function assignEntry(item: NewEntry, readUntil: string | undefined): Doubt | nul
   }
 
   const twin = listEqualPayments(item).find((payment) => mayBeSame(item, payment));
-  if (twin) return { reason: repeatText(twin), hint: ['same-as', handleOf(twin)] };
+  if (twin) return { reason: describeRepeat(twin), hint: ['same-as', handleOf(twin)] };
 
   const verdict = judgeEntry(draft, entry, clues);
   if ('reason' in verdict) return describeUnissued(item) ?? verdict;
@@ -206,11 +209,12 @@ function listEntry(item: NewEntry, doubt: Doubt): void {
 
   const same = untied.find(({ date, source }) => date === entry.date && source === 'hand');
   const twin = untied.find((payment) => payment.source !== 'format-1' && mayBeSame(item, payment));
+
   if (same) tieEntry(draft, entry, same);
   else if (twin && !doubt.hint)
     addRemark(draft, entry, {
       type: 'doubt',
-      doubt: { reason: repeatText(twin), hint: ['same-as', handleOf(twin)] },
+      doubt: { reason: describeRepeat(twin), hint: ['same-as', handleOf(twin)] },
     });
   else addRemark(draft, entry, { type: 'doubt', doubt });
 }
@@ -225,6 +229,7 @@ export function bookStatement(draft: Draft, read: BankStatement, path: string): 
     );
 
   const earlier = new Set(draft.ledger.payments.values());
+  // Only new entries are judged, so that reading a statement again never overrules the operator.
   const { known, added } = storeEntries(draft, read);
   const statement = new Set([...known, ...added]);
 

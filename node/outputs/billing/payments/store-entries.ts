@@ -47,6 +47,7 @@ export function storeEntries(
   for (const entry of draft.ledger.entries.values())
     if (!isFromChain(entry)) getOrInsert(unpaired, keyOf(entry), () => []).push(entry);
 
+  // Banks' own references cannot pair entries: they differ between CAMT and CSV, and CSV often has none.
   const likenesses: ((stored: EntryState, read: BankTransaction) => boolean)[] = [
     (stored, read) => stored.text === read.text && stored.ibans.join() === read.ibans.join(),
     (stored, read) => compare(draft, stored, read) === 'agree',
@@ -57,6 +58,7 @@ export function storeEntries(
       stored.payments.some(({ order }) => order !== null && quotes(readClues(draft, read), order.number)),
     (stored, read) => stored.layout !== layout && compare(draft, stored, read) === 'unknown',
   ];
+
   const known: EntryState[] = [];
   let rest = statement.transactions.filter(
     (read) => read.cents !== 0 || readClues(draft, read).quoted.length > 0,

@@ -18,6 +18,7 @@ interface WriteOff {
 export function writeOff(draft: Draft, { member, cents: partCents, reason }: WriteOff): Booking {
   const key = findAccount(draft, member);
   const account = accountIn(draft.ledger, key);
+
   const repeated = account.writeOffs.find(
     ({ date, reference, cents }) =>
       date === draft.today && reference === reason && Math.abs(cents) === (partCents ?? Math.abs(cents)),
