@@ -42,36 +42,72 @@ export interface View {
   blocks(term: keyof RunningTotals['indexed'], from: number, to: number): AsyncIterable<HeaderNode>;
 }
 
+/** Views of one base share an accumulator, and thereby its caches. */
 const accumulators = new WeakMap<Base, Accumulator>();
 
 /** Subtracts from later totals: adding to earlier ones would need blocks that may be pruned. */
-async function boundaryOf(accumulator: Accumulator, view: View, step: number): Promise<Boundary> {
+async function findBoundary(accumulator: Accumulator, view: View, step: number): Promise<Boundary> {
   const { access } = accumulator.queries;
   const { chain } = access.core;
   const { tip } = view;
   requireStep(view.base, step);
+  if (step === 0) return { sums: (await view.totals(0)).sums, startHeight: 1, endHeight: 0 };
+
+  // Earlier steps can settle after this one began, so go from record to record until they all have.
   const startHeight = await firstHeightOfStep(access, step, tip);
   let endHeight = startHeight - 1;
   let totals: RunningTotals;
   do {
-    endHeight = Math.min(tip.height, endHeight - (endHeight % TOTALS_INTERVAL) + TOTALS_INTERVAL);
+    const nextRecordHeight = endHeight - (endHeight % TOTALS_INTERVAL) + TOTALS_INTERVAL;
+    endHeight = Math.min(tip.height, nextRecordHeight);
     totals = await view.totals(endHeight);
   } while (totals.nextToSettle < step && endHeight < tip.height);
+
+  // Those totals also hold parts of this step and later ones, all from the blocks of the overlap.
   let { sums } = totals;
   for (const node of blocksFrom(chain, startHeight, blockAt(chain, tip, endHeight))) {
     for (const [partStep, part] of await sumsIn(accumulator, node, totals.policyHeights)) {
       if (partStep >= step) sums = combine(sums, part, -1);
     }
   }
+
   return { sums, startHeight, endHeight };
 }
 
+async function* readIndexedBlocks(
+  { access, walk }: Queries,
+  view: View,
+  term: keyof RunningTotals['indexed'],
+  from: number,
+  to: number,
+): AsyncIterable<HeaderNode> {
+  if (from > to) return;
+
+  // The totals count these blocks without the index, so they reveal an entry that it has lost.
+  const expected = (await view.totals(to)).indexed[term] - (await view.totals(from - 1)).indexed[term];
+  let found = 0;
+  for await (const node of findBlocks(access, TERMS[term], { from, to }, view.tip)) {
+    // An entry names no branch, so this branch's block at its height may lack the term.
+    const { receipts } = await walk.receipts(node);
+    const hasTerm = term === 'results' ? hasResults(receipts) : receipts.actions.some(concernsBilling);
+    if (!hasTerm) continue;
+
+    found++;
+    yield node;
+  }
+  if (found === expected) return;
+
+  // The blocks may have been pruned during the query.
+  requireKept(access.core.chain, from);
+  await access.store.index.reportDamage(`it lacks blocks between heights ${from} and ${to}`);
+}
+
 export async function viewOf(queries: Queries): Promise<View> {
-  const { access, walk } = queries;
-  const { chain } = access.core;
-  const base = await baseOf(access);
+  const { chain } = queries.access.core;
+  const base = await baseOf(queries.access);
   const accumulator = accumulators.get(base) ?? createAccumulator(queries, base);
   accumulators.set(base, accumulator);
+
   const tip = chain.tip();
   const view: View = {
     tip,
@@ -80,28 +116,10 @@ export async function viewOf(queries: Queries): Promise<View> {
     asOf: { height: tip.height, hash: tip.idHex },
     totals: (height = tip.height, onRecord) => totalsAt(accumulator, blockAt(chain, tip, height), onRecord),
     policies: async (node) => policiesAt(accumulator, node, (await view.totals()).policyHeights),
-    boundary: (step) => (step === 0 ? beginning(view) : boundaryOf(accumulator, view, step)),
-    async *blocks(term, from, to) {
-      if (from > to) return;
-      let missing = (await view.totals(to)).indexed[term] - (await view.totals(from - 1)).indexed[term];
-      for await (const node of findBlocks(access, TERMS[term], { from, to }, tip)) {
-        const { receipts } = await walk.receipts(node);
-        if (!(term === 'results' ? hasResults(receipts) : receipts.actions.some(concernsBilling))) continue;
-        missing--;
-        yield node;
-      }
-      if (missing === 0) return;
-      // The blocks may have been pruned during the query.
-      requireKept(chain, from);
-      await access.store.index.reportDamage(`it lacks blocks between heights ${from} and ${to}`);
-    },
+    boundary: (step) => findBoundary(accumulator, view, step),
+    blocks: (term, from, to) => readIndexedBlocks(queries, view, term, from, to),
   };
   return view;
-}
-
-async function beginning(view: View): Promise<Boundary> {
-  requireStep(view.base, 0);
-  return { sums: (await view.totals(0)).sums, startHeight: 1, endHeight: 0 };
 }
 
 /**

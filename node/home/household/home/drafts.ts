@@ -1,5 +1,5 @@
 /** Random draws for every hour and day of a home, from which its power is computed. */
-import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
+import { createRng, deriveSeed, type Rng } from '../../../platform/util/rng.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import type { HouseholdOptions, HouseholdWorld } from '../options.ts';
@@ -45,7 +45,7 @@ export interface Draft {
   readonly coolingW: number;
 }
 
-interface Day {
+interface DailyDraw {
   /** Factor on active use, mean 1. */
   readonly activity: number;
   /** Factor on heating and cooling, mean 1. */
@@ -58,35 +58,36 @@ export interface Drafts {
 }
 
 /** Memoises a function by index, evicting entries far from the latest computed index. */
-function near<T>(kept: number, of: (index: number) => T): (index: number) => T {
-  const known = new Map<number, T>();
+function memoiseNearby<T>(reach: number, compute: (index: number) => T): (index: number) => T {
+  const cache = new Map<number, T>();
+
   return (index) => {
-    let value = known.get(index);
-    if (value === undefined) {
-      value = of(index);
-      known.set(index, value);
-      if (known.size > 2 * kept) {
-        for (const old of known.keys()) if (Math.abs(index - old) > kept) known.delete(old);
-      }
+    const cached = cache.get(index);
+    if (cached !== undefined) return cached;
+
+    const value = compute(index);
+    cache.set(index, value);
+    if (cache.size > 2 * reach) {
+      for (const old of cache.keys()) if (Math.abs(index - old) > reach) cache.delete(old);
     }
     return value;
   };
 }
 
 /** Looks up single values of a function that computes `length` of them at once. */
-function inBlocks<T>(length: number, compute: (indexes: number[]) => T[]): (index: number) => T {
-  const blockAt = near(1, (block) => compute(Array.from({ length }, (_, i) => block * length + i)));
+function memoiseInBlocks<T>(length: number, compute: (indexes: number[]) => T[]): (index: number) => T {
+  const blockAt = memoiseNearby(1, (block) => compute(Array.from({ length }, (_, i) => block * length + i)));
   return (index) => blockAt(Math.floor(index / length)).at(index % length)!;
 }
 
 /** Scales the days to a mean activity of exactly 1. */
-function levelDays(days: readonly Day[]): Day[] {
+function normaliseDays(days: readonly DailyDraw[]): DailyDraw[] {
   const meanActivity = meanBy(days, ({ activity }) => activity);
   return days.map(({ activity }) => ({ activity: activity / meanActivity, comfort: 1 }));
 }
 
 /** Scales the hours so that together they use exactly their expected energy. */
-function levelHours(hours: Draft[]): Draft[] {
+function normaliseHours(hours: Draft[]): Draft[] {
   const drawnWh = meanBy(hours, ({ cycles, restW }) =>
     cycles.reduce((wh, { startMs, endMs, watts }) => wh + (watts * (endMs - startMs)) / HOUR_MS, restW),
   );
@@ -99,31 +100,38 @@ function levelHours(hours: Draft[]): Draft[] {
   return hours;
 }
 
+function drawDay(rng: Rng): DailyDraw {
+  const presence = rng.next() < AWAY_PROBABILITY ? AWAY_FACTOR : 1;
+  const meanPresence = 1 - AWAY_PROBABILITY * (1 - AWAY_FACTOR);
+  const activity = (presence / meanPresence) * logNormal(DAY_SIGMA, gaussian(rng));
+  const comfort = logNormal(COMFORT_SIGMA, gaussian(rng));
+  return { activity, comfort };
+}
+
+/** A factor on an hour's residual load. Summing the AR(1) series anew lets hours be drawn in any order. */
+function computeRestNoise(innovationAt: (index: number) => number, index: number): number {
+  let sum = 0;
+  for (let k = REST_TERMS - 1; k >= 0; k--) sum = sum * REST_PHI + innovationAt(index - k);
+
+  const standardised = sum * Math.sqrt(1 - REST_PHI * REST_PHI);
+  return logNormal(REST_SIGMA, standardised);
+}
+
 /** A pure function of seed and world; draws evicted from the cache are recomputed on demand. */
 export function createDrafts<Attributes extends HouseholdAttributes>(
   { attributes, seed, model }: HouseholdOptions<Attributes>,
   world: HouseholdWorld<Attributes>,
   resident: Resident,
 ): Drafts {
-  const rngOf = (label: string) => createRng(deriveSeed(seed, label));
-  const levels = model?.typical?.levels;
+  const seedRng = (label: string) => createRng(deriveSeed(seed, label));
+  const drawLocalDay = (localDay: number) => drawDay(seedRng(`day:${localDay}`));
+  const innovationAt = memoiseNearby(2 * REST_TERMS, (index) => gaussian(seedRng(`base:${index}`)));
 
-  const drawDay = (localDay: number): Day => {
-    const rng = rngOf(`day:${localDay}`);
-    const presence = rng.next() < AWAY_PROBABILITY ? AWAY_FACTOR : 1;
-    const mean = 1 - AWAY_PROBABILITY * (1 - AWAY_FACTOR);
-    const activity = (presence / mean) * logNormal(DAY_SIGMA, gaussian(rng));
-    const comfort = logNormal(COMFORT_SIGMA, gaussian(rng));
-    return { activity, comfort };
-  };
-  const dayAt = levels ? inBlocks(7, (week) => levelDays(week.map(drawDay))) : near(KEPT_DAYS, drawDay);
-
-  const innovationAt = near(2 * REST_TERMS, (index) => gaussian(rngOf(`base:${index}`)));
-  const restNoise = (index: number): number => {
-    let sum = 0;
-    for (let k = REST_TERMS - 1; k >= 0; k--) sum = sum * REST_PHI + innovationAt(index - k);
-    return logNormal(REST_SIGMA, sum * Math.sqrt(1 - REST_PHI * REST_PHI));
-  };
+  // A typical home's seed decides when it uses energy, but not how much, so its weeks and days are normalised.
+  const typical = model?.typical?.levels;
+  const dayAt = typical
+    ? memoiseInBlocks(7, (week) => normaliseDays(week.map(drawLocalDay)))
+    : memoiseNearby(KEPT_DAYS, drawLocalDay);
 
   const drawHour = (index: number): Draft => {
     const startMs = index * HOUR_MS;
@@ -131,27 +139,36 @@ export function createDrafts<Attributes extends HouseholdAttributes>(
     const day = dayAt(Math.floor((startMs + offsetMs) / DAY_MS));
     const temperatureCentiC = world.temperatureAt(startMs);
     const moment: LoadMoment = { localHour, weekday, month, temperatureCentiC };
+
+    // Active use is the load at a temperature that needs no heating or cooling, less the fixed load.
     const neutralW = world.expectedLoadW(attributes, { ...moment, temperatureCentiC: NEUTRAL_CENTI_C });
     const habits = weekday >= 6 ? resident.weekendHabits : resident.workdayHabits;
     const activeW = Math.max(0, neutralW * resident.level - resident.fixedW);
     const activeWh = activeW * habits[localHour]! * day.activity;
-    const rng = rngOf(`hour:${index}`);
-    const roof = resident.roofShare * (1 + ROOF_SIGMA * gaussian(rng));
+
     const { heatingW, coolingW } = thermalNeed(attributes, moment, world.expectedLoadW);
     const ownCoolingW = resident.hasCooling ? (coolingW * day.comfort) / COOLING_SHARE : 0;
+
+    // These share one generator: another order would change every seeded result.
+    const rng = seedRng(`hour:${index}`);
+    const roof = resident.roofShare * (1 + ROOF_SIGMA * gaussian(rng));
+    const cycles = drawCycles(rng, resident.kitchen, { startMs, localHour, activeWh });
+    const noiseSeed = rng.below(2 ** 32);
+
     return {
-      cycles: drawCycles(rng, resident.kitchen, { startMs, localHour, activeWh }),
+      cycles,
       roof,
-      noiseSeed: rng.below(2 ** 32),
+      noiseSeed,
       temperatureCentiC,
       activeWh,
-      restW: activeWh * resident.kitchen.restShares[localHour]! * restNoise(index),
-      heatingW: heatingW * (levels?.thermal ?? day.comfort),
-      coolingW: levels ? coolingW * levels.thermal : ownCoolingW,
+      restW: activeWh * resident.kitchen.restShares[localHour]! * computeRestNoise(innovationAt, index),
+      heatingW: heatingW * (typical?.thermal ?? day.comfort),
+      coolingW: typical ? coolingW * typical.thermal : ownCoolingW,
     };
   };
 
-  return {
-    hourAt: levels ? inBlocks(24, (day) => levelHours(day.map(drawHour))) : near(KEPT_HOURS, drawHour),
-  };
+  const hourAt = typical
+    ? memoiseInBlocks(24, (day) => normaliseHours(day.map(drawHour)))
+    : memoiseNearby(KEPT_HOURS, drawHour);
+  return { hourAt };
 }

@@ -3,43 +3,54 @@ import type { FactorBand } from '../../../chain/protocol/prediction-params.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { greatest, least, movedInto, quotientDown } from './numbers.ts';
 
+/** A factor or share of 1, in basis points. */
 export const ONE = 10_000n;
+/** In microEUR/kWh, like every price here. */
 export const MOST_PRICE = 1_000_000_000n;
+/** An error is relative to at least this price, so that it is defined at a price of zero. */
+const MIN_ERROR_BASE = 10_000n;
 
+/** The protocol's `scaled`: applies a factor in basis points, rounding down. */
 export const times = (value: bigint, bps: bigint): bigint => quotientDown(value * bps, ONE);
 
-export const boundedShare = (share: bigint): bigint => movedInto(0n, 40_000n, share);
+/** The protocol's `bounded`. */
+export const boundedShare = (share: bigint): bigint => movedInto(0n, 4n * ONE, share);
 
+/** The protocol's `share`: a price in basis points of the supplier's, which must be positive. */
 export const shareOf = (price: bigint, asked: bigint): bigint =>
   boundedShare(quotientDown(price * ONE, asked));
 
+/** The factor of the last band that the value reaches, or 1. */
 export function bandFactor(bands: readonly FactorBand[], value: bigint): bigint {
-  const below = bands.filter((band) => BigInt(band.from) <= value);
-  return BigInt(below.at(-1)?.factorBps ?? 10_000);
+  const band = bands.findLast(({ from }) => BigInt(from) <= value);
+  return BigInt(band?.factorBps ?? ONE);
 }
 
-export const listFactor = (list: readonly number[], index: number): bigint => BigInt(list[index] ?? 10_000);
+export const listFactor = (list: readonly number[], index: number): bigint => BigInt(list[index] ?? ONE);
 
+/** The protocol's `mean`: the average price of a purchase, or null without one. */
 export function paidPrice(purchasedWh: bigint, paidNanoEur: bigint): bigint | null {
   if (purchasedWh === 0n) return null;
   return movedInto(-MOST_PRICE, MOST_PRICE, quotientDown(paidNanoEur, purchasedWh));
 }
 
+/** The protocol's `error`: how far a prediction was off, in basis points of the paid price, up to 100 %. */
 export function errorOf(predicted: bigint, paid: bigint): bigint {
-  const apart = predicted > paid ? predicted - paid : paid - predicted;
-  const size = greatest(paid, -paid, 10_000n);
-  return least(ONE, quotientDown(apart * ONE, size));
+  const distance = greatest(predicted - paid, paid - predicted);
+  const base = greatest(paid, -paid, MIN_ERROR_BASE);
+  return least(ONE, quotientDown(distance * ONE, base));
 }
 
-export const smooth = (old: bigint, now: bigint, weight: number): bigint =>
-  old + times(now - old, BigInt(weight));
+/** One step of an exponential moving average. */
+export const smooth = (average: bigint, latest: bigint, weightBps: number): bigint =>
+  average + times(latest - average, BigInt(weightBps));
 
 /** Per decay rate, the remaining weight after each number of steps. */
-const fadings = new Map<number, bigint[]>();
+const weightsByDecay = new Map<number, bigint[]>();
 
-/** Remaining weight after `steps` steps of decay. */
+/** The protocol's `fade`: the weight left after `steps` steps. Each step rounds down, so it is not a plain power. */
 export function faded(decayBps: number, steps: number): bigint {
-  const left = getOrInsert(fadings, decayBps, () => [ONE]);
-  while (left.length <= steps) left.push(times(left.at(-1)!, BigInt(decayBps)));
-  return left[steps]!;
+  const weights = getOrInsert(weightsByDecay, decayBps, () => [ONE]);
+  while (weights.length <= steps) weights.push(times(weights.at(-1)!, BigInt(decayBps)));
+  return weights[steps]!;
 }

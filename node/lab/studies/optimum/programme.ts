@@ -1,4 +1,7 @@
-/** The dispatch of all pools over a window of steps as a linear programme, in kWh and currency units. */
+/**
+ * The dispatch of all pools over a window of steps as a linear programme, in kWh and currency units. Its columns are
+ * changes from idle devices. A pool's stores are its battery, then the energy owed to each of its kinds of load.
+ */
 import type { Highs } from 'highs';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
@@ -37,6 +40,8 @@ export interface DispatchWindow<Step extends DispatchStep> {
 /** Per kWh: breaks ties in favour of carrying energy into the next window. */
 const CARRY_PREMIUM = 1e-5;
 const NONE: Entries = [];
+/** In place of a row or column that is not needed. */
+const ABSENT = -1;
 
 /** A variable that changes a pool's imports or exports by `sign` per unit. */
 interface Flow {
@@ -47,98 +52,106 @@ interface Flow {
   readonly pool: number;
 }
 
-type AddFlow = (side: keyof Meter, sign: number, upper: number, entries: Entries) => void;
+/** One pool in one step. */
+interface PoolStep {
+  readonly model: LinearModel;
+  readonly pool: Pool;
+  readonly limits: PoolLimits;
+  readonly storeRows: readonly number[];
+  readonly takesTurns: boolean;
+  addFlow(side: keyof Meter, sign: number, upper: number, entries: Entries): void;
+}
 
-/** The row of each store in a step: level after - level before - inflow = what the step adds. */
+/** Adds the row of each store in a step: level after - level before - inflow = what the step adds. */
 function addStoreRows(model: LinearModel, pool: Pool, limits: PoolLimits, opening: PoolState | null) {
-  const battery = pool.capacityWh > 0 ? model.equal(opening?.[0] ?? 0) : -1;
+  const battery = pool.capacityWh > 0 ? model.equal(opening?.[0] ?? 0) : ABSENT;
   return [battery, ...limits.stores.map(({ need }, i) => model.equal(need + (opening?.[i + 1] ?? 0)))];
 }
 
-/**
- * Adds flow `near`, and flow `far`, which starts once `near` is used up. `isOrdered` limits the used share of `far` to
- * that of `near`.
- */
-function addInOrder(
-  model: LinearModel,
-  add: AddFlow,
-  [near, far]: readonly [keyof Meter, keyof Meter],
-  [nearMost, farMost]: readonly [number, number],
-  entries: Entries,
-  isOrdered: boolean,
-): void {
-  const order = isOrdered && nearMost > 0 && farMost > 0 ? model.atMost(0) : -1;
-  add(near, -1, nearMost, order < 0 ? entries : [...entries, order, -farMost]);
-  add(far, 1, farMost, order < 0 ? entries : [...entries, order, nearMost]);
+/** Adds the flows through the meter: consuming cuts exports and then raises imports; discharging does the opposite. */
+function addMeterFlows(at: PoolStep, action: 'consume' | 'discharge', entries: Entries): void {
+  const { model, pool, limits, takesTurns, addFlow } = at;
+  const [cutSide, maxCut, raisedSide, maxRaise] =
+    action === 'consume'
+      ? (['exports', limits.lessExport, 'imports', limits.moreImport] as const)
+      : (['imports', limits.lessImport, 'exports', limits.moreExport] as const);
+
+  // One meter cannot import and export at once, only in turns: raise / maxRaise <= cut / maxCut.
+  const isOrdered = takesTurns && pool.members.length === 1 && maxCut > 0 && maxRaise > 0;
+  const orderRow = isOrdered ? model.atMost(0) : ABSENT;
+
+  addFlow(cutSide, -1, maxCut, isOrdered ? [...entries, orderRow, -maxRaise] : entries);
+  addFlow(raisedSide, 1, maxRaise, isOrdered ? [...entries, orderRow, maxCut] : entries);
 }
 
-function addDevices(
-  model: LinearModel,
-  pool: Pool,
-  limits: PoolLimits,
-  rows: readonly number[],
-  add: AddFlow,
-  takesTurns: boolean,
-): void {
-  const { power, internal, curtail } = limits;
-  const shared = power > 0 && (takesTurns || internal > 0) ? [model.atMost(power), 1] : NONE;
+/** Adds the battery, loads and curtailment as consumers. Returns the entries of a kWh for them; null without any. */
+function addSinks(at: PoolStep, powerEntries: Entries): Entries | null {
+  const { model, pool, limits, storeRows, takesTurns } = at;
+  // A battery that takes turns divides its power between charging and discharging.
+  const charge = [storeRows[0]!, -pool.efficiencyBps / BPS_ONE, ...(takesTurns ? powerEntries : NONE)];
   const sinks = [
-    { most: power, entries: [rows[0]!, -pool.efficiencyBps / BPS_ONE, ...(takesTurns ? shared : NONE)] },
-    ...limits.stores.map(({ max }, i) => ({ most: max, entries: [rows[i + 1]!, 1] })),
-    { most: curtail, entries: NONE },
-  ].filter(({ most }) => most > 0);
-  if (sinks.length === 0) return;
+    { max: limits.power, entries: charge },
+    ...limits.stores.map(({ max }, i) => ({ max, entries: [storeRows[i + 1]!, 1] })),
+    { max: limits.curtail, entries: NONE },
+  ].filter(({ max }) => max > 0);
+  if (sinks.length === 0) return null;
+
   // The limits of the sources add up to that of a single sink, which therefore needs no row.
-  const bus = sinks.length > 1 || curtail > 0 ? model.equal(0) : -1;
-  const use = bus < 0 ? sinks[0]!.entries : [bus, 1];
-  if (bus >= 0) for (const { most, entries } of sinks) model.column(0, most, entries, 1, [bus, -1]);
-  const isOrdered = takesTurns && pool.members.length === 1;
-  if (limits.spill > 0) model.column(0, limits.spill, use);
-  addInOrder(model, add, ['exports', 'imports'], [limits.lessExport, limits.moreImport], use, isOrdered);
-  if (power === 0) return;
-  const discharge = [rows[0]!, 1, ...shared];
-  addInOrder(
-    model,
-    add,
-    ['imports', 'exports'],
-    [limits.lessImport, limits.moreExport],
-    discharge,
-    isOrdered,
-  );
-  if (internal > 0) model.column(0, internal, discharge, 1, use);
+  if (sinks.length === 1 && limits.curtail <= 0) return sinks[0]!.entries;
+
+  const busRow = model.equal(0);
+  for (const { max, entries } of sinks) model.column(0, max, entries, 1, [busRow, -1]);
+  return [busRow, 1];
 }
 
-/** Adds the level of each store after a step, and returns their columns. */
-function addLevels(
-  model: LinearModel,
-  pool: Pool,
-  { stores }: PoolLimits,
-  rows: readonly number[],
-  next: readonly number[] | null,
-  finalValue: number,
-): number[] {
-  return rows.map((row, i) => {
-    if (row < 0) return -1;
-    const most = i === 0 ? pool.capacityWh / 1000 : stores[i - 1]!.slack;
-    if (next !== null) return model.column(0, most, [row, 1, next[i]!, -1]);
-    return model.column(i === 0 ? -finalValue : 0, most, [row, 1]);
+function addDevices(at: PoolStep): void {
+  const { model, limits, storeRows, takesTurns } = at;
+  const { power, internal, spill } = limits;
+  const powerEntries = power > 0 && (takesTurns || internal > 0) ? [model.atMost(power), 1] : NONE;
+  const consume = addSinks(at, powerEntries);
+  if (consume === null) return;
+
+  // PV beyond the export limit is free, and does not pass the meter.
+  if (spill > 0) model.column(0, spill, consume);
+  addMeterFlows(at, 'consume', consume);
+  if (power === 0) return;
+
+  const discharge = [storeRows[0]!, 1, ...powerEntries];
+  addMeterFlows(at, 'discharge', discharge);
+  if (internal > 0) model.column(0, internal, discharge, 1, consume);
+}
+
+/** Adds the level of each store after a step, and returns their columns. `nextRows` is null in the last step. */
+function addLevels(at: PoolStep, nextRows: readonly number[] | null, finalValue: number): number[] {
+  const { model, pool, limits, storeRows } = at;
+
+  return storeRows.map((row, i) => {
+    if (row === ABSENT) return ABSENT;
+
+    const isBattery = i === 0;
+    const max = isBattery ? pool.capacityWh / 1000 : limits.stores[i - 1]!.slack;
+    if (nextRows !== null) return model.column(0, max, [row, 1, nextRows[i]!, -1]);
+    return model.column(isBattery ? -finalValue : 0, max, [row, 1]);
   });
 }
 
 const withEntries = (side: MeterSide, entries: Entries): MeterSide =>
   entries.length === 0 ? side : { cost: side.cost, entries: [...side.entries, ...entries] };
 
-/** By step, the meters of the suppliers that have a pool. */
+/** Returns, by step, the meters of the suppliers that have a pool. */
 function addMarkets<Step extends DispatchStep>(model: LinearModel, window: DispatchWindow<Step>) {
   const { pools, steps, incentiveOf } = window;
   const isControlled = steps[0]!.flows.map((_, supplier) => pools.some((pool) => pool.supplier === supplier));
-  const marketOf = (step: Step) => {
+  const addStepMarket = (step: Step) => {
     const intake = step.limits.reduce((sum, { lessExport, moreImport }) => sum + lessExport + moreImport, 0);
     return addMarket(model, step, isControlled, intake);
   };
-  if (incentiveOf === null) return steps.map(marketOf);
+  if (incentiveOf === null) return steps.map(addStepMarket);
+
+  // The incentive is paid on the energy that is shared within an hour.
   const hours = new Map<number, Step[]>();
   for (const step of steps) getOrInsert(hours, step.hour, () => []).push(step);
+
   return [...hours.values()].flatMap((hour) => {
     const paid = addIncentive(model, hour, incentiveOf(hour));
     const withIncentive = (meter: Meter | null): Meter | null =>
@@ -146,49 +159,65 @@ function addMarkets<Step extends DispatchStep>(model: LinearModel, window: Dispa
         imports: withEntries(meter.imports, paid.imports),
         exports: withEntries(meter.exports, paid.exports),
       };
-    return hour.map((step) => marketOf(step).map(withIncentive));
+    return hour.map((step) => addStepMarket(step).map(withIncentive));
   });
 }
 
-function buildProgramme<Step extends DispatchStep>(window: DispatchWindow<Step>) {
-  const { pools, steps, states, keptSteps, takesTurns } = window;
-  const model = new LinearModel();
-  const meters = addMarkets(model, window);
+/** The value of a kWh that is left in the battery: the least that charging it can cost. Zero without look-ahead. */
+function priceFinalCharge(pool: Pool, steps: readonly DispatchStep[], keptSteps: number): number {
+  if (keptSteps === steps.length) return 0;
+
+  const lowestSell = steps.reduce(
+    (least, { flows }) => Math.min(least, flows[pool.supplier]!.sell),
+    Infinity,
+  );
+  return (lowestSell * BPS_ONE) / pool.efficiencyBps + CARRY_PREMIUM;
+}
+
+/** Adds pool `p` in every step. Returns its flows in the kept steps, and the columns of its levels after them. */
+function addPool<Step extends DispatchStep>(
+  model: LinearModel,
+  window: DispatchWindow<Step>,
+  meters: readonly (Meter | null)[][],
+  p: number,
+) {
+  const { steps, keptSteps, takesTurns } = window;
+  const pool = window.pools[p]!;
+  const finalValue = priceFinalCharge(pool, steps, keptSteps);
+
   const flows: Flow[] = [];
-  const levels = pools.map((pool, p) => {
-    const lowestSell = steps.reduce(
-      (least, step) => Math.min(least, step.flows[pool.supplier]!.sell),
-      Infinity,
-    );
-    const finalValue =
-      keptSteps === steps.length ? 0 : (lowestSell * BPS_ONE) / pool.efficiencyBps + CARRY_PREMIUM;
-    const peaks = new Map<number, { price: number; entries: number[] }>();
-    let rows = addStoreRows(model, pool, steps[0]!.limits[p]!, states[p]!);
-    let kept: number[] = [];
-    for (const [t, step] of steps.entries()) {
-      const limits = step.limits[p]!;
-      let meter = meters[t]![pool.supplier]!;
-      if (pool.hasPeakCharge) {
-        const peak = model.atMost(-limits.imports);
-        const opened = () => ({ price: window.peakPriceOf(pool.supplier, step.step), entries: [] });
-        getOrInsert(peaks, step.month, opened).entries.push(peak, -1);
-        meter = { ...meter, imports: withEntries(meter.imports, [peak, 1]) };
-      }
-      const add: AddFlow = (side, sign, upper, entries) => {
-        if (upper <= 0) return;
-        const column = model.column(sign * meter[side].cost, upper, meter[side].entries, sign, entries);
-        if (t < keptSteps) flows.push({ column, sign, side, t, pool: p });
-      };
-      addDevices(model, pool, limits, rows, add, takesTurns);
-      const next = t + 1 < steps.length ? addStoreRows(model, pool, steps[t + 1]!.limits[p]!, null) : null;
-      const columns = addLevels(model, pool, limits, rows, next, finalValue);
-      if (t === keptSteps - 1) kept = columns;
-      rows = next ?? rows;
+  const peaksByMonth = new Map<number, { price: number; entries: number[] }>();
+  let storeRows = addStoreRows(model, pool, steps[0]!.limits[p]!, window.states[p]!);
+  let levels: number[] = [];
+
+  for (const [t, step] of steps.entries()) {
+    const limits = step.limits[p]!;
+    let meter = meters[t]![pool.supplier]!;
+
+    // The month's peak is at least this step's import: idle import + change - peak <= 0.
+    if (pool.hasPeakCharge) {
+      const peakRow = model.atMost(-limits.imports);
+      const createPeak = () => ({ price: window.peakPriceOf(pool.supplier, step.step), entries: [] });
+      getOrInsert(peaksByMonth, step.month, createPeak).entries.push(peakRow, -1);
+      meter = { ...meter, imports: withEntries(meter.imports, [peakRow, 1]) };
     }
-    for (const { price, entries } of peaks.values()) model.column(price, Infinity, entries);
-    return kept;
-  });
-  return { model, flows, levels };
+
+    const addFlow: PoolStep['addFlow'] = (side, sign, upper, entries) => {
+      if (upper <= 0) return;
+      const column = model.column(sign * meter[side].cost, upper, meter[side].entries, sign, entries);
+      if (t < keptSteps) flows.push({ column, sign, side, t, pool: p });
+    };
+    const at = { model, pool, limits, storeRows, takesTurns, addFlow };
+    addDevices(at);
+
+    const nextRows = t + 1 < steps.length ? addStoreRows(model, pool, steps[t + 1]!.limits[p]!, null) : null;
+    const columns = addLevels(at, nextRows, finalValue);
+    if (t === keptSteps - 1) levels = columns;
+    storeRows = nextRows ?? storeRows;
+  }
+
+  for (const { price, entries } of peaksByMonth.values()) model.column(price, Infinity, entries);
+  return { flows, levels };
 }
 
 /** Adds the dispatch to `flows` and to the pools' `imports` in the kept steps. Returns the states after them. */
@@ -196,12 +225,16 @@ export function solveWindow<Step extends DispatchStep>(
   highs: Highs,
   window: DispatchWindow<Step>,
 ): PoolState[] {
-  const { model, flows, levels } = buildProgramme(window);
+  const model = new LinearModel();
+  const meters = addMarkets(model, window);
+  const added = window.pools.map((_, p) => addPool(model, window, meters, p));
   const values = model.solve(highs);
-  for (const { column, sign, side, t, pool } of flows) {
+
+  for (const { column, sign, side, t, pool } of added.flatMap(({ flows }) => flows)) {
     const step = window.steps[t]!;
     step.flows[window.pools[pool]!.supplier]![side] += sign * values[column]!;
     if (side === 'imports') step.limits[pool]!.imports += sign * values[column]!;
   }
-  return levels.map((columns) => columns.map((column) => (column < 0 ? 0 : values[column]!)));
+
+  return added.map(({ levels }) => levels.map((column) => (column === ABSENT ? 0 : values[column]!)));
 }

@@ -33,44 +33,57 @@ export function withWindow<S extends ChainStore>(
   store: S,
   { archive, chain, kind }: { archive: Archive; chain: Chain; kind: NodeKind },
 ): S {
-  let moved = Promise.resolve();
-  async function move(commit: Commit): Promise<void> {
+  let lastMove = Promise.resolve();
+  let lastWrite = Promise.resolve();
+
+  async function moveWindow(commit: Commit): Promise<void> {
     while (archive.extent.top < archiveLimit(commit, kind)) {
-      const first = archive.extent.top + 1;
-      const nodes = Array.from({ length: SEGMENT_LENGTH }, (_, i) => chain.mainChainAt(first + i)!);
-      await archive.append(nodes, chain.baseHeight());
+      const firstHeight = archive.extent.top + 1;
+      const segment = Array.from({ length: SEGMENT_LENGTH }, (_, i) => chain.mainChainAt(firstHeight + i)!);
+      await archive.append(segment, chain.baseHeight());
     }
+
+    // A header leaves memory only once it can be read from the archive.
     if (archive.extent.top > chain.archivedHeight()) chain.evictBelow(archive.top());
     if (kind !== 'pruning') return;
+
     const limit = pruneLimit(commit, store.prunedHeight());
     for (let i = 0; i < PRUNED_AT_ONCE && archive.extent.floor < limit; i++) await archive.prune();
   }
-  async function persist(batch: PersistBatch): Promise<void> {
+
+  /** The commit comes first: segments derive from its headers, so a start after a crash completes them. */
+  async function commitAndMove(batch: PersistBatch): Promise<void> {
     await store.persist(batch);
-    moved = moved
-      .then(() => move(batch.commit))
+
+    // Moves run one at a time, because each continues from the archive's top.
+    lastMove = lastMove
+      .then(() => moveWindow(batch.commit))
       .catch((error: unknown) => {
         // The store reports a full disk itself, and the next commit moves the window.
         if (!isLackOfSpace(error)) throw error;
       });
-    await moved;
+    await lastMove;
   }
+
   /** The archive is truncated first: if the commit does not follow, the next start derives the same segments again. */
   async function switchBranch(
     batch: PersistBatch,
     forkHeight: number,
-    earlier: Promise<void>,
+    earlierWrite: Promise<void>,
   ): Promise<void> {
-    await earlier;
+    // The earlier write may still be archiving headers of the abandoned branch.
+    await earlierWrite;
     await archive.truncate(forkHeight);
     await store.persist(batch);
   }
-  let latest = Promise.resolve();
+
   return {
     ...store,
     persist(batch) {
-      latest = batch.abandoned ? switchBranch(batch, batch.abandoned.forkHeight, latest) : persist(batch);
-      return latest;
+      lastWrite = batch.abandoned
+        ? switchBranch(batch, batch.abandoned.forkHeight, lastWrite)
+        : commitAndMove(batch);
+      return lastWrite;
     },
   };
 }

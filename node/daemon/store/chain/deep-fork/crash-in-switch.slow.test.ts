@@ -7,11 +7,17 @@ import { readAbandoned } from './records.ts';
 
 const ALL = Number.POSITIVE_INFINITY;
 
-async function crashesInSwitch(fork: number, lost: number, lastWrites: number) {
+async function crashesInSwitch({
+  forkHeight,
+  lostBlocks,
+  lastWrites,
+}: Record<'forkHeight' | 'lostBlocks' | 'lastWrites', number>) {
   const branch = (length: number, first: number, authors: number) =>
-    makeLongChain(fork + length, (height) => (height <= fork ? inTurn(height) : first + (height % authors)));
-  const [losing, winning] = [branch(lost, 0, 3), branch(150, 3, 8)];
-  const peer = winning.peerAt(fork + 150);
+    makeLongChain(forkHeight + length, (height) =>
+      height <= forkHeight ? inTurn(height) : first + (height % authors),
+    );
+  const [losing, winning] = [branch(lostBlocks, 0, 3), branch(150, 3, 8)];
+  const peer = winning.peerAt(forkHeight + 150);
   const raw = createMemoryStore();
   const writes: (readonly StoreOp[])[] = [];
   const logged: Store = {
@@ -21,7 +27,7 @@ async function crashesInSwitch(fork: number, lost: number, lastWrites: number) {
       return raw.write(ops, options);
     },
   };
-  await syncTo(await openFull(logged), ALL, losing.peerAt(fork + lost));
+  await syncTo(await openFull(logged), ALL, losing.peerAt(forkHeight + lostBlocks));
   const other = await openFull(createMemoryStore());
   await syncTo(other, ALL, peer);
   const before = writes.length;
@@ -39,7 +45,7 @@ async function crashesInSwitch(fork: number, lost: number, lastWrites: number) {
 }
 
 it('a crash while leaving 740 blocks heals and is reported', async () => {
-  const results = await crashesInSwitch(210, 740, 4);
+  const results = await crashesInSwitch({ forkHeight: 210, lostBlocks: 740, lastWrites: 4 });
 
   expect(results.length).toBeGreaterThan(1);
   for (const result of results) expect(result).toMatchObject({ isHealed: true, reports: 1 });
