@@ -15,6 +15,10 @@ const REAL_TIME = withSuffix('.realtime');
 const PROCESSES = withSuffix('.{e2e,long}');
 /** Need a whole testnet: `sharedTestnet()` or their own. */
 const TESTNETS = withSuffix('.testnet');
+/** These start a testnet of their own. Two run at a time, and the first two start together, before either has a step. */
+const OWN_TESTNETS = ['remote-report', 'real-input', 'orphans'].map(
+  (name) => `testnet/e2e/${name}.testnet.test.ts`,
+);
 /** Half an hour of fault injection, for `npm run test:chaos`. */
 const CHAOS = withSuffix('.chaos');
 
@@ -36,6 +40,7 @@ const ORDER = [
   ...['kills', 'dashboard', 'prometheus', 'chaos', 'timeline', 'shutdown'].map(
     (name) => `/${name}.testnet.test.ts`,
   ),
+  ...OWN_TESTNETS,
 ];
 
 class InOrder extends BaseSequencer {
@@ -94,13 +99,15 @@ const PROJECTS = [
   {
     name: 'testnets',
     include: TESTNETS,
+    exclude: [configDefaults.exclude, OWN_TESTNETS].flat(),
     globalSetup: ['testnet/testing/shared-setup.ts'],
     ...serial(4),
   },
-  { name: 'main', include: MAIN_JOB, ...serial(5) },
-  { name: 'operations', include: OPERATIONS, ...serial(6) },
-  { name: 'upgrade', include: UPGRADE, ...serial(7) },
-  { name: 'routers', include: ROUTERS, ...serial(8), testTimeout: 1_500_000 },
+  { name: 'own-testnets', include: OWN_TESTNETS, ...serial(5), maxWorkers: 2 },
+  { name: 'main', include: MAIN_JOB, ...serial(6) },
+  { name: 'operations', include: OPERATIONS, ...serial(7) },
+  { name: 'upgrade', include: UPGRADE, ...serial(8) },
+  { name: 'routers', include: ROUTERS, ...serial(9), testTimeout: 1_500_000 },
   { name: 'chaos', include: CHAOS },
 ];
 
@@ -114,6 +121,8 @@ export default defineConfig({
     projects: PROJECTS.map((test) => ({ extends: true, test })),
     coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },
     setupFiles: ['scripts/testing/setup.ts'],
+    // The default of one second is too short on a busy machine.
+    expect: { poll: { timeout: 60_000 } },
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

@@ -1,10 +1,11 @@
 /** Runs every scenario in full on its own testnet: `npm run test:chaos`, about half an hour. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { birthOf } from '../launcher/processes.ts';
 import { build, launchWattmesh, until, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import type { ChaosReport } from './report.ts';
 import { SCENARIOS } from './scenarios/scenarios.ts';
 
@@ -18,7 +19,7 @@ beforeAll(async () => {
   process.env.XDG_STATE_HOME = join(home, 'state');
   await build();
 }, LIMIT_MS);
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+afterAll(() => removeNetworkFolder(home));
 
 describe('chaos', () => {
   it.each(SCENARIOS.map(({ name }) => name))(

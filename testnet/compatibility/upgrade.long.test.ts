@@ -1,5 +1,5 @@
 /** The released founded community continues in real processes, upgrades to protocol 7, and stops at an unknown version. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +13,8 @@ import { Transaction } from '../../node/chain/protocol/types.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { fromHex, toHex } from '../../node/platform/util/bytes.ts';
 import { build, until } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { untilChain } from '../testing/until-chain.ts';
 import { changedValues } from './testing/compare.ts';
 import {
   BOOKKEEPER,
@@ -64,7 +66,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await net.kill(...MINERS);
-  rmSync(program.folder, { recursive: true });
+  removeNetworkFolder(program.folder);
 });
 
 const cli = (name: string, command: string) => program.run(`${command} --data-dir ${name}`);
@@ -73,7 +75,7 @@ const info = (name: string) => net.node(name).call('node_info');
 const genesis = () => genesisFromJson(program.read(`${FIRST}/genesis.json`)).genesis;
 
 async function untilAll(names: string[], what: string, holds: (name: string) => Promise<boolean> | boolean) {
-  for (const name of names) await until(`${name}: ${what}`, () => holds(name));
+  for (const name of names) await untilChain(net.node(name), `${name}: ${what}`, () => holds(name));
 }
 
 /** By the wall clock, which the market clock trails. */
@@ -159,13 +161,14 @@ async function checkHistory(): Promise<void> {
 
 async function stopAtUnknownVersion(): Promise<void> {
   const fromStep = await scheduleUpgrade(8);
-  await until('a warning', async () => {
+  await untilChain(net.node(KILLED), 'a warning', async () => {
     const { warnings } = await net.node(KILLED).call('node_health');
     return warnings!.some(({ code }) => code === 'PROTOCOL_UNSUPPORTED');
   });
   expect(await cli(KILLED, 'status')).toContain(`protocol 8 from step ${fromStep}, activates`);
-  await untilAll(MINERS, 'the exit', (name) => net.node(name).child.exitCode !== null);
   for (const name of MINERS) {
+    // A node that has exited cannot report the chain's progress.
+    await until(`${name}: the exit`, () => net.node(name).child.exitCode !== null);
     const err = expect.stringContaining('install a Wattmesh release that supports protocol 8');
     expect(await net.node(name).exit).toMatchObject({ code: 1, err });
   }

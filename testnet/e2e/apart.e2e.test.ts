@@ -1,5 +1,5 @@
 /** Nodes with separately created data folders, as in containers, and the zero-configuration `dev` node. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { freePort } from '../../node/platform/util/testing/port.ts';
 import { build, type Daemon, launchWattmesh, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 
 const LIMIT_MS = 300_000;
 /** Each simulated machine has its own loopback address. */
@@ -74,7 +75,7 @@ const GENESIS = new Date(Math.floor(Date.now() / 1000) * 1000).toISOString();
 beforeAll(build, LIMIT_MS);
 afterAll(async () => {
   for (const daemon of daemons) await daemon.stop();
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 describe('separate machines', () => {

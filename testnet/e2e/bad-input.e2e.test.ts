@@ -22,6 +22,7 @@ import type { Network } from '../../node/platform/p2p/interface.ts';
 import { createNetwork } from '../../node/platform/p2p/network.ts';
 import { type MadeChain, makeChain, writeChainFolder } from '../testing/chain-folder.ts';
 import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 
 const HEIGHT = 40;
 /** The node starts with these blocks; an honest peer announces the rest one at a time. */
@@ -106,7 +107,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.all(networks.map((network) => network.stop()));
   expect(await victim?.stop()).toMatchObject({ code: 0, err: '' });
-  rmSync(home, { recursive: true, force: true });
+  removeNetworkFolder(home);
 });
 
 /** A block on the tip that is valid except that its author is not a miner. */

@@ -1,5 +1,5 @@
 /** Runs every named hostile-peer attack against a real node in an honest network. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -14,7 +14,9 @@ import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import type { AttackReport } from '../byzantine/attack.ts';
 import { ATTACKS, runByzantinePeer } from '../byzantine/index.ts';
-import { build, type Daemon, startDaemon, until } from '../testing/daemon.ts';
+import { build, type Daemon, startDaemon } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const NODES = 4;
 /** There is one more miner than there are nodes; the attacker holds the extra key. */
@@ -85,7 +87,7 @@ beforeAll(async () => {
   await build();
   genesisText = genesisFileText(communityGenesis(), { development: true });
   for (let i = 0; i < NODES; i++) await startNode(i);
-  await until('everybody linked, and blocks that are final', async () => {
+  await untilChain(daemons[0]!, 'everybody linked, and blocks that are final', async () => {
     const views = await Promise.all(
       daemons.map(async ({ call }) => ({
         peers: (await call('net_peers', {})).length,
@@ -94,11 +96,11 @@ beforeAll(async () => {
     );
     return views.every(({ peers, final }) => peers === NODES - 1 && final > 0);
   });
-});
+}, 600_000);
 afterAll(async () => {
   const exits = await Promise.all(daemons.map((daemon) => daemon.stop()));
   expect(exits.map(({ code, err }) => ({ code, err }))).toEqual(daemons.map(() => ({ code: 0, err: '' })));
-  rmSync(home, { recursive: true, force: true });
+  removeNetworkFolder(home);
 });
 
 describe('a hostile peer', () => {

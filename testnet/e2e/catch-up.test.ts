@@ -1,16 +1,18 @@
 /** The one test of `npm test` with real node processes, which talk over TCP. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'wattmesh-catch-up-'));
 const daemons: Daemon[] = [];
 
 afterAll(async () => {
   for (const daemon of daemons) await daemon.kill();
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 async function init(name: string, ...options: string[]): Promise<void> {
@@ -25,7 +27,7 @@ async function start(name: string): Promise<Daemon> {
 }
 
 const reachHeight = (node: Daemon, height: number) =>
-  until(`height ${height}`, async () => (await node.call('chain_getInfo')).height >= height);
+  untilChain(node, `height ${height}`, async () => (await node.call('chain_getInfo')).height >= height);
 
 it('catches up with the blocks that were mined while it was killed', { timeout: 600_000 }, async () => {
   await init('miner');

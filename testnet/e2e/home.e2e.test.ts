@@ -1,7 +1,7 @@
 /** "My home" on a phone, in a real browser, served in process from a planned chain. */
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import { startHomeServer } from '../../node/daemon/rpc/home/server.ts';
 import { PAGE_NAMES } from '../../node/daemon/rpc/page-names.ts';
 import { findBrowser, launchBrowser, screenshot, seriousFindings, watch } from '../testing/browser.ts';
 import { build, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 
 const executable = findBrowser();
 const PHONE = { width: 360, height: 740 };
@@ -30,7 +31,7 @@ const agent = {
 it("keeps a development node running when the page's port is taken, with that warning alone", async () => {
   await build();
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-home-port-'));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  onTestFinished(() => removeNetworkFolder(dir));
   const other = createServer().listen(0);
   onTestFinished(() => void other.close());
   await once(other, 'listening');
@@ -92,7 +93,7 @@ describe.skipIf(executable === null)('"My home" on the home network', () => {
   afterAll(async () => {
     await browser?.close();
     await server?.stop();
-    rmSync(dir, { recursive: true, force: true });
+    removeNetworkFolder(dir);
   });
 
   it('shows nothing without the login, and says that the connection is not encrypted', async () => {

@@ -1,7 +1,7 @@
 /** The demo on twelve virtual hosts: one network namespace each, joined by a bridge with links that can be cut. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +9,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findPreset } from '../../node/chain/protocol/presets/presets.ts';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { build, until, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
 const HOSTS = findPreset('demo')!.community.prosumers;
@@ -96,7 +98,7 @@ afterAll(async () => {
     for (const n of all) ip('netns', 'del', hostOf(n));
     ip('link', 'del', SWITCH);
   }
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 }, LIMIT_MS);
 
 const GENESIS = new Date(Math.floor(Date.now() / 1000) * 1000).toISOString();
@@ -109,7 +111,7 @@ describe.skipIf(!isPossible)('twelve hosts (skipped: needs root and the program 
         const heights = await Promise.allSettled(all.map(heightOf));
         return heights.every(({ status }) => status === 'fulfilled');
       });
-      await until('a common block', () => agreeAt(5, all));
+      await untilChain({ call: nodes[0]! }, 'a common block', () => agreeAt(5, all));
       const peers = await nodes[0]!('net_peers');
       const addresses = peers.map(({ address }) => address.split('/')[2]);
       expect(addresses.length).toBeGreaterThanOrEqual(3);
@@ -125,9 +127,9 @@ describe.skipIf(!isPossible)('twelve hosts (skipped: needs root and the program 
       const others = all.filter((n) => n !== away);
       ip('link', 'set', cableOf(away), 'down');
       const before = Math.max(...(await Promise.all(others.map(heightOf))));
-      await until('five more blocks', () => agreeAt(before + 5, others));
+      await untilChain({ call: nodes[0]! }, 'five more blocks', () => agreeAt(before + 5, others));
       ip('link', 'set', cableOf(away), 'up');
-      await until('it has them, too', () => agreeAt(before + 5, all));
+      await untilChain({ call: nodes[0]! }, 'it has them, too', () => agreeAt(before + 5, all));
     },
     LIMIT_MS,
   );

@@ -1,5 +1,5 @@
 /** A household joins a running community from another data folder, over an address that is not loopback. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -10,6 +10,7 @@ import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
@@ -45,7 +46,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await home?.stop();
   await community?.stop();
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 /** Runs a command that must succeed, and returns its JSON output. */

@@ -1,12 +1,14 @@
 /** A node with password-protected keys, and their exposure to other users of the machine. */
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { initNode } from '../../node/daemon/setup/init.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeKeys } from '../../node/inputs/config/node-config.ts';
-import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, spawnDaemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 300_000;
 const PASSWORD = 'correct horse battery staple';
@@ -26,7 +28,7 @@ beforeAll(async () => {
 }, LIMIT_MS);
 afterAll(async () => {
   await node?.stop();
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 it(
@@ -53,7 +55,7 @@ it(
   'starts with it, and shows no secret in arguments, environment, logs and other files',
   async () => {
     node = await startDaemon(folder.root, FROM_DESCRIPTOR);
-    await until('a block of its own', async () => (await node!.call('chain_getInfo')).height > 0);
+    await untilChain(node, 'a block of its own', async () => (await node!.call('chain_getInfo')).height > 0);
     const proc = `/proc/${node.child.pid}`;
     const seen = existsSync(proc) ? [join(proc, 'cmdline'), join(proc, 'environ')] : [];
     const files = readdirSync(folder.root).map((name) => join(folder.root, name));

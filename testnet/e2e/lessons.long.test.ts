@@ -1,11 +1,12 @@
 /** The labs on a real node: each lists its open tasks, and is graded from node state and files. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { initNode } from '../../node/daemon/setup/init.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 600_000;
@@ -22,7 +23,7 @@ beforeAll(async () => {
 }, LIMIT_MS);
 afterAll(async () => {
   await node?.stop();
-  rmSync(home, { recursive: true, force: true });
+  removeNetworkFolder(home);
 });
 
 interface Marked {

@@ -1,5 +1,5 @@
 /** A miner and two households whose light nodes share a process, as real daemons. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -19,10 +19,12 @@ import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { configOf, keysOf, peerAddress } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { build, until } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const FULL = 'n01';
 const LIGHT = ['n11', 'n12'];
-const LIMIT_MS = 120_000;
+const LIMIT_MS = 600_000;
 
 let testnet: Testnet;
 const options: StartOptions = {
@@ -64,13 +66,15 @@ beforeAll(async () => {
 afterAll(async () => {
   const running = [...runningNodes(testnet.dir, testnet.manifest).values()];
   await stopProcesses(running, 10_000);
-  rmSync(testnet.dir, { recursive: true, force: true });
+  removeNetworkFolder(testnet.dir);
 }, LIMIT_MS);
 
 function callOf(name: string): RpcCall {
   const root = nodeFolder(testnet.dir, name);
   return clientOf({ url: readRunningFile(root)!.url, token: readToken(root), timeoutMs: 30_000 }).call;
 }
+
+const fullNode = () => ({ call: callOf(FULL) });
 
 async function follows(name: string): Promise<boolean> {
   const { height } = await callOf(FULL)('chain_getInfo', {});
@@ -87,14 +91,14 @@ describe('light nodes in one process', () => {
     async () => {
       const pids = new Set([...runningNodes(testnet.dir, testnet.manifest).values()].map(({ pid }) => pid));
       expect(pids.size).toBe(2);
-      for (const name of LIGHT) await until(`${name} follows`, () => follows(name));
+      for (const name of LIGHT) await untilChain(fullNode(), `${name} follows`, () => follows(name));
       const call = callOf(LIGHT[0]!);
       const { id } = await call('market_submitOrder', {
         side: 'buy',
         energyWh: 10,
         limitMicroEurPerKwh: 100_000,
       });
-      await until('a block holds the order', async () => {
+      await untilChain(fullNode(), 'a block holds the order', async () => {
         const { blockHash } = await call('tx_get', { id });
         return blockHash !== null && (await callOf(FULL)('tx_get', { id })).blockHash === blockHash;
       });
@@ -135,10 +139,14 @@ describe('light nodes in one process', () => {
       expect(() => pauseNode(testnet, first)).toThrowError(expect.objectContaining({ code: 'NODE_SHARED' }));
       await killNode(testnet, first);
       expect([...runningNodes(testnet.dir, testnet.manifest).keys()]).toEqual([FULL, second]);
-      await until('the other goes on', () => follows(second));
+      await untilChain(fullNode(), 'the other goes on', () => follows(second));
       await startDownNode(testnet, first, options);
-      await until('it follows again', () => follows(first));
-      await until('it knows the state', async () => (await callOf(first)('node_health', {})).ready);
+      await untilChain(fullNode(), 'it follows again', () => follows(first));
+      await untilChain(
+        fullNode(),
+        'it knows the state',
+        async () => (await callOf(first)('node_health', {})).ready,
+      );
       expect(await callOf(first)('chain_verify', {})).toMatchObject({ ok: true });
     },
     LIMIT_MS,

@@ -1,5 +1,5 @@
 /** One miner and more light nodes than the default connection limit, as real daemons. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -15,6 +15,8 @@ import { runningNodes } from '../launcher/state.ts';
 import { configOf, keysOf, peerAddress } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
 import { build, until } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 /** Starts a miner and light nodes that dial only it. They have no household, which keeps the test short. */
 async function startHomes(homes: number, minerSettings = {}) {
@@ -44,7 +46,7 @@ async function startHomes(homes: number, minerSettings = {}) {
 
   onTestFinished(async () => {
     await stopProcesses([...runningNodes(dir, manifest).values()], 0);
-    rmSync(dir, { recursive: true, force: true });
+    removeNetworkFolder(dir);
   });
   const started = await startNodes({ dir, manifest }, manifest.nodes, ports, {
     nodeScript: join(import.meta.dirname, '../../dist/node.mjs'),
@@ -62,7 +64,11 @@ it('lets 70 homes follow one miner', { timeout: 300_000 }, async () => {
   const { miner, homes } = await startHomes(70);
 
   for (const [i, home] of homes.entries()) {
-    await until(`home ${i} has a block`, async () => (await home('chain_getInfo', {})).height > 0);
+    await untilChain(
+      { call: miner },
+      `home ${i} has a block`,
+      async () => (await home('chain_getInfo', {})).height > 0,
+    );
   }
   expect(await miner('net_peers', {})).toHaveLength(70);
 });

@@ -1,5 +1,5 @@
 /** A members-only chain on loopback: both miners only dial out, one home joins and one is expelled. */
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -13,6 +13,7 @@ import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { build, type Daemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
 import { withWideWindows } from '../testing/edit-genesis.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const FOUNDERS = {
@@ -96,7 +97,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await Promise.all(Object.values(nodes).map((node) => node.stop()));
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 test('a stranger learns only the terms, even with a copy of the genesis', async () => {
@@ -104,7 +105,7 @@ test('a stranger learns only the terms, even with a copy of the genesis', async 
   const folder = folderOf('stranger');
   expect(readdirSync(folder.root).sort()).toEqual(['keys.json', 'node.json', 'terms.json']);
   copyFileSync(folderOf('hub').genesis, folder.genesis);
-  await until('blocks', async () => (await heightOf('hub')) > 0);
+  await untilChain(nodes.hub!, 'blocks', async () => (await heightOf('hub')) > 0);
   const stranger = await start('stranger', 'metering.port=0');
   await until('a refusal', () => logOf('stranger').includes('refused by a peer'));
   expect(await heightOf('stranger')).toBe(0);
@@ -147,7 +148,7 @@ test('a full and a light node catch up through a member that joined while they w
   const height = await heightOf('hub');
   await Promise.all(['light', 'absent'].map((name) => start(name, ...onlyJoiner)));
   for (const name of ['light', 'absent']) {
-    await until(`${name} caught up`, async () => (await heightOf(name)) > height);
+    await untilChain(nodes.hub!, `${name} caught up`, async () => (await heightOf(name)) > height);
     // Only members exchange gossip. Either side may be the one that closes the first connection.
     await until(`${name} knows the joiner`, async () => {
       const peers = await nodes[name]!.call('net_peers');
@@ -163,7 +164,7 @@ test('an expelled member sends its last reading, sees it settled and is disconne
     'expulsion',
     async () => (await nodes.absent!.call('member_status')).memberStatus === 'expelled',
   );
-  await until('a refusal', () => logOf('absent').includes('refused by a peer'));
+  await untilChain(nodes.hub!, 'a refusal', () => logOf('absent').includes('refused by a peer'));
   const { height: cutHeight, finalHeight } = await nodes.absent!.call('chain_getInfo');
   await untilChain(nodes.hub!, 'more blocks', async () => (await heightOf('light')) > cutHeight + 3);
   expect(await heightOf('absent')).toBe(cutHeight);

@@ -1,5 +1,5 @@
 /** Members in separate processes negotiate contracts over libp2p, even while one of them is unresponsive. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,6 +11,7 @@ import { createManifest, type Manifest } from '../../node/inputs/community/manif
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 300_000;
@@ -87,7 +88,7 @@ beforeAll(async () => {
 afterAll(async () => {
   daemons[SILENT]?.child.kill('SIGCONT');
   await Promise.all(daemons.map((daemon) => daemon.stop()));
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 const decisionsOf = (index: number): Promise<Decisions> =>

@@ -1,11 +1,12 @@
 /** A regulator changes the policy of a running community, and all nodes agree on its first step. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { ask } from '../testing/testnet.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
@@ -27,7 +28,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await home?.stop();
   await community?.stop();
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 const policy = () => community.call('regulator_getPolicy');

@@ -1,5 +1,5 @@
 /** `testnet report` against nodes and meters that run as in containers. It gets an address, and none of their folders. */
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
@@ -7,8 +7,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { createMosquitto, MOSQUITTO } from '../../node/home/metering/testing/mosquitto.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import { freePort } from '../../node/platform/util/testing/port.ts';
-import { build, launchWattmesh, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, launchWattmesh, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { ask } from '../testing/testnet.ts';
+import { untilChain } from '../testing/until-chain.ts';
 
 const STEPS = 2;
 /** Ten miners and a light node. */
@@ -56,7 +58,7 @@ async function createMachines(root: string) {
 it.skipIf(MOSQUITTO === null)('reports a testnet across machines, one of which restarts', async () => {
   await build();
   const root = mkdtempSync(join(tmpdir(), 'wattmesh-remote-'));
-  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  onTestFinished(() => removeNetworkFolder(root));
   const { url, startMachine } = await createMachines(root);
   const out = join(root, 'out');
   const read = (name: string) => readFileSync(join(out, name), 'utf8');
@@ -65,7 +67,11 @@ it.skipIf(MOSQUITTO === null)('reports a testnet across machines, one of which r
   const nodes = await Promise.all(Array.from({ length: NODES }, (_, i) => startMachine(i + 1)));
 
   // A miner is killed while the command waits.
-  await until('the end of the run', async () => (await nodes[0]!.call('chain_getInfo')).step > STEPS);
+  await untilChain(
+    nodes[0]!,
+    'the end of the run',
+    async () => (await nodes[0]!.call('chain_getInfo')).step > STEPS,
+  );
   const mined = await Promise.all(nodes.map(({ call }) => call('lab_getRecord', { steps: STEPS })));
   const busiest = mined.findIndex((a) => mined.every((b) => a.blocksMined >= b.blocksMined));
   await nodes[busiest]!.kill();

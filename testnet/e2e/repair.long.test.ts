@@ -19,6 +19,7 @@ import {
   writeChainFolder,
 } from '../testing/chain-folder.ts';
 import { build, type Daemon, spawnDaemon, startDaemon, until } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 
 type Verification = Result<'chain_verify'>;
 
@@ -49,7 +50,7 @@ afterEach(async () => {
 });
 afterAll(async () => {
   await healthy?.stop();
-  rmSync(home, { recursive: true, force: true });
+  removeNetworkFolder(home);
 });
 
 const writeVictim = (tablesUntil = TABLES_UNTIL) =>

@@ -1,5 +1,5 @@
 /** A daemon with sealed orders: a manual order is still revealed after a restart. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -8,6 +8,7 @@ import { initNode } from '../../node/daemon/setup/init.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis } from '../testing/edit-genesis.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const LIMIT_MS = 300_000;
@@ -38,7 +39,7 @@ beforeAll(async () => {
 }, LIMIT_MS);
 afterAll(async () => {
   await node?.stop();
-  rmSync(root, { recursive: true, force: true });
+  removeNetworkFolder(root);
 });
 
 type Block = Result<'chain_getBlock'>;

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { wattmesh } from './daemon.ts';
+import { keepLogs } from './logs.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -15,6 +16,11 @@ export default function setup(project: TestProject): () => Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'wattmesh-shared-'));
   project.provide('sharedTestnetHome', home);
   return async () => {
+    const hasFailed = project.vitest.state
+      .getTestModules()
+      .some((file) => file.project === project && !file.ok());
+    if (hasFailed) keepLogs(home, 'shared-testnet');
+
     const dir = join(home, 'net');
     if (existsSync(join(dir, 'manifest.json'))) {
       const { code, err } = await wattmesh('testnet', 'down', '--dir', dir);

@@ -1,15 +1,16 @@
 /** For tests only: a testnet of real processes in a temporary folder. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, inject } from 'vitest';
 import type { UpNode } from '../launcher/up.ts';
 import { wattmesh } from './daemon.ts';
+import { removeNetworkFolder } from './network-folder.ts';
 
 export interface TestnetHome {
   /** The testnet's folder. */
   readonly dir: string;
-  /** Stops the testnet and deletes its folder. */
+  /** Stops the testnet and deletes its folder. A failed test keeps the logs. */
   remove(): Promise<void>;
 }
 
@@ -26,7 +27,7 @@ export interface SharedTestnet {
   up(): Promise<UpNode[]>;
 }
 
-/** The demo testnet that the files listed as `SHARED` in vitest.config.ts use, one after another. */
+/** The demo testnet that the files of the project `testnets` in vitest.config.ts use, one after another. */
 export function sharedTestnet(): SharedTestnet {
   const dir = enterHome(inject('sharedTestnetHome'));
   return {
@@ -42,7 +43,7 @@ export function makeTestnetHome(): TestnetHome {
     dir,
     async remove() {
       if (existsSync(join(dir, 'manifest.json'))) await wattmesh('testnet', 'down', '--dir', dir);
-      rmSync(home, { recursive: true, force: true });
+      removeNetworkFolder(home);
     },
   };
 }

@@ -1,6 +1,6 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,6 +14,8 @@ import { readRunningFile, readToken } from '../../../node/inputs/config/running-
 import { freePort } from '../../../node/platform/util/testing/port.ts';
 import { pathWithWattmesh } from '../../operations/testing/guide-shell.ts';
 import { build, until, wattmesh } from '../../testing/daemon.ts';
+import { removeNetworkFolder } from '../../testing/network-folder.ts';
+import { untilChain } from '../../testing/until-chain.ts';
 
 const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const has = (program: string) => spawnSync(program, ['version']).status === 0;
@@ -59,7 +61,7 @@ it.runIf(has('helm'))(
       vi.unstubAllEnvs();
       pod.kill();
       await exited;
-      rmSync(dir, { recursive: true });
+      removeNetworkFolder(dir);
     });
 
     writeFileSync(password, 'a password for this test\n');
@@ -68,6 +70,10 @@ it.runIf(has('helm'))(
     await until('the node runs', () => readRunningFile(home) !== null);
     const node = clientOf({ url: readRunningFile(home)!.url, token: readToken(home), timeoutMs: 60_000 });
     expect(await node.call('chain_getInfo', {})).toMatchObject({ genesisHash });
-    await until('author spacing is waived', async () => (await node.call('chain_getInfo', {})).height >= 2);
+    await untilChain(
+      node,
+      'author spacing is waived',
+      async () => (await node.call('chain_getInfo', {})).height >= 2,
+    );
   },
 );

@@ -1,6 +1,6 @@
 /** Founds a community whose homes run in namespaces, and talks to their nodes. */
 import type { ChildProcess } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -14,6 +14,7 @@ import type { ScheduleOptions } from '../../../node/daemon/setup/founding/schedu
 import { writeCommunity } from '../../../node/daemon/setup/founding/testing/founders.ts';
 import { readRunningFile } from '../../../node/inputs/config/running-file.ts';
 import { build } from '../../testing/daemon.ts';
+import { removeNetworkFolder } from '../../testing/network-folder.ts';
 import { createInternet, type Machine, stopProgram } from './namespaces.ts';
 
 const DAEMON = fileURLToPath(new URL('../../../dist/node.mjs', import.meta.url));
@@ -60,7 +61,7 @@ export async function openLab(context: TestContext, names: Record<string, string
     for (const name of task.result?.state === 'fail' ? logs : []) {
       console.error(`${name}:\n${readFileSync(join(dir, name), 'utf8').split('\n').slice(-4).join('\n')}`);
     }
-    rmSync(dir, { recursive: true });
+    removeNetworkFolder(dir);
   });
   return { dir, internet };
 }
