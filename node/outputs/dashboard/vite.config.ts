@@ -2,6 +2,9 @@ import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
 import { defineConfig } from 'vite';
 
+/** The node behind `npm run dashboard`. */
+const target = process.env.WATTMESH_RPC || 'http://127.0.0.1:8645';
+
 export default defineConfig({
   plugins: [react()],
   base: '/',
@@ -13,6 +16,19 @@ export default defineConfig({
         replacement: fileURLToPath(new URL('./pages/ledger/sha256.ts', import.meta.url)),
       },
     ],
+  },
+  server: {
+    // The node's WebSocket is at the root.
+    ws: { path: '/hot-reload' },
+    // Host and Origin pass unchanged, so the node still refuses requests from other sites.
+    proxy: {
+      '^/$': {
+        target,
+        ws: true,
+        bypass: ({ method, headers }) => (method === 'GET' && !headers.upgrade ? '/index.html' : undefined),
+      },
+      '/home.json': { target },
+    },
   },
   build: {
     write: false,
