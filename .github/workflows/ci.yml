@@ -13,15 +13,25 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  ci:
+  list:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
-    # As root on Debian, .ci/run installs the programs that its tests use. --init reaps the nodes that tests orphan.
-    container:
-      image: node:20-bookworm
-      options: --init
+    timeout-minutes: 5
+    outputs:
+      stages: ${{ steps.list.outputs.stages }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: .ci/run
+      # Every job runs the first three stages itself.
+      - id: list
+        shell: bash
+        run: |
+          stages=$(.ci/run --list | jq -Rnc '[inputs] - ["tools", "install", "tarball"]')
+          echo "stages=$stages" >>"$GITHUB_OUTPUT"
+
+  ci:
+    needs: list
+    uses: ./.github/workflows/stages.yml
+    with:
+      stages: ${{ needs.list.outputs.stages }}
+      timeout-minutes: 45

@@ -1,0 +1,16 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    uses: ./.github/workflows/stages.yml
+    with:
+      stages: '["chaos", "mutants", "fuzz", "hundred"]'
+      timeout-minutes: 180

@@ -1,0 +1,47 @@
+name: Stages
+
+# Runs stages of .ci/run as parallel jobs. Each has a machine of its own, so no two share ports or the fixtures' keys.
+on:
+  workflow_call:
+    inputs:
+      stages:
+        description: The stages, as a JSON array
+        type: string
+        required: true
+      timeout-minutes:
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ inputs.timeout-minutes }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(inputs.stages) }}
+    # As root on Debian, .ci/run installs the programs that its tests use. --init reaps the nodes that tests orphan.
+    # Two stages create network namespaces.
+    container:
+      image: node:20-bookworm
+      options: --init ${{ (matrix.stage == 'routers' || matrix.stage == 'chaos') && '--privileged' || '' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # `tarball` completes dist/ and installs the package, as in a full run.
+      - run: .ci/run tools install tarball "$STAGE"
+        env:
+          STAGE: ${{ matrix.stage }}
+      - if: ${{ failure() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: failed-${{ matrix.stage }}
+          path: ${{ matrix.stage == 'fuzz' && 'scripts/fuzz/corpus/*/found-*' || 'test-logs' }}
+          if-no-files-found: ignore
+          retention-days: 14
+          overwrite: true
