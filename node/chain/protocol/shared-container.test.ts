@@ -47,3 +47,15 @@ it('keeps no part of the buffer that it decoded', () => {
   bytes.fill(0);
   expect(value).toEqual({ number: 7, text: Uint8Array.of(1, 2) });
 });
+
+it('forgets its values once they add up to many megabytes', () => {
+  const shared = new SharedContainerType(
+    { text: new ByteListType(1_000_000) },
+    { typeName: 'Large', kept: 100 },
+  );
+  const bytesOf = (fill) => encode(shared, { text: new Uint8Array(1_000_000).fill(fill) });
+  const first = decode(shared, bytesOf(0));
+
+  for (let fill = 1; fill < 10; fill++) decode(shared, bytesOf(fill));
+  expect(decode(shared, bytesOf(0)) === first).toBe(false);
+});

@@ -7,6 +7,7 @@ type Fields = Record<string, Type<unknown>>;
 type Value<F extends Fields> = ValueOf<ContainerType<F>>;
 
 const SAMPLED_BYTES = 128;
+const MAX_ADDED_BYTES = 8_000_000;
 
 /** A cache key from evenly spaced bytes. A collision only costs a decoding, because every hit is compared in full. */
 function sampleBytes(bytes: Uint8Array): number {
@@ -21,13 +22,16 @@ function sampleBytes(bytes: Uint8Array): number {
  * container. A value must not be changed once it has been encoded, decoded or hashed.
  */
 export class SharedContainerType<F extends Fields> extends ContainerType<F> {
-  private readonly recent: Lru<number, Value<F>>;
+  private readonly kept: number;
+  private recent: Lru<number, Value<F>>;
+  private addedBytes = 0;
   private readonly encodings = new WeakMap<object, Uint8Array>();
   private readonly roots = new WeakMap<object, Uint8Array>();
 
   /** `kept`: how many decoded values are remembered. */
   constructor(fields: F, { typeName, kept }: { typeName: string; kept: number }) {
     super(fields, { typeName });
+    this.kept = kept;
     this.recent = createLru(kept);
   }
 
@@ -50,7 +54,7 @@ export class SharedContainerType<F extends Fields> extends ContainerType<F> {
     if (known !== undefined && equalBytes(this.encodeOnce(known), bytes)) return known;
 
     const value = super.value_deserializeFromBytes(data, start, end);
-    this.recent.set(key, value);
+    this.remember(key, value, bytes.length);
     return value;
   }
 
@@ -58,6 +62,17 @@ export class SharedContainerType<F extends Fields> extends ContainerType<F> {
     const root = this.roots.get(value) ?? super.hashTreeRoot(value);
     this.roots.set(value, root);
     return root;
+  }
+
+  private remember(key: number, value: Value<F>, size: number): void {
+    // Values are remembered before anybody has verified them, so a peer could otherwise fill the memory.
+    this.addedBytes += size;
+    if (this.addedBytes > MAX_ADDED_BYTES) {
+      this.recent = createLru(this.kept);
+      this.addedBytes = size;
+    }
+
+    this.recent.set(key, value);
   }
 
   private encodeOnce(value: Value<F>): Uint8Array {

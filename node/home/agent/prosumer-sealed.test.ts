@@ -138,6 +138,7 @@ describe('a prosumer that has restarted', () => {
   it.each([
     ['before it would have negotiated', decideMs - 1, 1],
     ['after it may have signed contracts', decideMs + 1, 0],
+    ['while the lagging market clock keeps the gate open', untilMs + 1, 0],
   ])('%s sends orders accordingly', (_, restartedMs, orders) => {
     const negotiation = {
       strategy: NEGOTIATION_STRATEGIES.concession,

@@ -198,9 +198,9 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     if (decision.side === 'none' || view.clockMs >= untilMs) continue;
 
     // Before a restart the member may have signed contracts for this step. An order could then buy the same energy
-    // twice, or be refused for taking the other side.
+    // twice, or be refused for taking the other side. The market clock lags, so the gate may be open after `untilMs`.
     const restartedMs = options.negotiation?.restartedMs ?? Number.NEGATIVE_INFINITY;
-    if (decideAtMs <= restartedMs && restartedMs <= untilMs) continue;
+    if (decideAtMs <= restartedMs && restartedMs <= untilMs + (untilMs - fromMs)) continue;
 
     const endMs = chooseNegotiationEnd({ fromMs, untilMs }, nowMs);
     prosumer.open.set(step, { decision, orderAtMs: bargaining === null ? nowMs : endMs });

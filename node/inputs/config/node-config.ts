@@ -137,7 +137,7 @@ export const NodeConfig = z.strictObject({
         .meta({ description: 'Target number of peer connections.' }),
       maxConnections: z.int().min(1).max(10_000).optional().meta({
         description:
-          'Most peer connections; absent: 64 on a light node, and on a full node 64 plus six times the members per miner, at least 512 on a relay.',
+          'Most peer connections; absent: 64 on a light node, and on a full node 64 plus six times the members per miner at its start, at least 512 on a relay.',
       }),
       allowedPeers: z
         .array(z.string().regex(/^[1-9A-HJ-NP-Za-km-z]{40,64}$/))

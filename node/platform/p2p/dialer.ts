@@ -242,8 +242,10 @@ async function explore(parts: DialerState, peers: number): Promise<void> {
   if (peers >= Math.min(2 * settings.targetPeers, settings.maxConnections)) {
     // Among hundreds of light nodes, a miner would hardly find the other miners again by chance.
     const seed = entries.find((candidate) => candidate.seed);
-    if (seed !== undefined && peers < settings.maxConnections) await dial(parts, seed);
-    if (seed === entry) return;
+    if (seed !== undefined && peers < settings.maxConnections) {
+      await dial(parts, seed);
+      if (seed === entry) return;
+    }
 
     const idle = links
       .infos()

@@ -86,7 +86,7 @@ export function gossipService(options: {
       appSpecificWeight: 1,
       IPColocationFactorWhitelist: LOOPBACK_IPS,
       // Many homes share the address of a pod.
-      IPColocationFactorThreshold: Math.ceil(options.maxConnections / 2),
+      IPColocationFactorThreshold: Math.max(32, Math.ceil(options.maxConnections / 2)),
       ...(hasRelays ? { IPColocationFactorWeight: 0 } : {}),
       behaviourPenaltyWeight: -1,
       behaviourPenaltyThreshold: 6,

@@ -43,7 +43,10 @@ export function checkWindow(
   // The state holds a ring of step books, and a slot is free only once its earlier step is settled.
   const { nextToSettle } = context.state.market();
   if (step >= nextToSettle + STEP_RING + leadSteps) {
-    return violation('TX_STEP_TOO_FAR', `step ${step} cannot open until step ${step - STEP_RING} is settled`);
+    return violation(
+      'TX_STEP_TOO_FAR',
+      `step ${step} cannot open until step ${step - STEP_RING - leadSteps} is settled`,
+    );
   }
 
   return null;

@@ -176,6 +176,10 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
 
   const { submit, lastReading } = createSubmitter(options);
   const priceProblems = () => options.observations?.priceProblems?.() ?? [];
+  const isRestart = core.chain.tip().height > 0;
+  if (isRestart && config.household && config.household.negotiation !== 'off')
+    log.info('restarted: sending no contracts or orders for the steps whose negotiation had begun');
+
   let agentFailures = 0;
   const services = createMemberServices({
     config,
@@ -186,7 +190,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     model: options.model,
     sealed: options.sealed,
     core: () => core,
-    isRestart: core.chain.tip().height > 0,
+    isRestart,
     steps: pacedSteps(),
     submit,
     ...threads,

@@ -1,9 +1,9 @@
 /** Opens a data folder and creates a light node's core from its stored headers. */
 
 import { getNode } from '@chainsafe/persistent-merkle-tree';
-import { genesisRoot } from '../../../chain/consensus/genesis.ts';
+import { genesisRoot, requireGenesis } from '../../../chain/consensus/genesis.ts';
 import { createLightCore, type LightCore } from '../../../chain/core/light/node.ts';
-import type { GenesisDocument } from '../../../chain/protocol/genesis-file.ts';
+import { type GenesisDocument, genesisFromJson } from '../../../chain/protocol/genesis-file.ts';
 import { State } from '../../../chain/protocol/state.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import { tipKey } from '../../../platform/storage/layout.ts';
@@ -15,7 +15,7 @@ import { withWindow } from '../chain/archive/window.ts';
 import { readAbandoned } from '../chain/deep-fork/records.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
-import { type OpenChain, readGenesis, readGenesisText } from '../chain/open-chain.ts';
+import { type OpenChain, readGenesisText } from '../chain/open-chain.ts';
 import { type GenesisAnchor, genesisAnchorOf } from '../chain/restore.ts';
 import { refetchFacts } from './refetch.ts';
 import { createLightStore, loadHeaders } from './store.ts';
@@ -80,7 +80,9 @@ function loadOrigin(path: string, development: boolean): Origin {
   const text = readGenesisText(path);
   if (lastOrigin?.text === text && lastOrigin.development === development) return lastOrigin;
 
-  const document = readGenesis(path, { development });
+  const document = genesisFromJson(text);
+  requireGenesis(document.genesis, { development });
+
   const root = genesisRoot(document.genesis);
   lastOrigin = { text, development, document, root, beginning: genesisAnchorOf(document) };
   return lastOrigin;
