@@ -24,8 +24,6 @@ export interface KillOptions {
   /** Between 0 and 1. */
   random: () => number;
   onKill?(target: Target, number: number): void;
-  /** Aborts the run and kills all victims. */
-  signal?: AbortSignal;
 }
 
 export interface Audit {
@@ -60,7 +58,6 @@ export async function runKills(options: KillOptions): Promise<void> {
     await flow();
     for (const [target, victim] of deaths) {
       await pause(MOST_PAUSE_MS * random());
-      options.signal?.throwIfAborted();
       await victim.end('SIGKILL');
       await victim.start();
       await flow();
