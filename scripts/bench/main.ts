@@ -8,7 +8,6 @@ import { benchBilling } from './billing.ts';
 import { benchCatchUp } from './catch-up.ts';
 import { benchClearing } from './clearing.ts';
 import { benchCommunity } from './community.ts';
-import { benchDifficulty } from './difficulty.ts';
 import { benchFiveYears } from './five-years.ts';
 import { benchHashRate } from './hashing.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
@@ -44,8 +43,7 @@ export async function main(options: {
   /** Communities of the savings benchmark. */
   communities: { presets: string[]; seeds: string[] };
 }): Promise<void> {
-  // Each section takes minutes, so it runs only on request.
-  if (options.only.startsWith('difficulty')) return benchDifficulty(options);
+  // It takes minutes, so it runs only on request.
   if (options.only === 'savings') return benchSavings({ json: options.json, ...options.communities });
   const wanted = (...names: string[]) => names.some((name) => name.includes(options.only));
   const benchmarks: Benchmark[] = [];

@@ -3,7 +3,7 @@ import { ancestorAt, type HeaderNode } from '../../node/chain/consensus/header-c
 import { mean } from '../../node/platform/util/statistics.ts';
 import { communityRate, equilibriumTarget } from './difficulty-cells.ts';
 import type { FinalityGiven, FinalityRule } from './finality-rules.ts';
-import { overSeeds, rngOf, type Summary, summarise } from './statistics.ts';
+import { overSeeds, rngOf } from './statistics.ts';
 import { createWorld, type MinerOptions, type MiningWorld, type SimMiner } from './world.ts';
 
 const SPACING_MS = 5000;
@@ -23,13 +23,8 @@ export interface SplitOptions {
 export interface SplitResult {
   /** Runs in which two conflicting blocks became final. */
   conflicts: number;
-  runs: number;
-  /** Blocks until the first conflict, median over the runs that had one. */
-  blocksToConflict: number | null;
   /** Mean number of final heights per 100 blocks of a run: a rule that finalises nothing is safe but useless. */
   finalPer100: number;
-  /** Virtual node-hours. */
-  nodeHours: number;
 }
 
 /** Tracks the highest final block of all miners, and whether any final block conflicted with it. */
@@ -65,16 +60,11 @@ export function searchConflicts(options: SplitOptions): SplitResult {
       world.runFor(0);
       done += Math.max(1, world.blocks() - before);
     }
-    return { conflict: witness.conflict(), final: witness.highest(), done, ms: world.scheduler.nowMs() };
+    return { conflict: witness.conflict(), final: witness.highest(), done };
   });
-  const hit = runs.filter((run) => run.conflict).map((run) => run.done);
-  const hours = runs.reduce((sum, run) => sum + (run.ms - 1_000_000_000) / 3_600_000, 0);
   return {
-    conflicts: hit.length,
-    runs: runs.length,
-    blocksToConflict: hit.length === 0 ? null : summarise(hit).median,
+    conflicts: runs.filter((run) => run.conflict).length,
     finalPer100: mean(runs.map((run) => (100 * run.final) / run.done)),
-    nodeHours: hours * miners,
   };
 }
 
@@ -122,67 +112,4 @@ function splitWorld(
     world.redraw();
   };
   return { world, move };
-}
-
-/**
- * Fault-free finality lag of one miner in blocks, and the share of stale blocks, one value per seed. The propagation
- * delay is uniform between 0.5 and 1.5 times `delayMs`.
- */
-export function finalityLag(
-  rule: (given: FinalityGiven) => FinalityRule,
-  given: { depth: number; miners: number; seeds: number; delayMs?: number },
-): { blocks: Summary; stale: Summary } {
-  const { depth, miners, seeds, delayMs = 50 } = given;
-  const each = communityRate(SPACING_MS) / miners;
-  const runs = overSeeds(`lag ${depth} ${miners} ${delayMs}`, seeds, (seed) => {
-    const world = createWorld({
-      seed,
-      spacingMs: SPACING_MS,
-      finality: rule({ depth, minerCount: miners }),
-      miners: Array.from({ length: miners }, (_, author) => ({ author, hashesPerSecond: each })),
-      startTarget: equilibriumTarget(communityRate(SPACING_MS), SPACING_MS),
-      delayMs: () => delayMs * (0.5 + world.rng.next()),
-    });
-    world.runBlocks(100);
-    let sum = 0;
-    for (let i = 0; i < 300; i++) {
-      world.runBlocks(1);
-      sum += world.miners[0]!.tip.height - world.miners[0]!.final.height;
-    }
-    return { lag: sum / 300, stale: 1 - world.miners[0]!.tip.height / world.blocks() };
-  });
-  return {
-    blocks: summarise(runs.map(({ lag }) => lag)),
-    stale: summarise(runs.map(({ stale }) => stale)),
-  };
-}
-
-/** Spacings from the end of a partition until every miner has a final block above the fork, one value per seed. */
-export function finalAfterHeal(
-  rule: (given: FinalityGiven) => FinalityRule,
-  given: { depth: number; firstSide: number; splitBlocks: number; seeds: number },
-): Summary {
-  const { depth, firstSide, splitBlocks, seeds } = given;
-  const times = overSeeds(`heal ${depth} ${firstSide} ${splitBlocks}`, seeds, (seed) => {
-    let split = true;
-    const each = communityRate(SPACING_MS) / 10;
-    const world = createWorld({
-      seed,
-      spacingMs: SPACING_MS,
-      finality: rule({ depth, minerCount: 10 }),
-      miners: Array.from({ length: 10 }, (_, author) => ({ author, hashesPerSecond: each })),
-      startTarget: equilibriumTarget(communityRate(SPACING_MS), SPACING_MS),
-      delayMs: (from, to) => (split && from.index < firstSide !== to.index < firstSide ? null : 50),
-    });
-    world.runBlocks(splitBlocks);
-    split = false;
-    world.exchangeTips();
-    const fromMs = world.scheduler.nowMs();
-    const goal = Math.max(...world.miners.map((miner) => miner.tip.height));
-    while (world.miners.some((miner) => miner.final.height < goal) && world.blocks() < splitBlocks + 2000) {
-      world.runBlocks(1);
-    }
-    return (world.scheduler.nowMs() - fromMs) / SPACING_MS;
-  });
-  return summarise(times);
 }

@@ -4,7 +4,6 @@ import { fixedFinality, newestByAuthor, quorumOf } from '../../node/chain/consen
 import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 
 export interface FinalityRule {
-  readonly name: string;
   finalHeight(tip: HeaderNode): number;
   /** Null for a rule without justified blocks; fork choice then prefers the highest final block. */
   readonly justifiedHeight: ((tip: HeaderNode) => number) | null;
@@ -17,7 +16,7 @@ export interface FinalityGiven {
 
 /** The rule of `consensus/finality.ts`. */
 export function twoQuorums(given: FinalityGiven): FinalityRule {
-  return { name: 'two quorums', ...fixedFinality(given) };
+  return fixedFinality(given);
 }
 
 /** Memoises a height per block, computed from its parent's value, ancestors first. */
@@ -50,7 +49,7 @@ export function oneQuorum({ depth, minerCount }: FinalityGiven): FinalityRule {
     }
     return before;
   });
-  return { name: 'one quorum', finalHeight, justifiedHeight: null };
+  return { finalHeight, justifiedHeight: null };
 }
 
 /** One quorum whose authors do not vote for blocks that they signed against on other branches. */
@@ -64,31 +63,5 @@ export function oneQuorumWithConflicts({ depth, minerCount }: FinalityGiven): Fi
     }
     return before;
   });
-  return { name: 'one quorum with conflicts', finalHeight, justifiedHeight: null };
-}
-
-/** Two quorums whose authors abstain on all blocks up to the highest one that they signed against. */
-export function twoQuorumsSilentBelow({ depth, minerCount }: FinalityGiven): FinalityRule {
-  const quorum = quorumOf(minerCount);
-  const highest = (tip: HeaderNode, floor: number, votesUpTo: (node: HeaderNode) => number) => {
-    const newest = newestByAuthor(tip, floor + 1, minerCount);
-    const votes = newest.map((node) => ({ above: lastConflict(node, floor), upTo: votesUpTo(node) }));
-    for (let height = votes[quorum - 1]?.upTo ?? floor; height > floor; height--) {
-      if (votes.filter(({ above, upTo }) => above < height && height <= upTo).length >= quorum) return height;
-    }
-    return floor;
-  };
-  const justifiedHeight = alongBranch((tip, before) => highest(tip, before, (node) => node.height - 1));
-  const settled = alongBranch((tip, before) =>
-    highest(tip, before, ({ parent }) => justifiedHeight(parent!)),
-  );
-  const finalHeight = (tip: HeaderNode) => Math.max(0, Math.min(settled(tip), tip.height - depth));
-  return { name: 'two quorums, silent below conflicts', finalHeight, justifiedHeight };
-}
-
-/** The highest block below this one that its author has signed against; `floor` when there is none above that. */
-function lastConflict(node: HeaderNode, floor: number): number {
-  let height = node.height - 1;
-  while (height > floor && votesFor(node, height)) height--;
-  return height;
+  return { finalHeight, justifiedHeight: null };
 }

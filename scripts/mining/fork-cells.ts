@@ -2,18 +2,16 @@
 import { earliestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 import { workOf } from '../../node/chain/consensus/target.ts';
-import { communityRate, equilibriumTarget, IN_USE } from './difficulty-cells.ts';
-import { overSeeds, rngOf, type Summary, summarise } from './statistics.ts';
-import { type AuthorRule, createWorld, linkSerial, type SimMiner } from './world.ts';
+import { mean } from '../../node/platform/util/statistics.ts';
+import { communityRate, equilibriumTarget, steadyBranch } from './difficulty-cells.ts';
+import { overSeeds, rngOf } from './statistics.ts';
+import { createWorld, linkSerial, type SimMiner } from './world.ts';
 
 export interface StaleResult {
   /** Share of found blocks that are not on the main chain. */
-  stale: Summary;
+  stale: number;
   /** 1 - exp(-d (1 - 1/N) / T). */
   expected: number;
-  /** Reorganisations per block and node, by depth from 1. */
-  byDepth: number[];
-  deepest: number;
 }
 
 /** N equal miners whose links all take `delayMs`; 1 000 blocks per seed. */
@@ -22,18 +20,13 @@ export function staleRate(given: {
   delayMs: number;
   spacingMs: number;
   seeds: number;
-  authorRule?: AuthorRule | null;
 }): StaleResult {
-  const { miners: count, delayMs, spacingMs, seeds, authorRule = null } = given;
+  const { miners: count, delayMs, spacingMs, seeds } = given;
   const rate = communityRate(spacingMs);
-  const byDepth: number[] = [];
-  let blocks = 0;
-  const stale = overSeeds(`stale ${count} ${delayMs} ${spacingMs} ${authorRule !== null}`, seeds, (seed) => {
+  const stale = overSeeds(`stale ${count} ${delayMs} ${spacingMs}`, seeds, (seed) => {
     const world = createWorld({
       seed,
       spacingMs,
-      authorRule,
-      retarget: IN_USE,
       miners: Array.from({ length: count }, (_, author) => ({ author, hashesPerSecond: rate / count })),
       startTarget: equilibriumTarget(rate, spacingMs),
       delayMs: () => delayMs,
@@ -43,19 +36,11 @@ export function staleRate(given: {
     for (const miner of world.miners) miner.hashesPerSecond = 0;
     world.redraw();
     world.runFor(10 * delayMs);
-    blocks += found;
-    for (const { reorganisations } of world.miners) {
-      for (const [depth, times] of reorganisations.entries()) {
-        if (times !== undefined) byDepth[depth] = (byDepth[depth] ?? 0) + times;
-      }
-    }
     return 1 - Math.max(...world.miners.map((miner) => miner.tip.height)) / found;
   });
   return {
-    stale: summarise(stale),
+    stale: mean(stale),
     expected: 1 - Math.exp((-delayMs * (1 - 1 / count)) / spacingMs),
-    byDepth: Array.from({ length: 4 }, (_, i) => (byDepth[i + 1] ?? 0) / blocks / count),
-    deepest: Math.max(0, byDepth.length - 1),
   };
 }
 
@@ -71,7 +56,7 @@ const HONEST_MINERS = 20;
 const SELFISH_DELAY_MS = 2;
 
 export interface SelfishResult {
-  share: Summary;
+  share: number;
   expected: number;
   /** Share of the honest hash power that mines on the pool's block in a tie. */
   gamma: number;
@@ -86,18 +71,17 @@ export function selfishMining(given: {
   fast: number;
   spacingMs: number;
   seeds: number;
-  authorRule?: AuthorRule | null;
 }): SelfishResult {
   const { alpha, fast, seeds } = given;
-  const label = `selfish ${alpha} ${fast} ${given.spacingMs} ${given.authorRule !== undefined}`;
+  const label = `selfish ${alpha} ${fast} ${given.spacingMs}`;
   const shares = overSeeds(label, seeds, (seed) => selfishShare(given, seed));
   // The miner of the honest block never switches branch.
   const gamma = (fast / HONEST_MINERS) * (1 - 1 / HONEST_MINERS);
-  return { share: summarise(shares), expected: eyalSirer(alpha, gamma), gamma };
+  return { share: mean(shares), expected: eyalSirer(alpha, gamma), gamma };
 }
 
 function selfishShare(given: Parameters<typeof selfishMining>[0], seed: bigint): number {
-  const { alpha, fast, spacingMs, authorRule = null } = given;
+  const { alpha, fast, spacingMs } = given;
   const rate = communityRate(spacingMs);
   const honest = Array.from({ length: HONEST_MINERS }, (_, i) => ({
     author: i + 1,
@@ -107,8 +91,6 @@ function selfishShare(given: Parameters<typeof selfishMining>[0], seed: bigint):
   const world = createWorld({
     seed,
     spacingMs,
-    authorRule,
-    retarget: IN_USE,
     miners: [{ author: 0, hashesPerSecond: rate * alpha }, ...honest],
     startTarget: equilibriumTarget(rate, spacingMs),
     delayMs(from, to) {
@@ -179,8 +161,6 @@ export function rosenfeld(q: number, k: number): number {
 
 export interface CatchUpResult {
   probability: number;
-  /** Standard error. */
-  error: number;
   expected: number;
 }
 
@@ -189,19 +169,17 @@ const HOPELESS_BLOCKS = 50;
 
 /**
  * Share of races that an attacker wins by work after `confirmations` honest blocks, starting one block ahead, with the
- * real retarget on both branches. With `earliest` it picks timestamps that raise the difficulty, and so the work of a
- * lucky run, as fast as the rule allows.
+ * real retarget on both branches.
  */
 export function catchUp(given: {
   q: number;
   confirmations: number;
   spacingMs: number;
   races: number;
-  stamp: 'clock' | 'earliest';
 }): CatchUpResult {
-  const { q, confirmations, spacingMs, races, stamp } = given;
-  const fork = trunk(spacingMs);
-  const rng = rngOf(1n, `catch-up ${q} ${confirmations} ${spacingMs} ${stamp}`);
+  const { q, confirmations, spacingMs, races } = given;
+  const fork = steadyBranch(spacingMs);
+  const rng = rngOf(1n, `catch-up ${q} ${confirmations} ${spacingMs}`);
   const rate = communityRate(spacingMs) / 1000;
   let serial = 1_000_000;
   const extend = (parent: HeaderNode, author: number, timestampMs: number) =>
@@ -219,13 +197,13 @@ export function catchUp(given: {
   for (let race = 0; race < races; race++) {
     let nowMs = fork.timestampMs + spacingMs;
     let honest = fork;
-    let attacker = extend(fork, 1, stamp === 'clock' ? nowMs : 0);
+    let attacker = extend(fork, 1, nowMs);
     for (;;) {
       const honestRate = (rate * (1 - q)) / nextWork(honest);
       const attackRate = (rate * q) / nextWork(attacker);
       nowMs += -Math.log(1 - rng.next()) / (honestRate + attackRate);
       if (rng.next() * (honestRate + attackRate) < honestRate) honest = extend(honest, 0, Math.floor(nowMs));
-      else attacker = extend(attacker, 1, stamp === 'clock' ? Math.floor(nowMs) : 0);
+      else attacker = extend(attacker, 1, Math.floor(nowMs));
       if (honest.height - fork.height < confirmations) continue;
       if (attacker.work > honest.work) {
         won++;
@@ -234,18 +212,5 @@ export function catchUp(given: {
       if (Number(honest.work - attacker.work) > HOPELESS_BLOCKS * nextWork(honest)) break;
     }
   }
-  const probability = won / races;
-  const error = Math.sqrt((probability * (1 - probability)) / races);
-  return { probability, error, expected: rosenfeld(q, confirmations) };
-}
-
-/** A steady-state branch at nominal spacing. */
-function trunk(spacingMs: number): HeaderNode {
-  const target = equilibriumTarget(communityRate(spacingMs), spacingMs);
-  let node = linkSerial(null, target, { author: 0, timestampMs: 1_000_000 }, 0);
-  for (let i = 1; i <= 100; i++) {
-    const timestampMs = node.timestampMs + spacingMs;
-    node = linkSerial(node, targetAfter(node, spacingMs), { author: 0, timestampMs }, i);
-  }
-  return node;
+  return { probability: won / races, expected: rosenfeld(q, confirmations) };
 }

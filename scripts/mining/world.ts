@@ -8,7 +8,7 @@ import {
   type SignedAgainst,
   VOTE_WINDOW,
 } from '../../node/chain/consensus/conflicts.ts';
-import { earliestTimestampMs, latestTimestampMs } from '../../node/chain/consensus/header.ts';
+import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import {
   ancestorAt,
   commonAncestor,
@@ -21,13 +21,9 @@ import { BASE_VERSION } from '../../node/chain/protocol/versions.ts';
 import { createRng, type Rng } from '../../node/platform/util/rng.ts';
 import { createScheduler, type Scheduler } from '../../node/platform/util/scheduler.ts';
 import type { FinalityRule } from './finality-rules.ts';
-import { type Retarget, WTEMA } from './retargets.ts';
 
-/**
- * A miner's timestamp strategy: its clock, or the latest or earliest valid time. `forger` uses the earliest if it may
- * author anyway, so that the next gap looks long, and the latest if it needs the waiver.
- */
-export type Stamp = 'clock' | 'latest' | 'earliest' | 'forger';
+/** A miner's timestamp strategy: its clock, or the latest or earliest valid time. */
+export type Stamp = 'clock' | 'latest' | 'earliest';
 
 export interface MinerOptions {
   author: number;
@@ -51,8 +47,6 @@ export interface SimMiner {
   anchor: HeaderNode;
   readonly own: HeaderNode[];
   found: number;
-  /** Reorganisations by depth. */
-  readonly reorganisations: number[];
 }
 
 export type AuthorRule = (
@@ -66,7 +60,6 @@ export interface WorldOptions {
   spacingMs: number;
   miners: readonly MinerOptions[];
   startTarget: bigint;
-  retarget?: Retarget;
   /** Null: any miner may author. */
   authorRule?: AuthorRule | null;
   /** Null: fork choice is by most work only. */
@@ -104,7 +97,6 @@ const NO_SIGNATURE = new Uint8Array(64);
 
 interface State extends MiningWorld {
   readonly options: WorldOptions;
-  readonly retarget: Retarget;
   readonly works: WeakMap<HeaderNode, { target: bigint; work: number }>;
   found: number;
   next: number | null;
@@ -124,7 +116,6 @@ export function createWorld(options: WorldOptions): MiningWorld {
     scheduler,
     rng: createRng(options.seed),
     root,
-    retarget: options.retarget ?? WTEMA,
     works: new WeakMap(),
     miners: options.miners.map((given, index) => createSimMiner(given, index, root)),
     found: 0,
@@ -161,7 +152,7 @@ function updateRate(state: State, miner: SimMiner): void {
 
 function createSimMiner(given: MinerOptions, index: number, root: HeaderNode): SimMiner {
   const { author, hashesPerSecond, skewMs = 0, stamp = 'clock', lies = false } = given;
-  const places = { tip: root, final: root, anchor: root, own: [], found: 0, reorganisations: [] };
+  const places = { tip: root, final: root, anchor: root, own: [], found: 0 };
   return { index, author, lies, hashesPerSecond, skewMs, stamp, ...places };
 }
 
@@ -194,7 +185,7 @@ export function linkSerial(
 function nextWork(state: State, parent: HeaderNode): { target: bigint; work: number } {
   const known = state.works.get(parent);
   if (known !== undefined) return known;
-  const target = state.retarget.after(parent, state.options.spacingMs);
+  const target = targetAfter(parent, state.options.spacingMs);
   const next = { target, work: Number(workOf(target)) };
   state.works.set(parent, next);
   return next;
@@ -248,7 +239,6 @@ function timestampOf(state: State, miner: SimMiner): number | null {
   let timestampMs = Math.max(nowMs, earliest);
   if (miner.stamp === 'latest') timestampMs = latest;
   if (miner.stamp === 'earliest') timestampMs = earliest;
-  if (miner.stamp === 'forger') timestampMs = isFree(earliest) ? earliest : latest;
   return isFree(timestampMs) ? timestampMs : null;
 }
 
@@ -328,10 +318,7 @@ function receive(state: State, miner: SimMiner, node: HeaderNode): void {
 
 /** Switches to the branch if the fork choice of `core/chain.ts` prefers it. */
 function consider(state: State, miner: SimMiner, node: HeaderNode): void {
-  const { tip } = miner;
   if (!isBetter(state.options.finality ?? null, miner, node)) return;
-  const depth = node.parent === tip ? 0 : tip.height - commonAncestor(tip, node).height;
-  if (depth > 0) miner.reorganisations[depth] = (miner.reorganisations[depth] ?? 0) + 1;
   miner.tip = node;
   if (state.options.finality) advanceFinal(state, miner, state.options.finality);
   if (miner.hashesPerSecond === 0) return;
