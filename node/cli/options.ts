@@ -4,6 +4,26 @@ import { holdsUser } from '../platform/util/addresses.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 
+type CamelCase<Name> = Name extends `${infer Head}-${infer Rest}`
+  ? CamelCase<`${Head}${Capitalize<Rest>}`>
+  : Name;
+
+/** The arguments that a function such as `withNodeOptions` declares, under their camel-case names. */
+export type ArgumentsOf<Declare extends (y: never) => unknown> =
+  ReturnType<Declare> extends Argv<infer T> ? { [Name in keyof T as CamelCase<Name>]: T[Name] } : never;
+
+export const JSON_OPTION = { type: 'boolean', default: false, describe: 'Print JSON' } as const;
+
+export const TESTNET_DIR_OPTION = {
+  type: 'string',
+  describe: 'Testnet directory (default: most recently started)',
+} as const;
+
+export const SEED_CONFIG_OPTION = {
+  type: 'string',
+  describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
+} as const;
+
 export interface NodeOptions {
   rpc: string | undefined;
   node: string | undefined;
@@ -18,12 +38,10 @@ export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
   return y
     .option('rpc', { type: 'string', describe: 'Node URL, http://HOST:PORT (or WATTMESH_RPC)' })
     .option('node', { type: 'string', describe: 'Testnet node: its name (n03), member id or peer id' })
-    .option('dir', { type: 'string', describe: 'Testnet directory (default: most recently started)' })
+    .option('dir', TESTNET_DIR_OPTION)
     .option('data-dir', { type: 'string', describe: 'Node data directory' })
     .option('timeout', { type: 'number', default: 30, describe: 'Request timeout in seconds' })
-    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }) as unknown as Argv<
-    T & NodeOptions
-  >;
+    .option('json', JSON_OPTION) as unknown as Argv<T & NodeOptions>;
 }
 
 /** The options that selected a node, each after a space, for a suggested command that must reach the same node. */
@@ -38,10 +56,7 @@ export interface TestnetOptions {
 }
 
 export function withTestnetOptions<T>(y: Argv<T>): Argv<T & TestnetOptions> {
-  return y.option('dir', {
-    type: 'string',
-    describe: 'Testnet directory (default: most recently started)',
-  }) as unknown as Argv<T & TestnetOptions>;
+  return y.option('dir', TESTNET_DIR_OPTION) as unknown as Argv<T & TestnetOptions>;
 }
 
 /** Throws USAGE if the address contains credentials. The message omits the address. */

@@ -1,6 +1,7 @@
 /** Parses the command line, and turns mistakes into usage errors with a remedy. */
 import yargs, { type Argv } from 'yargs';
 import { WattmeshError } from '../platform/util/errors.ts';
+import { usageError } from '../platform/util/usage-error.ts';
 import { VERSION } from '../platform/util/version.ts';
 import { COMMANDS } from './command-groups.ts';
 import { groupCommands, listCommands } from './command-help.ts';
@@ -19,41 +20,31 @@ const MESSAGE_REWRITES: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Builds a usage error whose remedy suggests the intended command or its help. */
-function usageError(message: string, argv: readonly string[]): WattmeshError {
+function explainMistake(message: string, argv: readonly string[]): WattmeshError {
   const words = commandWords(argv);
   const meant = /^Did you mean (.+)\?$/.exec(message.trim())?.[1];
   if (meant !== undefined) {
-    return new WattmeshError({
-      code: 'USAGE',
-      message: words.length === 0 ? 'invalid command' : `unknown command "${words.join(' ')}"`,
-      remedy: `Did you mean: wattmesh ${corrected(words, meant).join(' ')}`,
-    });
+    return usageError(
+      words.length === 0 ? 'invalid command' : `unknown command "${words.join(' ')}"`,
+      `Did you mean: wattmesh ${corrected(words, meant).join(' ')}`,
+    );
   }
 
   if (words[0] !== undefined && !COMMANDS.has(words[0])) {
-    return new WattmeshError({
-      code: 'USAGE',
-      message: `unknown command "${words[0]}"`,
-      remedy: 'See: wattmesh --help',
-    });
+    return usageError(`unknown command "${words[0]}"`, 'See: wattmesh --help');
   }
 
   const oneLine = message.replace(/\s*\n\s*/g, ' ').trim();
   // yargs reports an unknown subcommand as an unknown argument, and lists unknown options twice.
   const verb = words[1];
   if (verb !== undefined && /^Unknown arguments?:/.test(oneLine) && oneLine.split(/[:,] /).includes(verb)) {
-    return new WattmeshError({
-      code: 'USAGE',
-      message: `unknown command "${words.join(' ')}"`,
-      remedy: `See: wattmesh ${words[0]} --help`,
-    });
+    return usageError(`unknown command "${words.join(' ')}"`, `See: wattmesh ${words[0]} --help`);
   }
   const clearer = MESSAGE_REWRITES.find(([pattern]) => pattern.test(oneLine));
-  return new WattmeshError({
-    code: 'USAGE',
-    message: clearer === undefined ? oneLine : oneLine.replace(clearer[0], clearer[1]),
-    remedy: `See: ${['wattmesh', ...words].join(' ')} --help`,
-  });
+  return usageError(
+    clearer === undefined ? oneLine : oneLine.replace(clearer[0], clearer[1]),
+    `See: ${['wattmesh', ...words].join(' ')} --help`,
+  );
 }
 
 /** yargs silently ignores a command after `--`. Commands have one or two words. */
@@ -95,7 +86,7 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
     }, true)
     .fail((message, error) => {
       if (error instanceof WattmeshError || !message) throw error;
-      throw usageError(message, argv);
+      throw explainMistake(message, argv);
     });
 
   const named = COMMANDS.get(argv[0] ?? '');
@@ -113,11 +104,7 @@ async function rejectBareSubcommand(word: string): Promise<void> {
   }
   if (meant.length === 0) return;
 
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `unknown command "${word}"`,
-    remedy: `Did you mean: ${meant.join(', or: ')}`,
-  });
+  throw usageError(`unknown command "${word}"`, `Did you mean: ${meant.join(', or: ')}`);
 }
 
 /** Runs the command that `argv` names, or prints its help. */

@@ -1,5 +1,6 @@
 /** The options of `wattmesh billing remind|write-off`. */
 import type { Argv } from 'yargs';
+import { JSON_OPTION } from '../../options.ts';
 import { moneyOption } from '../../quantity-options.ts';
 
 const withBooks = (y: Argv) =>
@@ -9,7 +10,7 @@ const withBooks = (y: Argv) =>
       type: 'string',
       describe: 'Folder of the invoices and their journal (default: billing beside the community file)',
     })
-    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
+    .option('json', JSON_OPTION);
 
 export function remindCommand(y: Argv): Argv {
   return y.command(

@@ -1,6 +1,7 @@
 /** The options of billing with a community file, and `wattmesh billing send`. */
 import type { Argv } from 'yargs';
 import { DATE_ORDERS } from '../../../inputs/tables/timestamps.ts';
+import { JSON_OPTION } from '../../options.ts';
 import { CONFIRM_LAYOUT, withBankOptions } from './bank-options.ts';
 
 const BOOKS = {
@@ -142,7 +143,7 @@ export function sendCommand(y: Argv): Argv {
           type: 'string',
           describe: 'Send only this invoice number, even if it was sent before',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 billing send --community community.json5 --month 2027-03', 'List the mails, then ask'),
     async (args) => (await import('./send.ts')).send(args),
   );
@@ -162,7 +163,7 @@ export function exportCommand(y: Argv): Argv {
         })
         .option('out', { type: 'string', demandOption: true, describe: 'Folder for the exported files' })
         .option('books', BOOKS)
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example(
           '$0 billing export --community community.json5 --year 2027 --out books-2027',
           'Files for the bookkeeper',

@@ -7,7 +7,7 @@ import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { nodeLocale } from '../../connect.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
-import { withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { DIRECTION_OPTION, withProfileReadOptions } from '../../profile-options.ts';
 
@@ -54,7 +54,7 @@ function initCommand(y: Argv): Argv {
           .option('currency', { type: 'string', default: 'EUR', describe: 'ISO 4217 code' })
           .option('out', { type: 'string', default: 'community.json5', describe: 'File to write' })
           .option('force', { type: 'boolean', default: false, describe: 'Replace an existing file' })
-          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }),
+          .option('json', JSON_OPTION),
       )
         .example('$0 community init --from docs/examples/meters --time-zone Europe/Rome', 'Use the example')
         .example(
@@ -92,7 +92,7 @@ function planCommand(y: Argv): Argv {
             'Sizes to add and chart: pv=FROM:TO:STEP (kWp), battery=FROM:TO:STEP (kWh), and optionally member, pvCost, batteryCost, pvYears, batteryYears, pvUpkeep, batteryUpkeep, kwhPerKwp',
         })
         .option('language', LANGUAGE_OPTION)
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example(
           '$0 community plan docs/examples/street.json5 --out plan',
           'Compare the variants of the example',

@@ -1,5 +1,6 @@
 /** `wattmesh config show|check`. */
 import type { Argv } from 'yargs';
+import { JSON_OPTION } from '../../options.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 function withConfigOptions<T>(y: Argv<T>) {
@@ -11,7 +12,7 @@ function withConfigOptions<T>(y: Argv<T>) {
       nargs: 1,
       describe: 'Override a setting (NAME=VALUE), as for start',
     })
-    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
+    .option('json', JSON_OPTION);
 }
 
 export function configCommand(y: Argv): Argv {

@@ -1,11 +1,12 @@
 /** `wattmesh data`: manages a node's locally stored data, for data subjects and operators. */
 import type { Argv } from 'yargs';
+import { JSON_OPTION } from '../../options.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 function withFolder<T>(y: Argv<T>) {
   return y
     .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
-    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
+    .option('json', JSON_OPTION);
 }
 
 const load = () => import('./actions.ts');

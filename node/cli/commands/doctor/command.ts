@@ -1,5 +1,6 @@
 /** `wattmesh doctor`. */
 import type { Argv } from 'yargs';
+import { JSON_OPTION } from '../../options.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 export function doctorCommand(y: Argv): Argv {
@@ -9,7 +10,7 @@ export function doctorCommand(y: Argv): Argv {
     (options) =>
       options
         .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 doctor --data-dir ./node1', 'Exit code 7 if a check fails'),
     async (args) => (await import('./actions.ts')).doctor(args),
   );

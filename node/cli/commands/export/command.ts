@@ -3,7 +3,7 @@
 import type { Argv } from 'yargs';
 import { connectToNode } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
-import { withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 
 function csvCommand(y: Argv): Argv {
@@ -38,8 +38,8 @@ function chainCommand(y: Argv): Argv {
         .option('to', heightOption('to', 'Last height, "latest" (default) or "final"'))
         .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
         .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })
-        .option('dir', { type: 'string', describe: 'Testnet directory (default: most recently started)' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('dir', TESTNET_DIR_OPTION)
+        .option('json', JSON_OPTION)
         .example(
           '$0 export chain --data-dir ./node --out chain.jsonl',
           'Leaves the data directory unchanged',

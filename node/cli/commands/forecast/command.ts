@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
+import { JSON_OPTION } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { type PriceReadArguments, priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 
@@ -150,7 +151,7 @@ function evaluateCommand(y: Argv): Argv {
           default: 24 as const,
           describe: 'Forecast horizon in hours',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .epilogue(FIGURES)
         .example(
           '$0 forecast evaluate --market pun --prices pun.csv.gz --from 2024-11-01 --to 2025-04-30',

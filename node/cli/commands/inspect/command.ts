@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { PAYLOAD_MAPS } from '../../../home/metering/devices.ts';
 import { METER_FORMAT_FLAGS, PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
+import { JSON_OPTION } from '../../options.ts';
 import { priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 import { DIRECTION_OPTION, profileReadOptions, withProfileReadOptions } from '../../profile-options.ts';
 
@@ -14,7 +15,7 @@ function pricesCommand(y: Argv): Argv {
         .alias('price-time-zone', 'time-zone')
         .alias('price-time-format', 'time-format')
         .positional('file', { type: 'string', demandOption: true, describe: 'CSV, workbook or XML file' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 inspect prices prices.csv --zone NORD', 'Select one zone of a multi-zone file'),
     async (args) => {
       const { inspectPrices } = await import('./prices.ts');
@@ -34,7 +35,7 @@ function profileCommand(y: Argv): Argv {
         .option('meter', { type: 'string', describe: 'Meter to read (default: all)' })
         .option('direction', DIRECTION_OPTION)
         .option('community', { type: 'string', describe: 'Community file whose time zone and choices apply' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 inspect profile meter.csv --time-zone Europe/Rome', 'Check a download before a study'),
     async (args) => {
       const { inspectProfile } = await import('./profile.ts');
@@ -76,7 +77,7 @@ function telemetryCommand(y: Argv): Argv {
           describe:
             'Let import on one phase cancel export on another (default: if the device counts per phase)',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example(
           '$0 inspect telemetry plug.jsonl --payload tasmota --device plug',
           'Inspect a Tasmota capture',

@@ -1,6 +1,7 @@
 /** `wattmesh key`: the keys of a data folder. Passwords come from files, descriptors or the terminal, never from arguments. */
 import type { Argv } from 'yargs';
 import { KDFS } from '../../../inputs/config/keystore.ts';
+import { JSON_OPTION } from '../../options.ts';
 import { defaultDataDir } from '../../paths.ts';
 
 const NAMES = ['peer', 'account', 'meter', 'oracle', 'regulator', 'feeder'] as const;
@@ -12,7 +13,7 @@ function withFolder<T>(y: Argv<T>) {
       type: 'string',
       describe: 'Password file for keys.json, or a descriptor such as /dev/fd/3 (default: prompt)',
     })
-    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
+    .option('json', JSON_OPTION);
 }
 
 const KDF = {
@@ -41,7 +42,7 @@ function fileCommands(y: Argv): Argv {
           .option('out', OUT)
           .option('key-password-file', KEY_PASSWORD)
           .option('kdf', KDF)
-          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+          .option('json', JSON_OPTION)
           .example(
             '$0 key new --out regulator.json',
             'Print the new public key, for a genesis or a regulator',

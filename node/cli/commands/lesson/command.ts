@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { priceText } from '../../../outputs/reports/format.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 interface LessonOptions {
@@ -20,8 +20,8 @@ function tamperCommand(y: Argv): Argv {
       options
         .option('data-dir', { type: 'string', describe: 'Data directory of a stopped node' })
         .option('node', { type: 'string', describe: 'Stopped testnet node, such as n03' })
-        .option('dir', { type: 'string', describe: 'Testnet directory (default: most recently started)' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('dir', TESTNET_DIR_OPTION)
+        .option('json', JSON_OPTION)
         .example('$0 testnet kill n03 && $0 lesson tamper --node n03', 'Use a node from a running testnet')
         .example('$0 lesson tamper --data-dir ./node', 'Leaves the data directory unchanged'),
     (args) => runTamper(args as unknown as LessonOptions),
@@ -77,7 +77,7 @@ function labCommands(y: Argv): Argv {
       'List the labs',
       (options) =>
         options
-          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+          .option('json', JSON_OPTION)
           .example('$0 lesson list', 'Labs require a running testnet: wattmesh testnet up'),
       async (args) => (await import('./actions.ts')).list(args),
     )
@@ -87,7 +87,7 @@ function labCommands(y: Argv): Argv {
       (options) =>
         options
           .positional('name', name)
-          .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+          .option('json', JSON_OPTION)
           .example('$0 lesson start finality', 'Show the commands to run, in order'),
       async (args) => (await import('./actions.ts')).start(args),
     )

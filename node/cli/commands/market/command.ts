@@ -8,7 +8,7 @@ import { TRADE_KIND_NAMES } from '../../../daemon/rpc/schema/shared.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
 import { repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -143,11 +143,7 @@ function tradesCommand(y: Argv): Argv {
 function scaled(value: number, factor: number, what: string, positive: boolean): number {
   const result = Math.round(value * factor);
   if (Number.isFinite(result) && (!positive || result > 0)) return result;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid ${what}: "${value}"`,
-    remedy: 'See: wattmesh market order --help',
-  });
+  throw usageError(`invalid ${what}: "${value}"`, 'See: wattmesh market order --help');
 }
 
 function orderCommand(y: Argv): Argv {

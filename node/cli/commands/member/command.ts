@@ -6,7 +6,7 @@ import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { findApplicant } from '../../applicant.ts';
 import { connectToNode } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { leaveCommand, updateCommand } from './changes.ts';
@@ -97,7 +97,7 @@ function termsCommand(y: Argv): Argv {
     (options) =>
       options
         .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 member terms --data-dir ./home', 'Members see the current ones with "regulator policy"'),
     async (args) => (await import('./terms.ts')).printTerms(args.dataDir ?? defaultDataDir(), args.json),
   );
@@ -112,7 +112,7 @@ function phoneCommand(y: Argv): Argv {
         .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
         .option('port', { type: 'number', describe: 'TCP port (default: the present one, or 8646)' })
         .option('off', { type: 'boolean', default: false, describe: 'Turn it off and delete the password' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 member phone --data-dir ./home', 'Then restart the node'),
     async (args) => (await import('./phone.ts')).setUpPhone(args.dataDir ?? defaultDataDir(), args),
   );

@@ -6,7 +6,7 @@ import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
 import { withSimulateMetersOptions } from './simulate-options.ts';
@@ -101,7 +101,7 @@ function passwordCommand(y: Argv): Argv {
         .option('data-dir', { type: 'string', describe: 'Node data directory' })
         .option('password-file', { type: 'string', describe: 'Password file for keys.json' })
         .option('short', { type: 'boolean', default: false, describe: 'Print 16 characters instead of 64' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 meters password p-0003', 'Get the password to configure on the meter')
         .example('$0 meters password reader', 'Get the read-only password for Home Assistant'),
     async (args) => {

@@ -8,7 +8,7 @@ import { importFile } from '../../../platform/files/import-file.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withDetailGroups } from '../../option-groups.ts';
-import { checkAddress } from '../../options.ts';
+import { checkAddress, JSON_OPTION } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir, nodeScriptPath } from '../../paths.ts';
 import { warningLines } from '../../warning-lines.ts';
@@ -53,7 +53,7 @@ function withInitOptions<T>(y: Argv<T>) {
     })
     .option('dev', { type: 'boolean', describe: 'Allow joining a development chain secured by few miners' })
     .options(HOME_OPTIONS)
-    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+    .option('json', JSON_OPTION)
     .conflicts('join', 'preset');
   for (const name of ['dev', ...Object.keys(HOME_OPTIONS)]) options.implies(name, 'join');
   return options

@@ -6,7 +6,7 @@ import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts'
 import { completeFinality } from '../../../outputs/proofs/finality-pages.ts';
 import { nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
-import { type NodeOptions, withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { CHECKPOINT_OPTION } from './options.ts';
 
@@ -222,7 +222,7 @@ function verifyCommand(y: Argv): Argv {
           default: 'EUR',
           describe: 'Label of amounts; a proof does not name its currency',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 proof verify trade.json', 'On failure, show the location and exit with code 7')
         .example(
           '$0 proof verify trade.json --genesis genesis.json',

@@ -16,11 +16,7 @@ type Statement = Result<'prosumer_getStatement'>;
 async function ownMember(client: RpcClient): Promise<string> {
   const { member, name } = await client.call('node_info');
   if (member !== null) return member;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `${name} is not a member`,
-    remedy: 'specify a member, such as --member p-0003',
-  });
+  throw usageError(`${name} is not a member`, 'specify a member, such as --member p-0003');
 }
 
 async function monthStatement(client: RpcClient, member: string, month: string): Promise<Statement> {

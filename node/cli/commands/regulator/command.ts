@@ -11,7 +11,6 @@ import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
 import { incentiveCommands } from './incentives.ts';
 import { memberCommands } from './members.ts';
-import { simulatePolicyCommand } from './simulate.ts';
 import { tariffCommands } from './tariff.ts';
 import { decreeCommands } from './transactions.ts';
 
@@ -138,6 +137,28 @@ function actionsCommand(y: Argv): Argv {
         ...(page.nextCursor === null ? [] : [`more: --cursor ${page.nextCursor}`]),
       ]);
     },
+  );
+}
+
+function simulatePolicyCommand(y: Argv): Argv {
+  return y.command(
+    'simulate-policy',
+    'Replay on-chain orders, contracts and readings under another policy and show the difference',
+    (options) =>
+      withNodeOptions(options)
+        .option('policy', {
+          type: 'string',
+          demandOption: true,
+          describe: 'Objective name, or a JSON file as for "set-policy --file"',
+        })
+        .option('from', { type: 'number', default: 0, describe: 'First step under the simulated policy' })
+        .option('to', { type: 'number', describe: 'Last step to include (default: last settled)' })
+        .example('$0 regulator simulate-policy --policy none', 'Measure the effect of the current policy')
+        .example(
+          '$0 regulator simulate-policy --policy tariff.json --from 96 --to 191 --json',
+          'Simulate a tariff for one day',
+        ),
+    async (args) => (await import('./policy-simulation.ts')).simulatePolicy(args),
   );
 }
 

@@ -2,7 +2,7 @@
 import { simulatePolicy } from '../../../daemon/api/regulator/simulate-policy.ts';
 import { METHODS, type ParamsInput, type Result } from '../../../daemon/rpc/schema/methods.ts';
 import { withChainCopy } from '../../../daemon/store/chain/chain-copy.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 
 /** Works on a copy, so the folder is not modified. Throws USAGE, GENESIS_MISSING and store errors. */
 export async function simulatePolicyInFolder(
@@ -12,11 +12,10 @@ export async function simulatePolicyInFolder(
   const checked = METHODS.regulator_simulatePolicy.params().safeParse(asked);
   if (!checked.success) {
     const [issue] = checked.error.issues;
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: `${issue?.path.join('.') ?? ''} ${issue?.message ?? 'invalid policy'}`.trim(),
-      remedy: 'list the policy fields: wattmesh regulator policy --json',
-    });
+    throw usageError(
+      `${issue?.path.join('.') ?? ''} ${issue?.message ?? 'invalid policy'}`.trim(),
+      'list the policy fields: wattmesh regulator policy --json',
+    );
   }
   return withChainCopy(dataDir, (chain) => simulatePolicy(chain, checked.data));
 }

@@ -195,11 +195,10 @@ async function changeOf(args: { file?: string | undefined } & PolicyChange): Pro
     }
   }
   if (Object.keys(change).length > 0) return change;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: 'no policy changes specified',
-    remedy: 'specify a change, for example --objective none; see: wattmesh regulator set-policy --help',
-  });
+  throw usageError(
+    'no policy changes specified',
+    'specify a change, for example --objective none; see: wattmesh regulator set-policy --help',
+  );
 }
 
 function setPolicyCommand(y: Argv): Argv {

@@ -1,19 +1,19 @@
-/** Declares `wattmesh simulate run`; implemented in run-actions.ts and market-only-actions.ts. */
+/** Declares `wattmesh simulate`; each subcommand is implemented in an actions file beside it. */
 
 import type { Argv } from 'yargs';
 import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { withDetailGroups } from '../../option-groups.ts';
-import { checkSeed } from '../../options.ts';
+import { checkSeed, SEED_CONFIG_OPTION } from '../../options.ts';
 import { POLICY_OPTION, PROTECT_MEMBERS_OPTION } from '../../policy-option.ts';
 import { withPriceReplayOptions } from '../../price-options.ts';
 import { START_OPTIONS, VERBOSE_OPTION } from '../../start-options.ts';
-import { compareCommand } from './compare.ts';
-import { manipulationCommand } from './manipulation.ts';
-import { objectivesCommand } from './objectives.ts';
+import { resolveCompareArguments, withCompareOptions } from './compare-options.ts';
+import { withManipulationOptions } from './manipulation-options.ts';
+import { withObjectivesOptions } from './objectives-options.ts';
 import { PROSUMERS_OPTION } from './prosumers-option.ts';
 import { PROTOCOL_OPTION } from './protocol-option.ts';
-import { replayCommand, swarmCommand } from './swarm.ts';
+import { parseSeeds, withReplayOptions, withSwarmOptions } from './swarm-options.ts';
 
 const RUN_GROUPS = {
   Community: ['preset', 'config', 'community', 'prosumers', 'variant', 'seed', ...Object.keys(START_OPTIONS)],
@@ -95,10 +95,7 @@ function runCommand(y: Argv): Argv {
           })
           .option('policy', POLICY_OPTION)
           .option('protocol', PROTOCOL_OPTION)
-          .option('config', {
-            type: 'string',
-            describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
-          })
+          .option('config', SEED_CONFIG_OPTION)
           .option('steps', {
             type: 'number',
             describe: 'Number of market steps (default: from the preset, config or community file)',
@@ -156,19 +153,38 @@ function runCommand(y: Argv): Argv {
 }
 
 export function simulateCommand(y: Argv): Argv {
-  return y.command('simulate', 'Run simulations and studies in virtual time', (group) => {
-    for (const register of [
-      runCommand,
-      compareCommand,
-      objectivesCommand,
-      manipulationCommand,
-      swarmCommand,
-      replayCommand,
-    ])
-      register(group);
-    return group.demandCommand(
-      1,
-      'expected a subcommand: run, compare, objectives, manipulation, swarm, replay',
-    );
-  });
+  return y.command('simulate', 'Run simulations and studies in virtual time', (group) =>
+    runCommand(group)
+      .command(
+        'compare',
+        'Compare clearing rules, policies and published baselines on the same communities',
+        withCompareOptions,
+        async (args) => (await import('./compare-actions.ts')).compare(resolveCompareArguments(args)),
+      )
+      .command(
+        'objectives',
+        'Compare each regulator objective with no policy, on the same homes and seeds',
+        withObjectivesOptions,
+        async (args) => (await import('./objectives-actions.ts')).objectives(args),
+      )
+      .command(
+        'manipulation',
+        'Estimate the gain from misreporting under each rule by best-response search in random markets',
+        withManipulationOptions,
+        async (args) => (await import('./manipulation-actions.ts')).manipulation(args),
+      )
+      .command(
+        'swarm',
+        'Simulate one community per seed under random faults, checking invariants after every event',
+        withSwarmOptions,
+        async (args) => (await import('./swarm-actions.ts')).swarm({ ...args, ...parseSeeds(args.seeds) }),
+      )
+      .command(
+        'replay <plan>',
+        'Replay a simulation from a plan file or swarm seed',
+        withReplayOptions,
+        async (args) => (await import('./swarm-actions.ts')).replay({ ...args, plan: String(args.plan) }),
+      )
+      .demandCommand(1, 'expected a subcommand: run, compare, objectives, manipulation, swarm, replay'),
+  );
 }

@@ -1,8 +1,6 @@
 /** Implements `simulate compare`; loaded on demand. */
 
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
-import type { SizingName } from '../../../home/agent/sizing.ts';
-import type { RunStart } from '../../../inputs/community/run-start.ts';
 import { compareFigures } from '../../../lab/studies/compare/figures.ts';
 import { loadRuleFile } from '../../../lab/studies/compare/rule-file.ts';
 import {
@@ -17,46 +15,23 @@ import {
   compareMarkdown,
   summaryText,
 } from '../../../lab/studies/compare/table.ts';
-import { type DispatcherName, type PricingName, ruleOf } from '../../../lab/studies/market/community.ts';
+import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { notebookFigures } from '../../../outputs/reports/html/figures.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
+import type { CompareArguments } from './compare-options.ts';
 import { loadSimulateInput } from './input.ts';
-
-export interface CompareArguments extends RunStart {
-  preset: string | undefined;
-  config: string | undefined;
-  community?: string | undefined;
-  prosumers?: number | undefined;
-  rules: readonly string[];
-  policies: readonly string[];
-  rule: string | undefined;
-  protocol?: number | undefined;
-  seeds: number;
-  firstSeed: string;
-  steps: number | undefined;
-  forecast: 'own' | 'perfect' | undefined;
-  pricing: PricingName | undefined;
-  sizing: SizingName | undefined;
-  battery: DispatcherName | undefined;
-  out: string;
-  json: boolean;
-}
 
 const MOST_SEEDS = 10_000;
 
 function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
   if (!Number.isInteger(seeds) || seeds < 1 || seeds > MOST_SEEDS) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: `invalid --seeds ${seeds}`,
-      remedy: `use an integer from 1 to ${MOST_SEEDS}`,
-    });
+    throw usageError(`invalid --seeds ${seeds}`, `use an integer from 1 to ${MOST_SEEDS}`);
   }
   return Array.from({ length: seeds }, (_, i) => String(BigInt(firstSeed) + BigInt(i)));
 }
@@ -66,11 +41,10 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
   const rules = [...new Set(args.rules)].map(ruleOf);
   const policies = [...new Set(args.policies)];
   if ((rules.length === 0 && args.rule === undefined) || policies.length === 0) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: 'nothing to compare',
-      remedy: 'specify rules and policies, for example --rules kda --policies none',
-    });
+    throw usageError(
+      'nothing to compare',
+      'specify rules and policies, for example --rules kda --policies none',
+    );
   }
   return {
     ...input,

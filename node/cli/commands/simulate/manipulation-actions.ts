@@ -6,16 +6,9 @@ import {
 } from '../../../lab/studies/manipulation/manipulation-table.ts';
 import { priceText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
-
-export interface ManipulationArguments {
-  markets: number;
-  sizes: readonly number[];
-  seed: string;
-  unit: boolean;
-  json: boolean;
-}
+import type { ManipulationArguments } from './manipulation-options.ts';
 
 const MOST_MARKETS = 100_000;
 const LEAST_ORDERS = 2;
@@ -32,11 +25,10 @@ function checkArguments({ markets, sizes }: ManipulationArguments): void {
   ) {
     return;
   }
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `invalid study size: ${markets} markets of ${sizes.join(', ')} orders`,
-    remedy: `use 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, such as --sizes 10,50`,
-  });
+  throw usageError(
+    `invalid study size: ${markets} markets of ${sizes.join(', ')} orders`,
+    `use 1 to ${MOST_MARKETS} markets and sizes of ${LEAST_ORDERS} to ${MOST_ORDERS} orders, such as --sizes 10,50`,
+  );
 }
 
 const percent = (share: number | null): string => (share === null ? '-' : `${(100 * share).toFixed(2)} %`);

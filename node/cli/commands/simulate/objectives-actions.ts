@@ -8,19 +8,8 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
+import type { ObjectivesArguments } from './objectives-options.ts';
 
-export interface ObjectivesArguments {
-  preset: string | undefined;
-  config: string | undefined;
-  protocol?: number | undefined;
-  seeds: number;
-  firstSeed: string;
-  steps: number | undefined;
-  /** Deprecated, and without effect. */
-  protectMembers?: boolean | undefined;
-  patience: number | undefined;
-  json: boolean;
-}
 const DEFAULT_PATIENCE = 0.5;
 const LEAST_SEEDS = 2;
 const MOST_SEEDS = 1000;

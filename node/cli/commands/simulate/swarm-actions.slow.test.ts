@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checkNodes } from './swarm.ts';
 import { failureOf } from './swarm-actions.ts';
+import { checkNodes } from './swarm-options.ts';
 
 describe('the end of a swarm', () => {
   it('names the file of a failed plan, which a seed alone does not reproduce', () => {

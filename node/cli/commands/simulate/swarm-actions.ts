@@ -1,7 +1,7 @@
 /** Implements `simulate swarm` and `simulate replay`; loaded on demand. */
 import { setFlagsFromString } from 'node:v8';
 import type { Violation } from '../../../lab/simulation/swarm/checker-types.ts';
-import { drawPlan, type Pace, type Protocol } from '../../../lab/simulation/swarm/draw-plan.ts';
+import { drawPlan } from '../../../lab/simulation/swarm/draw-plan.ts';
 import { minimise } from '../../../lab/simulation/swarm/minimise.ts';
 import { keepPlan, readPlan } from '../../../lab/simulation/swarm/plan-file.ts';
 import { type RunResult, runPlan } from '../../../lab/simulation/swarm/run-plan.ts';
@@ -10,18 +10,7 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
-
-export interface SwarmArguments {
-  from: bigint;
-  to: bigint;
-  nodes: number | undefined;
-  everything: boolean;
-  pace: Pace;
-  protocol: Protocol | undefined;
-  execute: 'shared' | 'all';
-  keep: string;
-  json: boolean;
-}
+import type { ReplayArguments, SwarmArguments } from './swarm-options.ts';
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
@@ -117,16 +106,6 @@ function reportLines(report: SwarmReport): string[] {
     `faults: ${happened.map(([name, count]) => `${name} ${count}`).join(', ')}`,
     ...(report.missing.length > 0 ? [`never triggered: ${report.missing.join(', ')}`] : []),
   ];
-}
-
-export interface ReplayArguments {
-  plan: string;
-  nodes: number | undefined;
-  everything: boolean;
-  pace: Pace;
-  protocol: Protocol | undefined;
-  minimise: boolean;
-  json: boolean;
 }
 
 export async function replay(args: ReplayArguments): Promise<void> {

@@ -2,11 +2,11 @@
 
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
-import { withTestnetOptions } from '../../options.ts';
+import { JSON_OPTION, withTestnetOptions } from '../../options.ts';
 import { VERBOSE_OPTION } from '../../start-options.ts';
 import type { LaunchArguments } from './actions.ts';
 import { withDescriptionOptions } from './description-options.ts';
-import { faultCommands } from './faults.ts';
+import { faultCommands, NODE_NAME } from './faults.ts';
 import { folderCommand } from './folder.ts';
 import { reportCommand } from './report.ts';
 
@@ -79,7 +79,7 @@ function statusCommand(y: Argv): Argv {
     'Show node and community status',
     (options) =>
       withTestnetOptions(options)
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
+        .option('json', JSON_OPTION)
         .example('$0 testnet status', 'Show the most recently started testnet'),
     async (args) => (await import('./actions.ts')).status(args),
   );
@@ -114,11 +114,7 @@ function killCommand(y: Argv): Argv {
     'Kill a node (SIGKILL)',
     (options) =>
       withTestnetOptions(options)
-        .positional('name', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Node name, member id or peer id, such as n03 or p-0002',
-        })
+        .positional('name', NODE_NAME)
         .example('$0 testnet kill n03', 'Then: wattmesh testnet start n03'),
     async (args) => (await import('./actions.ts')).kill(args),
   );
@@ -130,11 +126,7 @@ function startCommand(y: Argv): Argv {
     'Restart a stopped node with its existing identity and data',
     (options) =>
       withTestnetOptions(options)
-        .positional('name', {
-          type: 'string',
-          demandOption: true,
-          describe: 'Node name, member id or peer id, such as n03 or p-0002',
-        })
+        .positional('name', NODE_NAME)
         .example('$0 testnet start n03', 'After: wattmesh testnet kill n03'),
     async (args) => (await import('./actions.ts')).start(args),
   );

@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import type { RunStart } from '../../../inputs/community/run-start.ts';
 import { COMMUNITY_OPTION } from '../../community-option.ts';
 import { withDetailGroups } from '../../option-groups.ts';
-import { checkSeed } from '../../options.ts';
+import { checkSeed, SEED_CONFIG_OPTION } from '../../options.ts';
 import { POLICY_OPTION, PROTECT_MEMBERS_OPTION } from '../../policy-option.ts';
 import { type PriceReadArguments, withPriceReplayOptions } from '../../price-options.ts';
 import { START_OPTIONS } from '../../start-options.ts';
@@ -34,10 +34,7 @@ export function withDescriptionOptions<T>(y: Argv<T>): Argv<T & DescriptionArgum
       type: 'string',
       describe: 'Community preset (default: demo; with --config polito-2025)',
     })
-    .option('config', {
-      type: 'string',
-      describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
-    })
+    .option('config', SEED_CONFIG_OPTION)
     .option('community', { ...COMMUNITY_OPTION, conflicts: ['config', 'prosumers'] })
     .options(START_OPTIONS)
     .option('steps', {

@@ -1,23 +1,21 @@
 /** Declares the fault injection commands of `wattmesh testnet`; implemented in fault-actions.ts. */
 import type { Argv } from 'yargs';
-import { checkSeed, type TestnetOptions, withTestnetOptions } from '../../options.ts';
+import { checkSeed, JSON_OPTION, withTestnetOptions } from '../../options.ts';
 
 const load = () => import('./fault-actions.ts');
 
-function withJson<T>(y: Argv<T>): Argv<T & TestnetOptions & { json: boolean }> {
-  return withTestnetOptions(y).option('json', {
-    type: 'boolean',
-    default: false,
-    describe: 'Print JSON',
-  }) as unknown as Argv<T & TestnetOptions & { json: boolean }>;
+export const NODE_NAME = {
+  type: 'string',
+  demandOption: true,
+  describe: 'Node name, member id or peer id, such as n03 or p-0002',
+} as const;
+
+function withJson<T>(y: Argv<T>) {
+  return withTestnetOptions(y).option('json', JSON_OPTION);
 }
 
-function onNode<T>(y: Argv<T>): Argv<T & TestnetOptions & { json: boolean; name: string }> {
-  return withJson(y).positional('name', {
-    type: 'string',
-    demandOption: true,
-    describe: 'Node name, member id or peer id, such as n03 or p-0002',
-  }) as unknown as Argv<T & TestnetOptions & { json: boolean; name: string }>;
+function onNode<T>(y: Argv<T>) {
+  return withJson(y).positional('name', NODE_NAME);
 }
 
 function pauseCommands(y: Argv): Argv {

@@ -4,9 +4,9 @@ import type { Argv } from 'yargs';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { checkAddress, checkCount } from '../../options.ts';
+import { type ArgumentsOf, checkAddress, checkCount, JSON_OPTION } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { type DescriptionArguments, withDescriptionOptions } from './description-options.ts';
+import { withDescriptionOptions } from './description-options.ts';
 
 const P2P_PORT = 4001;
 const RPC_PORT = 8645;
@@ -29,25 +29,6 @@ function checkPort(name: string, port: number): number {
   );
 }
 
-interface FolderArguments extends DescriptionArguments {
-  genesisTime: string;
-  node: string | undefined;
-  all: boolean | undefined;
-  process: number | undefined;
-  hosts: string;
-  prosumerHosts: string | undefined;
-  metersUrl: string | undefined;
-  out: string;
-  p2pPort: number;
-  rpcPort: number;
-  rpcHost: string;
-  insecureRpc: boolean;
-  protocol: number | undefined;
-  allowedHosts: string | undefined;
-  broker: string | undefined;
-  json: boolean;
-}
-
 function checkMetersUrl(url: string | undefined): string | undefined {
   if (url === undefined || /^http:\/\/[^/@\s]+$/.test(url)) return url;
   throw usageError('invalid --meters-url', 'use http://HOST:PORT, the address of "meters simulate --listen"');
@@ -56,7 +37,7 @@ function checkMetersUrl(url: string | undefined): string | undefined {
 const changeLines = ({ changed }: { changed: readonly string[] }): string[] =>
   changed.length === 0 ? [] : [`Changed in node.json: ${changed.join(', ')}.`];
 
-async function folder(args: FolderArguments, signal: AbortSignal): Promise<void> {
+async function folder(args: ArgumentsOf<typeof withFolderOptions>, signal: AbortSignal): Promise<void> {
   const [{ connectStudy, readDescription }, { writeCommunityFolder, writeMachineFolder }] = await Promise.all(
     [import('./description.ts'), import('../../../../testnet/setup/machine-folder.ts')],
   );
@@ -127,54 +108,56 @@ const HOST_OPTIONS = {
   },
 } as const;
 
+function withFolderOptions(y: Argv) {
+  return withDescriptionOptions(y)
+    .option('genesis-time', {
+      type: 'string',
+      demandOption: true,
+      describe: 'Start of the chain (ISO 8601 with time zone), some minutes ahead; the same on all machines',
+    })
+    .option('node', { type: 'string', describe: 'Node name (n03) or zero-based index (2)' })
+    .option('process', {
+      type: 'number',
+      conflicts: ['node', 'all'],
+      describe: 'Create all nodes of the process with this zero-based index; full nodes come first',
+    })
+    .option('all', {
+      type: 'boolean',
+      // No default: yargs would treat it as a conflicting value.
+      conflicts: 'node',
+      describe: 'Create all nodes in one directory, for meters simulate --testnet',
+    })
+    .options(HOST_OPTIONS)
+    .option('out', { type: 'string', demandOption: true, describe: 'Data directory to create' })
+    .option('p2p-port', {
+      type: 'number',
+      default: P2P_PORT,
+      describe: 'P2P port on every machine',
+    })
+    .option('protocol', {
+      type: 'number',
+      describe:
+        'Protocol version that the chain started with (default: as in the folder, otherwise the newest)',
+    })
+    .option('rpc-port', { type: 'number', default: RPC_PORT, describe: 'JSON-RPC port' })
+    .option('rpc-host', { type: 'string', default: '127.0.0.1', describe: 'JSON-RPC listen address' })
+    .option('insecure-rpc', {
+      type: 'boolean',
+      default: false,
+      describe: 'Allow a non-loopback --rpc-host (no TLS; reads are unauthenticated)',
+    })
+    .option('json', JSON_OPTION)
+    .example(
+      "$0 testnet folder --genesis-time 2026-06-01T10:00:00Z --node n03 --hosts 'n{nn}' --out ./data",
+      'Then: wattmesh start --data-dir ./data',
+    );
+}
+
 export function folderCommand(y: Argv): Argv {
   return y.command(
     'folder',
     "Create a node's data directory for a multi-host testnet (keys derive from the seed and are not secret)",
-    (options) =>
-      withDescriptionOptions(options)
-        .option('genesis-time', {
-          type: 'string',
-          demandOption: true,
-          describe:
-            'Start of the chain (ISO 8601 with time zone), some minutes ahead; the same on all machines',
-        })
-        .option('node', { type: 'string', describe: 'Node name (n03) or zero-based index (2)' })
-        .option('process', {
-          type: 'number',
-          conflicts: ['node', 'all'],
-          describe: 'Create all nodes of the process with this zero-based index; full nodes come first',
-        })
-        .option('all', {
-          type: 'boolean',
-          // No default: yargs would treat it as a conflicting value.
-          conflicts: 'node',
-          describe: 'Create all nodes in one directory, for meters simulate --testnet',
-        })
-        .options(HOST_OPTIONS)
-        .option('out', { type: 'string', demandOption: true, describe: 'Data directory to create' })
-        .option('p2p-port', {
-          type: 'number',
-          default: P2P_PORT,
-          describe: 'P2P port on every machine',
-        })
-        .option('protocol', {
-          type: 'number',
-          describe:
-            'Protocol version that the chain started with (default: as in the folder, otherwise the newest)',
-        })
-        .option('rpc-port', { type: 'number', default: RPC_PORT, describe: 'JSON-RPC port' })
-        .option('rpc-host', { type: 'string', default: '127.0.0.1', describe: 'JSON-RPC listen address' })
-        .option('insecure-rpc', {
-          type: 'boolean',
-          default: false,
-          describe: 'Allow a non-loopback --rpc-host (no TLS; reads are unauthenticated)',
-        })
-        .option('json', { type: 'boolean', default: false, describe: 'Print JSON' })
-        .example(
-          "$0 testnet folder --genesis-time 2026-06-01T10:00:00Z --node n03 --hosts 'n{nn}' --out ./data",
-          'Then: wattmesh start --data-dir ./data',
-        ),
+    withFolderOptions,
     async (args) => withInterrupt((signal) => folder(args, signal)),
   );
 }

@@ -1,6 +1,6 @@
 /** Draws a plan from a seed: every feature is on in some seeds and off in others. */
 
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { CHANGING_NODES, withMinerChanges } from './draw-miner-changes.ts';
 import { withOutages } from './draw-outages.ts';
 import { withScheduledUpgrade, withUpgrade } from './draw-upgrade.ts';
@@ -90,11 +90,7 @@ export function drawPlan(seed: bigint, options: DrawOptions = {}): Plan {
 /** Protocol 7 unless another is asked for. Throws USAGE for miner changes, whose plans choose their own faults. */
 function drawFounded(seed: bigint, { protocol = '7', nodes = FOUNDERS, ...options }: DrawOptions): Plan {
   if (protocol === 'miner-changes') {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: '--pace founded has no miner changes',
-      remedy: 'use another --protocol or another pace',
-    });
+    throw usageError('--pace founded has no miner changes', 'use another --protocol or another pace');
   }
   const outages = withOutages(drawVersion5(seed, { ...options, nodes }));
   const plan = VARIANTS[protocol](outages);

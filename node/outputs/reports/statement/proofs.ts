@@ -4,7 +4,7 @@ import { isPostedKind, isSharingKind } from '../../../chain/accounting/statement
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import { proofTextOf } from '../../../daemon/rpc/proof-text.ts';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { finalityLines, missingFinalityLines } from '../../proofs/finality-notes.ts';
 import { completeFinality, requireRoomForHeaders } from '../../proofs/finality-pages.ts';
 import { requireProof } from '../../proofs/verify.ts';
@@ -30,11 +30,10 @@ export async function statementProofs(
 ): Promise<{ text: string; count: number; notes: string[] }> {
   const subjects = subjectsOf(statement);
   if (subjects.length === 0) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: 'the statement has no lines to prove',
-      remedy: 'choose other steps with --from-step and --to-step',
-    });
+    throw usageError(
+      'the statement has no lines to prove',
+      'choose other steps with --from-step and --to-step',
+    );
   }
   const rows: Result<'chain_getProof'>[] = [];
   const headers = new Set<string>();
