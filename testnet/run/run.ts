@@ -4,15 +4,15 @@ import { existsSync } from 'node:fs';
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
-import { type DownResult, stopTestnet } from '../launcher/control.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { adminCall, type DownResult, stopTestnet } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { type Pacer, startPacer } from '../launcher/pacer.ts';
-import { faultsPath, type Testnet } from '../launcher/state.ts';
+import { faultsPath, runningNodes, type Testnet } from '../launcher/state.ts';
 import { bringUp, dashboardLine, openTestnet, STOP_GRACE_MS, type UpOptions } from '../launcher/up.ts';
 import { readCounters, usageSince } from '../launcher/usage.ts';
 import { estimateWallMs } from '../setup/resources.ts';
 import { judge } from './results.ts';
-import { stopMining } from './stop-mining.ts';
 import { present, type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
 
 export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect'> {
@@ -22,6 +22,27 @@ export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect'> {
 
 /** Machines differ in speed by about this factor. */
 const SLOWER_MACHINE = 2;
+
+/**
+ * Halts the chain, so that further trading does not compete with the verification for the CPU. Returns a note for
+ * each running miner that did not confirm; the verification does not depend on that.
+ */
+async function stopMining(testnet: Testnet): Promise<string[]> {
+  const running = runningNodes(testnet.dir, testnet.manifest);
+  const miners = testnet.manifest.nodes.filter(
+    ({ name, roles }) => roles.includes('miner') && running.has(name),
+  );
+  const notes = miners.map(async ({ name }) => {
+    try {
+      await adminCall(testnet, name)('mining_stop', {});
+      return [];
+    } catch (error) {
+      if (!(error instanceof WattmeshError)) throw error;
+      return [`${name} may still be mining: ${error.message}`];
+    }
+  });
+  return (await Promise.all(notes)).flat();
+}
 
 function introduction(testnet: Testnet, preset: Preset, steps: number, speed: number | undefined): string[] {
   const minutes = estimateWallMs(testnet.manifest, steps, speed) / 60_000;

@@ -1,13 +1,15 @@
 /** Builds the view of a running node that RPC handlers and metrics use. */
 
+import type { Logger } from '../../platform/log/logger.ts';
+import type { Network } from '../../platform/p2p/interface.ts';
+import { type LinkRule, policyOf } from '../../platform/p2p/link-rules.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { VERSION } from '../../platform/util/version.ts';
-import type { NodeAccess } from '../access/node-access.ts';
+import type { DevControls, NodeAccess } from '../access/node-access.ts';
 import { lacksState, notReadyReasons } from '../api/readiness.ts';
 import { withMember } from '../roles/member/member-services.ts';
 import { verifyHeaders } from '../store/light/verify.ts';
 import { isLight, type LiveNode } from './assembly.ts';
-import { createDevControls } from './dev-controls.ts';
 
 export interface Served
   extends Pick<
@@ -15,6 +17,25 @@ export interface Served
     'network' | 'miner' | 'meterKey' | 'oracleKey' | 'regulator' | 'metering' | 'upgrade'
   > {
   account: NodeAccess['signer'];
+}
+
+/** Fault injection for a development node's own links and clock. */
+function createDevControls(given: { clock: { skewMs: number }; log: Logger; network: Network }): DevControls {
+  const { clock, log, network } = given;
+  let rules: readonly LinkRule[] = [];
+  return {
+    links: () => rules,
+    setLinks(next) {
+      rules = next;
+      network.setLinkPolicy(policyOf(next));
+      log.warn({ rules: next }, 'development link rules set');
+    },
+    clockSkewMs: () => clock.skewMs,
+    setClockSkew(ms) {
+      clock.skewMs = ms;
+      log.warn({ skewMs: ms }, 'clock skewed');
+    },
+  };
 }
 
 export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {

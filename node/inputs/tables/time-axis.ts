@@ -6,7 +6,6 @@ import { repairInstants, repairLengths } from './clock-changes.ts';
 import { detectDateOrder } from './date-order.ts';
 import type { Table } from './layout.ts';
 import { numberedPeriods, ordinalAt } from './numbered-periods.ts';
-import { inferLengths } from './period-lengths.ts';
 import { type Row, TableError, textAt } from './table.ts';
 import type { TimeColumns } from './time-columns.ts';
 import { type DateOrder, parseTimeCell, type TimeCell } from './timestamps.ts';
@@ -27,6 +26,34 @@ interface TimeAxis {
   exists(rowIndex: number): boolean;
   /** Throws TableError for a time that does not exist. Exports leave such rows empty, so ask only for rows with values. */
   periodAt(rowIndex: number): { readonly startMs: number; readonly lengthMs: number };
+}
+
+/** A resolution holds for whole days, the shortest of which has 23 hours. */
+const MIN_RUN_HOURS = 23;
+
+/** The period length at each start, in any order: 15, 30 or 60 minutes. Tells a new resolution from missing rows. */
+function inferLengths(starts: readonly number[]): (startMs: number) => number {
+  if (starts.every((startMs) => (startMs - starts[0]!) % HOUR_MS === 0)) return () => HOUR_MS;
+  const hourOf = (startMs: number) => Math.floor(startMs / HOUR_MS);
+  const lengths = new Map<number, number>();
+  for (const startMs of starts.toSorted((a, b) => a - b)) {
+    const longest = [HOUR_MS, HOUR_MS / 2].find((lengthMs) => startMs % lengthMs === 0) ?? QUARTER_MS;
+    lengths.set(hourOf(startMs), Math.min(longest, lengths.get(hourOf(startMs)) ?? HOUR_MS));
+  }
+  const runs: { lengthMs: number; hours: number[] }[] = [];
+  for (const [hour, lengthMs] of lengths) {
+    if (runs.at(-1)?.lengthMs === lengthMs) runs.at(-1)!.hours.push(hour);
+    else runs.push({ lengthMs, hours: [hour] });
+  }
+  for (const [i, run] of runs.entries()) {
+    const isAtEdge = i === 0 || i === runs.length - 1;
+    const isOwnResolution =
+      run.hours.length >= (isAtEdge ? 2 : MIN_RUN_HOURS) || (i === 0 && run.lengthMs === HOUR_MS);
+    if (isOwnResolution) continue;
+    run.lengthMs = Math.min(run.lengthMs, (runs[i - 1] ?? runs[i + 1] ?? run).lengthMs);
+    for (const hour of run.hours) lengths.set(hour, run.lengthMs);
+  }
+  return (startMs) => lengths.get(hourOf(startMs))!;
 }
 
 function timeCellAt(row: Row, column: number, needs: 'date' | 'timeMs' | null): TimeCell {

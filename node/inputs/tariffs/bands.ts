@@ -23,13 +23,16 @@ export const timeOfDay = (minute: number): string =>
   [Math.floor(minute / 60), minute % 60].map((part) => String(part).padStart(2, '0')).join(':');
 
 /** The weekday bits of `mon-fri`, `sat,sun` or a list of such; null if a day is unknown. */
-export function parseDays(days: string | string[]): number | null {
+export const parseDays = (days: string | string[]): number | null => parseRanges(days, DAY_NAMES);
+
+/** One bit per name in `names`, which form a cycle: a range may wrap around. Null if a name is unknown. */
+export function parseRanges(ranges: string | string[], names: readonly string[]): number | null {
   let bits = 0;
-  for (const range of String(days).toLowerCase().split(',')) {
-    const ends = range.split('-').map((name) => DAY_NAMES.indexOf(name.trim()));
+  for (const range of String(ranges).toLowerCase().split(',')) {
+    const ends = range.split('-').map((name) => names.indexOf(name.trim()));
     if (ends.length > 2 || ends.includes(-1)) return null;
-    const length = (ends.at(-1)! - ends[0]! + 7) % 7;
-    for (let i = 0; i <= length; i++) bits |= 1 << ((ends[0]! + i) % 7);
+    const length = (ends.at(-1)! - ends[0]! + names.length) % names.length;
+    for (let i = 0; i <= length; i++) bits |= 1 << ((ends[0]! + i) % names.length);
   }
   return bits;
 }

@@ -1,5 +1,5 @@
 /** Bands that apply in some months only. The chain holds one week of bands, so it holds one season at a time. */
-import { coverageOf } from './bands.ts';
+import { coverageOf, parseRanges } from './bands.ts';
 
 export const MONTH_NAMES = [
   'jan',
@@ -19,16 +19,7 @@ export const MONTH_NAMES = [
 type Band = Parameters<typeof coverageOf>[0][number] & { readonly months?: string | string[] | undefined };
 
 /** The month bits of `nov-mar`, `jun,dec` or a list of such, January first; null if a month is unknown. */
-export function parseMonths(months: string | string[]): number | null {
-  let bits = 0;
-  for (const range of String(months).toLowerCase().split(',')) {
-    const ends = range.split('-').map((name) => MONTH_NAMES.indexOf(name.trim()));
-    if (ends.length > 2 || ends.includes(-1)) return null;
-    const length = (ends.at(-1)! - ends[0]! + 12) % 12;
-    for (let i = 0; i <= length; i++) bits |= 1 << ((ends[0]! + i) % 12);
-  }
-  return bits;
-}
+export const parseMonths = (months: string | string[]): number | null => parseRanges(months, MONTH_NAMES);
 
 export const hasSeasons = ({ bands = [] }: { bands?: readonly Band[] | undefined }): boolean =>
   bands.some(({ months }) => months !== undefined);

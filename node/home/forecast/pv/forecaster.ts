@@ -3,7 +3,6 @@
 import { assert } from '../../../platform/util/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { clearSkyAt, type Panel, type Place, type PvSystem, panelShare } from '../solar.ts';
-import { LEADS, leadOf } from './leads.ts';
 
 /** Cloudless output is averaged over instants this far apart at most. */
 const INSTANT_MS = 900_000;
@@ -47,6 +46,31 @@ export interface PvForecaster {
    * Uses only delivered steps.
    */
   expectedWh(startMs: number): number;
+}
+
+interface Lead {
+  /** Maximum hours from the newest metered step to the end of the forecast step. */
+  readonly untilHours: number;
+  /** Weights of the clearness within the hour, the day, the month and the season; least squares on output. */
+  readonly weights: readonly [number, number, number, number];
+}
+
+/** Forecast weights by lead time, fitted to PVGIS for Turin, 2021-2023, four roofs. */
+const LEADS: readonly Lead[] = [
+  { untilHours: 1, weights: [0.842, 0.041, 0.034, 0.084] },
+  { untilHours: 2, weights: [0.727, 0.063, 0.043, 0.168] },
+  { untilHours: 3, weights: [0.642, 0.055, 0.055, 0.25] },
+  { untilHours: 6, weights: [0.497, 0.039, 0.076, 0.389] },
+  { untilHours: 12, weights: [0.245, 0.172, 0.074, 0.51] },
+  { untilHours: 24, weights: [0.17, 0.228, 0.06, 0.543] },
+  // Fitted at a two-day lead, when recent cloud cover no longer matters.
+  { untilHours: 72, weights: [0, 0, 0.214, 0.788] },
+];
+
+/** Index of the lead that covers `hours`; longer times use the last one. */
+function leadOf(hours: number): number {
+  const lead = LEADS.findIndex(({ untilHours }) => hours <= untilHours);
+  return lead < 0 ? LEADS.length - 1 : lead;
 }
 
 /** Clear-sky output of a step in hours of nominal power, a float >= 0. The temperature defaults to the seasonal one. */

@@ -2,15 +2,14 @@
 
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { readDataFile, readGrid } from '../../tables/read.ts';
-import { TableError, type TableOption } from '../../tables/table.ts';
+import { checkGridSize, type Grid, TableError, type TableOption } from '../../tables/table.ts';
 import { entsoePrices } from './entsoe.ts';
 import { type EpfHour, epfHours } from './epf.ts';
-import { gmeGrid } from './gme.ts';
 import type { PriceFileContent, WholesalePrice } from './interface.ts';
 import { OMIE, omieGrid } from './omie.ts';
 import { optionName, type PriceReadOptions } from './options.ts';
 import { tablePrices } from './table-prices.ts';
-import { children, parseXml } from './xml.ts';
+import { childNames, children, parseXml, textOf, type XmlNode } from './xml.ts';
 
 const TABLE_OPTIONS: Readonly<Record<TableOption, keyof PriceReadOptions>> = {
   timeZone: 'priceTimeZone',
@@ -36,6 +35,19 @@ const fileOptions = (path: string, { priceSheet, priceTimeFormat }: PriceReadOpt
       cause,
     }),
 });
+
+/** GME's daily XML, a `NewDataSet` with one `Prezzi` element per period, as a table. Throws TableError. */
+function gmeGrid(dataSet: XmlNode): Grid {
+  const records = childNames(dataSet)
+    .filter((name) => /^Prezzi/i.test(name))
+    .flatMap((name) => children(dataSet, name));
+  if (records.length === 0)
+    throw new TableError(0, 'the document has no Prezzi elements', "give GME's file of MGP prices");
+  const names = [...new Set(records.flatMap(childNames))];
+  checkGridSize(records.length, records.length * names.length);
+  const rows = [names, ...records.map((record) => names.map((name) => textOf(record, name) ?? ''))];
+  return { description: 'XML', rows: rows.map((cells) => ({ line: 0, cells })) };
+}
 
 function withFileErrors<T>(path: string, read: () => T): T {
   try {

@@ -1,21 +1,16 @@
 /** Parses XML into a tree whose shape is checked on access. */
-import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { cleanText, TableError } from '../../tables/table.ts';
+import { readXmlTree } from '../../tables/xml.ts';
 
 /** The text of an element, or its children by name. */
 export type XmlNode = string | { readonly [name: string]: XmlNode | XmlNode[] };
 
 /** Entities are not expanded. Throws TableError. */
 export function parseXml(text: string): XmlNode {
-  const broken = (line: number, reason: string) =>
-    new TableError(line, `broken XML: ${cleanText(reason)}`, 'download the file again');
-  const valid = XMLValidator.validate(text);
-  if (valid !== true) throw broken(valid.err.line, valid.err.msg);
-  try {
-    return new XMLParser({ parseTagValue: false, removeNSPrefix: true, processEntities: false }).parse(text);
-  } catch (cause) {
-    throw broken(0, (cause as Error).message);
-  }
+  return readXmlTree(
+    text,
+    (reason, line) => new TableError(line, `broken XML: ${reason}`, 'download the file again'),
+  );
 }
 
 export const childNames = (node: XmlNode): string[] => (typeof node === 'string' ? [] : Object.keys(node));

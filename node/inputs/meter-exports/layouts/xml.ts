@@ -1,6 +1,6 @@
 /** Parses XML into plain objects, without namespaces or entities. */
-import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { cleanText, TableError } from '../../tables/table.ts';
+import { readXmlTree } from '../../tables/xml.ts';
 
 /** All elements at a path. */
 export const all = (node: unknown, ...path: string[]): unknown[] =>
@@ -16,18 +16,6 @@ export function text(node: unknown, ...path: string[]): string {
 
 /** Keeps only the attributes of Atom links. Throws TableError. */
 export function parseXml(xml: string, remedy: string): Record<string, unknown> {
-  const valid = XMLValidator.validate(xml);
-  if (valid !== true)
-    throw new TableError(valid.err.line, `invalid XML: ${cleanText(valid.err.msg)}`, remedy);
-  const parser = new XMLParser({
-    ignoreAttributes: (name) => name !== 'rel' && name !== 'href',
-    removeNSPrefix: true,
-    parseTagValue: false,
-    processEntities: false,
-  });
-  try {
-    return parser.parse(xml);
-  } catch (cause) {
-    throw new TableError(0, `invalid XML: ${cleanText((cause as Error).message)}`, remedy);
-  }
+  const broken = (reason: string, line: number) => new TableError(line, `invalid XML: ${reason}`, remedy);
+  return readXmlTree(xml, broken, (name) => name !== 'rel' && name !== 'href');
 }

@@ -40,8 +40,6 @@ export interface SimNetwork {
   /** Calls `deliver` at the other end unless the link is cut or the message is lost. */
   send(from: number, to: number, bytes: number, deliver: () => void): void;
   publish(from: number, topic: string, messageId: string, bytes: Uint8Array): void;
-  /** Publishes to some neighbours only. */
-  publishTo(from: number, targets: readonly number[], message: GossipMessage): void;
   /** Forward a message that `node` accepted. */
   forward(node: number, messageId: string): void;
   /** Cuts the direction from one set of nodes to another. */
@@ -55,7 +53,6 @@ export interface SimNetwork {
   setLinks(links: readonly (readonly number[])[]): void;
   /** Clears a restarted node's seen-cache. */
   forget(node: number): void;
-  linkBothWays(a: number, b: number): boolean;
   counts(): Readonly<LinkCounts>;
 }
 
@@ -124,10 +121,6 @@ export function createSimNetwork(
       remember(net, { topic, messageId, bytes }, from);
       spread(net, from, messageId, net.links[from]!);
     },
-    publishTo(from, targets, message) {
-      remember(net, message, from);
-      spread(net, from, message.messageId, targets);
-    },
     forward(node, messageId) {
       if (net.messages.has(messageId)) spread(net, node, messageId, net.links[node]!);
     },
@@ -150,7 +143,6 @@ export function createSimNetwork(
       handlers.linksChanged();
     },
     forget: (node) => net.seen[node]!.clear(),
-    linkBothWays: (a, b) => net.isCut[a * size + b] === 0 && net.isCut[b * size + a] === 0,
     counts: () => net.counts,
   };
 }

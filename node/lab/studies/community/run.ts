@@ -17,7 +17,7 @@ import { type LoadedCommunity, memberNames } from '../../../inputs/community/fil
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import type { RunStart } from '../../../inputs/community/run-start.ts';
-import { blockchainCsv, type MinerPower } from '../../../outputs/reports/chain/blockchain-csv.ts';
+import { blockchainCsv, listPowers } from '../../../outputs/reports/chain/blockchain-csv.ts';
 import { type ChainData, collectFrom } from '../../../outputs/reports/chain/collect.ts';
 import { prosumerCsv } from '../../../outputs/reports/chain/csv.ts';
 import { askCalendar } from '../../../outputs/reports/chain/export.ts';
@@ -35,6 +35,7 @@ import { regulatorReportOf, sumPayments } from '../../../outputs/reports/regulat
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { type CompanionStudy, startCompanionStudy } from '../objectives/companion.ts';
@@ -77,11 +78,10 @@ export interface MemberStrategy {
 }
 
 export function noMember(name: string | number): WattmeshError {
-  return new WattmeshError({
-    code: 'USAGE',
-    message: `${name} is not a member of this community`,
-    remedy: 'use a member ID such as p-0003; IDs start at p-0000',
-  });
+  return usageError(
+    `${name} is not a member of this community`,
+    'use a member ID such as p-0003; IDs start at p-0000',
+  );
 }
 
 function withStrategy(nodes: HouseholdNode[], strategy: MemberStrategy | null): HouseholdNode[] {
@@ -119,12 +119,8 @@ export function floorHashesPerSecond({ params, minHashZeros }: Preset): number {
 async function minersOf(run: HouseholdRun, { params }: Preset) {
   const infos = await Promise.all(run.nodes.map(({ call }) => call('mining_getInfo')));
   const miners = infos.filter((info) => info.declaredHashesPerSecond !== null);
-  const powers = miners.flatMap(({ member, declaredHashesPerSecond }): MinerPower[] => {
-    if (member === null || declaredHashesPerSecond === null) return [];
-    return [{ member, hashPower: Math.round((1000 * declaredHashesPerSecond) / params.hashUnit) / 1000 }];
-  });
   return {
-    powers,
+    powers: listPowers(infos, params.hashUnit),
     mined: miners.reduce((sum, info) => sum + info.blocksMined, 0),
     stale: miners.reduce((sum, info) => sum + info.blocksStale, 0),
   };

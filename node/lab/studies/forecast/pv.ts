@@ -1,18 +1,20 @@
 /** `forecast evaluate --market pv`: backtests PV forecasts against naive ones, without look-ahead. */
 
+import { hourClearness } from '../../../home/forecast/hour-clearness.ts';
 import { LEVELS, type Metrics, metricsOf } from '../../../home/forecast/prices/metrics.ts';
 import { type Backtest, backtestPv, MIN_HISTORY_DAYS } from '../../../home/forecast/pv/backtest.ts';
 import type { WeatherOutlook } from '../../../home/forecast/pv/day-ahead.ts';
-import { DAY_HOURS } from '../../../home/forecast/pv/history.ts';
+import { DAY_HOURS, type PvHistory } from '../../../home/forecast/pv/history.ts';
 import { type NaiveForecasts, naiveForecasts } from '../../../home/forecast/pv/naive.ts';
 import { DEFAULT_PLACE } from '../../../home/forecast/pv/site.ts';
 import type { Place } from '../../../home/forecast/solar.ts';
 import { readWeatherFile } from '../../../inputs/feeds/weather/file.ts';
+import type { WeatherHour } from '../../../inputs/feeds/weather/open-meteo.ts';
 import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { type PvFile, readPvFile } from './pv-file.ts';
-import { outlookOf } from './pv-weather.ts';
 
 export interface EvaluatePvOptions {
   /** File of hourly output, see `readPvFile`. */
@@ -63,6 +65,23 @@ const KNOWN_PLACES: Readonly<Record<string, readonly [latitude: number, longitud
 
 const microDegrees = (degrees: number): number => Math.round(degrees * 1e6);
 
+/** The weather for every hour of a history; NaN where `hours` has no value. */
+function outlookOf(hours: readonly WeatherHour[], history: PvHistory, place: Place): WeatherOutlook {
+  const byStart = new Map(hours.map((hour) => [hour.startMs, hour]));
+  const count = history.roofs[0]!.length;
+  const at = (i: number) => byStart.get(history.startMs + i * HOUR_MS);
+  return {
+    cloudCover: Float64Array.from({ length: count }, (_, i) => {
+      const bps = at(i)?.cloudCoverBps ?? null;
+      return bps === null ? Number.NaN : bps / 10_000;
+    }),
+    clearness: Float64Array.from({ length: count }, (_, i) => {
+      const global = at(i)?.globalWM2 ?? null;
+      return global === null ? Number.NaN : hourClearness(global, history.startMs + i * HOUR_MS, place);
+    }),
+  };
+}
+
 function placeOf(name: string, { latitude, longitude }: EvaluatePvOptions): Place {
   const known = KNOWN_PLACES[name];
   const place =
@@ -77,22 +96,17 @@ function placeOf(name: string, { latitude, longitude }: EvaluatePvOptions): Plac
 
 function checkOptions({ latitude, longitude, weather, horizon }: EvaluatePvOptions): void {
   if (weather !== undefined && horizon === 1) {
-    throw new WattmeshError({
-      code: 'USAGE',
-      message: '--weather applies only to day-ahead forecasts',
-      remedy: 'omit it, or add --horizon 24',
-    });
+    throw usageError('--weather applies only to day-ahead forecasts', 'omit it, or add --horizon 24');
   }
   const wrong = [
     { name: 'latitude', degrees: latitude, most: 90 },
     { name: 'longitude', degrees: longitude, most: 180 },
   ].find(({ degrees, most }) => degrees !== undefined && !(Math.abs(degrees) <= most));
   if (wrong === undefined) return;
-  throw new WattmeshError({
-    code: 'USAGE',
-    message: `--${wrong.name} ${wrong.degrees} is outside -${wrong.most}..${wrong.most} degrees`,
-    remedy: 'use decimal degrees, north and east positive',
-  });
+  throw usageError(
+    `--${wrong.name} ${wrong.degrees} is outside -${wrong.most}..${wrong.most} degrees`,
+    'use decimal degrees, north and east positive',
+  );
 }
 
 interface Period {

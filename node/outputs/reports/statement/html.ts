@@ -2,7 +2,7 @@
 
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import { kwhText, moneyText } from '../format.ts';
-import { type Cell, escaped, fieldList, number, row, table } from './markup.ts';
+import { type Cell, escaped, fieldList, number, pageStart, row, table } from './markup.ts';
 import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
@@ -123,9 +123,7 @@ export function statementHtml(statement: Statement): string {
       : `<h2>Aggregator charges</h2>${fieldList(
           partsOf(totals.tariff).map(([name, amount]) => [name, `${moneyText(amount)} ${currency}`]),
         )}`;
-  return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
-<style>${STYLE}</style></head><body>
+  return `${pageStart(title, STYLE)}
 <h1>${title}</h1>${statement.simulated ? `\n<p><strong>${SIMULATED_TEXT}</strong></p>` : ''}
 ${fieldList(outcomeFields(statement.outcome, currency))}
 <h2>Balance</h2>

@@ -31,3 +31,10 @@ export function table(titles: readonly (string | Cell)[], rows: readonly string[
 export function fieldList(fields: readonly (readonly [string, string])[]): string {
   return `<dl>${fields.map(([name, text]) => `<dt>${escaped(name)}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
 }
+
+/** Everything up to and including `<body>`. `title` is HTML. */
+export function pageStart(title: string, style: string, language = 'en'): string {
+  return `<!doctype html>
+<html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
+<style>${style}</style></head><body>`;
+}
