@@ -1,6 +1,6 @@
 /** Reads ISO 20022 bank statements: CAMT.053, and the reports and notifications of CAMT.052 and 054. */
-import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { cleanText, TableError } from '../../../inputs/tables/table.ts';
+import { readXmlTree } from '../../../inputs/tables/xml.ts';
 import { sumOf } from '../model/invoice.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
 import type { BankStatement, BankTransaction } from './transaction.ts';
@@ -51,18 +51,7 @@ function texts(node: Node, ...paths: string[]): string[] {
 }
 
 function parse(xml: string): Node {
-  const valid = XMLValidator.validate(xml);
-  if (valid !== true) throw broken(`broken XML: ${cleanText(valid.err.msg)}`, valid.err.line);
-  try {
-    return new XMLParser({
-      parseTagValue: false,
-      removeNSPrefix: true,
-      processEntities: false,
-      ignoreAttributes: false,
-    }).parse(xml);
-  } catch (cause) {
-    throw broken(`broken XML: ${cleanText((cause as Error).message)}`);
-  }
+  return readXmlTree(xml, (reason, line) => broken(`broken XML: ${reason}`, line), false);
 }
 
 function parseCents(text: string): number | null {

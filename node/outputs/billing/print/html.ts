@@ -1,5 +1,5 @@
 /** An invoice as one self-contained HTML page. */
-import { escaped, number, row, table } from '../../reports/statement/markup.ts';
+import { escaped, number, pageStart, row, table } from '../../reports/statement/markup.ts';
 import type { Field } from './context.ts';
 import { COLORS, type Drawing, LABEL_SIZE } from './drawings.ts';
 import type { InvoiceView } from './view.ts';
@@ -56,9 +56,7 @@ export function invoiceHtml(view: InvoiceView): string {
   const panels = view.panels.map(
     (panel) => `<section><h2>${escaped(panel.title)}</h2>${fields(panel.fields)}</section>`,
   );
-  return `<!doctype html>
-<html lang="${view.language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escaped(view.title)}</title>
-<style>${STYLE}</style></head><body>
+  return `${pageStart(escaped(view.title), STYLE, view.language)}
 ${address(view.issuer)}
 <div class="columns">${address(view.recipient)}${fields(view.facts)}</div>
 <h1>${escaped(view.title)}</h1>

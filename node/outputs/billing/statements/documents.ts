@@ -1,7 +1,7 @@
 /** The files of a month: a printable page per bill, the bookkeeper's CSV and the record in JSON. */
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { kwhText } from '../../reports/format.ts';
-import { escaped, fieldList, number, row, table } from '../../reports/statement/markup.ts';
+import { escaped, fieldList, number, pageStart, row, table } from '../../reports/statement/markup.ts';
 import { centsText } from '../cents.ts';
 import { finalSteps, spanText } from '../period.ts';
 import { type Bill, type BilledMonth, GROUPS, groupCents } from './bills.ts';
@@ -38,9 +38,7 @@ function billHtml(billed: BilledMonth, bill: Bill, isDraft: boolean): string {
     ['Period', `${spanText(billed, finalSteps(billed))} (${timeZone})`],
   ]);
   const notices = billNotices(bill).map((notice) => `<p>${escaped(notice)}</p>`);
-  return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>
-<style>${STYLE}</style></head><body>
+  return `${pageStart(title, STYLE)}
 <h1>${title}</h1>
 <address><strong>${escaped(bill.name)}</strong><br>${escaped(bill.address)}</address>
 ${heading}
