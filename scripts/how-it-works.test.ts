@@ -1,7 +1,7 @@
 /** Runs the three homes of docs/how-it-works.md through the market, and compares the page with the receipts. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { memberOutcomes } from '../node/chain/accounting/step-outcome.ts';
+import { computeMemberOutcomes } from '../node/chain/accounting/step-outcome.ts';
 import {
   ask,
   balanceOf,
@@ -65,7 +65,7 @@ function runStep() {
 }
 
 const { state, trades, lines } = runStep();
-const outcomes = memberOutcomes(lines, trades);
+const outcomes = computeMemberOutcomes(lines, trades);
 const findTrades = (kind: string) => trades.filter((trade) => TRADE_KINDS[trade.kind] === kind);
 
 it.each(HOMES.map((home, member) => ({ ...home, member })))('has the rows of the $name', (home) => {

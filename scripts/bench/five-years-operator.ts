@@ -1,13 +1,13 @@
 /** Transactions of a community's operator and its moving households: monthly payments, departures and admissions. */
 
-import { referenceOf } from '../../node/chain/market/postings.ts';
-import { registrantOf } from '../../node/chain/market/rules/joining.ts';
+import { hashReference } from '../../node/chain/market/postings.ts';
+import { deriveRegistrant } from '../../node/chain/market/rules/joining.ts';
 import { openSteps } from '../../node/chain/market/windows.ts';
 import { AGGREGATOR, isSystemAccount, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
 import { AUTHORITY_ROLES } from '../../node/chain/protocol/authority-types.ts';
 import { bodyRoot, createBody } from '../../node/chain/protocol/codec.ts';
 import { localeOf } from '../../node/chain/protocol/locale.ts';
-import { amendmentOf, POSTING_KINDS, STATUS } from '../../node/chain/protocol/membership.ts';
+import { buildAmendment, POSTING_KINDS, STATUS } from '../../node/chain/protocol/membership.ts';
 import type { StateStore } from '../../node/chain/protocol/state-interface.ts';
 import type { Genesis, TransactionBody } from '../../node/chain/protocol/types.ts';
 import { deriveKeySeed, publicKeyOf } from '../../node/inputs/community/keys.ts';
@@ -72,7 +72,7 @@ function createBilling(
         kind: POSTING_KINDS.indexOf(dueNanoEur > 0n ? 'payment' : 'payout'),
         account,
         amountNanoEur: dueNanoEur > 0n ? dueNanoEur : -dueNanoEur,
-        reference: referenceOf(state.genesisRoot, `${month}-${account}`),
+        reference: hashReference(state.genesisRoot, `${month}-${account}`),
         fromStep: 0,
         untilStep: 0,
         importWh: 0,
@@ -96,7 +96,7 @@ function createMove(month: number, leaveStep: number): { notice: Action; join: A
       (m) => m >= KEY_HOLDERS && state.member(m).status === STATUS.active,
     );
     leaver = movable[(7 * month) % movable.length]!;
-    const payload = amendmentOf(leaver, { leaveStep });
+    const payload = buildAmendment(leaver, { leaveStep });
     return createBody({ kind: 'declare', step, account: leaver, sequence: 0, payload });
   };
   const register: Action = (state, step) => {
@@ -104,7 +104,7 @@ function createMove(month: number, leaveStep: number): { notice: Action; join: A
     const body = createBody({
       kind: 'register',
       step,
-      account: registrantOf(key),
+      account: deriveRegistrant(key),
       sequence: 0,
       payload: { member },
     });

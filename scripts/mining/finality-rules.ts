@@ -1,6 +1,6 @@
 /** The finality rule in use, and simpler ones that it is measured against. */
 import { votesFor } from '../../node/chain/consensus/conflicts.ts';
-import { fixedFinality, newestByAuthor, quorumOf } from '../../node/chain/consensus/finality.ts';
+import { fixedFinality, listNewestByAuthor, quorumOf } from '../../node/chain/consensus/finality.ts';
 import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 
 export interface FinalityRule {
@@ -56,7 +56,7 @@ export function oneQuorum({ depth, minerCount }: FinalityGiven): FinalityRule {
 export function oneQuorumWithConflicts({ depth, minerCount }: FinalityGiven): FinalityRule {
   const quorum = quorumOf(minerCount);
   const finalHeight = alongBranch((tip, before) => {
-    const newest = newestByAuthor(tip, before + 1, minerCount);
+    const newest = listNewestByAuthor(tip, before + 1, minerCount);
     if (newest.length < quorum) return before;
     for (let height = tip.height - depth; height > before; height--) {
       if (newest.filter((node) => votesFor(node, height)).length >= quorum) return height;

@@ -1,5 +1,5 @@
 /** Measures author spacing against an insider with nearly all hash power, failed miners, and secret branches. */
-import { admittedSpacing, mayAuthor } from '../../node/chain/consensus/author-spacing.ts';
+import { computeAdmittedSpacing, mayAuthor } from '../../node/chain/consensus/author-spacing.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 import { workOf } from '../../node/chain/consensus/target.ts';
@@ -31,7 +31,8 @@ export const BY_RECENT_AUTHORS: SpacingForm = {
 /** Spacing by the number of admitted miners, active or not. */
 export const BY_ADMITTED_MINERS: SpacingForm = {
   name: 'by admitted miners, waiver 6 T and the future limit',
-  rule: (parent, block, spacingMs) => mayAuthor(parent, block, spacingMs, admittedSpacing(MINERS, spacingMs)),
+  rule: (parent, block, spacingMs) =>
+    mayAuthor(parent, block, spacingMs, computeAdmittedSpacing(MINERS, spacingMs)),
 };
 
 export interface CommunityOptions {

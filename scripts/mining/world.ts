@@ -3,7 +3,7 @@
  * real targets and a seed. Header rules, linking, work and finality are those of `consensus/`.
  */
 import {
-  conflictsAt,
+  encodeConflicts,
   NO_CONFLICTS,
   type SignedAgainst,
   VOTE_WINDOW,
@@ -11,7 +11,7 @@ import {
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import {
   ancestorAt,
-  commonAncestor,
+  findCommonAncestor,
   type HeaderNode,
   linkHeader,
 } from '../../node/chain/consensus/header-chain.ts';
@@ -266,9 +266,9 @@ function conflicts({ lies, own, tip }: SimMiner): Uint8Array {
   const against: SignedAgainst[] = [];
   for (const node of lies ? [] : own) {
     if (node.height + VOTE_WINDOW <= tip.height || ancestorAt(tip, node.height) === node) continue;
-    against.push({ after: commonAncestor(tip, node).height, upTo: node.height });
+    against.push({ after: findCommonAncestor(tip, node).height, upTo: node.height });
   }
-  return conflictsAt(tip.height + 1, against);
+  return encodeConflicts(tip.height + 1, against);
 }
 
 function quietly(state: State, act: () => void): void {

@@ -40,15 +40,15 @@ const ENTRIES = [
   {
     name: 'signal-votes',
     file: 'node/chain/consensus/conflicts.ts',
-    find: ' || signalOf(block.signed.header.body) !== null',
+    find: ' || decodeSignal(block.signed.header.body) !== null',
     replace: '',
     why: 'the bytes of a signal are read as votes',
   },
   {
     name: 'change-not-signalled',
     file: 'node/chain/core/producer.ts',
-    find: 'changeSignal(transactions) ??',
-    replace: 'changeSignal([]) ??',
+    find: 'encodeChangeSignal(transactions) ??',
+    replace: 'encodeChangeSignal([]) ??',
     why: 'a header hides its miner change',
   },
   {
@@ -75,7 +75,7 @@ const ENTRIES = [
   {
     name: 'recovery-by-old-miners-only',
     file: 'node/chain/consensus/miner-set.ts',
-    find: '(recoveredSet(schedule, body) ?? schedule.inForce).miners',
+    find: '(findRecoveredSet(schedule, body) ?? schedule.inForce).miners',
     replace: 'schedule.inForce.miners',
     why: 'no new miner can start the recovery',
   },

@@ -161,7 +161,7 @@ const CHOICE: readonly Entry[] = [
   {
     name: 'conflicts-from-the-block-alone',
     file: 'node/chain/core/own-conflicts.ts',
-    find: 'null : commonAncestor(tip, left).height',
+    find: 'null : findCommonAncestor(tip, left).height',
     replace: 'null : height - 1',
     why: 'an author tells of one block of a longer branch only',
   },

@@ -19,7 +19,7 @@ const ENTRIES: readonly Omit<Mutant, 'class'>[] = [
   {
     name: 'previous-day-ignored',
     file: 'node/chain/market/observations.ts',
-    find: 'previousDayValues(chain, step) ?? ',
+    find: 'findPreviousDayValues(chain, step) ?? ',
     replace: '',
     why: 'a missing price stays at its last value',
   },
@@ -83,7 +83,7 @@ const ENTRIES: readonly Omit<Mutant, 'class'>[] = [
   {
     name: 'levy-on-shared-energy',
     file: 'node/chain/market/sharing/levies.ts',
-    find: 'netWh - sharedWhOf(participant)',
+    find: 'netWh - measureSharedWh(participant)',
     replace: 'netWh',
     why: 'sharing does not avoid a levy',
   },

@@ -1,7 +1,7 @@
 /** The postings of final settlement, and how to recognise them on a chain that stores only hashes of references. */
 
 import { fromHex } from '../../platform/util/bytes.ts';
-import { referenceHex, referenceOf } from '../market/postings.ts';
+import { hashReference, referenceHex } from '../market/postings.ts';
 
 export interface Span {
   readonly fromStep: number;
@@ -44,10 +44,10 @@ export interface PostedAccount {
 const CENT_NANO_EUR = 10_000_000;
 
 /** The hash under which a chain stores a reference. */
-export const hasherOf =
+export const createHasher =
   (genesisRoot: string) =>
   (reference: string): string =>
-    referenceHex(referenceOf(fromHex(genesisRoot)!, reference));
+    referenceHex(hashReference(fromHex(genesisRoot)!, reference));
 
 /** Keeps a transaction within its size limit. */
 export const MAX_POSTINGS_AT_ONCE = 500;
@@ -67,7 +67,7 @@ export function correction(creditNanoEur: bigint, rest: Omit<Posting, 'kind' | '
 export const creditOf = ({ kind, amountNanoEur }: Posting): bigint =>
   BigInt(amountNanoEur) * (kind === 'correction-credit' || kind === 'payment' ? 1n : -1n);
 
-export const totalOf = (parts: readonly Pick<Booked, 'amountNanoEur'>[]): bigint =>
+export const sumBooked = (parts: readonly Pick<Booked, 'amountNanoEur'>[]): bigint =>
   parts.reduce((total, { amountNanoEur }) => total + amountNanoEur, 0n);
 
 export const overlaps = (a: Span, b: Span): boolean => a.fromStep < b.untilStep && b.fromStep < a.untilStep;
@@ -82,7 +82,7 @@ export const isClearingHash = (
   hash: string,
 ): boolean => REVISIONS.some((n) => hashOf(clearingReference(member, fromStep, n)) === hash);
 
-export function correctionsOf(
+export function listCorrections(
   { hashOf }: { hashOf(reference: string): string },
   { member, postings }: PostedAccount,
 ): Booked[] {
@@ -127,7 +127,7 @@ export function settledIn(corrections: readonly Booked[], span: Span) {
     .filter((entry) => entry.purpose !== 'clearing' && overlaps(entry, span))
     .map((entry) => partIn(entry, span));
 
-  const nanoEur = totalOf(parts);
+  const nanoEur = sumBooked(parts);
   const equals = (differenceNanoEur: string): boolean =>
     Math.abs(Number(BigInt(differenceNanoEur) - nanoEur)) < CENT_NANO_EUR;
   return { parts, nanoEur, equals };

@@ -99,7 +99,7 @@ export function residualWh(totals: Totals): number {
 const NOTHING: BlockDigest = { tradeCount: 0, tradedWh: 0, steps: new Map() };
 const TIER_FIELDS = ['p2pWh', 'auctionWh', 'gridBuyWh', 'gridSellWh'] as const;
 
-export function digestOf(receipts: Receipts): BlockDigest {
+export function digestReceipts(receipts: Receipts): BlockDigest {
   const { trades, clearings, settlements, feederChecks } = receipts;
   if (trades.length + clearings.length + settlements.length === 0) return NOTHING;
 

@@ -7,7 +7,7 @@ import { getOrInsert } from '../../platform/util/maps.ts';
 import type { GapLevy } from '../market/sharing/levies.ts';
 import type { Participant } from '../market/sharing/netting.ts';
 import { valueNanoEur } from '../protocol/units.ts';
-import { type LevyParts, levyParts } from './levy-parts.ts';
+import { type LevyParts, splitLevy } from './levy-parts.ts';
 import type { StepReading } from './period-types.ts';
 
 export interface EstimatedLevies {
@@ -37,7 +37,7 @@ export function createEstimatedLevies(): EstimatedLevies {
     charge({ metered: { member, metering, correctedWh }, incentives }) {
       if (incentives === undefined) return undefined;
 
-      const parts = levyParts(incentives);
+      const parts = splitLevy(incentives);
       const paid = getOrInsert(open, member, () => ({ energyWh: 0, amountNanoEur: 0n }));
       if (metering === 'substituted') {
         paid.energyWh += parts.import.energyWh;

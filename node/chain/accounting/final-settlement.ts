@@ -1,9 +1,9 @@
 /** Settles a chain's steps twice: as recorded, and on official readings and prices. */
 
 import { getOrInsert } from '../../platform/util/maps.ts';
-import { cappedRates, incentiveCaps } from '../market/incentives.ts';
+import { capRates, computeIncentiveCaps } from '../market/incentives.ts';
 import type { Participant } from '../market/sharing/netting.ts';
-import { poolPrices, sharingTerms } from '../market/sharing/terms.ts';
+import { computePoolPrices, sharingTerms } from '../market/sharing/terms.ts';
 import { followsWholesale, isInverted, stepPrices } from '../market/tariff.ts';
 import type { StepCalendar } from '../market/windows.ts';
 import type { IncentiveRates } from '../protocol/incentives.ts';
@@ -13,8 +13,8 @@ import { type Basis, CALCULATIONS } from './calculations.ts';
 import { deductSettled, findOutage, NO_CARRY } from './carry.ts';
 import { createEstimatedLevies } from './estimated-levies.ts';
 import {
+  buildFinalReadings,
   type FinalReadings,
-  finalReadings,
   type OfficialValues,
   type OwnReadings,
   type StepValues,
@@ -81,7 +81,7 @@ export interface FinalSettlement {
 }
 
 /** By ascending member number. */
-export function ownReadings({ steps }: RecordedPeriod): Map<number, OwnReadings> {
+export function groupOwnReadings({ steps }: RecordedPeriod): Map<number, OwnReadings> {
   const members = new Map<number, (RecordedReading | undefined)[]>();
   for (const [i, { readings }] of steps.entries()) {
     for (const reading of readings)
@@ -123,10 +123,10 @@ function computeStepTotals(
   return {
     netImportWh: participants.reduce((total, { netImportWh }) => total + netImportWh, 0),
     netExportWh: participants.reduce((total, { netExportWh }) => total + netExportWh, 0),
-    poolMicroEurPerKwh: poolPrices(step.tariff, step.prices).poolMicroEurPerKwh,
+    poolMicroEurPerKwh: computePoolPrices(step.tariff, step.prices).poolMicroEurPerKwh,
     isDynamicKey:
       !isInverted(step.prices) && SHARING_KEYS[sharingTerms(period, step.tariff).key] === 'dynamic',
-    rates: step.announced && cappedRates(step.announced, incentiveCaps(step.tariff, step.prices)),
+    rates: step.announced && capRates(step.announced, computeIncentiveCaps(step.tariff, step.prices)),
   };
 }
 
@@ -167,9 +167,9 @@ function prepareMembers(period: RecordedPeriod, official: OfficialData, carry: B
   const hasPast = (period.steps[0]?.step ?? 0) > 0;
   const zeros = (): number[] => Array(period.steps.length).fill(0);
   return new Map(
-    [...ownReadings(period)].map(([member, own]) => {
+    [...groupOwnReadings(period)].map(([member, own]) => {
       const unsettled = deductSettled(own, findOutage(carry, member));
-      const readings = finalReadings(unsettled, official.members.get(member) ?? {}, hasPast);
+      const readings = buildFinalReadings(unsettled, official.members.get(member) ?? {}, hasPast);
       const bySteps = { receivedWh: zeros(), suppliedWh: zeros(), creditsNanoEur: zeros() };
       return [member, { member, own, differenceNanoEur: 0n, ...readings, ...bySteps }];
     }),

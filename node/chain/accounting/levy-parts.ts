@@ -11,7 +11,7 @@ interface LevyPart {
 export type LevyParts = Record<'import' | 'export', LevyPart>;
 
 /** A late reading pays only the levy that its estimates have not paid; each energy corresponds to its amount. */
-export function levyParts(incentives: SettledIncentives): LevyParts {
+export function splitLevy(incentives: SettledIncentives): LevyParts {
   const { levyNanoEur, leviedExportWh, importLevyMicroEurPerKwh, exportLevyMicroEurPerKwh } = incentives;
   const part = (rateMicroEurPerKwh: number, amountNanoEur: bigint): LevyPart => ({
     energyWh: amountNanoEur === 0n ? 0 : Math.round(Number(amountNanoEur) / rateMicroEurPerKwh),

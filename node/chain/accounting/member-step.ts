@@ -35,7 +35,7 @@ export function indexTrades(trades: readonly Trade[]): (account: number) => read
 type KnownPrices = { [K in keyof AggregatorPrices]: number | undefined };
 
 /** A version 5 line records neither prices nor a catch-up, so both are read from the member's aggregator trades. */
-export function meteringOf(line: SettlementLine, own: readonly Trade[]) {
+export function inferMetering(line: SettlementLine, own: readonly Trade[]) {
   if (line.sharing) return { metering: METERINGS[line.sharing.metering]!, prices: line.sharing };
 
   const purchase = own.find(({ seller }) => seller === AGGREGATOR);
@@ -55,7 +55,11 @@ export function meteringOf(line: SettlementLine, own: readonly Trade[]) {
  * Corrected energy is valued at the buy price, as its estimate was. The ledger may refund less, and that loss must
  * lower the saving instead of raising the stand-alone cost.
  */
-export function standAloneOf(line: SettlementLine, isCatchUp: boolean, prices: KnownPrices): bigint | null {
+export function computeStandAlone(
+  line: SettlementLine,
+  isCatchUp: boolean,
+  prices: KnownPrices,
+): bigint | null {
   const offsetWh = isCatchUp ? 0 : Math.min(line.importWh, line.exportWh);
   const boughtWh = line.importWh - offsetWh - line.correctedWh;
   const soldWh = line.exportWh - offsetWh;
@@ -70,7 +74,7 @@ export function standAloneOf(line: SettlementLine, isCatchUp: boolean, prices: K
 const BOUGHT = ['boughtContractWh', 'boughtAuctionWh', 'boughtGridWh', 'boughtGridWh'] as const;
 const SOLD = ['soldContractWh', 'soldAuctionWh', 'soldGridWh', 'soldGridWh'] as const;
 
-export function energyByTier({ member, sharing }: SettlementLine, trades: readonly Trade[]) {
+export function sumEnergyByTier({ member, sharing }: SettlementLine, trades: readonly Trade[]) {
   const energy = {
     boughtContractWh: 0,
     soldContractWh: 0,
@@ -94,7 +98,7 @@ export function energyByTier({ member, sharing }: SettlementLine, trades: readon
  * The member's net cost, and its bonuses (with incentives and rewards), penalties (with levies) and fees on trades, which are part of it.
  * Mining income and forfeited deposits are not in the receipts.
  */
-export function paymentsOf(line: RegulatedLine, trades: readonly Trade[]) {
+export function sumMemberPayments(line: RegulatedLine, trades: readonly Trade[]) {
   const { member, sharing, policyRewardNanoEur: reward = 0n, policyPenaltyNanoEur: penalty = 0n } = line;
   const paid = {
     costNanoEur: sharing ? sharingCostNanoEur(line) + penalty - reward : 0n,
@@ -128,8 +132,8 @@ export function meteredCostNanoEur(
   trades: readonly Trade[],
   prices: AggregatorPrices,
 ): bigint {
-  const { metering, prices: own } = meteringOf(line, trades);
-  return standAloneOf(line, metering === 'catch-up', {
+  const { metering, prices: own } = inferMetering(line, trades);
+  return computeStandAlone(line, metering === 'catch-up', {
     buyMicroEurPerKwh: own.buyMicroEurPerKwh ?? prices.buyMicroEurPerKwh,
     sellMicroEurPerKwh: own.sellMicroEurPerKwh ?? prices.sellMicroEurPerKwh,
   })!;

@@ -95,7 +95,11 @@ export interface FinalReadings {
 }
 
 /** `hasPast`: the chain has steps before the period. */
-export function finalReadings(own: OwnReadings, official: OfficialValues, hasPast: boolean): FinalReadings {
+export function buildFinalReadings(
+  own: OwnReadings,
+  official: OfficialValues,
+  hasPast: boolean,
+): FinalReadings {
   const replace = (i: number, importWh: number, exportWh: number, isSpread = false): StepReading => {
     const { member, bonusBps, penaltyBps } = own[i]!;
     const [receivedWh, suppliedWh] = [official.received?.[i] ?? null, official.supplied?.[i] ?? null];

@@ -1,9 +1,9 @@
 /** Final settlement of a period: settles step after step with the chain's own function and keeps only totals. */
 
 import { getOrInsert } from '../../platform/util/maps.ts';
-import { incentiveCaps } from '../market/incentives.ts';
+import { computeIncentiveCaps } from '../market/incentives.ts';
 import { deviation } from '../market/meter.ts';
-import { sharedWhOf } from '../market/sharing/levies.ts';
+import { measureSharedWh } from '../market/sharing/levies.ts';
 import type { Participant, StepMember } from '../market/sharing/netting.ts';
 import { type StepInput, type StepResult, settleSharing } from '../market/sharing/payments.ts';
 import {
@@ -12,11 +12,11 @@ import {
   sharingCostNanoEur,
   standAloneCostNanoEur,
 } from '../market/sharing/savings.ts';
-import { poolPrices, sharingTerms } from '../market/sharing/terms.ts';
+import { computePoolPrices, sharingTerms } from '../market/sharing/terms.ts';
 import { isInverted } from '../market/tariff.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
 import type { EstimatedLevies } from './estimated-levies.ts';
-import { type LevyParts, levyParts } from './levy-parts.ts';
+import { type LevyParts, splitLevy } from './levy-parts.ts';
 import type {
   Allocation,
   Amounts,
@@ -163,7 +163,7 @@ function addFundPayments(totals: MemberTotals, participant: Participant): bigint
   totals.rewardsNanoEur += sharing.bonusNanoEur + sharing.incentiveNanoEur + sharing.refundNanoEur;
   totals.penaltiesNanoEur += penaltyNanoEur;
   if (incentives) {
-    if (incentives.rewardNanoEur > 0n) totals.rewardedWh += sharedWhOf(participant);
+    if (incentives.rewardNanoEur > 0n) totals.rewardedWh += measureSharedWh(participant);
     totals.sharedRewardNanoEur += incentives.rewardNanoEur;
   }
 
@@ -302,10 +302,10 @@ export function createPeriodSettlement(
       const input: StepInput = {
         terms: sharingTerms(opening, tariff),
         prices,
-        pool: poolPrices(tariff, prices),
+        pool: computePoolPrices(tariff, prices),
         incentiveMicroEurPerKwh: tariff.sharedMicroEurPerKwh,
         announced: step.announced,
-        caps: incentiveCaps(tariff, prices),
+        caps: computeIncentiveCaps(tariff, prices),
         endsDay: step.endsDay ?? false,
         guardsRelief: step.guardsRelief,
         netsAtAnyPrice: step.netsAtAnyPrice,
@@ -333,7 +333,7 @@ export function createPeriodSettlement(
         const own = of(member);
 
         const { incentives } = participant;
-        const levies = estimates ? estimates.charge(participant) : incentives && levyParts(incentives);
+        const levies = estimates ? estimates.charge(participant) : incentives && splitLevy(incentives);
         const excessNanoEur = levyNanoEur(participant) - addLevies(own, levies);
         fundNanoEur -= excessNanoEur;
         savings[member] = participant.savingNanoEur + excessNanoEur;

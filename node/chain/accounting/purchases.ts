@@ -20,7 +20,7 @@ export function poolPurchase({ nettedBoughtWh, poolMicroEurPerKwh, chargesNanoEu
 }
 
 /** One member's purchases of a step, from the receipts of the blocks that cleared and settled it. */
-export function purchasesOf(blocks: readonly Receipts[], step: number, member: number): Purchases {
+export function sumPurchases(blocks: readonly Receipts[], step: number, member: number): Purchases {
   const sum: Purchases = { energyWh: 0, paidNanoEur: 0n };
   for (const { trades, settlements } of blocks) {
     for (const trade of trades)

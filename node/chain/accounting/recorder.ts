@@ -2,7 +2,7 @@
 
 import { assert } from '../../platform/util/errors.ts';
 import type { BlockContext, BlockInput, SettlementObserver } from '../market/context.ts';
-import { fallbackValues } from '../market/observations.ts';
+import { findFallbackValues } from '../market/observations.ts';
 import { executeBlock } from '../market/pipeline.ts';
 import type { StepMember } from '../market/sharing/netting.ts';
 import { stepPrices } from '../market/tariff.ts';
@@ -112,7 +112,7 @@ function recordOutageStep(
 ): OpenedStep {
   const clearing = timeline.clearings.get(step);
   const policy = timeline.policyAt(step);
-  const { wholesaleMicroEurPerKwh } = clearing ?? fallbackValues({ genesis, state }, step);
+  const { wholesaleMicroEurPerKwh } = clearing ?? findFallbackValues({ genesis, state }, step);
   const prices = {
     ...stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh }),
     refundMicroEurPerKwh: 0,

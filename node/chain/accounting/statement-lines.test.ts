@@ -17,7 +17,7 @@ import {
 import { transactionIdHex } from '../protocol/codec.ts';
 import { Trade } from '../protocol/receipts.ts';
 import type { Tariff, Transaction, TransactionBody } from '../protocol/types.ts';
-import { depositLines, type Line, tradeLines } from './statement-lines.ts';
+import { buildDepositLines, buildTradeLines, type Line } from './statement-lines.ts';
 
 /** 0.150001 + 0.04 + 0.03 = 0.220001 EUR/kWh; with 10 % VAT 0.2420011, rounded up to 0.242002. */
 const TARIFF: Tariff = {
@@ -47,7 +47,7 @@ function run(member: number): { lines: Line[]; market: TestMarket } {
   const block = (clockMs: number, bodies: readonly TransactionBody[]) => {
     const receipts = market.accept(clockMs, bodies, 0);
     const tradeIds = receipts.trades.map((trade) => toHex(Trade.hashTreeRoot(trade)));
-    lines.push(...tradeLines({ author: 0, receipts, tradeId: (i) => tradeIds[i]! }, rules));
+    lines.push(...buildTradeLines({ author: 0, receipts, tradeId: (i) => tradeIds[i]! }, rules));
   };
   block(market.startMs(0) - 1, [
     contract({ step: 0, seller: 1, buyer: 0, energyWh: 1000, price: 100_000 }),
@@ -142,7 +142,7 @@ describe('the lines of a member', () => {
     const rules = { genesis, member: 0, policyAtClearing: () => TEST_POLICY, policies: [TEST_POLICY] };
     for (let step = 0; step < 3; step++) {
       const receipts = market.accept(market.startMs(step), step === 1 ? [reading(0, 0, 10)] : []);
-      lines.push(...tradeLines({ author: 1, receipts, tradeId: () => '' }, rules));
+      lines.push(...buildTradeLines({ author: 1, receipts, tradeId: () => '' }, rules));
     }
     expect(lines.map(({ kind, tariff }) => [kind, tariff])).toEqual([['aggregator-purchase', null]]);
   });
@@ -164,11 +164,11 @@ describe('deposits', () => {
       unsigned(order(0, 0, 6).commit),
       unsigned(order(0, 0).reveal),
     ];
-    const lines = depositLines(rules, 5, all);
+    const lines = buildDepositLines(rules, 5, all);
     expect(lines.map(({ kind, amountNanoEur, receiptId }) => [kind, amountNanoEur, receiptId])).toEqual([
       ['deposit', -7n, transactionIdHex(hidden)],
     ]);
-    expect(depositLines(rules, 4, all)).toEqual([]);
-    expect(depositLines(rules, 5, [...all, unsigned(order(0, 1).reveal)])).toEqual([]);
+    expect(buildDepositLines(rules, 4, all)).toEqual([]);
+    expect(buildDepositLines(rules, 5, [...all, unsigned(order(0, 1).reveal)])).toEqual([]);
   });
 });

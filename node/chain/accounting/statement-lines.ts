@@ -15,9 +15,9 @@ import {
 } from '../protocol/receipts.ts';
 import type { Genesis, Policy, Transaction } from '../protocol/types.ts';
 import { BPS_ONE, valueNanoEur } from '../protocol/units.ts';
-import { levyParts } from './levy-parts.ts';
+import { splitLevy } from './levy-parts.ts';
 import { isPostedKind, type LINE_KINDS } from './statement-kinds.ts';
-import { feedInParts, refundParts, retailParts, type TariffParts } from './statement-tariff.ts';
+import { splitFeedIn, splitRefund, splitRetailPrice, type TariffParts } from './statement-tariff.ts';
 
 /** Amounts in nanoEUR from the member's side: received is positive, paid is negative. */
 export interface Line {
@@ -83,7 +83,7 @@ function finishLine(genesis: Genesis, draft: Draft): Line {
 }
 
 /** Lines of the trades of a block, in their order; deposits are not among them. */
-export function tradeLines(block: StatementBlock, rules: StatementRules): Line[] {
+export function buildTradeLines(block: StatementBlock, rules: StatementRules): Line[] {
   const { receipts, tradeId } = block;
   const lines: Line[] = [];
   for (let index = 0; index < receipts.trades.length; index++) {
@@ -108,7 +108,7 @@ type DraftWithoutId = Omit<Draft, 'receiptId'>;
 function listAnnouncedPayments({ sharing, incentives }: SettlementLine) {
   if (sharing === undefined || incentives === undefined) return [];
 
-  const levies = levyParts(incentives);
+  const levies = splitLevy(incentives);
   const levy = ({ energyWh, rateMicroEurPerKwh, amountNanoEur }: typeof levies.import) => ({
     counterparty: FUND,
     energyWh,
@@ -133,7 +133,7 @@ function listAnnouncedPayments({ sharing, incentives }: SettlementLine) {
 }
 
 /** The payments that a settlement line records and no trade does; none under version 5. */
-export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] {
+export function buildSharingLines(genesis: Genesis, settled: SettlementLine): Line[] {
   const { step, sharing } = settled;
   if (sharing === undefined) return [];
 
@@ -171,7 +171,7 @@ export function sharingLines(genesis: Genesis, settled: SettlementLine): Line[] 
 }
 
 /** The payments, corrections, rewards and penalties among a block's actions. */
-export function postingLines(
+export function buildPostingLines(
   { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,
   actions: readonly RegulatorAction[],
 ): Line[] {
@@ -266,7 +266,7 @@ function draftAggregatorTrade(
   const delivery = { step, energyWh, priceMicroEurPerKwh };
 
   if (kind === 'GRID_BUY' && buyer === member) {
-    const parts = retailParts(genesis, policies, { surchargeNanoEur: penaltyNanoEur, ...delivery });
+    const parts = splitRetailPrice(genesis, policies, { surchargeNanoEur: penaltyNanoEur, ...delivery });
     return [
       {
         kind: 'aggregator-purchase',
@@ -286,7 +286,7 @@ function draftAggregatorTrade(
       (later, at) =>
         at > index && later.step === step && later.kind === trade.kind && later.seller === member,
     );
-  const tariff = isCorrection ? refundParts(genesis, policies, delivery) : feedInParts(policies, delivery);
+  const tariff = isCorrection ? splitRefund(genesis, policies, delivery) : splitFeedIn(policies, delivery);
   return [{ kind: isCorrection ? 'correction' : 'aggregator-sale', ...common, valueNanoEur: value, tariff }];
 }
 
@@ -327,7 +327,7 @@ function draftFeeShare({ author }: StatementBlock, trade: Trade, rules: Statemen
  * Lines for the member's unrevealed sealed orders of a step. They come from the transactions of the blocks that can
  * contain them: those before the block that cleared the step.
  */
-export function depositLines(
+export function buildDepositLines(
   { genesis, member }: Pick<StatementRules, 'genesis' | 'member'>,
   step: number,
   transactions: Iterable<Transaction>,

@@ -65,7 +65,7 @@ function findBand(
  * Components of a retail purchase and its penalty surcharge, all positive; null if the price matches no band
  * of any policy so far.
  */
-export function retailParts(
+export function splitRetailPrice(
   genesis: Genesis,
   policies: readonly Policy[],
   delivery: Delivery & { surchargeNanoEur: bigint },
@@ -75,14 +75,14 @@ export function retailParts(
 }
 
 /** A refund has the mean price of its estimates, which may be that of no band. The first policy's tariff then splits it. */
-export function refundParts(
+export function splitRefund(
   genesis: Genesis,
   policies: readonly Policy[],
   refund: Delivery,
 ): TariffParts | null {
   const delivery = { surchargeNanoEur: 0n, ...refund };
   const tariff = policies[0]?.tariff;
-  const parts = retailParts(genesis, policies, delivery);
+  const parts = splitRetailPrice(genesis, policies, delivery);
   if (parts !== null || !tariff?.bands.length) return parts;
 
   return splitPayment(tariff, extractEnergyPrice(tariff, refund.priceMicroEurPerKwh), delivery);
@@ -105,7 +105,7 @@ function splitPayment(
 }
 
 /** A feed-in payment has only an energy component; null if no banded tariff so far has this feed-in price. */
-export function feedInParts(policies: readonly Policy[], delivery: Delivery): TariffParts | null {
+export function splitFeedIn(policies: readonly Policy[], delivery: Delivery): TariffParts | null {
   const { energyWh, priceMicroEurPerKwh: price } = delivery;
   const isFeedIn = policies.some(
     ({ tariff }) =>

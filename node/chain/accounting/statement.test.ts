@@ -7,7 +7,7 @@ import { flatTariff } from '../market/sharing/testing/community.ts';
 import { createTestGenesis } from '../market/testing/helpers.ts';
 import { AGGREGATOR } from '../protocol/accounts.ts';
 import { SettlementLine, TRADE_KINDS, Trade, type TradeKind } from '../protocol/receipts.ts';
-import { tradeLines } from './statement-lines.ts';
+import { buildTradeLines } from './statement-lines.ts';
 
 it("counts netted energy and its charges in a member's settled price", async () => {
   const flows = [
@@ -54,7 +54,7 @@ it('deducts the VAT of a refund whose estimates had two prices', () => {
     settlements: [{ ...SettlementLine.defaultValue(), correctedWh: 94_791 }],
   };
   const rules = { genesis, member: 0, policyAtClearing: () => genesis.policy, policies: [genesis.policy] };
-  const lines = tradeLines({ author: 1, receipts, tradeId: String }, rules);
+  const lines = buildTradeLines({ author: 1, receipts, tradeId: String }, rules);
   expect(Number(totalsOf(lines).tariff!.vatNanoEur) / 1e9).toBeCloseTo(-5.93, 2);
   for (const { tariff, amountNanoEur } of lines)
     expect(Object.values(tariff!).reduce((sum, part) => sum + part)).toBe(amountNanoEur);

@@ -4,7 +4,7 @@ import { apportion } from '../market/sharing/keys.ts';
 import { sharedEnergyWh } from '../market/sharing/savings.ts';
 import type { AggregatorPrices } from '../market/tariff.ts';
 import type { SettlementLine, Trade } from '../protocol/receipts.ts';
-import { indexTrades, meteringOf, paymentsOf, standAloneOf } from './member-step.ts';
+import { computeStandAlone, indexTrades, inferMetering, sumMemberPayments } from './member-step.ts';
 
 interface MemberOutcome {
   readonly member: number;
@@ -27,7 +27,7 @@ export interface StepOutcome {
 }
 
 /** `tariff` is only needed for a version 5 step in which nobody traded with the aggregator in one direction. */
-export function memberOutcomes(
+export function computeMemberOutcomes(
   lines: readonly SettlementLine[],
   trades: readonly Trade[],
   tariff?: AggregatorPrices,
@@ -35,7 +35,7 @@ export function memberOutcomes(
   const tradesOf = indexTrades(trades);
   const members = lines.map((line) => {
     const own = tradesOf(line.member);
-    return { line, own, ...meteringOf(line, own) };
+    return { line, own, ...inferMetering(line, own) };
   });
 
   // A catch-up never has better prices than its step.
@@ -67,8 +67,8 @@ export function memberOutcomes(
     const { member, sharing } = line;
     return {
       member,
-      costNanoEur: paymentsOf(line, own).costNanoEur,
-      standAloneNanoEur: standAloneOf(line, metering === 'catch-up', {
+      costNanoEur: sumMemberPayments(line, own).costNanoEur,
+      standAloneNanoEur: computeStandAlone(line, metering === 'catch-up', {
         buyMicroEurPerKwh: prices.buyMicroEurPerKwh ?? buy,
         sellMicroEurPerKwh: prices.sellMicroEurPerKwh ?? sell,
       }),

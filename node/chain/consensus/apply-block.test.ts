@@ -6,7 +6,7 @@ import { Block, type Transaction } from '../protocol/types.ts';
 import { buildBody, checkExecution, type Execution, executeBody, isViolation } from './apply-block.ts';
 import { checkHeader } from './header.ts';
 import { type HeaderNode, marketClockMs } from './header-chain.ts';
-import { signersName } from './signers.ts';
+import { nameSigners } from './signers.ts';
 import { createTestChain, mineBlock, signTransaction } from './testing/helpers.ts';
 
 const chain = createTestChain({ zones: 2 });
@@ -89,7 +89,7 @@ describe('executeBody', () => {
   it('verifies again after the signing key is replaced, and keeps the transaction out of templates', () => {
     const transaction = sign(buy(0));
     const checked = new Map([
-      [toHex(transactionId(transaction)), signersName(rules.genesis, genesisState, transaction.body)],
+      [toHex(transactionId(transaction)), nameSigners(rules.genesis, genesisState, transaction.body)],
     ]);
     const isKnown = (id: string, signers: string) => checked.get(id) === signers;
     const run = (parentState: typeof genesisState) =>

@@ -26,7 +26,7 @@ import {
 } from '../protocol/types.ts';
 import { stateVersion } from '../protocol/versions.ts';
 import type { ChainRules } from './header.ts';
-import { signersName, signersOf } from './signers.ts';
+import { nameSigners, signersOf } from './signers.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
 
 /** The result of executing a body on a parent state. */
@@ -47,7 +47,7 @@ export interface ExecutionInput {
   author: number;
 }
 
-/** Whether the signatures of a transaction were checked before against these keys (`signersName`). */
+/** Whether the signatures of a transaction were checked before against these keys (`nameSigners`). */
 export type KnownSignatures = (idHex: string, signers: string) => boolean;
 
 /** Verifies signatures against the keys before the block, unless already verified against the same keys. */
@@ -57,7 +57,7 @@ function checkSigned(
   transaction: Transaction,
   isKnown: KnownSignatures,
 ): Violation | null {
-  const signers = signersName(rules.genesis, parentState, transaction.body);
+  const signers = nameSigners(rules.genesis, parentState, transaction.body);
   if (isKnown(transactionIdHex(transaction), signers)) return null;
   return checkSignatures(rules, parentState, transaction);
 }

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { admittedSpacing, mayAuthor, spacingOf } from './author-spacing.ts';
+import { computeAdmittedSpacing, mayAuthor, spacingOf } from './author-spacing.ts';
 import { latestTimestampMs } from './header.ts';
 import { fakeBranch } from './testing/helpers.ts';
 
 describe('author spacing by admitted miners', () => {
   it('is a third of them, at least 1', () => {
     expect([1, 3, 5, 6, 8, 9, 10, 12, 100].map(spacingOf)).toEqual([1, 1, 1, 2, 2, 3, 3, 4, 33]);
-    expect(admittedSpacing(10, 5000).spacing).toBe(3);
+    expect(computeAdmittedSpacing(10, 5000).spacing).toBe(3);
   });
 
   it('is waived after the allowed clock drift plus six spacings', () => {
     for (const spacingMs of [2000, 4999, 5000, 5001, 10_000]) {
-      const { waiverMs } = admittedSpacing(10, spacingMs);
+      const { waiverMs } = computeAdmittedSpacing(10, spacingMs);
       expect(waiverMs - latestTimestampMs(0, spacingMs)).toBe(6 * spacingMs);
     }
   });
@@ -21,7 +21,7 @@ describe('author spacing by admitted miners', () => {
       null,
       Array.from({ length: 80 }, () => 4),
     );
-    const form = admittedSpacing(10, 2000);
+    const form = computeAdmittedSpacing(10, 2000);
     const at = (author: number, ms: number) =>
       mayAuthor(alone, { author, timestampMs: alone.timestampMs + ms }, 2000, form);
     expect([at(4, 2000), at(4, 21_999), at(4, 22_000), at(5, 200)]).toEqual([false, false, true, true]);
@@ -29,7 +29,7 @@ describe('author spacing by admitted miners', () => {
   });
 
   it('lets an author mine again after two blocks by others, with ten miners', () => {
-    const form = admittedSpacing(10, 2000);
+    const form = computeAdmittedSpacing(10, 2000);
     const returns = (authors: readonly number[]) => {
       const tip = fakeBranch(null, authors);
       return mayAuthor(tip, { author: 1, timestampMs: tip.timestampMs + 200 }, 2000, form);

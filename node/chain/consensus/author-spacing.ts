@@ -5,11 +5,11 @@ import type { HeaderNode } from './header-chain.ts';
 export const AUTHOR_WINDOW = 60;
 /** After this many spacings without a block, any miner may author: most miners may be offline. */
 export const WAIVER_SPACINGS = 9;
-/** Spacings without a block required for the waiver of `admittedSpacing`: e^-6 = 0.25 % of gaps are this long. */
+/** Spacings without a block required for the waiver of `computeAdmittedSpacing`: e^-6 = 0.25 % of gaps are this long. */
 const SILENT_SPACINGS = 6;
 
 /** Heights that an author must leave between its blocks on this branch: max(1, floor(recent authors / 3)). */
-export function requiredSpacing(parent: HeaderNode): number {
+export function computeRecentSpacing(parent: HeaderNode): number {
   const authors = new Set<number>();
   let node: HeaderNode | null = parent;
   for (let i = 0; i < AUTHOR_WINDOW && node !== null && node.height > 0; i++, node = node.parent) {
@@ -33,7 +33,7 @@ export interface AuthorSpacing {
  * Author spacing based on the admitted miners rather than the recently active ones, so mining alone for a while gains
  * nothing. The waiver is the future-timestamp tolerance (`latestTimestampMs`) plus six spacings without a block.
  */
-export function admittedSpacing(minerCount: number, spacingMs: number): AuthorSpacing {
+export function computeAdmittedSpacing(minerCount: number, spacingMs: number): AuthorSpacing {
   const futureMs = Math.max(2 * spacingMs, 10_000);
   return { spacing: spacingOf(minerCount), waiverMs: SILENT_SPACINGS * spacingMs + futureMs };
 }
@@ -49,7 +49,7 @@ export function mayAuthor(
   // The waiver keeps the chain growing when too few miners are left to take turns.
   if (block.timestampMs - parent.timestampMs >= waiverMs) return true;
 
-  const spacing = given.spacing ?? requiredSpacing(parent);
+  const spacing = given.spacing ?? computeRecentSpacing(parent);
   let node: HeaderNode | null = parent;
   for (let i = 1; i < spacing && node !== null && node.height > 0; i++, node = node.parent) {
     if (node.author === block.author) return false;
@@ -63,7 +63,7 @@ export function earliestAuthorMs(
   author: number,
   given: { minerCount: number; spacingMs: number },
 ): number {
-  const spacing = admittedSpacing(given.minerCount, given.spacingMs);
+  const spacing = computeAdmittedSpacing(given.minerCount, given.spacingMs);
   const { timestampMs } = parent;
   const mayAtOnce = mayAuthor(parent, { author, timestampMs }, given.spacingMs, spacing);
   return mayAtOnce ? timestampMs : timestampMs + spacing.waiverMs;

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { conflictsAt, NO_CONFLICTS, type SignedAgainst, VOTE_WINDOW, votesFor } from './conflicts.ts';
+import { encodeConflicts, NO_CONFLICTS, type SignedAgainst, VOTE_WINDOW, votesFor } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
 
 const HEIGHT = 1000;
 const blockAt = (height: number, against: readonly SignedAgainst[]) => {
-  const body = { conflicts: conflictsAt(height, against) };
+  const body = { conflicts: encodeConflicts(height, against) };
   return { height, signed: { header: { body } } } as unknown as HeaderNode;
 };
 /** The heights in the vote window for which the block casts no vote. */
@@ -31,8 +31,8 @@ describe('conflicts', () => {
     expect([279, 280, 999, 1000, 1001].map((height) => votesFor(block, height))).toEqual([
       ...[false, true, true, false, false],
     ]);
-    expect(conflictsAt(HEIGHT, [])).toEqual(NO_CONFLICTS);
-    expect(conflictsAt(HEIGHT, [{ after: 0, upTo: HEIGHT }])).toEqual(NO_CONFLICTS.map(() => 255));
+    expect(encodeConflicts(HEIGHT, [])).toEqual(NO_CONFLICTS);
+    expect(encodeConflicts(HEIGHT, [{ after: 0, upTo: HEIGHT }])).toEqual(NO_CONFLICTS.map(() => 255));
   });
 
   it('combine over several branches as a union', () => {

@@ -3,7 +3,7 @@
  * another one, at the same height or higher, that does not descend from it.
  */
 
-import { signalOf } from '../protocol/miner-signal.ts';
+import { decodeSignal } from '../protocol/miner-signal.ts';
 import { Conflicts } from '../protocol/types.ts';
 import type { HeaderNode } from './header-chain.ts';
 
@@ -19,7 +19,7 @@ export interface SignedAgainst {
 }
 
 /** The field `conflicts` of a block at `height`. */
-export function conflictsAt(height: number, against: Iterable<SignedAgainst>): Uint8Array {
+export function encodeConflicts(height: number, against: Iterable<SignedAgainst>): Uint8Array {
   const bits = NO_CONFLICTS.slice();
   for (const { after, upTo } of against) {
     const last = Math.min(height - 1 - after, VOTE_WINDOW);
@@ -31,6 +31,6 @@ export function conflictsAt(height: number, against: Iterable<SignedAgainst>): U
 /** Whether the author of a block votes for its ancestor at `height`. */
 export function votesFor(block: HeaderNode, height: number): boolean {
   const i = block.height - 1 - height;
-  if (i < 0 || i >= VOTE_WINDOW || signalOf(block.signed.header.body) !== null) return false;
+  if (i < 0 || i >= VOTE_WINDOW || decodeSignal(block.signed.header.body) !== null) return false;
   return (block.signed.header.body.conflicts[i >> 3]! & (1 << (i & 7))) === 0;
 }

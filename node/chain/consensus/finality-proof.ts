@@ -3,7 +3,7 @@
 import { equalBytes, toHex } from '../../platform/util/bytes.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { decode } from '../protocol/codec.ts';
-import { signalOf } from '../protocol/miner-signal.ts';
+import { decodeSignal } from '../protocol/miner-signal.ts';
 import { FINALITY_DEPTH_GINDEX, MINERS_GINDEX, verifyBranch } from '../protocol/proof.ts';
 import type { CheckedFinality, ProofRules, UnprovenQuorum } from '../protocol/proof-check.ts';
 import { type FinalityProof, failure, type ProofFailure } from '../protocol/proof-file.ts';
@@ -14,16 +14,16 @@ import { createFinality, type Finality, quorumOf } from './finality.ts';
 import { type HeaderNode, linkHeader } from './header-chain.ts';
 import {
   authorsOf,
-  changesUpTo,
   checkSignal,
   initialSchedule,
+  listChangesUpTo,
   type MinerSchedule,
   pendingSets,
 } from './miner-set.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
 
 /** `checkpoints`: hex ids of the recovery checkpoints that the reader trusts. */
-export function proofRulesWith(verifier: Verifier, checkpoints: readonly string[] = []): ProofRules {
+export function createProofRules(verifier: Verifier, checkpoints: readonly string[] = []): ProofRules {
   return {
     verifier,
     // A header is checked against its own target, which may never exceed the floor.
@@ -57,7 +57,7 @@ export function mayHideLargerQuorum(finality: Finality, tip: HeaderNode): boolea
   if (finality.finalHeight(tip) >= sinceHeight) return false;
 
   const quorum = quorumOf(inForce.miners.length);
-  return changesUpTo(inForce).some(({ previous }) => quorumOf(previous.miners.length) > quorum);
+  return listChangesUpTo(inForce).some(({ previous }) => quorumOf(previous.miners.length) > quorum);
 }
 
 function checkFinality(proof: FinalityProof, context: Context): CheckedFinality | ProofFailure {
@@ -94,7 +94,7 @@ function checkFinality(proof: FinalityProof, context: Context): CheckedFinality 
     const fault = extendRun(run, signed, context);
     if (fault !== null) return invalid(`headers[${i}]`, fault);
 
-    const signal = signalOf(body);
+    const signal = decodeSignal(body);
     if (signal?.kind === 'recovery' && !context.checkpoints.includes(toHex(signal.checkpoint))) {
       untrustedCheckpoints.push(signal.checkpoint);
     }

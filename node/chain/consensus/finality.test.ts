@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type SignedAgainst, VOTE_WINDOW } from './conflicts.ts';
 import { fixedFinality, quorumOf } from './finality.ts';
-import { ancestorAt, commonAncestor, type HeaderNode } from './header-chain.ts';
+import { ancestorAt, findCommonAncestor, type HeaderNode } from './header-chain.ts';
 import { fakeBranch, fakeNode } from './testing/helpers.ts';
 
 const cycle = (authors: number, length: number) => Array.from({ length }, (_, i) => i % authors);
@@ -146,7 +146,7 @@ function playMiners(phases: readonly Phase[], miners: number): HeaderNode[] {
       const against = signed[miner]!.filter((own) => ancestorAt(parent, own.height) !== own);
       const block = fakeNode(parent, {
         author: miner,
-        against: against.map((own) => ({ after: commonAncestor(own, parent).height, upTo: own.height })),
+        against: against.map((own) => ({ after: findCommonAncestor(own, parent).height, upTo: own.height })),
         timestampMs: parent.timestampMs + 2000 + miner,
       });
       signed[miner]!.push(block);

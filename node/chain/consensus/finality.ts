@@ -10,7 +10,13 @@ import { NO_KEY } from '../protocol/authorities.ts';
 import type { Genesis, Miner } from '../protocol/types.ts';
 import { VOTE_WINDOW, votesFor } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
-import { heightOf, initialSchedule, type MinerSchedule, nextSchedule, recoveredSet } from './miner-set.ts';
+import {
+  advanceSchedule,
+  findRecoveredSet,
+  heightOf,
+  initialSchedule,
+  type MinerSchedule,
+} from './miner-set.ts';
 
 /** Distinct authors that must vote for a block: more than 2/3 of the admitted miners. */
 export function quorumOf(minerCount: number): number {
@@ -101,7 +107,7 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
     const { schedule } = before;
 
     // A recovery counts no votes: each operator has accepted its checkpoint, which is thereby settled.
-    const recovered = recoveredSet(schedule, tip.signed.header.body);
+    const recovered = findRecoveredSet(schedule, tip.signed.header.body);
     if (recovered !== undefined) {
       return {
         justified: Math.max(before.justified, heightOf(recovered)),
@@ -116,7 +122,7 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
     const lowest = Math.max(before.settled + 1, schedule.sinceHeight + 1, tip.height - VOTE_WINDOW);
 
     // Each author's newest block votes: its declared conflicts also cover the author's older blocks.
-    const newest = newestByAuthor(tip, lowest, minerCount);
+    const newest = listNewestByAuthor(tip, lowest, minerCount);
 
     // One quorum is not enough for finality, because authoring a block is no commitment to stay on its branch.
     const justifying = newest.map((block) => ({ block, upTo: block.height - 1 }));
@@ -125,7 +131,7 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
     return {
       justified: findHighestVotedFor(justifying, quorum, before.justified),
       settled,
-      schedule: nextSchedule(schedule, tip.signed, finalAt(tip, settled)),
+      schedule: advanceSchedule(schedule, tip.signed, finalAt(tip, settled)),
     };
   };
 
@@ -139,7 +145,7 @@ export function createFinality(given: { depth: number; miners: readonly Miner[] 
 }
 
 /** The newest block of each author on the branch, down to `lowest`. */
-export function newestByAuthor(tip: HeaderNode, lowest: number, minerCount: number): HeaderNode[] {
+export function listNewestByAuthor(tip: HeaderNode, lowest: number, minerCount: number): HeaderNode[] {
   const newest = new Map<number, HeaderNode>();
   let node: HeaderNode | null = tip;
   while (node !== null && node.parent !== null && node.height >= lowest && newest.size < minerCount) {

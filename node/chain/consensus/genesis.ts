@@ -233,7 +233,7 @@ function checkSizes({ params, members }: GenesisValue): Violation | null {
 }
 
 /** The state before the first block, in the form of the base protocol version. */
-export function genesisStateValue(genesis: GenesisValue) {
+export function buildGenesisStateValue(genesis: GenesisValue) {
   const nothing = { creditNanoEur: 0n, debitNanoEur: 0n };
   const granted = genesis.grantNanoEur;
   return {
@@ -266,7 +266,7 @@ export function genesisStateValue(genesis: GenesisValue) {
 }
 
 export function createGenesisState(genesis: GenesisValue): StateStore {
-  const state = createStateStore(genesisStateValue(genesis));
+  const state = createStateStore(buildGenesisStateValue(genesis));
   return upgradeState(state, { version: genesisVersion(genesis), fromStep: 0 });
 }
 

@@ -69,7 +69,7 @@ export function markArchived(node: HeaderNode, source: HeaderSource): HeaderNode
 }
 
 /** The node of a header that was read from `source`. */
-export function archivedNode(source: HeaderSource, signed: SignedHeader, work: bigint): HeaderNode {
+export function createArchivedNode(source: HeaderSource, signed: SignedHeader, work: bigint): HeaderNode {
   return markArchived({ ...createNode(null, signed, blockId(signed.header)), work }, source);
 }
 
@@ -93,7 +93,7 @@ export function ancestorAt(tip: HeaderNode, height: number): HeaderNode | null {
 }
 
 /** The last node that two branches share. */
-export function commonAncestor(a: HeaderNode, b: HeaderNode): HeaderNode {
+export function findCommonAncestor(a: HeaderNode, b: HeaderNode): HeaderNode {
   const height = Math.min(a.height, b.height);
   let left = ancestorAt(a, height)!;
   let right = ancestorAt(b, height)!;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { mayAuthor, requiredSpacing } from './author-spacing.ts';
+import { computeRecentSpacing, mayAuthor } from './author-spacing.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from './header.ts';
-import { ancestorAt, commonAncestor, type HeaderNode, marketClockMs } from './header-chain.ts';
+import { ancestorAt, findCommonAncestor, type HeaderNode, marketClockMs } from './header-chain.ts';
 import { FLOOR_TARGET, isBelowTarget, minSpacingMs, nextTarget, workOf } from './target.ts';
 import { fakeBranch, fakeNode } from './testing/helpers.ts';
 
@@ -131,11 +131,11 @@ describe('branches', () => {
   const right = fakeBranch(shared, [6]);
 
   it('meet at their last common node', () => {
-    expect(commonAncestor(left, right)).toBe(shared);
-    expect(commonAncestor(right, left)).toBe(shared);
-    expect(commonAncestor(left, shared)).toBe(shared);
-    expect(commonAncestor(left, left)).toBe(left);
-    expect(commonAncestor(fakeNode(root, { author: 9 }), left)).toBe(root);
+    expect(findCommonAncestor(left, right)).toBe(shared);
+    expect(findCommonAncestor(right, left)).toBe(shared);
+    expect(findCommonAncestor(left, shared)).toBe(shared);
+    expect(findCommonAncestor(left, left)).toBe(left);
+    expect(findCommonAncestor(fakeNode(root, { author: 9 }), left)).toBe(root);
   });
 
   it('have one node per height', () => {
@@ -156,8 +156,8 @@ describe('branches', () => {
           nodes[fork]!,
           Array.from({ length }, () => 7),
         );
-        expect(commonAncestor(tip, other)).toBe(nodes[fork]);
-        expect(commonAncestor(other, tip)).toBe(nodes[fork]);
+        expect(findCommonAncestor(tip, other)).toBe(nodes[fork]);
+        expect(findCommonAncestor(other, tip)).toBe(nodes[fork]);
       }
     }
   });
@@ -165,7 +165,7 @@ describe('branches', () => {
 
 describe('author spacing', () => {
   const spacingOf = (authors: number) =>
-    requiredSpacing(
+    computeRecentSpacing(
       fakeBranch(
         null,
         Array.from({ length: authors }, (_, i) => i),
@@ -182,8 +182,8 @@ describe('author spacing', () => {
       early,
       Array.from({ length: 55 }, () => 5),
     );
-    expect(requiredSpacing(six.parent!)).toBe(2);
-    expect(requiredSpacing(six)).toBe(1);
+    expect(computeRecentSpacing(six.parent!)).toBe(2);
+    expect(computeRecentSpacing(six)).toBe(1);
   });
 
   it('delays an author for that many heights, genesis not counted', () => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { toHex } from '../../platform/util/bytes.ts';
 import { accountSigner } from '../market/testing/helpers.ts';
 import { NO_KEY } from '../protocol/authorities.ts';
-import { encodeSignal, signalOf } from '../protocol/miner-signal.ts';
+import { decodeSignal, encodeSignal } from '../protocol/miner-signal.ts';
 import { type HeaderBody, Miners } from '../protocol/types.ts';
 import { finalityOf } from './finality.ts';
 import { checkHeader } from './header.ts';
@@ -41,7 +41,7 @@ it('encodes a signal as specified, and finds none in version 5', () => {
   const { conflicts } = adding(10);
   const tag = '776174746d6573682f6d696e65722f31';
   expect(toHex(conflicts)).toBe(`${tag}${'00'.repeat(32)}${toHex(keyOf(10))}0a${'00'.repeat(9)}`);
-  expect(signalOf({ version: 5, conflicts })).toBeNull();
+  expect(decodeSignal({ version: 5, conflicts })).toBeNull();
 });
 
 it('requires the signal and the miners root to agree', () => {

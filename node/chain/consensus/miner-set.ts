@@ -3,9 +3,9 @@
 import { equalBytes } from '../../platform/util/bytes.ts';
 import { isMinerChange } from '../market/rules/authorities.ts';
 import { type Violation, violation } from '../market/violation.ts';
-import { changedMiners } from '../protocol/authorities.ts';
+import { applyMinerChange } from '../protocol/authorities.ts';
 import { blockId, payloadOf } from '../protocol/codec.ts';
-import { encodeSignal, signalOf } from '../protocol/miner-signal.ts';
+import { decodeSignal, encodeSignal } from '../protocol/miner-signal.ts';
 import {
   type HeaderBody,
   MAX_MINERS,
@@ -43,39 +43,42 @@ export function initialSchedule(miners: readonly Miner[]): MinerSchedule {
 export const heightOf = (set: ChangedSet): number => set.signed.header.body.height;
 
 /** The sets after `base` (default: the genesis) up to `last`, oldest first. */
-export function changesUpTo(last: MinerSet, base?: MinerSet): ChangedSet[] {
+export function listChangesUpTo(last: MinerSet, base?: MinerSet): ChangedSet[] {
   const sets: ChangedSet[] = [];
   for (let set = last; set !== base && set.previous !== null; set = set.previous) sets.push(set);
   return sets.reverse();
 }
 
 export const pendingSets = ({ decreed, inForce }: MinerSchedule): ChangedSet[] =>
-  changesUpTo(decreed, inForce);
+  listChangesUpTo(decreed, inForce);
 
 /** The pending set that a header's recovery signal names, if any. */
-export function recoveredSet(schedule: MinerSchedule, body: HeaderBody): ChangedSet | undefined {
-  const signal = signalOf(body);
+export function findRecoveredSet(schedule: MinerSchedule, body: HeaderBody): ChangedSet | undefined {
+  const signal = decodeSignal(body);
   if (signal?.kind !== 'recovery') return undefined;
   return pendingSets(schedule).find(({ signed }) => equalBytes(blockId(signed.header), signal.checkpoint));
 }
 
 /** The miners that may author this header, given the schedule after its parent. */
 export function authorsOf(schedule: MinerSchedule, body: HeaderBody): readonly Miner[] {
-  return (recoveredSet(schedule, body) ?? schedule.inForce).miners;
+  return (findRecoveredSet(schedule, body) ?? schedule.inForce).miners;
 }
 
 /** The schedule after a header that is not a recovery; `finalHeight` includes the header's own vote. */
-export function nextSchedule(
+export function advanceSchedule(
   before: MinerSchedule,
   signed: SignedHeader,
   finalHeight: number,
 ): MinerSchedule {
   const { body } = signed.header;
-  const signal = signalOf(body);
+  const signal = decodeSignal(body);
   let schedule = before;
   if (signal?.kind === 'change') {
     const previous = before.decreed;
-    schedule = { ...before, decreed: { miners: changedMiners(previous.miners, signal), previous, signed } };
+    schedule = {
+      ...before,
+      decreed: { miners: applyMinerChange(previous.miners, signal), previous, signed },
+    };
   }
 
   // Each set finalises its own start before it hands over, so only consecutive sets can compete.
@@ -88,7 +91,7 @@ export function nextSchedule(
 }
 
 /** The `conflicts` field of a block that changes a miner; null for any other. */
-export function changeSignal(transactions: readonly Transaction[]): Uint8Array | null {
+export function encodeChangeSignal(transactions: readonly Transaction[]): Uint8Array | null {
   const change = transactions.find(isMinerChange);
   return change === undefined
     ? null
@@ -99,8 +102,8 @@ export function changeSignal(transactions: readonly Transaction[]): Uint8Array |
 export function checkSignal(schedule: MinerSchedule, parent: HeaderBody, body: HeaderBody): Violation | null {
   if (!rulesOfVersion(body.version).changesAuthorities) return null;
 
-  const signal = signalOf(body);
-  if (signal?.kind === 'recovery' && recoveredSet(schedule, body) === undefined) {
+  const signal = decodeSignal(body);
+  if (signal?.kind === 'recovery' && findRecoveredSet(schedule, body) === undefined) {
     return violation('BLOCK_RECOVERY', 'the checkpoint is not a pending miner change of this branch');
   }
 
@@ -110,7 +113,7 @@ export function checkSignal(schedule: MinerSchedule, parent: HeaderBody, body: H
     return isUnchanged ? null : violation('BLOCK_MINERS_ROOT', 'the miners changed without a signal');
   }
 
-  const miners = changedMiners(schedule.decreed.miners, signal);
+  const miners = applyMinerChange(schedule.decreed.miners, signal);
   return isUnchanged ||
     miners.length > MAX_MINERS ||
     !equalBytes(body.minersRoot, Miners.hashTreeRoot(miners))

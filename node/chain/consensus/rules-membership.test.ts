@@ -1,5 +1,5 @@
 import { decree } from '../market/testing/helpers.ts';
-import { amendmentOf, NEVER, type Posting } from '../protocol/membership.ts';
+import { buildAmendment, NEVER, type Posting } from '../protocol/membership.ts';
 import { type Case, describeRules, marketRow } from './testing/helpers.ts';
 
 const V6 = { community: { version: 6 } };
@@ -15,8 +15,8 @@ const PAYMENT = {
   exportWh: 0,
 };
 
-const amend = (change: Parameters<typeof amendmentOf>[1]): Case => [
-  decree('amend', FIRST, amendmentOf(1, change)),
+const amend = (change: Parameters<typeof buildAmendment>[1]): Case => [
+  decree('amend', FIRST, buildAmendment(1, change)),
   V6,
 ];
 const post = (...changes: Partial<Posting>[]): Case => [

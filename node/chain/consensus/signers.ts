@@ -31,7 +31,7 @@ function formatKey(key: Uint8Array): string {
 }
 
 /** Identifies the keys that must sign in a state. Verified signatures stay valid while this name is unchanged. */
-export function signersName(genesis: Genesis, state: StateStore, body: TransactionBody): string {
+export function nameSigners(genesis: Genesis, state: StateStore, body: TransactionBody): string {
   const signers = signersOf(genesis, state, body);
   if (signers === null) return 'nobody';
 

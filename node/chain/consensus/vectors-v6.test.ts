@@ -9,7 +9,7 @@ import { ask, contract, createTestMarket, decree, EUR, testVerifier } from '../m
 import { upgradeFileBody } from '../market/upgrade.ts';
 import { blockId, createBody, decode, encode, encodeTree } from '../protocol/codec.ts';
 import { asciiBytes } from '../protocol/locale.ts';
-import { amendmentOf } from '../protocol/membership.ts';
+import { buildAmendment } from '../protocol/membership.ts';
 import { proveReceipt, verifyBranch } from '../protocol/proof.ts';
 import { Receipts, SettlementLine } from '../protocol/receipts.ts';
 import { State, StateExtension } from '../protocol/state.ts';
@@ -63,13 +63,13 @@ function membershipVectors() {
   const registers = (importWh: number) => ({ importWh, exportWh: importWh + 1 });
   const correction = { kind: 3, account: 1, amountNanoEur: EUR, reference: 77n };
   const changes = [
-    decree('amend', { step, sequence: 0 }, amendmentOf(2, { connectionW: 9000, creditLimitNanoEur: EUR })),
+    decree('amend', { step, sequence: 0 }, buildAmendment(2, { connectionW: 9000, creditLimitNanoEur: EUR })),
     decree(
       'post',
       { step, sequence: 1 },
       { entries: [{ ...correction, fromStep: 0, untilStep: 1, importWh: -40, exportWh: 5 }] },
     ),
-    createBody({ kind: 'declare', ...own, payload: amendmentOf(1, { pvWp: 4000, leaveStep: 96 }) }),
+    createBody({ kind: 'declare', ...own, payload: buildAmendment(1, { pvWp: 4000, leaveStep: 96 }) }),
     createBody({
       kind: 'meter',
       ...own,

@@ -24,7 +24,7 @@ import {
   Transaction,
   type TransactionBody,
 } from '../protocol/types.ts';
-import { conflictsAt } from './conflicts.ts';
+import { encodeConflicts } from './conflicts.ts';
 import { createGenesisBlock, createGenesisState, genesisRoot } from './genesis.ts';
 import { type HeaderNode, marketClockMs } from './header-chain.ts';
 import { FLOOR_TARGET, nextTarget, workOf } from './target.ts';
@@ -47,7 +47,7 @@ const header: Header = {
     receiptsRoot: bytesOf(3),
     stateRoot: bytesOf(4),
     minersRoot: bytesOf(5),
-    conflicts: conflictsAt(77, [{ after: 70, upTo: 72 }]),
+    conflicts: encodeConflicts(77, [{ after: 70, upTo: 72 }]),
   },
   nonce: bytesFromBigint(2n ** 200n + 99n, 32),
 };

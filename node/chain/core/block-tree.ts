@@ -4,7 +4,7 @@ import { equalBytes } from '../../platform/util/bytes.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import type { Execution } from '../consensus/apply-block.ts';
 import type { Finality } from '../consensus/finality.ts';
-import { ancestorAt, commonAncestor, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
+import { ancestorAt, findCommonAncestor, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import type { HeaderArchive } from './header-archive.ts';
 import { MAX_REORG_DEPTH } from './limits.ts';
@@ -130,7 +130,7 @@ export function lowestFork(tree: BlockTree): number {
 
 /** Whether the branch of `node` leaves the main chain below `lowestFork`. */
 export function forksTooDeep(tree: BlockTree, node: HeaderNode): boolean {
-  return commonAncestor(node, tipOf(tree)).height < lowestFork(tree);
+  return findCommonAncestor(node, tipOf(tree)).height < lowestFork(tree);
 }
 
 /** The witness, if it justifies more than the tip. It was executed once, so its headers suffice. */

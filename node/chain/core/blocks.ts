@@ -3,7 +3,7 @@
 import { equalBytes, toHex } from '../../platform/util/bytes.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { violation } from '../market/violation.ts';
-import { announce, announcedBlock, BlockAnnouncement } from '../protocol/announcement.ts';
+import { announce, BlockAnnouncement, reconstructBlock } from '../protocol/announcement.ts';
 import { blockId, decode, transactionIdHex, transactionsRoot } from '../protocol/codec.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import { withVerifiedSignature } from './block-tree.ts';
@@ -68,7 +68,7 @@ function addBlock(machine: Machine, announcement: BlockAnnouncement, from: strin
 
       // Relay one block per author and parent. Further ones are only stored, since others may build on them.
       const shouldRelay = result.outcome === 'added' && !hasSibling;
-      const block = announcedBlock(announcement, machine.mempool.find);
+      const block = reconstructBlock(announcement, machine.mempool.find);
       if (block === null) {
         sync.announced(from, result.node);
         return shouldRelay ? 'incomplete' : 'ignore';
@@ -111,7 +111,7 @@ function validateIncomplete(machine: Machine, node: HeaderNode, { transactions }
 
   const { announcement, messageId, from } = incomplete;
   const byId = new Map(transactions.map((transaction) => [transactionIdHex(transaction), transaction]));
-  const reconstructed = announcedBlock(announcement, (idHex) => byId.get(idHex));
+  const reconstructed = reconstructBlock(announcement, (idHex) => byId.get(idHex));
   const matchesBody =
     reconstructed !== null &&
     equalBytes(transactionsRoot(reconstructed.transactions), node.signed.header.body.transactionsRoot);

@@ -194,7 +194,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
 }
 
 /** The blocks up to `top` that are not on the main chain or lie above `aboveHeight`, oldest first. */
-export function sideBranch(chain: Chain, top: HeaderNode, aboveHeight = top.height): HeaderNode[] {
+export function listSideBranch(chain: Chain, top: HeaderNode, aboveHeight = top.height): HeaderNode[] {
   const side: HeaderNode[] = [];
   for (
     let node = top;

@@ -1,7 +1,7 @@
 /** The recovery checkpoints that this node's operator has accepted, by block id. */
 
 import { toHex } from '../../platform/util/bytes.ts';
-import { signalOf } from '../protocol/miner-signal.ts';
+import { decodeSignal } from '../protocol/miner-signal.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 
 export interface Checkpoints {
@@ -17,7 +17,7 @@ export interface Checkpoints {
 }
 
 function checkpointOf({ header }: SignedHeader): string | null {
-  const signal = signalOf(header.body);
+  const signal = decodeSignal(header.body);
   return signal?.kind === 'recovery' ? toHex(signal.checkpoint) : null;
 }
 

@@ -9,7 +9,7 @@ import {
   type KnownSignatures,
 } from '../consensus/apply-block.ts';
 import type { ChainRules } from '../consensus/header.ts';
-import { commonAncestor, type HeaderNode, marketClockMs } from '../consensus/header-chain.ts';
+import { findCommonAncestor, type HeaderNode, marketClockMs } from '../consensus/header-chain.ts';
 import type { Violation } from '../market/violation.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Block, Transaction } from '../protocol/types.ts';
@@ -148,7 +148,7 @@ export function advance(data: Executor, isKnown: KnownSignatures): TipChange {
       continue;
     }
 
-    const fork = commonAncestor(best, tip);
+    const fork = findCommonAncestor(best, tip);
     const path = branch(best, fork).reverse();
     const failure = executePath(data, path, isKnown);
     // An invalid block may leave a valid prefix that is no better than the current tip.
@@ -160,7 +160,7 @@ export function advance(data: Executor, isKnown: KnownSignatures): TipChange {
   const after = tipOf(tree);
   if (after === before) return { connected: [], disconnected: [], invalid };
 
-  const fork = commonAncestor(before, after);
+  const fork = findCommonAncestor(before, after);
   raiseFinal(tree, tree.finality.finalHeight(after));
   return { connected: branch(after, fork).reverse(), disconnected: branch(before, fork), invalid };
 }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Execution } from '../consensus/apply-block.ts';
 import { fixedFinality } from '../consensus/finality.ts';
-import { ancestorAt, commonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
+import { ancestorAt, findCommonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
 import { fakeNode } from '../consensus/testing/helpers.ts';
 import type { Block } from '../protocol/types.ts';
 import {
@@ -74,7 +74,7 @@ it('picks the branch with most work that contains the highest justified block', 
         for (let tip = tipOf(tree); ; tip = tipOf(tree)) {
           const { best } = chooseBranch(tree, isMissing, tree.highestBody);
           if (best === tip) break;
-          const fork = commonAncestor(best, tip);
+          const fork = findCommonAncestor(best, tip);
           if (fork !== tip) reorganisations++;
           if (best.work <= tip.work) backward++;
           switchTo(tree, best, fork);

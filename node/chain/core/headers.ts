@@ -2,7 +2,7 @@
 
 import { equalBytes, toHex } from '../../platform/util/bytes.ts';
 import { type ChainRules, checkHeader, latestTimestampMs } from '../consensus/header.ts';
-import { ancestorAt, commonAncestor, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
+import { ancestorAt, findCommonAncestor, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import { blockId } from '../protocol/codec.ts';
 import { PROTOCOL_VERSION, type SignedHeader } from '../protocol/types.ts';
@@ -79,7 +79,7 @@ export function checkChild(
 /** Sync stops asking for a better branch before it is this long, so only a worse one reaches the second limit. */
 function exceedsMemory({ tree, limits }: HeaderContext, parent: HeaderNode): boolean {
   const tip = tipOf(tree);
-  const fork = commonAncestor(parent, tip);
+  const fork = findCommonAncestor(parent, tip);
   if (fork === tip) return false;
   return fork.height < lowestFork(tree) || parent.height >= tip.height + limits.headersAhead + MAX_HEADERS;
 }
@@ -105,7 +105,7 @@ export function pinWitness(tree: BlockTree, headers: readonly SignedHeader[]): v
   const tip = tipOf(tree);
   const witness = lowestJustifier(tree, path.at(-1)!);
   const justified = justifiedHeight(witness);
-  const isHeld = justified <= commonAncestor(witness, tip).height;
+  const isHeld = justified <= findCommonAncestor(witness, tip).height;
   if (!isHeld || justified <= justifiedHeight(heldWitness(tree) ?? tip)) return;
 
   for (const node of path) {

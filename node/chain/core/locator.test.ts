@@ -3,8 +3,8 @@ import { toHex } from '../../platform/util/bytes.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { fakeBranch, fakeNode } from '../consensus/testing/helpers.ts';
 import { MAX_FOLLOWED } from '../protocol/follow-wire.ts';
-import { blocksAfter } from './light/answer.ts';
-import { headerRequestStart, locatorOf } from './locator.ts';
+import { listBlocksAfter } from './light/answer.ts';
+import { buildLocator, chooseRequestStart } from './locator.ts';
 
 const genesis = fakeNode(null);
 const authors = (count: number, author: number) => Array.from({ length: count }, () => author);
@@ -37,7 +37,7 @@ describe('requesting headers from a peer', () => {
     let reached: HeaderNode | null = null;
     let answers = 0;
     while (reached !== tip && answers <= 310 / MAX_FOLLOWED + 1) {
-      const told = blocksAfter(peer, locatorOf(own, headerRequestStart(own, reached)));
+      const told = listBlocksAfter(peer, buildLocator(own, chooseRequestStart(own, reached)));
       for (const node of told) own.nodes.set(node.idHex, node);
       reached = told.at(-1)!;
       answers++;
@@ -47,12 +47,12 @@ describe('requesting headers from a peer', () => {
 
   it('continues from the best header if the peer is behind on the same branch or its branch was dropped', () => {
     const own = chainOf(fakeBranch(genesis, authors(100, 0)));
-    expect(headerRequestStart(own, null)).toBe(own.bestHeader());
-    expect(headerRequestStart(own, own.mainChainAt(40))).toBe(own.bestHeader());
+    expect(chooseRequestStart(own, null)).toBe(own.bestHeader());
+    expect(chooseRequestStart(own, own.mainChainAt(40))).toBe(own.bestHeader());
     const beside = fakeBranch(genesis, authors(50, 1));
-    expect(headerRequestStart(own, beside)).toBe(own.bestHeader());
+    expect(chooseRequestStart(own, beside)).toBe(own.bestHeader());
     own.nodes.set(beside.idHex, beside);
-    expect(headerRequestStart(own, beside)).toBe(beside);
-    expect(toHex(locatorOf(own, beside)[0]!)).toBe(beside.idHex);
+    expect(chooseRequestStart(own, beside)).toBe(beside);
+    expect(toHex(buildLocator(own, beside)[0]!)).toBe(beside.idHex);
   });
 });

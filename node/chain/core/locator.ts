@@ -6,7 +6,7 @@ import type { Chain } from './chain.ts';
 import { ifReadable } from './header-archive.ts';
 
 /** Ids of a branch, newest first: ten in a row, then with doubling gaps, genesis last. */
-export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8Array[] {
+export function buildLocator(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8Array[] {
   const ids: Uint8Array[] = [];
   let gap = 1;
   let node: HeaderNode | null = tip;
@@ -26,7 +26,7 @@ export function locatorOf(chain: Pick<Chain, 'genesis'>, tip: HeaderNode): Uint8
  * The header after which to request a peer's headers: our best, or the last that the peer sent of another branch.
  * Responses are limited in size, so requesting from our own branch would return the same headers every time.
  */
-export function headerRequestStart(
+export function chooseRequestStart(
   chain: Pick<Chain, 'bestHeader' | 'node'>,
   reached: HeaderNode | null,
 ): HeaderNode {

@@ -3,7 +3,7 @@
 import { createLru } from '../../platform/util/lru.ts';
 import { checkSignatures, type KnownSignatures, transactionBytes } from '../consensus/apply-block.ts';
 import type { ChainRules } from '../consensus/header.ts';
-import { signersName } from '../consensus/signers.ts';
+import { nameSigners } from '../consensus/signers.ts';
 import { decreeWindow } from '../market/rules/decree.ts';
 import { checkTransactionVersion } from '../market/rules/upgrade.ts';
 import { type Violation, violation } from '../market/violation.ts';
@@ -44,7 +44,7 @@ export interface Mempool {
   find(idHex: string): Transaction | undefined;
   /** Wall time at which `find`'s transaction first arrived. */
   firstSeenMs(idHex: string): number | undefined;
-  /** Whether the signatures of this transaction were checked here, against these keys (`signersName`). */
+  /** Whether the signatures of this transaction were checked here, against these keys (`nameSigners`). */
   isKnown: KnownSignatures;
   remove(idHex: string): void;
   /** Records inclusion in the main chain: the transaction is removed, and its slot is taken until its window closes. */
@@ -110,7 +110,7 @@ export function createMempool(rules: ChainRules, limits: CoreLimits = DEFAULT_LI
       if (tooNew) return { outcome: 'refused', violation: tooNew };
 
       // Check validity first: a peer that relays the rest of a batch must not be penalised for an invalid entry.
-      const signers = signersName(rules.genesis, state, transaction.body);
+      const signers = nameSigners(rules.genesis, state, transaction.body);
       const isChecked = known.get(idHex)?.signers === signers || wasChecked(rules, transaction, signers);
       const forged = checkPermanentRules(rules, transaction, isChecked ? null : state);
       if (forged)

@@ -22,7 +22,7 @@ export interface MinerIdentity {
   readonly checkpoint?: Uint8Array;
 }
 
-export function minerIdentityAmong(miners: readonly Miner[], keys: MinerKeys): MinerIdentity | null {
+export function findMinerIdentity(miners: readonly Miner[], keys: MinerKeys): MinerIdentity | null {
   for (const signer of [keys.signer, keys.nextSigner]) {
     const miner = signer && miners.find(({ key }) => equalBytes(key, signer.publicKey));
     if (miner) return { member: miner.member, signer, minerCount: miners.length };
@@ -34,10 +34,10 @@ export function minerIdentityAmong(miners: readonly Miner[], keys: MinerKeys): M
  * A recovery is signalled by the miners that it adds, or by any if it adds none. The others can therefore accept the
  * checkpoint over days without forking away from those that have not yet.
  */
-export function minerIdentityAfter(chain: Chain, parent: HeaderNode, keys: MinerKeys): MinerIdentity | null {
+export function chooseMinerIdentity(chain: Chain, parent: HeaderNode, keys: MinerKeys): MinerIdentity | null {
   const schedule = chain.minerSchedule(parent);
   const { miners } = schedule.inForce;
-  const seat = minerIdentityAmong(miners, keys);
+  const seat = findMinerIdentity(miners, keys);
 
   const accepted = pendingSets(schedule).findLast(({ signed }) =>
     chain.checkpoints.has(blockId(signed.header)),
@@ -45,7 +45,7 @@ export function minerIdentityAfter(chain: Chain, parent: HeaderNode, keys: Miner
   if (accepted === undefined) return seat;
 
   const addsKey = accepted.miners.some(({ key }) => !miners.some((old) => equalBytes(old.key, key)));
-  const recovered = minerIdentityAmong(accepted.miners, keys);
+  const recovered = findMinerIdentity(accepted.miners, keys);
   if (recovered === null || (addsKey && recovered.signer === seat?.signer)) return seat;
   return { ...recovered, checkpoint: blockId(accepted.signed.header) };
 }

@@ -33,7 +33,7 @@ import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mini
 import { type AuthorOmissions, createOmissions } from './omissions.ts';
 import { createProducer, type Signed } from './producer.ts';
 import { answerRequest } from './server.ts';
-import { nextPart, onSnapshotAnswer } from './snapshot-sync.ts';
+import { onSnapshotAnswer, planNextPart } from './snapshot-sync.ts';
 import { createTransfer } from './snapshot-transfer.ts';
 import { createSnapshots } from './snapshots.ts';
 import { createSync, type Sync } from './sync.ts';
@@ -120,7 +120,7 @@ export function createCore(options: CoreOptions): Core {
       flushOutbox(machine);
       produce(machine);
 
-      const snapshot = nextPart(machine);
+      const snapshot = planNextPart(machine);
       const targets = { damaged: machine.repairs, bodies: machine.transfer === null, snapshot };
       for (const request of machine.sync.requests(now.monoMs, targets)) {
         emit(machine, { type: 'request', ...request });

@@ -1,10 +1,10 @@
 /** What a miner declares about its own blocks on other branches (docs/adr/0053-dead-branches.md). */
 
 import { equalBytes, toHex } from '../../platform/util/bytes.ts';
-import { conflictsAt, type SignedAgainst, VOTE_WINDOW } from '../consensus/conflicts.ts';
+import { encodeConflicts, type SignedAgainst, VOTE_WINDOW } from '../consensus/conflicts.ts';
 import { finalityOf } from '../consensus/finality.ts';
 import { mayHideLargerQuorum } from '../consensus/finality-proof.ts';
-import { ancestorAt, commonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
+import { ancestorAt, findCommonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
 import { minSpacingMs } from '../consensus/target.ts';
 import type { Chain } from './chain.ts';
 import { ifReadable } from './header-archive.ts';
@@ -32,7 +32,7 @@ export function traceBranch(chain: Chain, own: OwnBlock): OwnBlock {
   const held = chain.node(toHex(parent)) ?? (branchStart && chain.node(toHex(branchStart.parent)));
   if (held === undefined) return own;
 
-  const first = ifReadable(() => ancestorAt(held, commonAncestor(chain.tip(), held).height + 1));
+  const first = ifReadable(() => ancestorAt(held, findCommonAncestor(chain.tip(), held).height + 1));
   if (!first) return own;
 
   const { id, height, signed } = first;
@@ -89,7 +89,7 @@ export function declareConflicts(chain: Chain, ownBlocks: Iterable<OwnBlock>): U
     if (held !== null && equalBytes(held.id, id)) continue;
 
     const left = chain.node(toHex(parent));
-    const after = left === undefined ? null : commonAncestor(tip, left).height;
+    const after = left === undefined ? null : findCommonAncestor(tip, left).height;
     const isDead =
       after === null
         ? forksBelow(chain, own, settled) || isTooEarlyToDescend(own, settled, genesis.params.spacingMs)
@@ -100,5 +100,5 @@ export function declareConflicts(chain: Chain, ownBlocks: Iterable<OwnBlock>): U
     else against.push({ after, upTo });
   }
 
-  return conflictsAt(tip.height + 1, [...against, { after: 0, upTo: prunedUpTo }]);
+  return encodeConflicts(tip.height + 1, [...against, { after: 0, upTo: prunedUpTo }]);
 }

@@ -1,6 +1,6 @@
 /** The batches that a full node writes. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
-import { type Chain, sideBranch } from './chain.ts';
+import { type Chain, listSideBranch } from './chain.ts';
 import type { Effect, PersistBatch } from './events.ts';
 import type { Producer } from './producer.ts';
 import type { Snapshots } from './snapshots.ts';
@@ -80,13 +80,13 @@ function recordDeepWitness(machine: Persister): Pick<PersistBatch, 'witness'> {
   const witness = chain.witness();
   if (witness === chain.tip() || witness === machine.storedWitness) return {};
 
-  const side = sideBranch(chain, witness);
+  const side = listSideBranch(chain, witness);
   if (side[0]!.height > chain.lowestFork()) return {};
 
   machine.storedWitness = witness;
-  return witnessRecord(chain, side);
+  return buildWitnessRecord(chain, side);
 }
 
-export function witnessRecord(chain: Chain, side: readonly HeaderNode[]): Pick<PersistBatch, 'witness'> {
+export function buildWitnessRecord(chain: Chain, side: readonly HeaderNode[]): Pick<PersistBatch, 'witness'> {
   return side.length === 0 ? {} : { witness: side.map((node) => ({ node, block: chain.block(node.idHex) })) };
 }

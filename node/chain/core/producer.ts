@@ -5,7 +5,7 @@ import { buildBody, type Execution, type KnownSignatures } from '../consensus/ap
 import { earliestAuthorMs } from '../consensus/author-spacing.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../consensus/header.ts';
 import { type HeaderNode, marketClockMs } from '../consensus/header-chain.ts';
-import { authorsOf, changeSignal } from '../consensus/miner-set.ts';
+import { authorsOf, encodeChangeSignal } from '../consensus/miner-set.ts';
 import { isMinerChange } from '../market/rules/authorities.ts';
 import type { Violation } from '../market/violation.ts';
 import { blockId } from '../protocol/codec.ts';
@@ -17,10 +17,10 @@ import { PRUNE_SCAN_INTERVAL } from './block-tree.ts';
 import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS, MAX_REORG_DEPTH } from './limits.ts';
 import {
+  chooseMinerIdentity,
+  findMinerIdentity,
   type MinerIdentity,
   type MinerKeys,
-  minerIdentityAfter,
-  minerIdentityAmong,
 } from './miner-identity.ts';
 import { declareConflicts, type OwnBlock, traceBranch } from './own-conflicts.ts';
 
@@ -85,7 +85,7 @@ export function createProducer(
   let forgetFrom = 0;
 
   return {
-    author: () => minerIdentityAfter(chain, chain.tip(), keys)?.member ?? null,
+    author: () => chooseMinerIdentity(chain, chain.tip(), keys)?.member ?? null,
     job: () => job,
     cancel() {
       job = null;
@@ -99,7 +99,7 @@ export function createProducer(
 
       // If the guard was lost with the disk, a peer may still deliver a block that this miner already signed.
       const isOld = parent.height < signedUpTo;
-      const seat = minerIdentityAfter(chain, parent, keys);
+      const seat = chooseMinerIdentity(chain, parent, keys);
       if (seat === null || isOld || authored.has(parent.idHex) || chain.hasChildBy(parent, seat.member)) {
         job = null;
         return null;
@@ -139,8 +139,7 @@ export function createProducer(
     recall({ author, parent, id, height, timestampMs, signed }) {
       if (parent === null) return;
       if (
-        author !==
-        minerIdentityAmong(authorsOf(chain.minerSchedule(parent), signed.header.body), keys)?.member
+        author !== findMinerIdentity(authorsOf(chain.minerSchedule(parent), signed.header.body), keys)?.member
       )
         return;
 
@@ -211,7 +210,7 @@ function buildJob(
     receiptsRoot: execution.receiptsRoot,
     stateRoot: execution.stateRoot,
     minersRoot: execution.minersRoot,
-    conflicts: recovery ?? changeSignal(transactions) ?? given.conflicts,
+    conflicts: recovery ?? encodeChangeSignal(transactions) ?? given.conflicts,
   };
   return { job: { parent, signer, body, earliestMs, transactions, execution }, refused };
 }

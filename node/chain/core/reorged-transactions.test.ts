@@ -14,7 +14,7 @@ import { State } from '../protocol/state.ts';
 import { exportStateParts } from '../protocol/state-parts.ts';
 import type { Transaction } from '../protocol/types.ts';
 import type { Effect } from './events.ts';
-import { ownTransactions, servedBlock } from './light/answer.ts';
+import { prepareServedBlock, proveOwnTransactions } from './light/answer.ts';
 import { createLightCore } from './light/node.ts';
 import { scopeAfter } from './light/scope.ts';
 import { type Core, createCore } from './node.ts';
@@ -78,8 +78,8 @@ const light: Move = (other) => {
       tip: tip.id,
       headers: blocks.map(({ node }) => node.signed),
       facts: blocks.map(({ block: { transactions }, execution: { receipts } }) => {
-        const told = servedBlock({ receipts, transactions });
-        return { receipts: told.receipts, own: ownTransactions(told, MEMBER) };
+        const told = prepareServedBlock({ receipts, transactions });
+        return { receipts: told.receipts, own: proveOwnTransactions(told, MEMBER) };
       }),
       state: [exportStateParts(execution.state.tree(), scope, { block: tip.id, membersRoot })],
       again: [],

@@ -15,10 +15,10 @@ import {
   SnapshotAnswer,
   SnapshotRequest,
 } from '../protocol/wire.ts';
-import { type Chain, sideBranch } from './chain.ts';
+import { type Chain, listSideBranch } from './chain.ts';
 import type { Effect } from './events.ts';
 import { ifReadable } from './header-archive.ts';
-import { ownStatus } from './sync-messages.ts';
+import { encodeOwnStatus } from './sync-messages.ts';
 
 /** A malformed request is answered with null: the stream is reset. */
 export function answerRequest(
@@ -28,7 +28,7 @@ export function answerRequest(
   const { requestId } = request;
   switch (request.protocol) {
     case 'status':
-      return { type: 'respond', requestId, bytes: ownStatus(chain) };
+      return { type: 'respond', requestId, bytes: encodeOwnStatus(chain) };
     case 'headers': {
       const asked = decode(HeadersRequest, request.bytes);
       const bytes = asked === null ? null : encodeShared(HeadersAnswer, selectHeaders(chain, asked));
@@ -64,7 +64,7 @@ function selectHeaders(chain: Chain, { locator, limit }: HeadersRequest): Signed
   if (limit !== LIMIT_WITH_WITNESS || from + headers.length < top.height) return headers;
 
   // A peer that lacks the witness could follow a different branch for good.
-  const side = sideBranch(chain, chain.witness()).map(({ signed }) => signed);
+  const side = listSideBranch(chain, chain.witness()).map(({ signed }) => signed);
   return headers.length + side.length <= MAX_HEADERS ? [...headers, ...side] : headers;
 }
 

@@ -22,7 +22,7 @@ export const MAX_STATE_BYTES = 256 * 1024 * 1024;
 const GIVE_UP_MS = 60_000;
 
 /** The next part to request. Ends the transfer if a snapshot would save nothing or no peer serves one. */
-export function nextPart(machine: Machine): SnapshotRequestPlan | null {
+export function planNextPart(machine: Machine): SnapshotRequestPlan | null {
   const { transfer, chain, sync, now } = machine;
   if (transfer === null) return null;
 
@@ -126,13 +126,13 @@ function adopt(machine: Machine, node: HeaderNode, state: StateStore): void {
   const headers = Array.from({ length: node.height }, (_, i) => chain.mainChainAt(i + 1)!);
   const batch = machine.nextBatch++;
   chain.persisting(batch);
-  emit(machine, { type: 'persist', batch: adoptionBatch(batch, headers, state) });
+  emit(machine, { type: 'persist', batch: buildAdoptionBatch(batch, headers, state) });
   emit(machine, { type: 'notify', notice: { type: 'adopted', node } });
   advance(machine);
 }
 
 /** Stores headers without bodies, and makes the last one, whose state is given, the base and the tip. */
-export function adoptionBatch(batch: number, headers: HeaderNode[], state: StateStore): PersistBatch {
+export function buildAdoptionBatch(batch: number, headers: HeaderNode[], state: StateStore): PersistBatch {
   const { id, height } = headers.at(-1)!;
   return {
     batch,

@@ -28,7 +28,7 @@ type Heights = Pick<Status, 'finalHeight' | 'justifiedHeight' | 'baseHeight'>;
 /** Encoded status by tip, reused while its heights stay the same. */
 const statuses = new WeakMap<HeaderNode, Heights & { bytes: Uint8Array }>();
 
-export function ownStatus(chain: Chain): Uint8Array {
+export function encodeOwnStatus(chain: Chain): Uint8Array {
   const tip = chain.tip();
   const finalHeight = chain.final().height;
   const baseHeight = chain.baseHeight();

@@ -15,11 +15,11 @@ import {
 } from '../protocol/wire.ts';
 import type { Chain } from './chain.ts';
 import type { CoreLimits } from './limits.ts';
-import { headerRequestStart, locatorOf } from './locator.ts';
+import { buildLocator, chooseRequestStart } from './locator.ts';
 import type { Refusals } from './refusals.ts';
 import type { SlowRequests } from './slow-requests.ts';
 import type { SnapshotRequestPlan } from './snapshot-transfer.ts';
-import { ownStatus, type Pending } from './sync-messages.ts';
+import { encodeOwnStatus, type Pending } from './sync-messages.ts';
 
 export const REQUEST_TIMEOUT_MS = 5000;
 
@@ -118,7 +118,7 @@ function requestStatuses(sync: SyncState, monoMs: number): readonly OutgoingRequ
 
   return asked.map((peer) => {
     peer.statusAskedMs = monoMs;
-    return trackRequest(sync, peer, 'status', { bytes: ownStatus(sync.chain), ids: [] });
+    return trackRequest(sync, peer, 'status', { bytes: encodeOwnStatus(sync.chain), ids: [] });
   });
 }
 
@@ -209,7 +209,7 @@ function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
     if (!isWanted && !(isAhead(peer) && hasTurn)) continue;
 
     open++;
-    const locator = locatorOf(chain, headerRequestStart(chain, peer.reached));
+    const locator = buildLocator(chain, chooseRequestStart(chain, peer.reached));
     const bytes = encode(HeadersRequest, { locator, limit: LIMIT_WITH_WITNESS });
     out.push(trackRequest(sync, peer, 'headers', { bytes, ids: locator.map(toHex) }));
   }
@@ -286,7 +286,7 @@ function isBodyUnavailable({ peers, refusals }: SyncState, node: HeaderNode): bo
   );
 }
 
-export function nextRequests(
+export function planRequests(
   sync: SyncState,
   monoMs: number,
   { damaged, bodies, snapshot }: SyncTargets,

@@ -11,10 +11,10 @@ import { createSlowRequests } from './slow-requests.ts';
 import { type Answer, parseAnswer } from './sync-messages.ts';
 import {
   NEVER_MS,
-  nextRequests,
   nextStatusMs,
   type OutgoingRequest,
   type PeerState,
+  planRequests,
   type SyncState,
   type SyncTargets,
 } from './sync-requests.ts';
@@ -168,7 +168,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
       const { work } = chain.bestHeader();
       return 2 * statuses.filter((status) => status.work <= work).length > statuses.length;
     },
-    requests: (monoMs, targets) => nextRequests(sync, monoMs, targets),
+    requests: (monoMs, targets) => planRequests(sync, monoMs, targets),
     onAnswer: (requestId, bytes, monoMs) => takeAnswer(sync, requestId, bytes, monoMs),
     onStatus(peer, status, monoMs) {
       const known = peers.get(peer);

@@ -8,15 +8,15 @@ import type { Member, Policy } from '../protocol/types.ts';
 import { valueNanoEur } from '../protocol/units.ts';
 import { AUCTION_RULES } from './clearing/auction-rules.ts';
 import {
+  buildCertificate,
   type Certificate,
   type CertificateFault,
-  certificateOf,
   checkCertificate,
 } from './clearing/certificate.ts';
 import { ASK, BID, type Book } from './clearing/interface.ts';
 import { clearKda } from './clearing/kda.ts';
-import { legFees } from './fees.ts';
-import { bookOf, mayTrade } from './order-book.ts';
+import { computeLegFees } from './fees.ts';
+import { buildBook, mayTrade } from './order-book.ts';
 
 /** The number of the only rule that has certificates. */
 const CERTIFIED_RULE = Object.keys(AUCTION_RULES).indexOf('kda');
@@ -52,11 +52,11 @@ export const hasCertificate = ({ rule }: Pick<ClearingReceipt, 'rule'>): boolean
 
 function computeFees({ members, policy, clearing }: StepEvidence): number[] {
   const zones = members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood + 1), 1);
-  return legFees(policy, zones, clearing.wholesaleMicroEurPerKwh);
+  return computeLegFees(policy, zones, clearing.wholesaleMicroEurPerKwh);
 }
 
 function buildAuctionBook({ members, clearing }: StepEvidence, orders: readonly OrderEntry[]): Book {
-  return bookOf(orders, clearing.step, (account) => members[account]!.neighbourhood);
+  return buildBook(orders, clearing.step, (account) => members[account]!.neighbourhood);
 }
 
 /** Reruns the auction on a proven book and returns its certificate. The step must have been cleared by `kda`. */
@@ -69,7 +69,7 @@ export function certifyStep(evidence: StepEvidence): StepCertificate {
 
   const rows = buildAuctionBook(evidence, orders);
   const terms = { tariff: { feeMicroEurPerKwh: computeFees(evidence) } };
-  const { filledWh, ...rest } = certificateOf(rows, clearKda(rows, terms.tariff), terms);
+  const { filledWh, ...rest } = buildCertificate(rows, clearKda(rows, terms.tariff), terms);
 
   return {
     step,

@@ -13,9 +13,9 @@ import { closeObservations, referencePrice } from './observations.ts';
 import { isTradingClosed } from './order-book.ts';
 import { contractReserves } from './rules/contracts.ts';
 import { applyPending } from './rules/sanctions.ts';
-import { hiddenOrders } from './rules/sealed.ts';
+import { listHiddenOrders } from './rules/sealed.ts';
 import { reserve, worstCaseNanoEur } from './rules/shared.ts';
-import { stepAuction } from './step-auction.ts';
+import { runStepAuction } from './step-auction.ts';
 import { stepPrices } from './tariff.ts';
 
 /** A contract or a fill of the auction before money moves. */
@@ -47,7 +47,7 @@ export function clearStep(context: BlockContext, step: number): void {
   releaseOrders(context, step);
 
   const given = { step, wholesaleMicroEurPerKwh, policy: state.policy() };
-  const { orders, auction, rule, terms } = stepAuction(context, given);
+  const { orders, auction, rule, terms } = runStepAuction(context, given);
 
   // In an inverted step two members could buy from the aggregator and sell back to it at a profit.
   const isClosed = isTradingClosed(terms);
@@ -124,7 +124,7 @@ function sumUnmatchedOffers(
 /** Forfeits the reserved deposits of unrevealed sealed orders to the fund. Returns the number of such orders. */
 function forfeitDeposits(context: BlockContext, step: number): number {
   const { depositNanoEur } = context.genesis.params;
-  const hidden = hiddenOrders(context, step);
+  const hidden = listHiddenOrders(context, step);
   for (const { account } of hidden) {
     reserve(context, account, -depositNanoEur);
     context.ledger.transfer(account, FUND, depositNanoEur);

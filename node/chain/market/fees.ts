@@ -12,7 +12,7 @@ export function legFeeMicroEurPerKwh(policy: Policy, zone: number, priceMicroEur
 }
 
 /** The legs of all zones at a reference price. */
-export function legFees(policy: Policy, zones: number, referenceMicroEurPerKwh: number): number[] {
+export function computeLegFees(policy: Policy, zones: number, referenceMicroEurPerKwh: number): number[] {
   return Array.from({ length: zones }, (_, zone) =>
     legFeeMicroEurPerKwh(policy, zone, referenceMicroEurPerKwh),
   );

@@ -9,7 +9,7 @@ import {
 } from '../protocol/incentives.ts';
 import type { StateStore } from '../protocol/state-interface.ts';
 import type { Genesis, Policy, Tariff } from '../protocol/types.ts';
-import { poolPrices } from './sharing/terms.ts';
+import { computePoolPrices } from './sharing/terms.ts';
 import { type AggregatorPrices, stepPrices } from './tariff.ts';
 import { openSteps, stepsPerDay } from './windows.ts';
 
@@ -22,7 +22,7 @@ export const maxRateMicroEurPerKwh = (tariff: Tariff): number =>
   MAX_RATE_MICRO_EUR_PER_KWH * currencyScale(tariff);
 
 /** Steps that a block at this clock may announce, as [first, end): two days from the first that is not open for orders. */
-export function announceableSteps(genesis: Genesis, clockMs: number): { first: number; end: number } {
+export function findAnnounceableSteps(genesis: Genesis, clockMs: number): { first: number; end: number } {
   const first = openSteps(genesis, clockMs).end;
   return { first, end: first + Math.min(2 * stepsPerDay(genesis), MAX_ANNOUNCED_STEPS) };
 }
@@ -45,16 +45,17 @@ export interface IncentiveCaps {
   readonly sharedRewardMicroEurPerKwh: number;
 }
 
-export function incentiveCaps(tariff: Tariff, prices: AggregatorPrices): IncentiveCaps {
+export function computeIncentiveCaps(tariff: Tariff, prices: AggregatorPrices): IncentiveCaps {
   const cycling =
-    poolPrices(tariff, prices).chargesMicroEurPerKwh + CYCLING_MICRO_EUR_PER_KWH * currencyScale(tariff);
+    computePoolPrices(tariff, prices).chargesMicroEurPerKwh +
+    CYCLING_MICRO_EUR_PER_KWH * currencyScale(tariff);
   return {
     exportLevyMicroEurPerKwh: Math.max(0, prices.sellMicroEurPerKwh),
     sharedRewardMicroEurPerKwh: Math.max(0, Math.floor((cycling - tariff.sharedMicroEurPerKwh) / 2)),
   };
 }
 
-export function cappedRates(announced: IncentiveRates, caps: IncentiveCaps): IncentiveRates {
+export function capRates(announced: IncentiveRates, caps: IncentiveCaps): IncentiveRates {
   return {
     importLevyMicroEurPerKwh: announced.importLevyMicroEurPerKwh,
     exportLevyMicroEurPerKwh: Math.min(announced.exportLevyMicroEurPerKwh, caps.exportLevyMicroEurPerKwh),
@@ -96,7 +97,7 @@ export function expectedIncentives(
   return new Map(
     announced.map((entry) => {
       const { policy, prices } = termsAt(entry.step);
-      return [entry.step, cappedRates(entry, incentiveCaps(policy.tariff, prices))];
+      return [entry.step, capRates(entry, computeIncentiveCaps(policy.tariff, prices))];
     }),
   );
 }

@@ -38,7 +38,7 @@ function establishValue(values: readonly number[], pairTolerance: number | null)
 }
 
 /** The values established so far by an open step's reports; null where they are too few or disagree. */
-export function reportedValues(
+export function establishReportedValues(
   state: Chain['state'],
   step: number,
 ): { wholesaleMicroEurPerKwh: number | null; temperatureCentiC: number | null } {
@@ -54,7 +54,7 @@ export function reportedValues(
 }
 
 /** The values of the same step one day earlier, if the step's version uses them and that step was settled. */
-export function previousDayValues({ state, genesis }: Chain, step: number) {
+export function findPreviousDayValues({ state, genesis }: Chain, step: number) {
   if (!rulesOfStep(state, step).toleratesMissingOracle) return null;
 
   const ring = ringLength(genesis.params, genesis.params.prediction.windowDays);
@@ -65,22 +65,23 @@ export function previousDayValues({ state, genesis }: Chain, step: number) {
 }
 
 /** The values of a step without enough reports. */
-export function fallbackValues(chain: Chain, step: number): ReturnType<typeof lastObserved> {
-  return previousDayValues(chain, step) ?? lastObserved(chain.genesis.params, chain.state.market(), step);
+export function findFallbackValues(chain: Chain, step: number): ReturnType<typeof lastObserved> {
+  return findPreviousDayValues(chain, step) ?? lastObserved(chain.genesis.params, chain.state.market(), step);
 }
 
 /** Closes the observations of a step. A value that the reports do not establish is the fallback, flagged stale. */
 export function closeObservations(context: BlockContext, step: number): Observed {
   const { state } = context;
-  const { wholesaleMicroEurPerKwh, temperatureCentiC } = reportedValues(state, step);
+  const { wholesaleMicroEurPerKwh, temperatureCentiC } = establishReportedValues(state, step);
 
   if (wholesaleMicroEurPerKwh !== null)
     state.setMarket({ wholesaleMicroEurPerKwh, wholesaleStepPlus1: step + 1 });
   if (temperatureCentiC !== null) state.setMarket({ temperatureCentiC, temperatureStepPlus1: step + 1 });
 
   return {
-    observedMicroEurPerKwh: wholesaleMicroEurPerKwh ?? fallbackValues(context, step).wholesaleMicroEurPerKwh,
-    temperatureCentiC: temperatureCentiC ?? fallbackValues(context, step).temperatureCentiC,
+    observedMicroEurPerKwh:
+      wholesaleMicroEurPerKwh ?? findFallbackValues(context, step).wholesaleMicroEurPerKwh,
+    temperatureCentiC: temperatureCentiC ?? findFallbackValues(context, step).temperatureCentiC,
     staleFlags: (wholesaleMicroEurPerKwh === null ? 1 : 0) | (temperatureCentiC === null ? 2 : 0),
   };
 }

@@ -4,8 +4,8 @@ import type { Genesis, Member, Policy } from '../protocol/types.ts';
 import type { Auction, AuctionRule, AuctionTerms } from './clearing/auction.ts';
 import { AUCTION_RULES } from './clearing/auction-rules.ts';
 import { ASK, BID, type Book } from './clearing/interface.ts';
-import { legFees } from './fees.ts';
-import { poolPrices } from './sharing/terms.ts';
+import { computeLegFees } from './fees.ts';
+import { computePoolPrices } from './sharing/terms.ts';
 import { stepPrices } from './tariff.ts';
 
 const RULES: readonly AuctionRule[] = Object.values(AUCTION_RULES);
@@ -38,7 +38,7 @@ export function mayTrade(
 }
 
 /** Row i of the book is order i, by ascending account and sequence; `zoneOf` gives the neighbourhood of an account. */
-export function bookOf(
+export function buildBook(
   orders: readonly BookOrder[],
   step: number,
   zoneOf: (account: number) => number,
@@ -54,7 +54,7 @@ export function bookOf(
 }
 
 /** Fees and the aggregator's prices of a step, which every rule clears under. */
-export function termsOf(
+export function buildAuctionTerms(
   genesis: Genesis,
   policy: Policy,
   given: {
@@ -69,9 +69,10 @@ export function termsOf(
   const { wholesaleMicroEurPerKwh, zones, orders } = given;
   const prices = stepPrices(genesis, policy, given);
   return {
-    tariff: { feeMicroEurPerKwh: legFees(policy, zones, wholesaleMicroEurPerKwh) },
+    tariff: { feeMicroEurPerKwh: computeLegFees(policy, zones, wholesaleMicroEurPerKwh) },
     // Limits exclude the charges on shared energy, which are due at settlement.
-    gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh - poolPrices(policy.tariff, prices).chargesMicroEurPerKwh,
+    gridBuyMicroEurPerKwh:
+      prices.buyMicroEurPerKwh - computePoolPrices(policy.tariff, prices).chargesMicroEurPerKwh,
     gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
     owner: Uint32Array.from(orders, ({ account }) => account),
   };

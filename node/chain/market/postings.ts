@@ -29,7 +29,7 @@ export function postedNanoEur({ kind, posting }: RegulatorAction): bigint {
 }
 
 /** The on-chain form of a reference. Letter case and surrounding white space are ignored. */
-export function referenceOf(genesisRoot: Uint8Array, text: string): bigint {
+export function hashReference(genesisRoot: Uint8Array, text: string): bigint {
   const bytes = new TextEncoder().encode(text.trim().toUpperCase().normalize('NFC'));
   const hash = digest(concatBytes(genesisRoot, bytes));
   return new DataView(hash.buffer, hash.byteOffset).getBigUint64(0);

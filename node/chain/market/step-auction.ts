@@ -3,7 +3,7 @@ import type { OrderEntry } from '../protocol/state.ts';
 import type { Policy } from '../protocol/types.ts';
 import type { Auction, AuctionTerms } from './clearing/auction.ts';
 import type { BlockContext } from './context.ts';
-import { bookOf, callAuction, mayTrade, termsOf } from './order-book.ts';
+import { buildAuctionTerms, buildBook, callAuction, mayTrade } from './order-book.ts';
 
 export interface AuctionedStep {
   readonly step: number;
@@ -23,7 +23,7 @@ export interface StepAuction {
 const lastOfBlock = new WeakMap<BlockContext, { given: AuctionedStep; result: StepAuction }>();
 
 /** Does not change the state. Call it only in a block's market phases, in which no member joins. */
-export function stepAuction(context: BlockContext, given: AuctionedStep): StepAuction {
+export function runStepAuction(context: BlockContext, given: AuctionedStep): StepAuction {
   const { state, genesis } = context;
   const { step, wholesaleMicroEurPerKwh, policy } = given;
 
@@ -43,13 +43,13 @@ export function stepAuction(context: BlockContext, given: AuctionedStep): StepAu
     return last.result;
   }
 
-  const terms = termsOf(genesis, policy, {
+  const terms = buildAuctionTerms(genesis, policy, {
     step,
     wholesaleMicroEurPerKwh,
     zones: countZones(context),
     orders,
   });
-  const book = bookOf(orders, step, (account) => state.member(account).neighbourhood);
+  const book = buildBook(orders, step, (account) => state.member(account).neighbourhood);
   const { auction, rule } = callAuction(genesis.params, book, terms);
 
   const result = { orders, terms, auction, rule };

@@ -109,7 +109,7 @@ function computeBandedPrices(genesis: StepCalendar, tariff: Tariff, given: Price
 }
 
 /** The prices that the tariff states for a step, if a limit makes `stepPrices` differ from them; otherwise null. */
-export function uncutPrices(
+export function computeUncutPrices(
   genesis: StepCalendar,
   tariff: Tariff,
   given: PricedStep,

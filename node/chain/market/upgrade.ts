@@ -43,7 +43,7 @@ export function upgradeFileBody(upgrade: Upgrade): TransactionBody {
 }
 
 /** The scheduled upgrade if this software does not implement it: hosts warn until `activationMs`, then stop. */
-export function unsupportedUpgrade(
+export function findUnsupportedUpgrade(
   genesis: Genesis,
   state: Pick<StateStore, 'schedule'>,
 ): (Upgrade & { activationMs: number }) | null {
@@ -59,7 +59,7 @@ export function checkSupported(
   state: Pick<StateStore, 'schedule'>,
   clockMs: number,
 ): Violation | null {
-  const upgrade = unsupportedUpgrade(genesis, state);
+  const upgrade = findUnsupportedUpgrade(genesis, state);
   if (upgrade === null || clockMs < upgrade.activationMs) return null;
 
   return violation(

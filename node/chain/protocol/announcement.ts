@@ -49,7 +49,7 @@ export function announce(
  * Reconstructs an announced block without checking its transactions against the header. Null if `find`, a lookup by hex
  * id, misses a transaction.
  */
-export function announcedBlock(
+export function reconstructBlock(
   announcement: BlockAnnouncement,
   find: (idHex: string) => Transaction | undefined,
 ): Block | null {

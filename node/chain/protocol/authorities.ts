@@ -50,7 +50,7 @@ export function replaceAt<T>(list: readonly T[], index: number, added: readonly 
 
 export type MinerChange = Pick<AuthorityChange, 'oldKey' | 'newKey' | 'member'>;
 
-export function changedMiners(miners: readonly Miner[], { oldKey, newKey, member }: MinerChange): Miner[] {
+export function applyMinerChange(miners: readonly Miner[], { oldKey, newKey, member }: MinerChange): Miner[] {
   const index = miners.findIndex(({ key }) => equalBytes(key, oldKey));
   return replaceAt(miners, index, isKey(newKey) ? [{ member, key: newKey }] : []);
 }

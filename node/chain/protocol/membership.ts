@@ -97,7 +97,7 @@ const Amendment = new ContainerType(
 );
 type Amendable = (typeof AMENDABLE)[number];
 
-export function amendmentOf(
+export function buildAmendment(
   member: number,
   change: { [K in Amendable]?: Amendment[K] | undefined },
 ): Amendment {

@@ -31,7 +31,7 @@ export function encodeSignal(signal: MinerSignal): Uint8Array {
 const startsWith = (bytes: Uint8Array, tag: Uint8Array) => tag.every((byte, i) => bytes[i] === byte);
 
 /** Null for an ordinary header. */
-export function signalOf({
+export function decodeSignal({
   version,
   conflicts,
 }: Pick<HeaderBody, 'version' | 'conflicts'>): MinerSignal | null {

@@ -14,7 +14,7 @@ function listAncestors(parts: Iterable<bigint>): Set<bigint> {
 }
 
 /** Sibling hashes of the parts at these generalised indices, from left to right. Parts must not be nested. */
-export function siblingHashes(root: Node, parts: readonly bigint[]): Uint8Array[] {
+export function collectSiblingHashes(root: Node, parts: readonly bigint[]): Uint8Array[] {
   const ways = listAncestors(parts);
   const wanted = new Set(parts);
   const hashes: Uint8Array[] = [];

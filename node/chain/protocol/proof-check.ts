@@ -2,7 +2,7 @@
 import { concatBytes, equalBytes, toHex } from '../../platform/util/bytes.ts';
 import { accountName, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { blockId, decode } from './codec.ts';
-import { signalOf } from './miner-signal.ts';
+import { decodeSignal } from './miner-signal.ts';
 import { minerGindex, placeAt, verifyBranch } from './proof.ts';
 import {
   type FinalityProof,
@@ -266,7 +266,7 @@ function addLaterKeys(
   for (const [i, bytes] of (file.minerChanges ?? []).entries()) {
     const where = `minerChanges[${i}]`;
     const signed = decode(SignedHeader, bytes);
-    const signal = signed && signalOf(signed.header.body);
+    const signal = signed && decodeSignal(signed.header.body);
     if (signed === null || signal?.kind !== 'change' || !isAcceptableKey(signal.newKey)) {
       return failure('key', where, 'is not a header that adds a miner key');
     }

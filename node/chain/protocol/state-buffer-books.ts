@@ -67,7 +67,7 @@ function writeBook(tree: StateStore, { step, ...book }: Book): void {
   for (const author of book.revealAuthors) tree.addRevealAuthor(step, author);
 }
 
-export function bufferedBooks(tree: StateStore, flushes: (() => void)[]) {
+export function bufferBooks(tree: StateStore, flushes: (() => void)[]) {
   /** Indexed by ring slot. A book that was written owns its slot, as in the tree. */
   const owners = new Array<Book | undefined>(STEP_RING).fill(undefined);
   flushes.push(() => {

@@ -4,7 +4,7 @@
  */
 import { getOrInsert } from '../../platform/util/maps.ts';
 import type { Account, Balance, ClearedStep, PriceRow } from './state.ts';
-import { bufferedBooks } from './state-buffer-books.ts';
+import { bufferBooks } from './state-buffer-books.ts';
 import type { StateStore } from './state-interface.ts';
 
 /** Each flushes its buffered values to the tree and clears them. */
@@ -159,6 +159,6 @@ export function bufferState(tree: StateStore): StateStore {
     ...bufferedAccounts(tree, flushes),
     ...bufferedClearedSteps(tree, flushes),
     ...bufferedPrediction(tree, flushes),
-    ...bufferedBooks(tree, flushes),
+    ...bufferBooks(tree, flushes),
   };
 }

@@ -53,7 +53,7 @@ function createIncentiveMethods(view: StateView, known: Known): IncentiveMethods
   };
 }
 
-export function extensionMethods(view: StateView, known: Known): ExtensionMethods {
+export function createExtensionMethods(view: StateView, known: Known): ExtensionMethods {
   const isExtended = () => State.isExtendedTree(view.node);
   const clearedSteps = () => {
     const list = view.extension.clearedSteps;

@@ -4,7 +4,7 @@ import type { CompositeType } from '@chainsafe/ssz';
 import { equalBytes } from '../../platform/util/bytes.ts';
 import { decode, encodeTree } from './codec.ts';
 import type { StateFacts } from './follow-wire.ts';
-import { joinParts, siblingHashes } from './partial-tree.ts';
+import { collectSiblingHashes, joinParts } from './partial-tree.ts';
 import {
   type Account,
   FullState,
@@ -117,7 +117,7 @@ export function exportStateParts(
       : encodePart(place, node);
   });
 
-  const hashes = siblingHashes(
+  const hashes = collectSiblingHashes(
     tree,
     places.map(({ gindex }) => gindex),
   );

@@ -31,7 +31,7 @@ import {
   StepBook,
   type VersionSchedule,
 } from './state.ts';
-import { extensionMethods } from './state-extension.ts';
+import { createExtensionMethods } from './state-extension.ts';
 import type { StateStore } from './state-interface.ts';
 import { Member, type Miner, Miners, Policy, STEP_RING } from './types.ts';
 
@@ -381,7 +381,7 @@ function wrap(view: StateView, known: Known = { ...NOTHING_KNOWN }): StateStore 
       view.systemBalances.set(account - SYSTEM_ACCOUNT_BASE, Balance.toViewDU(own(balance))),
 
     ...createGovernanceMethods(view, known),
-    ...extensionMethods(view, known),
+    ...createExtensionMethods(view, known),
     ...createStepMethods(view),
     ...createPredictionMethods(view, known),
 

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { proofRulesWith } from '../../chain/consensus/finality-proof.ts';
+import { createProofRules } from '../../chain/consensus/finality-proof.ts';
 import { checkProofText } from '../../chain/protocol/proof-check.ts';
 import { signerFromSeed } from '../../platform/crypto/ed25519.ts';
 import { toHex } from '../../platform/util/bytes.ts';
@@ -124,7 +124,7 @@ it('restores finality only on nodes that accept the checkpoint', async () => {
 
 it('proves headers signed by later keys, but not without their changes', async () => {
   const row = await fixture.call('chain_getProof', { transactionId: lastDecree, headers: 64 });
-  const rules = { ...proofRulesWith(fixture.core.chain.rules.verifier), hasWork: () => true };
+  const rules = { ...createProofRules(fixture.core.chain.rules.verifier), hasWork: () => true };
   const check = (minerChanges: string[]) => checkProofText(proofTextOf([{ ...row, minerChanges }]), rules);
   expect(check(row.minerChanges!)).toMatchObject({ ok: true });
   expect(check([])).toMatchObject({ ok: false, check: 'signature' });
@@ -136,7 +136,7 @@ it('shows a block after the recovery to be final only to a reader who trusts the
   const text = proofTextOf([await fixture.call('chain_getProof', { policy: {} })]);
   const check = (checkpoints: string[]) =>
     checkProofText(text, {
-      ...proofRulesWith(coreOf(0).chain.rules.verifier, checkpoints),
+      ...createProofRules(coreOf(0).chain.rules.verifier, checkpoints),
       hasWork: () => true,
     });
   expect(check([])).toMatchObject({ ok: true, final: false });

@@ -1,7 +1,7 @@
 /** Lists the authorities and builds the decrees that change them. */
 
 import { VOTE_WINDOW } from '../../chain/consensus/conflicts.ts';
-import { newestByAuthor, quorumOf } from '../../chain/consensus/finality.ts';
+import { listNewestByAuthor, quorumOf } from '../../chain/consensus/finality.ts';
 import { type ChangedSet, heightOf, pendingSets } from '../../chain/consensus/miner-set.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { authoritiesOf, isKey, NO_KEY } from '../../chain/protocol/authorities.ts';
@@ -36,7 +36,7 @@ export function getAuthorities(access: NodeAccess): Result<'regulator_getAuthori
   const { chain } = access.core;
   const tip = chain.tip();
   const miners = chain.miners(tip);
-  const newest = newestByAuthor(tip, tip.height - VOTE_WINDOW + 1, MAX_MINERS);
+  const newest = listNewestByAuthor(tip, tip.height - VOTE_WINDOW + 1, MAX_MINERS);
   const heights = new Map(newest.map(({ author, height }) => [author, height]));
   const { oracles, regulators, regulatorThreshold } = tipAuthorities(access);
   return {

@@ -3,7 +3,7 @@
 import type { Auction, AuctionRule, AuctionTerms } from '../../chain/market/clearing/auction.ts';
 import { AUCTION_RULES } from '../../chain/market/clearing/auction-rules.ts';
 import { BID, type Book } from '../../chain/market/clearing/interface.ts';
-import { type BookOrder, bookOf, callAuction, termsOf } from '../../chain/market/order-book.ts';
+import { type BookOrder, buildAuctionTerms, buildBook, callAuction } from '../../chain/market/order-book.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf, transactionId } from '../../chain/protocol/codec.ts';
@@ -20,7 +20,7 @@ import { readBlock } from './blocks.ts';
 import { requireStep } from './history/base.ts';
 import { clockOf, lookUp } from './history/branch.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
-import { viewOf } from './history/view.ts';
+import { openView } from './history/view.ts';
 import { asOf, type Queries } from './queries.ts';
 
 type BookHandlers = Pick<RpcHandlers, 'market_getOrders' | 'market_compareRules'>;
@@ -62,7 +62,7 @@ export async function stepBook(queries: Queries, step: number): Promise<StepBook
   const orders = new Map<string, StepOrder>();
   const cancelled = new Set<string>();
   const contracts: Contract[] = [];
-  const { base, tip } = await viewOf(queries);
+  const { base, tip } = await openView(queries);
   if (base.node.height > 0) {
     requireStep({ ...base, firstStep: openSteps(genesisOf(access), clockOf(base.node)).end }, step);
   }
@@ -88,7 +88,7 @@ export async function stepBook(queries: Queries, step: number): Promise<StepBook
 }
 
 async function policyOf(queries: Queries, step: number): Promise<Policy> {
-  const view = await viewOf(queries);
+  const view = await openView(queries);
   return (await view.policies(view.tip)).atClearing(step);
 }
 
@@ -109,8 +109,8 @@ export async function auctionOf(queries: Queries, { step, orders, clearing }: St
   const wholesaleMicroEurPerKwh =
     clearing?.wholesaleMicroEurPerKwh ?? genesis.params.defaultWholesaleMicroEurPerKwh;
   const policy = clearing === null ? state.policy() : await policyOf(queries, step);
-  const terms = termsOf(genesis, policy, { step, wholesaleMicroEurPerKwh, zones, orders });
-  const book = bookOf(orders, step, zoneOf);
+  const terms = buildAuctionTerms(genesis, policy, { step, wholesaleMicroEurPerKwh, zones, orders });
+  const book = buildBook(orders, step, zoneOf);
   return { book, terms, run: (rule) => rule(book, terms), inForce: callAuction(genesis.params, book, terms) };
 }
 

@@ -13,7 +13,7 @@ import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { firstHeightAt } from './history/branch.ts';
 import { combine, outcomeOf } from './history/sums.ts';
 import type { View } from './history/view.ts';
-import { storedRange, viewOf } from './history/view.ts';
+import { clampToStoredSteps, openView } from './history/view.ts';
 import { getOverview } from './overview.ts';
 import type { Queries } from './queries.ts';
 
@@ -91,10 +91,10 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
   return {
     community_getOverview: (params) => getOverview(queries, params),
     async community_getKpis(params) {
-      const view = await viewOf(queries);
+      const view = await openView(queries);
       const { state } = view;
       const { nextToSettle } = state.market();
-      const { fromStep, toStep } = storedRange(view, params);
+      const { fromStep, toStep } = clampToStoredSteps(view, params);
       const blocks = await blocksPerMiner(access, view, params);
       const { totals, netImportWh, outcome, residualWh } = await totalsOf(view, fromStep, toStep);
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;

@@ -1,16 +1,16 @@
 /** Price forecasts for evcc and Home Assistant. Advisory: nothing here affects consensus. */
 
-import { fallbackValues, reportedValues } from '../../chain/market/observations.ts';
+import { establishReportedValues, findFallbackValues } from '../../chain/market/observations.ts';
 import { forecastReferences } from '../../chain/market/prediction/community.ts';
 import { scaled } from '../../chain/market/prediction/factors.ts';
-import { priorShareBps, registeredHomes } from '../../chain/market/prediction/homes.ts';
+import { priorShareBps, sumRegisteredHomes } from '../../chain/market/prediction/homes.ts';
 import {
   calendarOf,
+  computeUsual,
   createWindow,
   ringLength,
   rowAt,
   type Series,
-  usualOf,
 } from '../../chain/market/prediction/window.ts';
 import { stepPrices } from '../../chain/market/tariff.ts';
 import { calendarMs } from '../../chain/market/windows.ts';
@@ -47,8 +47,8 @@ function predictedPrice(state: StateStore, step: number): number | null {
 /** The newest wholesale price; also known before the chain has settled a step. */
 export function openingWholesale(genesis: Genesis, state: StateStore): number {
   const step = state.market().nextToClear;
-  const reported = reportedValues(state, step).wholesaleMicroEurPerKwh;
-  return reported ?? fallbackValues({ genesis, state }, step).wholesaleMicroEurPerKwh;
+  const reported = establishReportedValues(state, step).wholesaleMicroEurPerKwh;
+  return reported ?? findFallbackValues({ genesis, state }, step).wholesaleMicroEurPerKwh;
 }
 
 /**
@@ -68,7 +68,7 @@ function stepForecast(genesis: Genesis, state: StateStore, first: number, count:
     rowAt(rows, ring, step)?.observedMicroEurPerKwh ??
     (step === newest ? openingWholesale(genesis, state) : null);
   const share: Series = (step) => rowAt(rows, ring, step)?.shareBps || null;
-  const homes = registeredHomes(state);
+  const homes = sumRegisteredHomes(state);
   const wholesale: number[] = [];
   while (wholesale.length < count) {
     const from = { observed, newest, first: first + wholesale.length };
@@ -83,7 +83,7 @@ function stepForecast(genesis: Genesis, state: StateStore, first: number, count:
     const prior = rulesOfStep(state, step).predictsFromMarket
       ? priorShareBps(homes, window, { step, policy, prices: tariff })
       : BPS_ONE;
-    const usual = asked > 0 ? scaled(asked, usualOf(window, share, { step, newest, prior })) : asked;
+    const usual = asked > 0 ? scaled(asked, computeUsual(window, share, { step, newest, prior })) : asked;
     return { importMicroEurPerKwh: predicted ?? usual, exportMicroEurPerKwh: tariff.sellMicroEurPerKwh };
   });
 }

@@ -1,11 +1,11 @@
 /** Lists announced incentives, and describes an announcement for its signers. */
 
 import {
-  announceableSteps,
-  cappedRates,
+  capRates,
+  computeIncentiveCaps,
   expectedIncentives,
   expectedTerms,
-  incentiveCaps,
+  findAnnounceableSteps,
 } from '../../chain/market/incentives.ts';
 import { calendarMs } from '../../chain/market/windows.ts';
 import { type AnnouncedStep, RATE_FIELDS } from '../../chain/protocol/incentives.ts';
@@ -19,7 +19,7 @@ import { asOf } from './queries.ts';
 
 export function listIncentives(access: NodeAccess): Result<'regulator_listIncentives'> {
   const [genesis, state] = [genesisOf(access), tipState(access)];
-  const { first, end } = announceableSteps(genesis, access.core.clockMs());
+  const { first, end } = findAnnounceableSteps(genesis, access.core.clockMs());
   const expected = expectedIncentives(genesis, state);
   const stepMs = genesis.params.stepNominalMs;
   return {
@@ -55,7 +55,7 @@ export function announcementLines(
   const runs: { first: number; end: number; text: string }[] = [];
   for (const entry of entries) {
     const { policy, prices } = termsOf(entry.step);
-    const capped = cappedRates(entry, incentiveCaps(policy.tariff, prices));
+    const capped = capRates(entry, computeIncentiveCaps(policy.tariff, prices));
     const rates = RATE_FIELDS.filter((field) => entry[field] > 0).map((field) => {
       const cap = capped[field] < entry[field] ? ` (capped at ${capped[field] / 1e6})` : '';
       return `${RATE_NAMES[field]} ${entry[field] / 1e6} ${currency}/kWh${cap}`;

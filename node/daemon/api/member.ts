@@ -1,7 +1,7 @@
 /** Handlers of `member_*`: status, registration and appeals of this node's household. */
 
 import { REGISTRATION_STEPS } from '../../chain/market/rules/joining.ts';
-import { departureStep } from '../../chain/market/rules/membership.ts';
+import { findDepartureStep } from '../../chain/market/rules/membership.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
@@ -82,7 +82,7 @@ function statusOf(access: NodeAccess): Result<'member_status'> {
       status: 'admitted',
       member: accountName(member),
       memberStatus: memberStatusOf(state.member(member), first),
-      leaveStep: departureStep(state, member),
+      leaveStep: findDepartureStep(state, member),
       terms: { connectionW, pvWp, batteryWh, creditLimitNanoEur: String(creditLimitNanoEur) },
       meter: meterStatus(access, member),
       suspendedUntilStep,

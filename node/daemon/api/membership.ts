@@ -1,10 +1,10 @@
 /** Handlers for a member's own changes: assets, meter and departure. */
 
-import { departureStep } from '../../chain/market/rules/membership.ts';
+import { findDepartureStep } from '../../chain/market/rules/membership.ts';
 import { checkTransactionVersion } from '../../chain/market/rules/upgrade.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
-import { amendmentOf, NEVER } from '../../chain/protocol/membership.ts';
+import { buildAmendment, NEVER } from '../../chain/protocol/membership.ts';
 import type { Payloads } from '../../chain/protocol/types.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -50,13 +50,13 @@ async function send<K extends 'declare' | 'meter'>(access: NodeAccess, kind: K, 
 export function membershipHandlers(queries: Queries): Handlers {
   const { access } = queries;
   return {
-    member_update: (assets) => send(access, 'declare', amendmentOf(ownAccount(access), assets)),
+    member_update: (assets) => send(access, 'declare', buildAmendment(ownAccount(access), assets)),
     async member_leave(departure) {
       const account = ownAccount(access);
       const state = tipState(access);
-      const leaveStep = leaveStepOf(access, departure, departureStep(state, account));
+      const leaveStep = leaveStepOf(access, departure, findDepartureStep(state, account));
       return {
-        ...(await send(access, 'declare', amendmentOf(account, { leaveStep }))),
+        ...(await send(access, 'declare', buildAmendment(account, { leaveStep }))),
         fromStep: leaveStep === NEVER ? null : leaveStep,
         isMiner: state.miners().some(({ member }) => member === account),
       };

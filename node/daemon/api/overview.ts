@@ -11,7 +11,7 @@ import { TERMS } from '../store/chain/index/terms.ts';
 import { findBlocks, firstHeightOfStep } from './history/branch.ts';
 import { ofMember, outcomesIn } from './history/outcomes.ts';
 import { combine, outcomeOf, type Sums } from './history/sums.ts';
-import { viewOf } from './history/view.ts';
+import { openView } from './history/view.ts';
 import { accountOf, type Queries } from './queries.ts';
 
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };
@@ -45,7 +45,7 @@ export async function getOverview(
   const { access } = queries;
   const genesis = genesisOf(access);
   const member = params.member === undefined ? null : accountOf(access, params.member);
-  const view = await viewOf(queries);
+  const view = await openView(queries);
   const { nextToSettle } = view.state.market();
   const { firstStep } = view.base;
   const sums = combine((await view.totals()).sums, (await view.boundary(firstStep)).sums, -1);

@@ -1,6 +1,6 @@
 /** Predictions, their accuracy and their audit over a chain of the simulation. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { proofRulesWith } from '../../chain/consensus/finality-proof.ts';
+import { createProofRules } from '../../chain/consensus/finality-proof.ts';
 import { errorBps } from '../../chain/market/prediction/accuracy.ts';
 import { checkBundle } from '../../chain/market/prediction/bundle.ts';
 import { NOBODY } from '../../chain/protocol/accounts.ts';
@@ -142,7 +142,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
   });
 
   describe('the audit by RPC', () => {
-    const rules = { ...proofRulesWith(loadVerifier().verifier), hasWork: () => true };
+    const rules = { ...createProofRules(loadVerifier().verifier), hasWork: () => true };
 
     it('lists the predictions on the chain', async () => {
       const { items } = await fixture.call('audit_list', { limit: 500 });

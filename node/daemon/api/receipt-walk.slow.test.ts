@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addTotals, digestOf, residualWh, zeroTotals } from '../../chain/accounting/digest.ts';
+import { addTotals, digestReceipts, residualWh, zeroTotals } from '../../chain/accounting/digest.ts';
 import type { Receipts, SettlementLine, Trade } from '../../chain/protocol/receipts.ts';
 import { clockOf, firstHeightAt } from './history/branch.ts';
 import { createReceiptWalk } from './receipt-walk.ts';
@@ -56,7 +56,7 @@ const SOLD: SettlementLine = { ...LINE, member: 2, importWh: 0, exportWh: 300, b
 
 function totalsOf(receipts: Partial<Receipts>) {
   const totals = zeroTotals();
-  for (const part of digestOf({ ...EMPTY, ...receipts }).steps.values()) addTotals(totals, part);
+  for (const part of digestReceipts({ ...EMPTY, ...receipts }).steps.values()) addTotals(totals, part);
   return totals;
 }
 
@@ -83,7 +83,7 @@ describe('digest', () => {
       { substituted: 0, isOutside: 1 },
     ];
     const check = { step: 3, ...energies, membersImportWh: 8, membersExportWh: 0, ...rest };
-    const { steps } = digestOf({
+    const { steps } = digestReceipts({
       ...EMPTY,
       settlements: [LINE, { ...SOLD, step: 4 }],
       feederChecks: [check],

@@ -1,6 +1,6 @@
 /** Receipts of the chain, read from the store through bounded caches, so that pages and totals are cheap. */
 
-import { type BlockDigest, digestOf } from '../../chain/accounting/digest.ts';
+import { type BlockDigest, digestReceipts } from '../../chain/accounting/digest.ts';
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../chain/core/chain.ts';
 import { emptyReceipts } from '../../chain/market/context.ts';
@@ -59,7 +59,7 @@ export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk 
   const digest = async (node: HeaderNode): Promise<BlockDigest> => {
     const known = digests.get(node.idHex);
     if (known !== undefined) return known;
-    const made = digestOf((await receipts(node)).receipts);
+    const made = digestReceipts((await receipts(node)).receipts);
     digests.set(node.idHex, made);
     return made;
   };

@@ -17,7 +17,7 @@ import type { StepPhase } from '../rpc/schema/shared.ts';
 import { feederCheckOf } from './blocks.ts';
 import { outcomesIn, totalOutcome } from './history/outcomes.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
-import { viewOf } from './history/view.ts';
+import { openView } from './history/view.ts';
 import { queriesOf } from './queries.ts';
 
 export type StepState = TopicData<'newStep'>;
@@ -78,7 +78,7 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
 async function totalsOf(access: NodeAccess, step: number) {
   const queries = queriesOf(access);
   const { walk } = queries;
-  const view = await viewOf(queries);
+  const view = await openView(queries);
   const nodes = await blocksOfStep(queries, step, view.tip);
   const totals = zeroTotals();
   let clearing: ClearingReceipt | null = null;

@@ -1,7 +1,7 @@
 /** Stops a node whose chain activates a protocol version that this software does not implement. */
 
 import { isProven } from '../../chain/core/light/proven-state.ts';
-import { unsupportedUpgrade } from '../../chain/market/upgrade.ts';
+import { findUnsupportedUpgrade } from '../../chain/market/upgrade.ts';
 import { PROTOCOL_VERSION } from '../../chain/protocol/types.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
@@ -22,7 +22,7 @@ export function startVersionGuard(
   const onTip = (): void => {
     clearTimeout(timer);
     const state = tipState(access);
-    const upgrade = isProven(state) ? unsupportedUpgrade(genesisOf(access), state) : null;
+    const upgrade = isProven(state) ? findUnsupportedUpgrade(genesisOf(access), state) : null;
     if (isStopped || upgrade === null || access.core.clockMs() < upgrade.activationMs) return;
     const error = new WattmeshError({
       code: 'PROTOCOL_UNSUPPORTED',

@@ -1,10 +1,10 @@
 /** The warning about stalled finality. It needs only headers, so light nodes give it too. */
 
 import { votesFor } from '../../chain/consensus/conflicts.ts';
-import { newestByAuthor, quorumOf } from '../../chain/consensus/finality.ts';
+import { listNewestByAuthor, quorumOf } from '../../chain/consensus/finality.ts';
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
-import { signalOf } from '../../chain/protocol/miner-signal.ts';
+import { decodeSignal } from '../../chain/protocol/miner-signal.ts';
 import type { Params } from '../../chain/protocol/types.ts';
 import { spanText } from '../../platform/util/time.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
@@ -46,7 +46,9 @@ function remedyOf(lacksQuorum: boolean, hasPeers: boolean): string {
 /** Whether the author withholds its vote because it has signed higher on a long branch that lost. */
 function abstains(block: HeaderNode): boolean {
   const heights = [block.height - 1, block.height - LONG_BRANCH_BLOCKS];
-  return signalOf(block.signed.header.body) === null && heights.every((height) => !votesFor(block, height));
+  return (
+    decodeSignal(block.signed.header.body) === null && heights.every((height) => !votesFor(block, height))
+  );
 }
 
 /** By tip, because the search may read hours of headers. */
@@ -80,7 +82,7 @@ export function stallWarnings(facts: FinalityFacts): Warning[] {
   const lag = tip.height - final.height;
   const ageMs = Math.max(nowMs, tip.timestampMs) - final.timestampMs;
   if (lag <= windowBlocks && ageMs <= windowMs) return [];
-  const recent = newestByAuthor(tip, tip.height - windowBlocks + 1, Number.POSITIVE_INFINITY);
+  const recent = listNewestByAuthor(tip, tip.height - windowBlocks + 1, Number.POSITIVE_INFINITY);
   const active = new Set(
     recent.filter((block) => nowMs - block.timestampMs <= windowMs).map(({ author }) => author),
   );

@@ -1,6 +1,6 @@
 /** Warnings about the wholesale price that the chain uses. */
 
-import { lastObserved, MIN_REPORTS, previousDayValues } from '../../chain/market/observations.ts';
+import { findPreviousDayValues, lastObserved, MIN_REPORTS } from '../../chain/market/observations.ts';
 import { followsWholesale } from '../../chain/market/tariff.ts';
 import { stepsPerDay } from '../../chain/market/windows.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
@@ -85,7 +85,7 @@ function fallbackOf(genesis: Genesis, state: StateStore, step: number): { isStal
   const since = state.market().wholesaleStepPlus1;
   if (since > 0 && rulesOfStep(state, step).toleratesMissingOracle) {
     if (!holdsHistory(state)) return { isStale: true, text: 'an earlier wholesale price' };
-    const price = previousDayValues({ genesis, state }, step)?.wholesaleMicroEurPerKwh;
+    const price = findPreviousDayValues({ genesis, state }, step)?.wholesaleMicroEurPerKwh;
     if (price !== undefined)
       return { isStale: true, text: `the wholesale price of the previous day, ${perMwh(price)}` };
   }

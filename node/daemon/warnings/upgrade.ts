@@ -1,6 +1,6 @@
 /** Warnings about protocol upgrades. */
 
-import { unsupportedUpgrade } from '../../chain/market/upgrade.ts';
+import { findUnsupportedUpgrade } from '../../chain/market/upgrade.ts';
 import { rulesOfState } from '../../chain/protocol/versions.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { activationDateMs } from '../access/protocol-status.ts';
@@ -14,7 +14,7 @@ export function installRemedy(version: number): string {
 export function upgradeWarnings(access: NodeAccess): Warning[] {
   const genesis = genesisOf(access);
   const state = tipState(access);
-  const upgrade = unsupportedUpgrade(genesis, state);
+  const upgrade = findUnsupportedUpgrade(genesis, state);
   if (upgrade !== null) {
     const time = new Date(activationDateMs(genesis, upgrade)).toISOString();
     const message = `this software does not support protocol ${upgrade.version}, scheduled from step ${upgrade.fromStep}: the node stops at ${time}`;

@@ -1,6 +1,6 @@
 /** Runs the member's negotiations, one per open step: opens them, routes events and converts results to effects. */
 import type { ASK, BID } from '../../chain/market/clearing/interface.ts';
-import { legFees } from '../../chain/market/fees.ts';
+import { computeLegFees } from '../../chain/market/fees.ts';
 import { orderWindow } from '../../chain/market/windows.ts';
 import { createBody, payloadOf } from '../../chain/protocol/codec.ts';
 import { type Genesis, MAX_ZONES, type TransactionBody } from '../../chain/protocol/types.ts';
@@ -221,7 +221,7 @@ function openNegotiator(
     limitMicroEurPerKwh: mandate.limitMicroEurPerKwh,
     tariff,
     expectedMicroEurPerKwh: table.prices.expect(mandate.step, tariff),
-    legFeeMicroEurPerKwh: legFees(policy, MAX_ZONES, wholesaleMicroEurPerKwh),
+    legFeeMicroEurPerKwh: computeLegFees(policy, MAX_ZONES, wholesaleMicroEurPerKwh),
     member(other) {
       const zone = options.neighbourhoodOf(other);
       if (zone === null) return null;

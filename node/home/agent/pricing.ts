@@ -1,6 +1,6 @@
 /** Pluggable pricing strategies. */
 
-import { poolPrices } from '../../chain/market/sharing/terms.ts';
+import { computePoolPrices } from '../../chain/market/sharing/terms.ts';
 import { type AggregatorPrices, penalisedPrice, stepPrices } from '../../chain/market/tariff.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { BPS_ONE } from '../../chain/protocol/units.ts';
@@ -57,7 +57,7 @@ export function priceBand(
   const prices = stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
   const { buyMicroEurPerKwh, sellMicroEurPerKwh } = prices;
   const chargesMicroEurPerKwh = view.isNetted(step)
-    ? poolPrices(policy.tariff, prices).chargesMicroEurPerKwh
+    ? computePoolPrices(policy.tariff, prices).chargesMicroEurPerKwh
     : 0;
   return { buyMicroEurPerKwh, sellMicroEurPerKwh, chargesMicroEurPerKwh };
 }

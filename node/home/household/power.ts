@@ -2,7 +2,7 @@ import { createRng, deriveSeed } from '../../platform/util/rng.ts';
 import { HOUR_MS, MINUTE_MS } from '../../platform/util/time.ts';
 import { LONGEST_CYCLE_HOURS } from './home/appliances.ts';
 import type { HouseholdAttributes } from './home/attributes.ts';
-import { createDrafts, type Draft } from './home/drafts.ts';
+import { createHourlyDraws, type HourlyDraw } from './home/drafts.ts';
 import { fillNoise } from './home/random.ts';
 import { createTypicalResident, drawResident } from './home/resident.ts';
 import { runningAt, type Thermostat } from './home/thermal.ts';
@@ -85,7 +85,7 @@ function capLoad(load: Float64Array, limitW: number, defers: boolean): void {
 function drawPv(
   { pvWp, location, model }: HouseholdOptions<unknown>,
   world: HouseholdWorld<never>,
-  { roof, temperatureCentiC }: Pick<Draft, 'roof' | 'temperatureCentiC'>,
+  { roof, temperatureCentiC }: Pick<HourlyDraw, 'roof' | 'temperatureCentiC'>,
   trace: HourTrace,
 ): void {
   const tickMs = (tick: number) => trace.index * HOUR_MS + tick * TICK_MS + TICK_MS / 2;
@@ -129,7 +129,7 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
   const resident = typical
     ? createTypicalResident(house, options.attributes, world.expectedLoadW, typical.levels)
     : drawResident(house, options.attributes, world.expectedLoadW);
-  const drafts = createDrafts(options, world, resident);
+  const drafts = createHourlyDraws(options, world, resident);
   /** Noise per minute, followed by noise per slot. */
   const noise = new Float64Array(MINUTES + SLOTS_PER_HOUR);
   const trace: HourTrace = {
@@ -142,7 +142,7 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
     pvWattMs: new Float64Array(TICKS_PER_HOUR + 1),
   };
 
-  const drawLoad = (index: number, draft: Draft): void => {
+  const drawLoad = (index: number, draft: HourlyDraw): void => {
     const startMs = index * HOUR_MS;
     const load = trace.loadW;
     fillNoise(noise, draft.noiseSeed);

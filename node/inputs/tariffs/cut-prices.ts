@@ -1,5 +1,5 @@
 /** Reports steps that are billed at other prices than the tariff states, because of a limit of the protocol. */
-import { stepPrices, uncutPrices } from '../../chain/market/tariff.ts';
+import { computeUncutPrices, stepPrices } from '../../chain/market/tariff.ts';
 import { calendarMs, type StepCalendar } from '../../chain/market/windows.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { Tariff } from '../../chain/protocol/types.ts';
@@ -13,11 +13,11 @@ interface PricedStep {
 
 /** The number of such steps and the first of them, in one sentence; null if there is none. */
 export function cutPricesNotice(calendar: StepCalendar, steps: Iterable<PricedStep>): string | null {
-  const cuts = [...steps].filter((priced) => uncutPrices(calendar, priced.tariff, priced) !== null);
+  const cuts = [...steps].filter((priced) => computeUncutPrices(calendar, priced.tariff, priced) !== null);
   const [first] = cuts;
   if (first === undefined) return null;
   const { tariff } = first;
-  const stated = uncutPrices(calendar, tariff, first)!;
+  const stated = computeUncutPrices(calendar, tariff, first)!;
   const billed = stepPrices(calendar, { tariff, aggregatorFeeBps: 0 }, first);
   const isBuy = stated.buyMicroEurPerKwh !== billed.buyMicroEurPerKwh;
   const field = isBuy ? 'buyMicroEurPerKwh' : 'sellMicroEurPerKwh';

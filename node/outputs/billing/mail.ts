@@ -8,7 +8,7 @@ import type { CommunitySource } from '../../inputs/community/file/read.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { type IssuedDocument, orderState } from './books/account.ts';
-import { type Books, issuesOf } from './books/journal.ts';
+import { type Books, listIssues } from './books/journal.ts';
 import { buildLedger } from './books/ledger.ts';
 import { issueFolder } from './invoices/documents.ts';
 import { type InvoiceView, viewOf } from './print/view.ts';
@@ -59,10 +59,10 @@ export function mailsOf(
   again?: string,
 ): InvoiceMail[] {
   const addresses = new Map(file.members.map((member) => [accountKey(member), member.email?.trim()]));
-  const documents = issuesOf(books).flatMap(({ invoices }) => invoices);
+  const documents = listIssues(books).flatMap(({ invoices }) => invoices);
   const { orders } = buildLedger(books);
 
-  return issuesOf(books, month).flatMap((issue) =>
+  return listIssues(books, month).flatMap((issue) =>
     issue.invoices
       .filter(({ number }) => (again ?? number) === number)
       .map((invoice): InvoiceMail => {

@@ -1,6 +1,6 @@
 /** Proofs of finality: what an honest node exports, and what forgers can assemble. */
 import { describe, expect, it } from 'vitest';
-import { conflictsAt } from '../../chain/consensus/conflicts.ts';
+import { encodeConflicts } from '../../chain/consensus/conflicts.ts';
 import { finalityOf } from '../../chain/consensus/finality.ts';
 import { ancestorAt, type HeaderNode, markArchived } from '../../chain/consensus/header-chain.ts';
 import { signHeader } from '../../chain/consensus/testing/helpers.ts';
@@ -85,7 +85,7 @@ describe.each([5, 6])('on protocol %i', (version) => {
     let last = block;
     for (const i of upTo(14)) {
       const against = i % 7 === 6 ? [{ after: block.height - 1, upTo: block.height }] : [];
-      last = extend(last, i % 7, { conflicts: conflictsAt(last.height + 1, against) });
+      last = extend(last, i % 7, { conflicts: encodeConflicts(last.height + 1, against) });
     }
     expect(forge(block, span(block, last))).toMatchObject({ final: false });
   });
@@ -247,7 +247,7 @@ describe('across miner changes', () => {
       const against = seed % 7 === 0 ? [{ after: height - 6, upTo: height - 2 }] : [];
       last = changes[height]
         ? change(last, author, changes[height])
-        : extend(last, author, { conflicts: conflictsAt(height, against) });
+        : extend(last, author, { conflicts: encodeConflicts(height, against) });
     }
     expect(minerSchedule(last).inForce).toBe(minerSchedule(last).decreed);
     const unsigned = { ...chainOf(6).proofRules(), verifier: { verify: () => true } };

@@ -1,5 +1,5 @@
 /** Offline verification of proof files, for the command line and the library. */
-import { proofRulesWith } from '../../chain/consensus/finality-proof.ts';
+import { createProofRules } from '../../chain/consensus/finality-proof.ts';
 import { checkProofText, type ProofRules, type ProvenFile } from '../../chain/protocol/proof-check.ts';
 import { loadVerifier } from '../../platform/crypto/ed25519.ts';
 import { toHex } from '../../platform/util/bytes.ts';
@@ -17,7 +17,7 @@ export function proofRules(checkpoints: readonly string[] = []): ProofRules {
       'pass the 64 hex digits of blockHash in the checkpoint file that the regulators signed',
     );
   });
-  return proofRulesWith(loadVerifier().verifier, ids);
+  return createProofRules(loadVerifier().verifier, ids);
 }
 
 /** Throws PROOF_INVALID unless every fact is shown to be final. */

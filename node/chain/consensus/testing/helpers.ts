@@ -32,12 +32,12 @@ import {
 } from '../../protocol/types.ts';
 import { BASE_VERSION, stateVersion } from '../../protocol/versions.ts';
 import { buildBody, type Execution } from '../apply-block.ts';
-import { conflictsAt, NO_CONFLICTS, type SignedAgainst } from '../conflicts.ts';
+import { encodeConflicts, NO_CONFLICTS, type SignedAgainst } from '../conflicts.ts';
 import { createGenesisBlock, createGenesisState, genesisRoot } from '../genesis.ts';
 import type { ChainRules } from '../header.ts';
 import { earliestTimestampMs, targetAfter } from '../header.ts';
 import { type HeaderNode, linkHeader, marketClockMs } from '../header-chain.ts';
-import { changeSignal } from '../miner-set.ts';
+import { encodeChangeSignal } from '../miner-set.ts';
 import { FLOOR_TARGET } from '../target.ts';
 
 export interface TestChain {
@@ -161,7 +161,7 @@ export function fakeNode(
     receiptsRoot: new Uint8Array(32),
     stateRoot: new Uint8Array(32),
     minersRoot: new Uint8Array(32),
-    conflicts: conflictsAt(height, fields.against ?? []),
+    conflicts: encodeConflicts(height, fields.against ?? []),
   };
   return linkHeader(parent, {
     header: { body, nonce: new Uint8Array(32) },
@@ -192,7 +192,7 @@ export function mineBlock(
     version: stateVersion(execution.state),
     author,
     ...time,
-    conflicts: changeSignal(transactions) ?? NO_CONFLICTS,
+    conflicts: encodeChangeSignal(transactions) ?? NO_CONFLICTS,
     ...roots,
   });
   return { block: { signedHeader, transactions }, node: linkHeader(parent, signedHeader), execution };

@@ -27,7 +27,7 @@ export interface CompetingBranch {
   readonly recent: HeaderNode[];
 }
 
-export const competingBranchFrom = (common: HeaderNode): CompetingBranch => ({
+export const startCompetingBranch = (common: HeaderNode): CompetingBranch => ({
   top: common,
   fork: null,
   recent: [],

@@ -23,10 +23,10 @@ import { SNAPSHOT_INTERVAL } from '../snapshots.ts';
 import {
   type CompetingBranch,
   compare,
-  competingBranchFrom,
   isCurrent,
   mayWin,
   ownJustified,
+  startCompetingBranch,
 } from './competing-branch.ts';
 import type { Outcome, Source, Task } from './downloads.ts';
 import { type Branch, requestFromPeer, requestStatus, search, walk } from './search.ts';
@@ -76,7 +76,7 @@ function* followBranch(machine: Machine, source: Source, branch: Branch): Task<v
   const origin = yield* loadOrigin(source, forkHeight);
   if (origin === null) return;
 
-  const rival = competingBranchFrom(origin.node);
+  const rival = startCompetingBranch(origin.node);
   const download: Download = { machine, source, rival, last: origin, snapshots: [origin, origin] };
   yield* walk(source, branch, rival, (nodes) => executeAll(download, nodes));
 }

@@ -8,14 +8,14 @@ import type { SignedHeader } from '../../protocol/types.ts';
 import { HeadersAnswer, HeadersRequest, MAX_HEADERS, type Protocol, Status } from '../../protocol/wire.ts';
 import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
-import { ownStatus } from '../sync-messages.ts';
+import { encodeOwnStatus } from '../sync-messages.ts';
 import {
   type CompetingBranch,
   compare,
-  competingBranchFrom,
   extend,
   isCurrent,
   mayWin,
+  startCompetingBranch,
 } from './competing-branch.ts';
 import type { Source, Task } from './downloads.ts';
 
@@ -59,7 +59,7 @@ export function* requestFromPeer<T>(
 }
 
 export function requestStatus(source: Source): Task<Status | null> {
-  return requestFromPeer(source, 'status', ownStatus(source.chain), Status);
+  return requestFromPeer(source, 'status', encodeOwnStatus(source.chain), Status);
 }
 
 /** Follows the branch, calling `visit` after each response, until it returns true or the branch ends or cannot win. */
@@ -111,7 +111,7 @@ export function* search(
   wanted: readonly Finding['verdict'][],
 ): Task<Finding | null> {
   const { chain } = source;
-  const rival = competingBranchFrom(chain.final());
+  const rival = startCompetingBranch(chain.final());
   let finding: Finding | null = null;
 
   yield* walk(source, branch, rival, (nodes) => {

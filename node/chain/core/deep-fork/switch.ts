@@ -1,11 +1,11 @@
 /** The batch that makes an executed deep fork the stored main chain. */
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
-import { type Chain, sideBranch } from '../chain.ts';
+import { type Chain, listSideBranch } from '../chain.ts';
 import type { AbandonedBranch, Now } from '../events.ts';
 import type { Machine } from '../machine.ts';
 import type { Mempool } from '../mempool.ts';
-import { witnessRecord } from '../persist.ts';
+import { buildWitnessRecord } from '../persist.ts';
 import { ownJustified } from './competing-branch.ts';
 
 /** A block and the state after it. */
@@ -44,16 +44,16 @@ export function switchBranch(
       },
       authored: null,
       forgetAuthored: [],
-      abandoned: abandonedAbove(machine, fork),
-      ...witnessRecord(
+      abandoned: describeAbandonedBranch(machine, fork),
+      ...buildWitnessRecord(
         chain,
-        justifiesLess ? sideBranch(chain, findLowestJustifier(chain), fork.height) : [],
+        justifiesLess ? listSideBranch(chain, findLowestJustifier(chain), fork.height) : [],
       ),
     },
   });
 }
 
-export function abandonedAbove(
+export function describeAbandonedBranch(
   { chain, mempool, now }: { chain: Chain; mempool: Mempool; now: Now },
   fork: HeaderNode,
 ): AbandonedBranch {

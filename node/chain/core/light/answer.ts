@@ -24,7 +24,7 @@ export interface ServedBlock {
   readonly bytes: number;
 }
 
-export function servedBlock(given: {
+export function prepareServedBlock(given: {
   receipts: ReceiptsValue;
   transactions: readonly Transaction[];
 }): ServedBlock {
@@ -50,7 +50,10 @@ export function transactionGindex(index: number): bigint {
 }
 
 /** The transactions of a block that a member signed, each with its proof. */
-export function ownTransactions({ transactions, tree }: ServedBlock, account: number): ProvenTransaction[] {
+export function proveOwnTransactions(
+  { transactions, tree }: ServedBlock,
+  account: number,
+): ProvenTransaction[] {
   if (account === NO_ACCOUNT) return [];
   return transactions.flatMap((transaction, index) =>
     isSignedBy(transaction.body, account)
@@ -60,7 +63,7 @@ export function ownTransactions({ transactions, tree }: ServedBlock, account: nu
 }
 
 /** The main-chain blocks after the first locator entry that is on the main chain, oldest first. */
-export function blocksAfter(
+export function listBlocksAfter(
   chain: Pick<Chain, 'node' | 'mainChainAt'>,
   locator: readonly Uint8Array[],
 ): HeaderNode[] {

@@ -16,7 +16,7 @@ import {
 import { readState } from '../../protocol/state-parts.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { endsBelowDeepFork } from '../deep-fork/search.ts';
-import { headerRequestStart, locatorOf } from '../locator.ts';
+import { buildLocator, chooseRequestStart } from '../locator.ts';
 import { checkFacts, checkOwn, executionOf } from './check.ts';
 import {
   type FullPeer,
@@ -27,7 +27,7 @@ import {
   sendRequest,
 } from './machine.ts';
 import { ownOrders } from './own-orders.ts';
-import { notStoredError, provenState } from './proven-state.ts';
+import { createProvenState, notStoredError } from './proven-state.ts';
 import { isAvoided } from './rewind.ts';
 import { NO_ACCOUNT, scopeAfter } from './scope.ts';
 
@@ -58,7 +58,7 @@ export function followNext(machine: LightMachine, peers: readonly FullPeer[]): v
   const again = listUnconfirmed(machine, next.peer, account);
   const bytes = encode(FollowRequest, {
     account,
-    locator: locatorOf(chain, headerRequestStart(chain, next.reached)),
+    locator: buildLocator(chain, chooseRequestStart(chain, next.reached)),
     told: next.told,
     wantsState: hasState(machine, best) ? 0 : 1,
     membersRoot: machine.members.root,
@@ -182,7 +182,11 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
   }
 
   const { miners } = chain.minerSchedule(known.node).decreed;
-  const state = provenState(parts, { miners, genesisRoot, ownOrders: (step) => ownOrders(machine, step) });
+  const state = createProvenState(parts, {
+    miners,
+    genesisRoot,
+    ownOrders: (step) => ownOrders(machine, step),
+  });
   Object.assign(known.execution, { state });
   known.hasState = true;
 

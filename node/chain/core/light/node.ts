@@ -23,7 +23,7 @@ import type { Core } from '../node.ts';
 import { createReorgedTransactions } from '../reorged-transactions.ts';
 import { followNext, hasState, onFollowAnswer } from './following.ts';
 import { clockMs, emit, type LightBlock, type LightMachine } from './machine.ts';
-import { memberState, notStoredError } from './proven-state.ts';
+import { createMemberState, notStoredError } from './proven-state.ts';
 import { rewindToDeepFork } from './rewind.ts';
 import { NO_ACCOUNT } from './scope.ts';
 import { expire, included, onSubmit, onSubmitAnswer, requeue, submitDue } from './submissions.ts';
@@ -108,7 +108,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
   const { rules, genesis, genesisState, headers, finalHeight, members, accountKey, rng } = options;
   const last = headers.at(-1) ?? options.archive?.top().signed ?? genesis.signedHeader;
   const { height, transactionsRoot, receiptsRoot, stateRoot, minersRoot } = last.header.body;
-  const state = height === 0 ? genesisState : memberState(members, rules.genesisRoot);
+  const state = height === 0 ? genesisState : createMemberState(members, rules.genesisRoot);
   const roots = { transactionsRoot, receiptsRoot, stateRoot, minersRoot };
   const execution = { state, receipts: emptyReceipts(), ...roots };
 
@@ -212,7 +212,7 @@ function catchUp(machine: LightMachine): void {
 
   const blocks = chain.advance(() => true).connected.map((node) => machine.blocks.get(node.idHex)!);
   const { execution } = machine.blocks.get(chain.tip().idHex)!;
-  Object.assign(execution, { state: memberState(machine.members, chain.rules.genesisRoot) });
+  Object.assign(execution, { state: createMemberState(machine.members, chain.rules.genesisRoot) });
   settle(machine, blocks, []);
   persist(machine, blocks);
 }

@@ -33,7 +33,7 @@ function createPartialState(known: Partial<StateStore>, when = ''): StateStore {
 }
 
 /** The state before any full node has responded: only the member list. */
-export function memberState({ members }: KnownMembers, genesisRoot: Uint8Array): StateStore {
+export function createMemberState({ members }: KnownMembers, genesisRoot: Uint8Array): StateStore {
   return createPartialState(
     {
       genesisRoot,
@@ -47,7 +47,7 @@ export function memberState({ members }: KnownMembers, genesisRoot: Uint8Array):
 /** Whether a full node has provided the state, which a start from stored headers lacks. */
 export const isProven = (state: StateStore): boolean => 'market' in state;
 
-export function provenState(
+export function createProvenState(
   parts: ProvenParts,
   given: {
     /** The decreed miners, known from headers. */

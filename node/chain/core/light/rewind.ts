@@ -8,7 +8,7 @@ import { MAX_HEADERS } from '../../protocol/wire.ts';
 import { mayWin } from '../deep-fork/competing-branch.ts';
 import type { Outcome, Source, Task } from '../deep-fork/downloads.ts';
 import { requestStatus, search } from '../deep-fork/search.ts';
-import { abandonedAbove } from '../deep-fork/switch.ts';
+import { describeAbandonedBranch } from '../deep-fork/switch.ts';
 import { emit, type LightMachine } from './machine.ts';
 
 export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<Outcome> {
@@ -35,7 +35,7 @@ export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<O
     batch: {
       batch: machine.switchBatch,
       ...{ blocks: [], snapshots: [], dropSnapshots: [], commit, authored: null, forgetAuthored: [] },
-      abandoned: abandonedAbove(machine, fork),
+      abandoned: describeAbandonedBranch(machine, fork),
     },
   });
   return 'done';

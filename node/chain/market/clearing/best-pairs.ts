@@ -1,6 +1,6 @@
 import type { Auction, Fill } from './auction.ts';
 import { limitKey, MAX_BOOK_ROWS } from './curves.ts';
-import { assertBook, auctionOf, networkFee } from './fills.ts';
+import { assertBook, buildAuction, networkFee } from './fills.ts';
 import type { Book } from './interface.ts';
 import { BID } from './interface.ts';
 
@@ -112,5 +112,5 @@ export function matchBestPairs(book: Book, fees: readonly number[], pricing: Pai
     }
   }
 
-  return auctionOf(book, fees.length, fills);
+  return buildAuction(book, fees.length, fills);
 }

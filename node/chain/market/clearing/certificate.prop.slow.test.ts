@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBook } from './book.ts';
 import type { Certificate } from './certificate.ts';
-import { certificateOf, checkCertificate } from './certificate.ts';
+import { buildCertificate, checkCertificate } from './certificate.ts';
 import { clearKda } from './kda.ts';
 import { markets, termsOf } from './testing/markets.ts';
 
@@ -11,7 +11,7 @@ const certified = (maxRows: number) =>
   markets(maxRows).map((market) => {
     const book = createBook(market.rows);
     const terms = termsOf(market);
-    return { book, terms, certificate: certificateOf(book, clearKda(book, terms.tariff), terms) };
+    return { book, terms, certificate: buildCertificate(book, clearKda(book, terms.tariff), terms) };
   });
 
 const copy = (certificate: Certificate): Certificate => ({
@@ -113,8 +113,8 @@ describe('checkCertificate', () => {
         const other = createBook(
           market.rows.map((row) => ({ ...row, limitMicroEurPerKwh: limits.next().value })),
         );
-        const forged = certificateOf(other, clearKda(other, terms.tariff), terms);
-        const genuine = certificateOf(book, clearKda(book, terms.tariff), terms);
+        const forged = buildCertificate(other, clearKda(other, terms.tariff), terms);
+        const genuine = buildCertificate(book, clearKda(book, terms.tariff), terms);
         const same = JSON.stringify(forged) === JSON.stringify(genuine);
         expect(checkCertificate(book, terms, forged).length === 0).toBe(same);
       }),

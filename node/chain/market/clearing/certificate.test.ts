@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Certificate } from './certificate.ts';
-import { certificateOf, checkCertificate } from './certificate.ts';
+import { buildCertificate, checkCertificate } from './certificate.ts';
 import { ASK, BID } from './interface.ts';
 import { clearKda } from './kda.ts';
 import { bookOf } from './testing/markets.ts';
@@ -18,7 +18,7 @@ const book = bookOf(
   [2, ASK, 6, 160],
 );
 const terms = { tariff: { feeMicroEurPerKwh: [5, 3, 20] } };
-const genuine = () => certificateOf(book, clearKda(book, terms.tariff), terms);
+const genuine = () => buildCertificate(book, clearKda(book, terms.tariff), terms);
 const faultsAfter = (tamper: (certificate: Certificate) => void) => {
   const certificate = genuine();
   tamper(certificate);
@@ -47,7 +47,7 @@ describe('certificate', () => {
   it('is valid for empty and one-sided books and for books without trade', () => {
     const nothing = { filledWh: [], tradedWh: 0, hubPriceMicroEurPerKwh: null };
     const empty = bookOf();
-    expect(certificateOf(empty, clearKda(empty, terms.tariff), terms)).toMatchObject(nothing);
+    expect(buildCertificate(empty, clearKda(empty, terms.tariff), terms)).toMatchObject(nothing);
     for (const other of [
       empty,
       bookOf([0, BID, 5, 9]),
@@ -55,7 +55,7 @@ describe('certificate', () => {
       bookOf([0, BID, 5, 9], [1, ASK, 5, 9]),
       bookOf([0, BID, 5, 9], [0, ASK, 5, 10]),
     ]) {
-      const certificate = certificateOf(other, clearKda(other, terms.tariff), terms);
+      const certificate = buildCertificate(other, clearKda(other, terms.tariff), terms);
       expect(checkCertificate(other, terms, certificate)).toEqual([]);
     }
   });
@@ -175,7 +175,7 @@ describe('certificate', () => {
   it('refuses a missing trade where bid equals ask', () => {
     const meeting = bookOf([0, BID, 5, 9], [0, ASK, 5, 9]);
     const at = { tariff: { feeMicroEurPerKwh: [0] } };
-    const certificate = certificateOf(meeting, clearKda(meeting, at.tariff), at);
+    const certificate = buildCertificate(meeting, clearKda(meeting, at.tariff), at);
     certificate.filledWh = [0, 0];
     expect(checkCertificate(meeting, at, certificate)).toEqual([
       { kind: 'margin-share', row: 0, statedWh: 0, expectedWh: 5 },

@@ -6,9 +6,9 @@ import type { Book, Clearing } from './interface.ts';
 import { BID } from './interface.ts';
 import type { ZoneMargin } from './kda.ts';
 import { fillOrders } from './kda.ts';
-import { fillsHold, marginsAt } from './margins.ts';
+import { fillsHold, findMargins } from './margins.ts';
 import type { Support } from './support.ts';
-import { middle, supportOf, zonePricesOf } from './support.ts';
+import { deriveSupport, deriveZonePrices, middle } from './support.ts';
 
 /** The certified figures of one zone. */
 export interface ZoneCertificate {
@@ -63,8 +63,8 @@ type Tariffed = Pick<AuctionTerms, 'tariff'>;
 const bound = (price: number): number | null => (Number.isFinite(price) ? price : null);
 
 /** Certifies a clearing of this book under this tariff. Time O(n + zones). */
-export function certificateOf(book: Book, clearing: Clearing, terms: Tariffed): Certificate {
-  const support = supportOf(book, terms.tariff.feeMicroEurPerKwh, clearing.filledWh);
+export function buildCertificate(book: Book, clearing: Clearing, terms: Tariffed): Certificate {
+  const support = deriveSupport(book, terms.tariff.feeMicroEurPerKwh, clearing.filledWh);
   assert(support.consistent, 'a clearing has supporting prices');
 
   return {
@@ -114,7 +114,7 @@ function deriveMargins(book: Book, fees: readonly number[], support: Support): (
   const hub = middle(support.hub);
   if (hub === null) return fees.map(() => null);
 
-  return marginsAt(
+  return findMargins(
     book,
     fees,
     hub,
@@ -134,7 +134,7 @@ function readStatedMargins(
   const own = certificate.zones.map(({ lowMicroEurPerKwh: low, highMicroEurPerKwh: high }) =>
     middle({ low: low ?? -Infinity, high: high ?? Infinity }),
   );
-  return marginsAt(book, fees, hub, own);
+  return findMargins(book, fees, hub, own);
 }
 
 /** Finds every order whose fill differs from the one that these margins imply. */
@@ -166,7 +166,7 @@ function findFigureFaults(
   certificate: Certificate,
 ): CertificateFault[] {
   const faults: CertificateFault[] = [];
-  const prices = zonePricesOf(support, fees);
+  const prices = deriveZonePrices(support, fees);
 
   for (const [zone, stated] of certificate.zones.entries()) {
     const { netImportWh, price } = support.zones[zone]!;
@@ -204,7 +204,7 @@ export function checkCertificate(book: Book, terms: Tariffed, certificate: Certi
   if (misshapen.length > 0) return misshapen;
 
   const { filledWh } = certificate;
-  const support = supportOf(book, fees, filledWh);
+  const support = deriveSupport(book, fees, filledWh);
   const margins = support.consistent ? deriveMargins(book, fees, support) : null;
 
   // Wrong fills may imply wrong prices, so the stated prices are tried first to identify the faulty orders.

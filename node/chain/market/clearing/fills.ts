@@ -82,7 +82,7 @@ export function pairFilled(book: Book, zoneCount: number, filledWh: Uint32Array)
 }
 
 /** Sums fills into an auction. Zone prices are means over the zone's bids and asks by Wh, rounded down. */
-export function auctionOf(book: Book, zoneCount: number, fills: Fill[]): Auction {
+export function buildAuction(book: Book, zoneCount: number, fills: Fill[]): Auction {
   const filledWh = new Uint32Array(book.count);
   const zoneWh = new Array<number>(zoneCount).fill(0);
   const zoneNanoEur = new Array<bigint>(zoneCount).fill(0n);

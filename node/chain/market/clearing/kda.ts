@@ -3,7 +3,7 @@ import type { Curves } from './curves.ts';
 import { buildCurves } from './curves.ts';
 import type { Book, Clearing, ClearingRule } from './interface.ts';
 import { ASK, BID } from './interface.ts';
-import { hubInterval, importRangeWh, midpoint, ownInterval, zonePrices } from './prices.ts';
+import { findHubInterval, findOwnInterval, importRangeWh, midpoint, zonePrices } from './prices.ts';
 import type { MarginRange } from './ration.ts';
 import { ration } from './ration.ts';
 
@@ -24,7 +24,7 @@ function findZoneMargin(curves: Curves, zone: number, fee: number, hubPrice: num
   if (net.high > 0) price = hubPrice + fee;
   else if (net.low < 0) price = hubPrice - fee;
   else {
-    const own = ownInterval(curves, zone);
+    const own = findOwnInterval(curves, zone);
     if (own === null) return null;
     price = midpoint(own);
   }
@@ -54,7 +54,7 @@ function boughtWh(margin: ZoneMargin, netWh: number): number {
  * its marginal asks. So at the optimum either every zone is at or below that point (bids are rationed) or every zone is
  * at or above it (asks are rationed).
  */
-export function marginRanges(margins: readonly (ZoneMargin | null)[]) {
+export function computeMarginRanges(margins: readonly (ZoneMargin | null)[]) {
   const turn = margins.map((margin) => {
     if (margin === null) return 0;
     const bothFull = margin.bidsAboveWh + margin.bidsAtWh - margin.asksBelowWh - margin.asksAtWh;
@@ -117,7 +117,7 @@ export function fillOrders(book: Book, margins: readonly (ZoneMargin | null)[]):
     }
   }
 
-  const ranges = marginRanges(margins);
+  const ranges = computeMarginRanges(margins);
   ration(book, marginalBids, ranges.bids, ranges.bidsWh, filledWh);
   ration(book, marginalAsks, ranges.asks, ranges.asksWh, filledWh);
   return filledWh;
@@ -144,7 +144,7 @@ export const clearKda: ClearingRule = (book, tariff): Clearing => {
   assertFees(fees);
 
   const curves = buildCurves(book, fees.length);
-  const hub = hubInterval(curves, fees);
+  const hub = findHubInterval(curves, fees);
   const margins = fees.map((fee, zone) => (hub ? findZoneMargin(curves, zone, fee, midpoint(hub)) : null));
   const filledWh = fillOrders(book, margins);
 

@@ -2,7 +2,7 @@
 import type { Book } from './interface.ts';
 import { ASK, BID } from './interface.ts';
 import type { ZoneMargin } from './kda.ts';
-import { marginRanges } from './kda.ts';
+import { computeMarginRanges } from './kda.ts';
 import type { MarginRange } from './ration.ts';
 import { proRata, shareOverZones } from './ration.ts';
 
@@ -23,7 +23,7 @@ function computeLeastImports(book: Book, prices: readonly number[]): Float64Arra
  *
  * @param own per zone: the price at which it clears alone; null where it has one side only
  */
-export function marginsAt(
+export function findMargins(
   book: Book,
   fees: readonly number[],
   hubPrice: number,
@@ -191,7 +191,7 @@ export function fillsHold(
     if (filledWh[i] !== (inside ? energyWh : 0)) return false;
   }
 
-  const { bids, asks, bidsWh, asksWh } = marginRanges(margins);
+  const { bids, asks, bidsWh, asksWh } = computeMarginRanges(margins);
   return (
     sharesHold(book, marginal[BID]!, { ranges: bids, totalWh: bidsWh }, filledWh) &&
     sharesHold(book, marginal[ASK]!, { ranges: asks, totalWh: asksWh }, filledWh)

@@ -1,5 +1,5 @@
 import type { AuctionRule, AuctionTerms } from './auction.ts';
-import { assertBook, auctionOf, networkFee, offeredWh, pairFilled, shareProRata } from './fills.ts';
+import { assertBook, buildAuction, networkFee, offeredWh, pairFilled, shareProRata } from './fills.ts';
 import type { Book } from './interface.ts';
 import { BID } from './interface.ts';
 
@@ -92,7 +92,7 @@ export const midMarketRate: AuctionRule = (book, terms) => {
       networkFeeMicroEurPerKwh: fee,
     };
   });
-  return auctionOf(book, fees.length, fills);
+  return buildAuction(book, fees.length, fills);
 };
 
 function groupByZone(book: Book, rows: readonly number[], zoneCount: number): number[][] {

@@ -44,7 +44,7 @@ export function importRangeWh(curves: Curves, zone: number, fee: number, hubPric
 }
 
 /** The hub prices at which the zones' net imports can sum to zero; null if the book has one side only. */
-export function hubInterval(curves: Curves, fees: readonly number[]): PriceInterval | null {
+export function findHubInterval(curves: Curves, fees: readonly number[]): PriceInterval | null {
   const has = (side: number) => fees.some((_, zone) => curves.totalWh(zone, side) > 0);
   if (!has(BID) || !has(ASK)) return null;
 
@@ -55,7 +55,7 @@ export function hubInterval(curves: Curves, fees: readonly number[]): PriceInter
 }
 
 /** The prices at which a zone clears alone; null if it has one side only. */
-export function ownInterval(curves: Curves, zone: number): PriceInterval | null {
+export function findOwnInterval(curves: Curves, zone: number): PriceInterval | null {
   if (curves.totalWh(zone, BID) === 0 || curves.totalWh(zone, ASK) === 0) return null;
   return findZeroInterval((price) => leastImportWh(curves, zone, price), -INT32_SPAN - 1, INT32_SPAN);
 }
@@ -75,7 +75,7 @@ export function zonePrices(
 ): { zonePrice: (number | null)[]; hubPrice: number | null } {
   const crossed = traded.netImportWh.some((wh) => wh !== 0);
   const own = fees.map((_, zone) => {
-    const interval = traded.soldOrBought[zone] ? ownInterval(curves, zone) : null;
+    const interval = traded.soldOrBought[zone] ? findOwnInterval(curves, zone) : null;
     return interval === null ? null : midpoint(interval);
   });
 

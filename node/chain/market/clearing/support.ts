@@ -59,7 +59,7 @@ function findZoneSupports(book: Book, zoneCount: number, filledWh: ArrayLike<num
  * An importing zone's price lies a leg above the hub's, an exporting one's a leg below, a balanced one's in between.
  * By linear duality fills that balance and have such prices maximise welfare, and all optima share these prices.
  */
-export function supportOf(book: Book, fees: readonly number[], filledWh: ArrayLike<number>): Support {
+export function deriveSupport(book: Book, fees: readonly number[], filledWh: ArrayLike<number>): Support {
   const zones = findZoneSupports(book, fees.length, filledWh);
   const hub = { low: -Infinity, high: Infinity };
   for (const [z, { price, netImportWh }] of zones.entries()) {
@@ -74,7 +74,7 @@ export function supportOf(book: Book, fees: readonly number[], filledWh: ArrayLi
 }
 
 /** The zone prices `clearKda` sets for consistent fills; null for a zone without trades. */
-export function zonePricesOf(support: Support, fees: readonly number[]): (number | null)[] {
+export function deriveZonePrices(support: Support, fees: readonly number[]): (number | null)[] {
   const own = support.zones.map((zone) => (zone.traded ? middle(zone.price) : null));
   let reference = middle(support.hub);
   if (reference !== null && support.zones.every((zone) => zone.netImportWh === 0)) {

@@ -1,5 +1,5 @@
 import type { AuctionRule, AuctionTerms } from './auction.ts';
-import { assertBook, auctionOf, networkFee, offeredWh, pairFilled, shareProRata } from './fills.ts';
+import { assertBook, buildAuction, networkFee, offeredWh, pairFilled, shareProRata } from './fills.ts';
 import type { Book } from './interface.ts';
 import { ASK, BID } from './interface.ts';
 
@@ -91,7 +91,7 @@ export const tradeReduction: AuctionRule = (book, terms) => {
   const bids = sortBestFirst(book, BID, hubLimit);
   const asks = sortBestFirst(book, ASK, hubLimit);
   const margin = findMarginalPair(book, hubLimit, bids, asks);
-  if (margin === null) return auctionOf(book, fees.length, []);
+  if (margin === null) return buildAuction(book, fees.length, []);
 
   const filledWh = new Uint32Array(book.count);
   const buyers = selectWinners(bids, margin.bid, terms);
@@ -108,5 +108,5 @@ export const tradeReduction: AuctionRule = (book, terms) => {
     buyerPriceMicroEurPerKwh: buyPrice + legs[book.zone[pair.buyerIndex]!]!,
     networkFeeMicroEurPerKwh: networkFee(book, fees, pair.sellerIndex, pair.buyerIndex),
   }));
-  return auctionOf(book, fees.length, fills);
+  return buildAuction(book, fees.length, fills);
 };

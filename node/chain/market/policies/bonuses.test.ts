@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { promisedBonus, scaledBonuses } from './bonuses.ts';
+import { computeBonus, scaleBonuses } from './bonuses.ts';
 
 const trade = {
   energyWh: 1000,
@@ -13,27 +13,27 @@ const trade = {
 describe('promisedBonus', () => {
   it("is the buyer's saving and the seller's gain", () => {
     // 102 000 000 / 1.05 = 97 142 857.14, paid up to the next nanoEUR.
-    expect(promisedBonus(trade)).toEqual({ sellerNanoEur: 5_000_000n, buyerNanoEur: 4_857_142n });
+    expect(computeBonus(trade)).toEqual({ sellerNanoEur: 5_000_000n, buyerNanoEur: 4_857_142n });
     const none = { sellerBonusBps: 10_000, buyerBonusBps: 10_000 };
-    expect(promisedBonus({ ...trade, ...none })).toEqual({ sellerNanoEur: 0n, buyerNanoEur: 0n });
+    expect(computeBonus({ ...trade, ...none })).toEqual({ sellerNanoEur: 0n, buyerNanoEur: 0n });
   });
 
   it('rounds each down', () => {
     const small = { ...trade, energyWh: 1, sellerPriceMicroEurPerKwh: 19, buyerPriceMicroEurPerKwh: 20 };
-    expect(promisedBonus(small)).toEqual({ sellerNanoEur: 0n, buyerNanoEur: 0n });
+    expect(computeBonus(small)).toEqual({ sellerNanoEur: 0n, buyerNanoEur: 0n });
     const enough = { ...small, sellerPriceMicroEurPerKwh: 20, buyerPriceMicroEurPerKwh: 21 };
-    expect(promisedBonus(enough)).toEqual({ sellerNanoEur: 1n, buyerNanoEur: 1n });
+    expect(computeBonus(enough)).toEqual({ sellerNanoEur: 1n, buyerNanoEur: 1n });
   });
 
   it('promises nothing at a price of 0 or below', () => {
     const prices = { sellerPriceMicroEurPerKwh: -1, buyerPriceMicroEurPerKwh: 0 };
-    expect(promisedBonus({ ...trade, ...prices })).toEqual({ sellerNanoEur: 0n, buyerNanoEur: 0n });
-    expect(promisedBonus({ ...trade, sellerPriceMicroEurPerKwh: -1 }).buyerNanoEur).toBeGreaterThan(0n);
+    expect(computeBonus({ ...trade, ...prices })).toEqual({ sellerNanoEur: 0n, buyerNanoEur: 0n });
+    expect(computeBonus({ ...trade, sellerPriceMicroEurPerKwh: -1 }).buyerNanoEur).toBeGreaterThan(0n);
   });
 
   it('refuses a factor below 1', () => {
-    expect(() => promisedBonus({ ...trade, sellerBonusBps: 9999 })).toThrow('below 1');
-    expect(() => promisedBonus({ ...trade, buyerBonusBps: 9999 })).toThrow('below 1');
+    expect(() => computeBonus({ ...trade, sellerBonusBps: 9999 })).toThrow('below 1');
+    expect(() => computeBonus({ ...trade, buyerBonusBps: 9999 })).toThrow('below 1');
   });
 });
 
@@ -43,19 +43,19 @@ describe('scaledBonuses', () => {
     { member: 1, amountNanoEur: 20n },
     { member: 3, amountNanoEur: 0n },
   ];
-  const amounts = (fund: bigint) => scaledBonuses(due, fund).map(({ amountNanoEur }) => amountNanoEur);
+  const amounts = (fund: bigint) => scaleBonuses(due, fund).map(({ amountNanoEur }) => amountNanoEur);
 
   it('pays in full while the fund suffices, and scales down otherwise', () => {
     expect(amounts(31n)).toEqual([10n, 20n, 0n]);
     expect(amounts(30n)).toEqual([10n, 20n, 0n]);
     expect(amounts(29n)).toEqual([9n, 19n, 0n]);
     expect(amounts(0n)).toEqual([0n, 0n, 0n]);
-    expect(scaledBonuses([], 0n)).toEqual([]);
+    expect(scaleBonuses([], 0n)).toEqual([]);
   });
 
   it('refuses a fund or a bonus below zero', () => {
-    expect(() => scaledBonuses(due, -1n)).toThrow('fund');
-    expect(() => scaledBonuses([{ member: 0, amountNanoEur: -1n }], 5n)).toThrow('bonus');
+    expect(() => scaleBonuses(due, -1n)).toThrow('fund');
+    expect(() => scaleBonuses([{ member: 0, amountNanoEur: -1n }], 5n)).toThrow('bonus');
   });
 
   it('never pays more than the fund nor than promised, and leaves less than 1 nanoEUR per bonus', () => {
@@ -65,7 +65,7 @@ describe('scaledBonuses', () => {
     });
     fc.assert(
       fc.property(bonuses, amount, (promised, fund) => {
-        const paid = scaledBonuses(promised, fund);
+        const paid = scaleBonuses(promised, fund);
         expect(paid.map(({ member }) => member)).toEqual(promised.map(({ member }) => member));
         const sum = (list: typeof paid) => list.reduce((total, bonus) => total + bonus.amountNanoEur, 0n);
         for (const [i, bonus] of paid.entries())

@@ -17,7 +17,7 @@ export interface RewardedTrade {
  * Bonuses due from both parties' factors, in nanoEUR, each rounded down: cost - cost / bonus for the buyer, and revenue
  * x bonus - revenue for the seller. A price of 0 or below earns no bonus. Factors are at least 1.00.
  */
-export function promisedBonus(trade: RewardedTrade): { sellerNanoEur: bigint; buyerNanoEur: bigint } {
+export function computeBonus(trade: RewardedTrade): { sellerNanoEur: bigint; buyerNanoEur: bigint } {
   assert(trade.sellerBonusBps >= BPS_ONE && trade.buyerBonusBps >= BPS_ONE, 'a bonus factor below 1');
 
   const one = BigInt(BPS_ONE);
@@ -39,7 +39,7 @@ export interface Bonus {
  * Scales each bonus by min(1, fund / due), rounded down, so that the sum never exceeds the fund and falls short of
  * min(fund, due) by less than 1 nanoEUR per bonus. Preserves order and length.
  */
-export function scaledBonuses(due: readonly Bonus[], fundNanoEur: bigint): Bonus[] {
+export function scaleBonuses(due: readonly Bonus[], fundNanoEur: bigint): Bonus[] {
   assert(fundNanoEur >= 0n, 'the community fund is below zero');
 
   let dueNanoEur = 0n;

@@ -7,8 +7,8 @@ import { valueNanoEur } from '../../protocol/units.ts';
 import { BID } from '../clearing/interface.ts';
 import type { BlockContext } from '../context.ts';
 import { isTradingClosed } from '../order-book.ts';
-import { poolPrices } from '../sharing/terms.ts';
-import { type AuctionedStep, stepAuction } from '../step-auction.ts';
+import { computePoolPrices } from '../sharing/terms.ts';
+import { type AuctionedStep, runStepAuction } from '../step-auction.ts';
 import type { AggregatorPrices } from '../tariff.ts';
 import { type Purchases, realisedPrice } from './realised.ts';
 
@@ -24,12 +24,12 @@ export interface Target extends AuctionedStep {
 }
 
 /** Clears the target's current book without changing the state. */
-export function bookOutlook(
+export function computeBookOutlook(
   context: BlockContext,
   target: Target,
   settled: Pick<BookOutlook, 'shortWh' | 'spareWh'>,
 ): BookOutlook {
-  const { orders, terms, auction } = stepAuction(context, target);
+  const { orders, terms, auction } = runStepAuction(context, target);
   const contracts = isTradingClosed(terms) ? [] : context.state.contracts(target.step);
 
   const agreed: Purchases = { energyWh: 0, paidNanoEur: 0n };
@@ -46,7 +46,7 @@ export function bookOutlook(
     leftWh[fill.sellerIndex]! -= fill.energyWh;
   }
 
-  const pool = poolPrices(target.policy.tariff, target.prices);
+  const pool = computePoolPrices(target.policy.tariff, target.prices);
   let firmWh = 0;
   let optionalWh = 0;
   let askWh = 0;
@@ -71,7 +71,7 @@ export function bookOutlook(
 }
 
 /** Expected mean price of the step's purchases, microEUR/kWh, rounded down; null for an empty book. */
-export function bookPrice(book: BookOutlook, askedMicroEurPerKwh: number): number | null {
+export function computeBookPrice(book: BookOutlook, askedMicroEurPerKwh: number): number | null {
   if (book.entries === 0) return null;
 
   const { agreedWh, chargesMicroEurPerKwh: charges } = book;

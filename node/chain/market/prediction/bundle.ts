@@ -156,7 +156,7 @@ function describeDifference(
   of: { where: string; receipt: string; bytes: Uint8Array; value: Prediction },
   { member, field, expected, found }: PredictionDifference,
 ): BundleFailure {
-  const byte = byteOf(of.value, { field, expected });
+  const byte = findChangedByte(of.value, { field, expected });
   return {
     check: 'recomputed',
     where: of.where,
@@ -171,7 +171,7 @@ function describeDifference(
 }
 
 /** First byte of the encoding that a differing field changes; null if the field is not a single number. */
-export function byteOf(
+export function findChangedByte(
   value: Prediction,
   { field, expected }: Pick<PredictionDifference, 'field' | 'expected'>,
 ): number | null {

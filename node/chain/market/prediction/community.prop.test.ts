@@ -4,12 +4,7 @@ import { decode, encode } from '../../protocol/codec.ts';
 import type { PredictionParams } from '../../protocol/prediction-params.ts';
 import { HOURLY_PREDICTION } from '../../protocol/presets/prediction.ts';
 import { Prediction, PredictionInputs } from '../../protocol/receipts.ts';
-import {
-  communityPrediction,
-  explainCommunity,
-  forecastReferences,
-  householdPrediction,
-} from './community.ts';
+import { explainCommunity, forecastReferences, predictCommunity, predictHousehold } from './community.ts';
 import { SEED_FACTORS } from './testing/seed-factors.ts';
 import { createWindow } from './window.ts';
 
@@ -122,7 +117,7 @@ describe('predictions', () => {
     fc.assert(
       fc.property(inputsOf, paramsOf, fc.integer({ min: 0, max: 23 }), (inputs, params, target) => {
         const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
-        const made = communityPrediction(inputs, { params, calendar, inputsRoot });
+        const made = predictCommunity(inputs, { params, calendar, inputsRoot });
         expect(decode(Prediction, encode(Prediction, made))).toEqual(made);
         expect(decode(PredictionInputs, encode(PredictionInputs, inputs))).toEqual(inputs);
         const explained = explainCommunity(inputs, params, target);
@@ -138,11 +133,11 @@ describe('predictions', () => {
     fc.assert(
       fc.property(inputsOf, factors, share, (inputs, factorsBps, errorBps) => {
         const params = HOURLY_PREDICTION;
-        const made = communityPrediction(inputs, { params, calendar, inputsRoot: new Uint8Array(32) });
-        const own = householdPrediction(made, inputs.usualShareBps, { member: 7, factorsBps, errorBps });
+        const made = predictCommunity(inputs, { params, calendar, inputsRoot: new Uint8Array(32) });
+        const own = predictHousehold(made, inputs.usualShareBps, { member: 7, factorsBps, errorBps });
         expect(decode(Prediction, encode(Prediction, own))).toEqual(own);
         const neutral = { member: 7, factorsBps: Array<number>(7).fill(10_000), errorBps: 0 };
-        expect(householdPrediction(made, inputs.usualShareBps, neutral)).toEqual({ ...made, member: 7 });
+        expect(predictHousehold(made, inputs.usualShareBps, neutral)).toEqual({ ...made, member: 7 });
       }),
       { numRuns: 100 },
     );
@@ -152,7 +147,7 @@ describe('predictions', () => {
     fc.assert(
       fc.property(inputsOf, fc.integer({ min: 0, max: 1_000_000 }), (inputs, more) => {
         const of = (askedMicroEurPerKwh: number[]) =>
-          communityPrediction(
+          predictCommunity(
             { ...inputs, askedMicroEurPerKwh },
             { params: HOURLY_PREDICTION, calendar, inputsRoot: new Uint8Array(32) },
           ).pricesMicroEurPerKwh;

@@ -12,7 +12,7 @@ import { PREDICTION_STEPS, type PredictionParams } from '../../protocol/predicti
 import type { FactorName, Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import { FACTOR_NAMES } from '../../protocol/receipts.ts';
 import { BPS_ONE, clamp } from '../../protocol/units.ts';
-import { bookPrice } from './book.ts';
+import { computeBookPrice } from './book.ts';
 import {
   bandFactorBps,
   listFactorBps,
@@ -23,7 +23,7 @@ import {
   scaled,
   shareBpsOf,
 } from './factors.ts';
-import { type Calendar, type Series, usualOf, type Window } from './window.ts';
+import { type Calendar, computeUsual, type Series, type Window } from './window.ts';
 
 /** Maximum magnitude of a reference price; the same limit as for observations. */
 const MAX_REFERENCE_MICRO_EUR_PER_KWH = 10_000_000;
@@ -69,7 +69,7 @@ export function forecastReferences(
     const value = observed(step);
     return value === null
       ? null
-      : value - usualOf(window, observed, { step, newest: step - 1, prior: value });
+      : value - computeUsual(window, observed, { step, newest: step - 1, prior: value });
   };
 
   let sum = 0;
@@ -94,7 +94,7 @@ export function forecastReferences(
 
     const step = first + i;
     const prior = limitReference(Math.floor((known * shapeBps(params, window, step)) / shape));
-    usual.push(usualOf(window, observed, { step, newest, prior }));
+    usual.push(computeUsual(window, observed, { step, newest, prior }));
     prices.push(limitReference(usual[i]! + scaled(level, levelLeft) + scaled(last, lastLeft)));
   }
 
@@ -135,7 +135,7 @@ function adjustShare(usualBps: number, pushBps: number, left: number): number {
 /** How far the first target's book moves its share, in basis points; 0 without a book. */
 function computeBookAdjustment(inputs: PredictionInputs, params: PredictionParams, pushBps: number): number {
   const asked = inputs.askedMicroEurPerKwh[0]!;
-  const price = inputs.book === undefined || asked <= 0 ? null : bookPrice(inputs.book, asked);
+  const price = inputs.book === undefined || asked <= 0 ? null : computeBookPrice(inputs.book, asked);
   if (price === null) return 0;
 
   const left = decayed(params.shareDecayBps, inputs.firstTargetStep - inputs.issuedStep);
@@ -221,7 +221,7 @@ function predictTargetPrices(inputs: PredictionInputs, params: PredictionParams)
 }
 
 /** The community's prediction: a function of its inputs and the genesis alone. */
-export function communityPrediction(
+export function predictCommunity(
   inputs: PredictionInputs,
   given: { params: PredictionParams; calendar: Calendar; inputsRoot: Uint8Array },
 ): Prediction {
@@ -255,7 +255,7 @@ export function isShared(shareBps: number): boolean {
  * Derives a household's prediction from the community's: each price times the product of the household's factors,
  * rounded down. Its own factor, the last one, applies only to steps in which members usually share energy.
  */
-export function householdPrediction(
+export function predictHousehold(
   community: Prediction,
   usualShareBps: readonly number[],
   household: { member: number; factorsBps: readonly number[]; errorBps: number },

@@ -5,8 +5,8 @@ import { FACTOR_NAMES } from '../../protocol/receipts.ts';
 import {
   areValidTables,
   bandFactorBps,
-  householdFactors,
   listFactorBps,
+  lookUpHouseholdFactors,
   OWN_FACTOR,
   productBps,
   scaled,
@@ -15,7 +15,7 @@ import { SEED_FACTORS } from './testing/seed-factors.ts';
 
 const home = { neighbourhood: 0, residents: 3, areaM2: 100, heating: 3, yearBuilt: 1990 };
 const factorsOf = (change: Partial<typeof home>, importWh = 500, stepNominalMs = HOUR_MS) =>
-  householdFactors(SEED_FACTORS, { ...home, ...change }, { importWh, stepNominalMs });
+  lookUpHouseholdFactors(SEED_FACTORS, { ...home, ...change }, { importWh, stepNominalMs });
 const [REGION, RESIDENTS, AREA, HEATING, YEAR, CONSUMPTION] = [0, 1, 2, 3, 4, 5];
 
 describe('factors of a household', () => {

@@ -41,7 +41,7 @@ export function listFactorBps(list: readonly number[], index: number): number {
 type Attributes = Pick<Member, 'neighbourhood' | 'residents' | 'areaM2' | 'heating' | 'yearBuilt'>;
 
 /** Factors of the household alone; `importWh` is that of the settled step. */
-export function householdFactors(
+export function lookUpHouseholdFactors(
   tables: FactorTables,
   member: Attributes,
   { importWh, stepNominalMs }: { importWh: number; stepNominalMs: number },

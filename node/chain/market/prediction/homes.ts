@@ -6,7 +6,7 @@
 import { DAY_MS } from '../../../platform/util/time.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import { BPS_ONE, clamp } from '../../protocol/units.ts';
-import { poolPrices } from '../sharing/terms.ts';
+import { computePoolPrices } from '../sharing/terms.ts';
 import type { Target } from './book.ts';
 import { scaled, shareBpsOf } from './factors.ts';
 import type { Calendar } from './window.ts';
@@ -51,7 +51,7 @@ export interface Homes {
   readonly longitude: number;
 }
 
-export function registeredHomes(state: Pick<StateStore, 'member' | 'memberCount'>): Homes {
+export function sumRegisteredHomes(state: Pick<StateStore, 'member' | 'memberCount'>): Homes {
   const homes = { demandW: 0, pvWp: 0, batteryWh: 0, latitude: 0, longitude: 0 };
   for (let i = 0; i < state.memberCount(); i++) {
     const member = state.member(i);
@@ -101,7 +101,10 @@ export function priorShareBps(
   );
   const supplyBps = Math.floor(((solarW + storedW) * BPS_ONE) / Math.max(1, homes.demandW));
 
-  const { poolMicroEurPerKwh: pool, chargesMicroEurPerKwh: charges } = poolPrices(policy.tariff, prices);
+  const { poolMicroEurPerKwh: pool, chargesMicroEurPerKwh: charges } = computePoolPrices(
+    policy.tariff,
+    prices,
+  );
   const covered = scaled(buy - charges - pool, Math.min(supplyBps, BPS_ONE));
   const surplus = scaled(Math.floor((pool - sell) / 2), clamp(supplyBps - BPS_ONE, 0, BPS_ONE));
   return shareBpsOf(buy - covered - surplus, buy);

@@ -8,24 +8,32 @@ import { BPS_ONE, clamp } from '../../protocol/units.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import type { BlockContext } from '../context.ts';
 import { expectedTerms } from '../incentives.ts';
-import { reportedValues } from '../observations.ts';
+import { establishReportedValues } from '../observations.ts';
 import { sum } from '../sharing/keys.ts';
 import { stepPrices } from '../tariff.ts';
 import { openSteps } from '../windows.ts';
 import { errorBps, smoothed } from './accuracy.ts';
-import { bookOutlook, type Target } from './book.ts';
-import { communityPrediction, forecastReferences, householdPrediction, isShared } from './community.ts';
+import { computeBookOutlook, type Target } from './book.ts';
+import { forecastReferences, isShared, predictCommunity, predictHousehold } from './community.ts';
 import {
-  householdFactors,
+  lookUpHouseholdFactors,
   MAX_FACTOR_BPS,
   MIN_FACTOR_BPS,
   productBps,
   scaled,
   shareBpsOf,
 } from './factors.ts';
-import { priorShareBps, registeredHomes } from './homes.ts';
+import { priorShareBps, sumRegisteredHomes } from './homes.ts';
 import { addPurchases, type Purchases, realisedPrice } from './realised.ts';
-import { calendarOf, createWindow, ringLength, rowAt, type Series, usualOf, type Window } from './window.ts';
+import {
+  calendarOf,
+  computeUsual,
+  createWindow,
+  ringLength,
+  rowAt,
+  type Series,
+  type Window,
+} from './window.ts';
 
 /** Maximum demand stored in the window; above any sum of connection capacities. */
 const MAX_DEMAND_WH = 10_000_000_000;
@@ -72,7 +80,7 @@ export function predictPrices(context: BlockContext, settled: SettledPrices): vo
   const inputs = gatherInputs(context, settled, { row, boughtWh: total.energyWh });
 
   const { params } = context.genesis;
-  const community = communityPrediction(inputs, {
+  const community = predictCommunity(inputs, {
     params: params.prediction,
     calendar: calendarOf(params, context.genesis.policy),
     inputsRoot: PredictionInputs.hashTreeRoot(inputs),
@@ -186,7 +194,7 @@ function computePriorShares(
     return { priors: targets.map(() => BPS_ONE), settledPrior: row.shareBps };
   }
 
-  const homes = registeredHomes(state);
+  const homes = sumRegisteredHomes(state);
   const policy = state.policy();
   const { wholesaleMicroEurPerKwh } = state.stepScalars(step);
   const prices = stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
@@ -219,7 +227,7 @@ function gatherInputs(
   const { priors, settledPrior } = computePriorShares(context, { window, targets, row });
 
   const usually = (series: Series, of: number, known: number, prior: number) =>
-    usualOf(window, series, { step: of, newest: known, prior });
+    computeUsual(window, series, { step: of, newest: known, prior });
   const newestTemperatureCentiC = temperature(newest)!;
   const inputs: PredictionInputs = {
     issuedStep: step,
@@ -243,7 +251,7 @@ function gatherInputs(
   };
 
   if (predictsFromMarket) {
-    inputs.book = bookOutlook(context, targets[0]!, {
+    inputs.book = computeBookOutlook(context, targets[0]!, {
       shortWh: sum(households.map(({ shortWh }) => shortWh)),
       spareWh: sum(households.map(({ spareWh }) => spareWh)),
     });
@@ -259,7 +267,8 @@ function listReportedPrices({ state, genesis, clockMs }: BlockContext, first: nu
   const end = Math.min(first + PREDICTION_STEPS, state.market().nextToSettle + STEP_RING, opened);
 
   const prices: (number | null)[] = [];
-  for (let step = first; step < end; step++) prices.push(reportedValues(state, step).wholesaleMicroEurPerKwh);
+  for (let step = first; step < end; step++)
+    prices.push(establishReportedValues(state, step).wholesaleMicroEurPerKwh);
   return prices;
 }
 
@@ -277,7 +286,7 @@ function predictHouseholds(
   const predictions: Prediction[] = [];
   for (const { member, importWh, purchases } of settled.households) {
     const household = state.member(member);
-    const fixed = householdFactors(prediction.factors, household, { importWh, stepNominalMs });
+    const fixed = lookUpHouseholdFactors(prediction.factors, household, { importWh, stepNominalMs });
     const { ownFactorBps, ownErrorBps } = ledger.account(member);
 
     const realised = realisedPrice(purchases);
@@ -298,7 +307,7 @@ function predictHouseholds(
     if (context.skipsMemberPredictions) continue;
     const factorsBps = [...fixed, own.ownFactorBps];
     predictions.push(
-      householdPrediction(given.community, given.inputs.usualShareBps, {
+      predictHousehold(given.community, given.inputs.usualShareBps, {
         member,
         factorsBps,
         errorBps: own.ownErrorBps,

@@ -4,8 +4,8 @@ import { equalBytes } from '../../../platform/util/bytes.ts';
 import { NOBODY } from '../../protocol/accounts.ts';
 import { FACTOR_NAMES, type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import type { Genesis } from '../../protocol/types.ts';
-import { communityPrediction, householdPrediction } from './community.ts';
-import { householdFactors, OWN_FACTOR } from './factors.ts';
+import { predictCommunity, predictHousehold } from './community.ts';
+import { lookUpHouseholdFactors, OWN_FACTOR } from './factors.ts';
 import { calendarOf } from './window.ts';
 
 /** A field whose recomputed value differs. */
@@ -61,7 +61,7 @@ export function checkPredictions(
   const { inputs, predictions, importWh } = issued;
   const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
   const calendar = calendarOf(params, genesis.policy);
-  const community = communityPrediction(inputs, { params: params.prediction, calendar, inputsRoot });
+  const community = predictCommunity(inputs, { params: params.prediction, calendar, inputsRoot });
 
   return predictions.flatMap((found) => {
     const { issuedStep, member } = found;
@@ -75,7 +75,7 @@ export function checkPredictions(
     const factorsBps = found.factorsBps.slice(0, OWN_FACTOR + 1);
     // For a member that joined after genesis or has no settlement line here, use the factors in the receipt.
     if (home !== undefined && settledWh !== undefined) {
-      const fixed = householdFactors(params.prediction.factors, home, {
+      const fixed = lookUpHouseholdFactors(params.prediction.factors, home, {
         importWh: settledWh,
         stepNominalMs: params.stepNominalMs,
       });
@@ -83,7 +83,7 @@ export function checkPredictions(
     }
 
     const errorBps = Math.max(...community.confidencesBps.map((of, i) => of - found.confidencesBps[i]!));
-    const expected = householdPrediction(community, inputs.usualShareBps, { member, factorsBps, errorBps });
+    const expected = predictHousehold(community, inputs.usualShareBps, { member, factorsBps, errorBps });
     return [...rootDiffers, ...comparePredictions(expected, found)];
   });
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../../../platform/util/time.ts';
-import { createWindow, isWeekend, ringLength, rowAt, usualOf, type Window } from './window.ts';
+import { computeUsual, createWindow, isWeekend, ringLength, rowAt, type Window } from './window.ts';
 
 /** Monday 13 January 2025, 00:00 in Turin. */
 const MONDAY_MS = Date.parse('2025-01-12T23:00:00Z');
@@ -28,7 +28,7 @@ describe('the usual value', () => {
   it('weighs the days of the window, the newest most', () => {
     // Wednesday to Friday predict the next day, with day kinds ignored: weights 10 000, 5000, 2500.
     const series = (step: number) => ({ [2 * DAY]: 40, [3 * DAY]: 60, [4 * DAY]: 100 })[step] ?? null;
-    const usual = usualOf(windowOf({ otherKindBps: 10_000 }), series, {
+    const usual = computeUsual(windowOf({ otherKindBps: 10_000 }), series, {
       step: 5 * DAY,
       newest: 4 * DAY,
       prior: 0,
@@ -39,11 +39,11 @@ describe('the usual value', () => {
   it('gives less weight to days of the other kind', () => {
     const series = (step: number) => (step === 4 * DAY ? 100 : step === 3 * DAY ? 60 : null);
     // Saturday: both days are workdays, so both weights shrink alike.
-    const saturday = usualOf(windowOf(), series, { step: 5 * DAY, newest: 4 * DAY, prior: 0 });
+    const saturday = computeUsual(windowOf(), series, { step: 5 * DAY, newest: 4 * DAY, prior: 0 });
     expect(saturday).toBe(Math.floor((100 * 1000 + 60 * 500) / 1500));
     // Monday's most recent day is Sunday, which is a different day type.
     const weekend = (step: number) => (step === 6 * DAY ? 10 : step === 4 * DAY ? 100 : null);
-    const monday = usualOf(windowOf(), weekend, { step: 7 * DAY, newest: 6 * DAY, prior: 0 });
+    const monday = computeUsual(windowOf(), weekend, { step: 7 * DAY, newest: 6 * DAY, prior: 0 });
     expect(monday).toBe(Math.floor((10 * 1000 + 100 * 2500) / 3500));
   });
 
@@ -55,7 +55,7 @@ describe('the usual value', () => {
     };
     const steps = (step: number, newest: number) => {
       asked.length = 0;
-      usualOf(windowOf(), series, { step, newest, prior: 0 });
+      computeUsual(windowOf(), series, { step, newest, prior: 0 });
       return [...asked];
     };
     expect(steps(100, 76)).toEqual([76, 52, 28]);
@@ -65,11 +65,11 @@ describe('the usual value', () => {
 
   it('is the prior without data, and is pulled toward the prior by its weight', () => {
     const nothing = () => null;
-    expect(usualOf(windowOf({ priorBps: 1 }), nothing, { step: 50, newest: 49, prior: -7 })).toBe(-7);
+    expect(computeUsual(windowOf({ priorBps: 1 }), nothing, { step: 50, newest: 49, prior: -7 })).toBe(-7);
     const hundred = (step: number) => (step === 26 ? 100 : null);
     const at = { step: 50, newest: 49, prior: 0 };
-    expect(usualOf(windowOf({ priorBps: 10_000 }), hundred, at)).toBe(50);
-    expect(usualOf(windowOf({ priorBps: 1 }), hundred, at)).toBe(99);
+    expect(computeUsual(windowOf({ priorBps: 10_000 }), hundred, at)).toBe(50);
+    expect(computeUsual(windowOf({ priorBps: 1 }), hundred, at)).toBe(99);
   });
 });
 

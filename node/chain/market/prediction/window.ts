@@ -78,7 +78,7 @@ export function rowAt(rows: readonly PriceRow[], ring: number, step: number): Pr
  * Weighted mean of the prior and the values at the same time of day on the window's days, rounded down. The window
  * starts at the latest such step that is not after `newest`.
  */
-export function usualOf(
+export function computeUsual(
   window: Window,
   series: Series,
   given: { step: number; newest: number; prior: number },

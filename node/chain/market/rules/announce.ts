@@ -3,7 +3,7 @@ import { NOBODY } from '../../protocol/accounts.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { RATE_FIELDS } from '../../protocol/incentives.ts';
 import { addAction } from '../actions.ts';
-import { announceableSteps, maxRateMicroEurPerKwh, withAnnounced } from '../incentives.ts';
+import { findAnnounceableSteps, maxRateMicroEurPerKwh, withAnnounced } from '../incentives.ts';
 import { violation } from '../violation.ts';
 import { decreeRule } from './decree.ts';
 import type { Rule } from './shared.ts';
@@ -16,7 +16,7 @@ export const announceRule: Rule = decreeRule({
     }
 
     // Once a step is open for orders, its rates cannot change.
-    const { first, end } = announceableSteps(genesis, clockMs);
+    const { first, end } = findAnnounceableSteps(genesis, clockMs);
     const outside = entries.find(({ step }) => step < first || step >= end);
     if (outside) {
       const why = outside.step < first ? 'has already opened for orders' : 'is more than two days ahead';

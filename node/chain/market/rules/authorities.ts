@@ -4,8 +4,8 @@ import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { accountName, NOBODY } from '../../protocol/accounts.ts';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import {
+  applyMinerChange,
   authoritiesOf,
-  changedMiners,
   indexOfKey,
   isKey,
   MIN_MINERS,
@@ -59,7 +59,7 @@ const miner: Role = {
   },
   apply({ state }, change) {
     const removed = state.miners().find(({ key }) => equalBytes(key, change.oldKey));
-    state.setMiners(changedMiners(state.miners(), change));
+    state.setMiners(applyMinerChange(state.miners(), change));
     if (removed !== undefined) state.dropOffences(removed.member);
     return isKey(change.newKey) ? change.member : removed!.member;
   },

@@ -16,7 +16,7 @@ import {
   register,
   type TestMarket,
 } from '../testing/helpers.ts';
-import { openAccount, registrantOf } from './joining.ts';
+import { deriveRegistrant, openAccount } from './joining.ts';
 
 const marketOf = (): TestMarket => createTestMarket(createTestGenesis({ members: 3, miners: 1 }));
 const newcomer = (change: Partial<Member> = {}) => createTestMember(3, change);
@@ -61,8 +61,8 @@ describe('a registration', () => {
   });
 
   it('is numbered by its key, big-endian', () => {
-    expect(registrantOf(Uint8Array.of(1, 2, 3, 4, ...new Uint8Array(28)))).toBe(0x01020304);
-    expect(registrantOf(new Uint8Array(32).fill(0xff))).toBe(0xffff_ffff);
+    expect(deriveRegistrant(Uint8Array.of(1, 2, 3, 4, ...new Uint8Array(28)))).toBe(0x01020304);
+    expect(deriveRegistrant(new Uint8Array(32).fill(0xff))).toBe(0xffff_ffff);
   });
 });
 

@@ -21,7 +21,7 @@ export const REGISTRATION_STEPS = 96;
  * The account number of a registration: the first four bytes of its key, so that registrations in one step do not
  * collide.
  */
-export function registrantOf(key: Uint8Array): number {
+export function deriveRegistrant(key: Uint8Array): number {
   return new DataView(key.buffer, key.byteOffset, 4).getUint32(0);
 }
 
@@ -105,8 +105,8 @@ function checkRegister(context: BlockContext, body: TransactionBody): Violation 
   const refused = checkWindow(context, step, orderWindow(context.genesis, step));
   if (refused) return refused;
 
-  if (account !== registrantOf(member.key) || sequence !== 0) {
-    return violation('REGISTER_ACCOUNT', `expected account ${registrantOf(member.key)} and sequence 0`);
+  if (account !== deriveRegistrant(member.key) || sequence !== 0) {
+    return violation('REGISTER_ACCOUNT', `expected account ${deriveRegistrant(member.key)} and sequence 0`);
   }
 
   const held = listWaiting(context);
@@ -130,7 +130,7 @@ export const registerRule: Rule = {
 };
 
 /** The payload of `admit` or `admitWithLimit`; `terms` override the household's requested terms. */
-export function admissionOf(body: TransactionBody): {
+export function readAdmission(body: TransactionBody): {
   registration: Uint8Array;
   miner: boolean;
   terms: Partial<Member>;
@@ -141,7 +141,7 @@ export function admissionOf(body: TransactionBody): {
 }
 
 function checkAdmit(context: BlockContext, body: TransactionBody): Violation | null {
-  const { registration, miner, terms } = admissionOf(body);
+  const { registration, miner, terms } = readAdmission(body);
 
   // Miners change only by an `authority` decree, which the header signals.
   if (miner) return violation('ADMIT_MINER', 'an admission cannot add a miner');
@@ -164,7 +164,7 @@ function checkAdmit(context: BlockContext, body: TransactionBody): Violation | n
 export const admitRule: Rule = decreeRule({
   check: checkAdmit,
   apply(context, body) {
-    const { registration, terms } = admissionOf(body);
+    const { registration, terms } = readAdmission(body);
     const held = listWaiting(context);
     const found = held.find(({ id }) => equalBytes(id, registration))!;
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { AGGREGATOR, FUND, TREASURY } from '../../protocol/accounts.ts';
 import { createBody, decode, encode } from '../../protocol/codec.ts';
 import {
-  amendmentOf,
+  buildAmendment,
   NEVER,
   POSTING_KINDS,
   type Posting,
@@ -23,7 +23,7 @@ import {
   testSigner,
 } from '../testing/helpers.ts';
 
-type Change = Parameters<typeof amendmentOf>[1];
+type Change = Parameters<typeof buildAmendment>[1];
 
 function entry(kind: PostingKind, account: number, euros: number, reference: number, untilStep = 0): Posting {
   const period = { fromStep: 0, untilStep, importWh: 0, exportWh: 0 };
@@ -60,7 +60,7 @@ function community(version = 6, members = 3) {
       return send(...bodies);
     },
     post: (...entries: Posting[]) => send(decree('post', place(), { entries })),
-    amend: (member: number, change: Change) => send(decree('amend', place(), amendmentOf(member, change))),
+    amend: (member: number, change: Change) => send(decree('amend', place(), buildAmendment(member, change))),
     declare: (account: number, change: Change, member = account) =>
       send(
         createBody({
@@ -68,7 +68,7 @@ function community(version = 6, members = 3) {
           step: now + 1,
           account,
           sequence: 0,
-          payload: amendmentOf(member, change),
+          payload: buildAmendment(member, change),
         }),
       ),
   };
@@ -170,7 +170,7 @@ describe('a replay within the window', () => {
   it('cannot restore a cancelled departure', () => {
     const chain = community();
     const leave = (step: number, leaveStep: number) =>
-      createBody({ kind: 'declare', ...slot(step), payload: amendmentOf(1, { leaveStep }) });
+      createBody({ kind: 'declare', ...slot(step), payload: buildAmendment(1, { leaveStep }) });
     const verdicts = [leave(1, 0), leave(2, NEVER), leave(1, 0)].map((body) => chain.send(body));
     chain.at(9);
     expect(chain.state().member(1).status).toBe(0);

@@ -25,7 +25,7 @@ const isDepartureOf = (member: number) => (change: PendingChange) =>
   change.kind === CHANGE.departure && change.member === member;
 
 /** The first unbilled step of a scheduled departure; null: none. */
-export function departureStep(state: StateStore, member: number): number | null {
+export function findDepartureStep(state: StateStore, member: number): number | null {
   return state.pendingChanges().find(isDepartureOf(member))?.fromStep ?? null;
 }
 
@@ -57,7 +57,7 @@ function checkAmendment(context: BlockContext, amendment: Amendment, allowed: nu
     return violation('REGISTER_KEY', 'not an acceptable ed25519 key');
   }
 
-  const isLeaving = departureStep(state, member) !== null;
+  const isLeaving = findDepartureStep(state, member) !== null;
   if (leaveStep === NEVER && !isLeaving) return violation('AMEND_RANGE', 'no departure is scheduled');
   const needsRoom = meterKey !== undefined || (leaveStep !== undefined && !isLeaving);
   return needsRoom && state.pendingChanges().length >= MAX_PENDING_BEFORE

@@ -11,7 +11,7 @@ import {
   sealed,
   type TestMarket,
 } from '../testing/helpers.ts';
-import { commitmentOf } from './sealed.ts';
+import { computeCommitment } from './sealed.ts';
 
 const DEPOSIT = 5000n;
 
@@ -123,7 +123,7 @@ describe('sealed orders', () => {
       { salt: new Uint8Array(32) },
     ];
     const hex = [terms, ...changed.map((change) => ({ ...terms, ...change }))].map((each) =>
-      Buffer.from(commitmentOf(each)).toString('hex'),
+      Buffer.from(computeCommitment(each)).toString('hex'),
     );
     expect(new Set(hex).size).toBe(changed.length + 1);
   });

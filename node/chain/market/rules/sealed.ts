@@ -25,7 +25,7 @@ const SealedTerms = new ContainerType(
 );
 
 /** The commitment to an order: the root of its terms. `salt` is 32 random bytes, because orders are guessable. */
-export function commitmentOf(terms: {
+export function computeCommitment(terms: {
   genesisRoot: Uint8Array;
   step: number;
   account: number;
@@ -91,7 +91,7 @@ function checkReveal(context: BlockContext, body: TransactionBody): Violation | 
   }
 
   const { genesisRoot } = context;
-  const commitment = commitmentOf({ genesisRoot, step, account, sequence, order, salt });
+  const commitment = computeCommitment({ genesisRoot, step, account, sequence, order, salt });
   if (!equalBytes(commitment, context.state.sealed(step)[position]!.commitment)) {
     return violation('REVEAL_MISMATCH', 'order and salt do not match the commitment');
   }
@@ -123,14 +123,14 @@ export const revealRule: Rule = {
 };
 
 /** Sealed orders of a step that were not revealed. */
-export function hiddenOrders({ state }: Pick<BlockContext, 'state'>, step: number) {
+export function listHiddenOrders({ state }: Pick<BlockContext, 'state'>, step: number) {
   return state.sealed(step).filter(({ commitment }) => !equalBytes(commitment, OPENED));
 }
 
 /** Market clock from which a step may clear: gate closure, or later while orders are unrevealed. */
 export function clearDueMs(context: BlockContext, step: number): number {
   const startMs = deliveryStartMs(context.genesis, step);
-  if (!context.genesis.params.sealedOrders || hiddenOrders(context, step).length === 0) return startMs;
+  if (!context.genesis.params.sealedOrders || listHiddenOrders(context, step).length === 0) return startMs;
 
   // A miner could censor reveals, so clearing waits for blocks of three authors or the end of the reveal window.
   const authors = context.state.revealAuthors(step).length;

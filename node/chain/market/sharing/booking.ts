@@ -5,7 +5,7 @@ import type { ClearedStep } from '../../protocol/state.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import { rulesOfStep } from '../../protocol/versions.ts';
 import type { BlockContext } from '../context.ts';
-import { incentiveCaps } from '../incentives.ts';
+import { computeIncentiveCaps } from '../incentives.ts';
 import type { MeteredMember } from '../metered-member.ts';
 import type { AggregatorPrices } from '../tariff.ts';
 import { stepsPerDay } from '../windows.ts';
@@ -13,7 +13,7 @@ import type { Participant } from './netting.ts';
 import { closeStep } from './open-incentives.ts';
 import { type StepInput, settleSharing } from './payments.ts';
 import { levyNanoEur, rewardsNanoEur } from './savings.ts';
-import { poolPrices, sharingTerms } from './terms.ts';
+import { computePoolPrices, sharingTerms } from './terms.ts';
 
 /** Books all payments of a step except for energy traded with the aggregator. Results follow `members`' order. */
 export function bookSharing(
@@ -31,10 +31,10 @@ export function bookSharing(
   const input: StepInput = {
     terms: sharingTerms(genesis, tariff),
     prices,
-    pool: poolPrices(tariff, prices),
+    pool: computePoolPrices(tariff, prices),
     incentiveMicroEurPerKwh: tariff.sharedMicroEurPerKwh,
     announced,
-    caps: incentiveCaps(tariff, prices),
+    caps: computeIncentiveCaps(tariff, prices),
     endsDay: (cleared.step + 1) % stepsPerDay(genesis) === 0,
     guardsRelief: rulesOfStep(state, cleared.step).guardsRelief,
     fundNanoEur: ledger.balanceNanoEur(FUND),

@@ -29,7 +29,7 @@ export function extendGap(
 }
 
 /** The energy that earns the reward and is exempt from levies. */
-export const sharedWhOf = ({ allocatedWh, sharing, netImportWh, netExportWh }: Participant): number =>
+export const measureSharedWh = ({ allocatedWh, sharing, netImportWh, netExportWh }: Participant): number =>
   Math.min(allocatedWh ?? sharing.sharedWh, netImportWh + netExportWh);
 
 /** The rates that apply to a member, by its kind of metering. */
@@ -53,7 +53,7 @@ function selectRates(
 }
 
 /** A member's levy in a step, before any reward; undefined if no rate applies to it. */
-export function levyOf(
+export function computeLevy(
   participant: Participant,
   announced: IncentiveRates,
   capped: IncentiveRates,
@@ -64,7 +64,7 @@ export function levyOf(
   const { metered, isExact, netImportWh, netExportWh, openLevy } = participant;
   const leviedWh = (rate: number, netWh: number, meteredWh: number): number => {
     if (rate === 0) return 0;
-    return isExact ? Math.max(0, netWh - sharedWhOf(participant)) : meteredWh;
+    return isExact ? Math.max(0, netWh - measureSharedWh(participant)) : meteredWh;
   };
   const leviedImportWh = leviedWh(rates.importLevyMicroEurPerKwh, netImportWh, metered.importWh);
   const leviedExportWh = leviedWh(rates.exportLevyMicroEurPerKwh, netExportWh, metered.exportWh);

@@ -42,7 +42,7 @@ export interface Delivery {
   readonly importedWh: number;
 }
 
-export function participantOf(member: StepMember, pool: PoolPrices): Participant {
+export function createParticipant(member: StepMember, pool: PoolPrices): Participant {
   const { metered, bonusBps, penaltyBps, savingNanoEur } = member;
   const isExact = metered.metering === 'exact';
   const netWh = isExact ? metered.importWh - metered.exportWh : 0;

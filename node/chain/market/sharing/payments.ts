@@ -6,17 +6,17 @@ import { type IncentiveRates, NO_RATES } from '../../protocol/incentives.ts';
 import type { ClearedStep } from '../../protocol/state.ts';
 import type { SharingTerms } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
-import { cappedRates, type IncentiveCaps } from '../incentives.ts';
-import { promisedBonus, scaledBonuses } from '../policies/bonuses.ts';
+import { capRates, type IncentiveCaps } from '../incentives.ts';
+import { computeBonus, scaleBonuses } from '../policies/bonuses.ts';
 import { type AggregatorPrices, isInverted, penaltyNanoEur } from '../tariff.ts';
-import { levyOf, sharedWhOf } from './levies.ts';
+import { computeLevy, measureSharedWh } from './levies.ts';
 import {
+  createParticipant,
   type Delivery,
   measureAvoidable,
   measureDeliveries,
   net,
   type Participant,
-  participantOf,
   type StepMember,
 } from './netting.ts';
 import { netFlowCostNanoEur, sharingCostNanoEur } from './savings.ts';
@@ -65,7 +65,7 @@ function payable(...limits: bigint[]): bigint {
 /** Computes all payments of a step except those for agreements and for energy traded with the aggregator. */
 export function settleSharing(input: StepInput): StepResult {
   const { terms, pool, prices, fundNanoEur } = input;
-  const participants = input.members.map((member) => participantOf(member, pool));
+  const participants = input.members.map((member) => createParticipant(member, pool));
   const byMember = new Map(participants.map((participant) => [participant.metered.member, participant]));
 
   // An inverted step is not netted: at any pool price one side would gain by withholding its reading.
@@ -188,9 +188,9 @@ function payFromFund(result: StepResult, participant: Participant, amountNanoEur
 }
 
 function chargeLevies(result: StepResult, { announced = NO_RATES, caps }: StepInput): void {
-  const capped = cappedRates(announced, caps);
+  const capped = capRates(announced, caps);
   for (const participant of result.participants) {
-    participant.incentives = levyOf(participant, announced, capped);
+    participant.incentives = computeLevy(participant, announced, capped);
     if (participant.incentives) payFromFund(result, participant, -participant.incentives.levyNanoEur);
   }
 }
@@ -198,7 +198,7 @@ function chargeLevies(result: StepResult, { announced = NO_RATES, caps }: StepIn
 /** A member's bonus, incentive and announced reward. Bonuses are valued at the pool price, which it cannot choose. */
 function computeRewardsDue(participant: Participant, { incentiveMicroEurPerKwh, caps }: StepInput): bigint[] {
   const { sharing, netImportWh, bonusBps, incentives } = participant;
-  const { sellerNanoEur, buyerNanoEur } = promisedBonus({
+  const { sellerNanoEur, buyerNanoEur } = computeBonus({
     energyWh: sharing.deliveredWh,
     sellerPriceMicroEurPerKwh: sharing.poolMicroEurPerKwh,
     buyerPriceMicroEurPerKwh: sharing.poolMicroEurPerKwh,
@@ -214,7 +214,7 @@ function computeRewardsDue(participant: Participant, { incentiveMicroEurPerKwh, 
   if (rate === 0) return [bonus, incentive, 0n];
 
   // The cap holds for the reward and the bonus together.
-  const sharedWh = sharedWhOf(participant);
+  const sharedWh = measureSharedWh(participant);
   const room = valueNanoEur(sharedWh, caps.sharedRewardMicroEurPerKwh - rate);
   return [payable(bonus, room), incentive, valueNanoEur(sharedWh, rate)];
 }
@@ -234,7 +234,7 @@ function payRewards(result: StepResult, input: StepInput): void {
   for (const { amountNanoEur } of due) result.rewardsDueNanoEur += amountNanoEur;
   if (result.rewardsDueNanoEur === 0n) return;
 
-  const paid = scaledBonuses(due, result.fundNanoEur);
+  const paid = scaleBonuses(due, result.fundNanoEur);
   for (const [i, participant] of participants.entries()) {
     const { sharing, incentives } = participant;
     const pay = (part: number) => payFromFund(result, participant, paid[3 * i + part]!.amountNanoEur);

@@ -16,7 +16,7 @@ export interface PoolPrices {
   readonly chargesMicroEurPerKwh: number;
 }
 
-export function poolPrices(tariff: Tariff, prices: AggregatorPrices): PoolPrices {
+export function computePoolPrices(tariff: Tariff, prices: AggregatorPrices): PoolPrices {
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = prices;
   // Nothing is netted. On energy that a grid operator allocates anyway, the producer is owed its feed-in price.
   if (isInverted(prices)) return { poolMicroEurPerKwh: sell, chargesMicroEurPerKwh: 0 };

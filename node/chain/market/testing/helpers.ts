@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { loadVerifier, signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { assert } from '../../../platform/util/errors.ts';
-import { genesisStateValue } from '../../consensus/genesis.ts';
+import { buildGenesisStateValue } from '../../consensus/genesis.ts';
 import { createBody, payloadOf } from '../../protocol/codec.ts';
 import { BASE_PARAMS } from '../../protocol/presets/presets.ts';
 import { SEED_POLICY } from '../../protocol/presets/seed-policy.ts';
@@ -20,8 +20,8 @@ import type {
 } from '../../protocol/types.ts';
 import { BASE_VERSION, genesisVersion, versionField } from '../../protocol/versions.ts';
 import { executeBlock } from '../pipeline.ts';
-import { openAccount, registrantOf } from '../rules/joining.ts';
-import { commitmentOf } from '../rules/sealed.ts';
+import { deriveRegistrant, openAccount } from '../rules/joining.ts';
+import { computeCommitment } from '../rules/sealed.ts';
 import { upgradeState } from '../upgrade.ts';
 import type { Violation } from '../violation.ts';
 import { deliveryStartMs } from '../windows.ts';
@@ -127,7 +127,7 @@ export type TestAccount = Partial<Account> & { reservedNanoEur?: bigint };
 export function createTestState(genesis: GenesisValue, given: TestAccount = {}): StateStore {
   const { reservedNanoEur = 0n, ...account } = given;
   const state = createStateStore({
-    ...genesisStateValue(genesis),
+    ...buildGenesisStateValue(genesis),
     accounts: genesis.members.map(() => ({ ...openAccount(0), ...account })),
     reservedNanoEur: genesis.members.map(() => reservedNanoEur),
   });
@@ -240,7 +240,7 @@ export const SALT = new Uint8Array(32).fill(0x5a);
 export function sealed(genesisRoot: Uint8Array, body: TransactionBody, salt = SALT) {
   const { step, account, sequence } = body;
   const terms = payloadOf(body, 'order');
-  const commitment = commitmentOf({ genesisRoot, step, account, sequence, order: terms, salt });
+  const commitment = computeCommitment({ genesisRoot, step, account, sequence, order: terms, salt });
   const slot = { step, account, sequence };
   return {
     commit: createBody({ kind: 'sealedOrder', ...slot, payload: { commitment } }),
@@ -274,7 +274,7 @@ export function register(step: number, member: Member): TransactionBody {
   return createBody({
     kind: 'register',
     step,
-    account: registrantOf(member.key),
+    account: deriveRegistrant(member.key),
     sequence: 0,
     payload: { member },
   });

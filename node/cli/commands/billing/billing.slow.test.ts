@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { decree, testSigner } from '../../../chain/market/testing/helpers.ts';
-import { amendmentOf, POSTING_KINDS, type PostingKind } from '../../../chain/protocol/membership.ts';
+import { buildAmendment, POSTING_KINDS, type PostingKind } from '../../../chain/protocol/membership.ts';
 import { queriesOf } from '../../../daemon/api/queries.ts';
 import { billingHandlers } from '../../../daemon/api/statements/billing.ts';
 import { createFixture } from '../../../daemon/api/testing/access.ts';
@@ -56,7 +56,7 @@ beforeAll(async () => {
     posting('reward', 1, 5n, 0n),
   ];
   const bodies = [
-    decree('amend', { step: 9, sequence: 0 }, amendmentOf(2, { leaveStep: 4 })),
+    decree('amend', { step: 9, sequence: 0 }, buildAmendment(2, { leaveStep: 4 })),
     decree('post', { step: 9, sequence: 1 }, { entries }),
   ];
   chain = plannedChain(

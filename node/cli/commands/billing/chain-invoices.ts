@@ -12,7 +12,7 @@ import {
   requireClosable,
 } from '../../../outputs/billing/final/invoice-month.ts';
 import { readLedgerPostings } from '../../../outputs/billing/final/ledger-postings.ts';
-import { latestInvoices } from '../../../outputs/billing/invoices/issue.ts';
+import { findLatestInvoices } from '../../../outputs/billing/invoices/issue.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
@@ -110,7 +110,7 @@ export async function closeOnChain(args: ChainOptions & { month: string }): Prom
 
   for (const { settled, recordsDir } of read)
     printNote(
-      `The members' files for "billing verify" are in ${writeChecks(ownBillingDir(node) ?? recordsDir, settled, [...latestInvoices(books, args.month).values()])}`,
+      `The members' files for "billing verify" are in ${writeChecks(ownBillingDir(node) ?? recordsDir, settled, [...findLatestInvoices(books, args.month).values()])}`,
     );
   await clearLedger(args, openChain(node), books, args.month, read);
   warnOfStaleBackup(node.dataDir, [books.dir, args.register]);

@@ -2,8 +2,8 @@
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { linesOf } from '../../../outputs/billing/invoices/lines.ts';
-import { billingTermsOf } from '../../../outputs/billing/model/terms.ts';
+import { buildLines } from '../../../outputs/billing/invoices/lines.ts';
+import { readBillingTerms } from '../../../outputs/billing/model/terms.ts';
 import { edaLane, hourlyLane } from './testing/meter-cases.ts';
 
 function column({ bills, err }, field) {
@@ -70,9 +70,9 @@ describe('dated terms', () => {
   it("divide a chain's month by its daily energy", () => {
     const billing = { ...NEW_PRICES, changes: [{ from: '2026-11-30', buyPerKwh: 1 }] };
     const days = [1000, 2000, 4000].map((receivedWh) => ({ receivedWh }));
-    const lines = linesOf(
+    const lines = buildLines(
       { days, items: [{ kind: 'received', energyWh: 7000, netNanoEur: 7n }] },
-      billingTermsOf({ billing, tariff: {}, currency: 'EUR', members: [] }, '2026-11'),
+      readBillingTerms({ billing, tariff: {}, currency: 'EUR', members: [] }, '2026-11'),
       { from: '2026-11-28', to: '2026-11-30', supplyVatBps: 0, incentiveCents: 0 },
     );
     expect(lines).toMatchObject([{ netCents: 84 }, { netCents: 400 }]);

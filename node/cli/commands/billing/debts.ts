@@ -4,11 +4,11 @@ import { dirname, join } from 'node:path';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { balanceCents, sumCents } from '../../../outputs/billing/books/account.ts';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
-import { accountIn, handleOf, suspenseList } from '../../../outputs/billing/books/ledger.ts';
+import { deriveHandle, ensureAccount, listSuspense } from '../../../outputs/billing/books/ledger.ts';
 import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
 import { type Mail, statusOf } from '../../../outputs/billing/mail.ts';
 import { findAccount } from '../../../outputs/billing/payments/decisions.ts';
-import { type Draft, journalEntry, openDraft } from '../../../outputs/billing/payments/draft.ts';
+import { buildJournalEntry, type Draft, openDraft } from '../../../outputs/billing/payments/draft.ts';
 import { listReminders, type Reminder } from '../../../outputs/billing/payments/reminders.ts';
 import { writeOff } from '../../../outputs/billing/payments/write-off.ts';
 import { daysBetween } from '../../../outputs/billing/period.ts';
@@ -64,7 +64,7 @@ function unbookedWarnings({ ledger }: Draft, reminders: readonly Reminder[]): st
     .at(-1);
   if (lastDue === undefined) return [];
 
-  const listed = suspenseList(ledger).filter(({ cents }) => cents > 0).length;
+  const listed = listSuspense(ledger).filter(({ cents }) => cents > 0).length;
   return [
     [...ledger.entries.values()].every(({ date }) => date < lastDue) &&
       `the books have no bank entry from ${lastDue} on: book the latest statement first`,
@@ -124,10 +124,10 @@ export async function bookWriteOff(
     cents: amount === undefined ? undefined : centsOf(amount),
   });
   const isNew = draft.records.length > 0;
-  if (isNew) await appendEntry(draft.books, journalEntry(draft));
+  if (isNew) await appendEntry(draft.books, buildJournalEntry(draft));
 
   const { account, cents, date } = booking;
-  const [id, restCents] = [handleOf(booking), balanceCents(accountIn(draft.ledger, account))];
+  const [id, restCents] = [deriveHandle(booking), balanceCents(ensureAccount(draft.ledger, account))];
   printResult(args.json, { id, account, date, cents, restCents, alreadyBooked: !isNew }, () => [
     `${isNew ? 'Wrote off' : 'Already written off today:'} ${centsText(cents)} of "${account}". Its balance is ${centsText(restCents)}.`,
     `To take it back, run "billing pay" with --undo ${id}`,

@@ -1,7 +1,7 @@
 /** `wattmesh billing preview|close --community FILE`. */
 
 import { checkMonth } from '../../../inputs/tariffs/periods.ts';
-import { appendEntry, type Books, issuesOf } from '../../../outputs/billing/books/journal.ts';
+import { appendEntry, type Books, listIssues } from '../../../outputs/billing/books/journal.ts';
 import { buildLedger } from '../../../outputs/billing/books/ledger.ts';
 import { centsText } from '../../../outputs/billing/cents.ts';
 import { checkIssue, requireNoStops } from '../../../outputs/billing/checks/check-issue.ts';
@@ -15,13 +15,13 @@ import {
 } from '../../../outputs/billing/invoices/close.ts';
 import {
   issueFolder,
+  listScriptWarnings,
   removeDrafts,
-  scriptWarnings,
   writeDraftDocuments,
 } from '../../../outputs/billing/invoices/documents.ts';
 import { type IssueRequest, prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
-import { moneyWarnings } from '../../../outputs/billing/invoices/notices.ts';
-import { summaryOf } from '../../../outputs/billing/invoices/summary.ts';
+import { listMoneyWarnings } from '../../../outputs/billing/invoices/notices.ts';
+import { summariseInvoice } from '../../../outputs/billing/invoices/summary.ts';
 import { describeOrder, withdrawOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
 import { type Invoice, type Issue, sumOf } from '../../../outputs/billing/model/invoice.ts';
 import type { MonthData } from '../../../outputs/billing/model/totals.ts';
@@ -134,8 +134,8 @@ async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: Mo
   printWarnings([
     ...choice.warnings,
     ...warnings,
-    ...scriptWarnings(issue),
-    ...moneyWarnings(request.books, issue, request.source.file.billing),
+    ...listScriptWarnings(issue),
+    ...listMoneyWarnings(request.books, issue, request.source.file.billing),
   ]);
   suspenseLines(describeSuspense(args, buildLedger(request.books))).forEach(printNote);
   return { issue, withdrawal, withdrawn, stops: verdict.stops.map(findingText) };
@@ -148,7 +148,7 @@ function openRequest(args: InvoiceOptions): IssueRequest {
 
 function monthOf({ month }: InvoiceOptions, books: Books): string {
   if (month !== undefined) return checkMonth(month);
-  const last = issuesOf(books)
+  const last = listIssues(books)
     .map((issue) => issue.month)
     .sort()
     .at(-1);
@@ -190,7 +190,7 @@ export async function previewInvoices(args: InvoiceOptions, readMonth: MonthRead
   const folder =
     shown.length === 0 ? null : await writeDraftDocuments(request.books.dir, { ...issue, invoices: shown });
   const isComplete = data.isOver && missing.length + errors.length + stops.length === 0;
-  const bills = shown.map((invoice) => summaryOf(issue, invoice));
+  const bills = shown.map((invoice) => summariseInvoice(issue, invoice));
   printResult(
     args.json,
     {
@@ -224,7 +224,7 @@ function printClosed(
   withdrawn: readonly string[] = [],
 ): void {
   const { month, revision, root, invoices } = issue;
-  const bills = invoices.map((invoice) => summaryOf(issue, invoice));
+  const bills = invoices.map((invoice) => summariseInvoice(issue, invoice));
   const folder = issueFolder(dir, issue);
   printResult(json, { month, revision, root, folder, alreadyClosed, bills, withdrawn }, lines);
 }
@@ -252,7 +252,7 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
   const request = openRequest(args);
   const { books } = request;
   const month = monthOf(args, books);
-  const last = issuesOf(books, month).at(-1);
+  const last = listIssues(books, month).at(-1);
   const restored = (await restoreDocuments(books, month)).map(
     (folder) =>
       `Wrote the missing ${folder} from the journal. Upload any SEPA file in it that your bank does not have yet.`,
@@ -265,7 +265,7 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
       ...restored,
       ...updated,
       `${month} is already closed; nothing changed. The invoices are in ${issueFolder(books.dir, last)}`,
-      ...issuesOf(books, month).flatMap((issue) => uploadLines(args, request, issue)),
+      ...listIssues(books, month).flatMap((issue) => uploadLines(args, request, issue)),
       'For revised data, add --revise.',
     ]);
     return books;

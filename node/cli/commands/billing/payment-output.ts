@@ -4,12 +4,12 @@ import { returnText } from '../../../outputs/billing/bank/return-reasons.ts';
 import { balanceCents, isUnconfirmed, orderState } from '../../../outputs/billing/books/account.ts';
 import {
   buildLedger,
+  deriveHandle,
   type EntryState,
-  handleOf,
   isInSuspense,
   type Ledger,
   listBookings,
-  suspenseList,
+  listSuspense,
 } from '../../../outputs/billing/books/ledger.ts';
 import type { Booking } from '../../../outputs/billing/books/records.ts';
 import { centsText } from '../../../outputs/billing/cents.ts';
@@ -54,7 +54,7 @@ function describeListed(args: BooksOptions, entry: EntryState) {
 }
 
 export const describeSuspense = (args: BooksOptions, ledger: Ledger) =>
-  suspenseList(ledger).map((entry) => describeListed(args, entry));
+  listSuspense(ledger).map((entry) => describeListed(args, entry));
 
 export function suspenseLines(listed: ReturnType<typeof describeSuspense>): string[] {
   if (listed.length === 0) return [];
@@ -75,7 +75,7 @@ function describeBooking({ entries }: Ledger, booking: Booking) {
   const { returnReason = null, feeCents = 0, payments = [] } = entries.get(booking.entry ?? '') ?? {};
   return {
     ...booking,
-    shortId: handleOf(booking),
+    shortId: deriveHandle(booking),
     returnReason,
     feeCents: payments[0] === booking ? Math.abs(feeCents) : 0,
   };

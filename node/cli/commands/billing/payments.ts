@@ -6,7 +6,7 @@ import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import type { EntryState } from '../../../outputs/billing/books/ledger.ts';
 import { centsOf } from '../../../outputs/billing/cents.ts';
 import { changedYearWarnings } from '../../../outputs/billing/export/exported-years.ts';
-import { outdatedOrderWarnings } from '../../../outputs/billing/invoices/notices.ts';
+import { listOutdatedOrderWarnings } from '../../../outputs/billing/invoices/notices.ts';
 import { bookByHand } from '../../../outputs/billing/payments/by-hand.ts';
 import {
   assignToBooking,
@@ -17,7 +17,7 @@ import {
   markNotExecuted,
   undo,
 } from '../../../outputs/billing/payments/decisions.ts';
-import { type Draft, journalEntry, openDraft } from '../../../outputs/billing/payments/draft.ts';
+import { buildJournalEntry, type Draft, openDraft } from '../../../outputs/billing/payments/draft.ts';
 import { bookStatement } from '../../../outputs/billing/payments/statement.ts';
 import { liftStops } from '../../../outputs/billing/payments/stops.ts';
 import { nextDate } from '../../../platform/time/local-time.ts';
@@ -102,10 +102,10 @@ export async function pay(args: PaymentOptions): Promise<void> {
   if ((args.file ?? args.liftStop) === undefined) decide(draft, args);
   const read = args.file === undefined ? [] : await bookFile(draft, args.file, args);
   const isBooked = draft.records.length > 0 && !args.dryRun;
-  const after = isBooked ? await appendEntry(books, journalEntry(draft)) : books;
+  const after = isBooked ? await appendEntry(books, buildJournalEntry(draft)) : books;
 
   const changedYears = changedYearWarnings({ source: draft.source, books: after });
-  printWarnings([...draft.warnings, ...outdatedOrderWarnings(draft), ...changedYears]);
+  printWarnings([...draft.warnings, ...listOutdatedOrderWarnings(draft), ...changedYears]);
   if (!args.dryRun) lifted.forEach(printNote);
   printBooked(args, draft, read);
 }

@@ -2,7 +2,7 @@
 import { centsText } from '../../../outputs/billing/cents.ts';
 import { restoreDocuments } from '../../../outputs/billing/invoices/close.ts';
 import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
-import { lateNoticeWarnings } from '../../../outputs/billing/invoices/notices.ts';
+import { listLateNoticeWarnings } from '../../../outputs/billing/invoices/notices.ts';
 import { describeOrder, findWrongOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
 import { type InvoiceMail, mailsOf } from '../../../outputs/billing/mail.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -77,7 +77,7 @@ export async function send(args: Options): Promise<void> {
     ({ status, invoice, note }) => status === 'ready' && invoice.settledBy === 'debit' && !note,
   );
   printWarnings(
-    notices.flatMap(({ issue }) => lateNoticeWarnings(issue, billing, localDateAt(nowMs, timeZone))),
+    notices.flatMap(({ issue }) => listLateNoticeWarnings(issue, billing, localDateAt(nowMs, timeZone))),
   );
 
   printWarnings(wrongNoticeWarnings(request, notices, localDateAt(nowMs, timeZone)));

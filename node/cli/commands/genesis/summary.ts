@@ -3,7 +3,7 @@
 import { quorumOf } from '../../../chain/consensus/finality.ts';
 import { countMemberLimit } from '../../../chain/market/limits.ts';
 import { MIN_REPORTS } from '../../../chain/market/observations.ts';
-import { followsWholesale, uncutPrices } from '../../../chain/market/tariff.ts';
+import { computeUncutPrices, followsWholesale } from '../../../chain/market/tariff.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { genesisVersion, rulesOfVersion } from '../../../chain/protocol/versions.ts';
@@ -32,7 +32,7 @@ function warningsOf({ genesis, requests }: Founding, nowMs: number): string[] {
   const fallback = rulesOfVersion(genesisVersion(genesis)).toleratesMissingOracle
     ? "without two that agree, bills use the previous day's prices"
     : `without ${MIN_REPORTS} reports, bills use the last price for ${params.observationMaxAgeSteps} steps, then ${priceText(params.defaultWholesaleMicroEurPerKwh)} EUR/kWh`;
-  const stated = uncutPrices(genesis, policy.tariff, {
+  const stated = computeUncutPrices(genesis, policy.tariff, {
     step: 0,
     wholesaleMicroEurPerKwh: 1000 * SPIKE_EUR_PER_MWH,
   });

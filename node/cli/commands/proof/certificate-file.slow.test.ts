@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { proofRulesWith } from '../../../chain/consensus/finality-proof.ts';
+import { createProofRules } from '../../../chain/consensus/finality-proof.ts';
 import { checkStepCertificate } from '../../../chain/market/certified-step.ts';
 import { createFixture, type Fixture } from '../../../daemon/api/testing/access.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
@@ -9,7 +9,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { certificateLines } from './verify.ts';
 
 /** The simulation's blocks are found by its clock, not by hashing. */
-const rules = { ...proofRulesWith(loadVerifier().verifier), hasWork: () => true };
+const rules = { ...createProofRules(loadVerifier().verifier), hasWork: () => true };
 
 let fixture: Fixture;
 let answer: Result<'market_getCertificate'>;

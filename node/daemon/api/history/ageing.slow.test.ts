@@ -11,7 +11,7 @@ import {
   regulatorSigner,
 } from '../../../chain/market/testing/helpers.ts';
 import { bodyRoot } from '../../../chain/protocol/codec.ts';
-import { amendmentOf, POSTING_KINDS, type PostingKind } from '../../../chain/protocol/membership.ts';
+import { buildAmendment, POSTING_KINDS, type PostingKind } from '../../../chain/protocol/membership.ts';
 import { readTop } from '../../../cli/commands/top/actions.ts';
 import { run, serve } from '../../../cli/testing/served-chain.ts';
 import {
@@ -53,7 +53,7 @@ const posting = (kind: PostingKind, account: number, step: number, reference = 0
 });
 const application = register(56, createTestMember(4));
 const decrees = [
-  decree('amend', { step: 4, sequence: 0 }, amendmentOf(2, { leaveStep: 6 })),
+  decree('amend', { step: 4, sequence: 0 }, buildAmendment(2, { leaveStep: 6 })),
   decree(
     'post',
     { step: 20, sequence: 1 },

@@ -1,6 +1,6 @@
 /** Savings and shared energy over the settled steps of the main chain. */
 
-import { memberOutcomes, type StepOutcome } from '../../../chain/accounting/step-outcome.ts';
+import { computeMemberOutcomes, type StepOutcome } from '../../../chain/accounting/step-outcome.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
@@ -48,13 +48,17 @@ export async function outcomesIn(
     const lines = blocks.flatMap(({ receipts }) => receipts.settlements.filter(isOfStep));
     const trades = blocks.flatMap(({ receipts }) => receipts.trades.filter(isOfStep));
     const clearing = blocks[0]!.receipts.clearings.find(isOfStep);
-    let members = memberOutcomes(lines, trades);
+    let members = computeMemberOutcomes(lines, trades);
     if (clearing && members.some(({ standAloneNanoEur }) => standAloneNanoEur === null)) {
       const history = await policies(node);
       // Version 5 settles under the policy of the latest cleared step.
       const latest = stepAt(genesis, readingWindow(genesis, step).untilMs - 1);
       if (history.isKnown(latest)) {
-        members = memberOutcomes(lines, trades, stepPrices(genesis, history.atClearing(latest), clearing));
+        members = computeMemberOutcomes(
+          lines,
+          trades,
+          stepPrices(genesis, history.atClearing(latest), clearing),
+        );
       }
     }
     const sharedWh = sharedEnergyWh(lines.filter((_, i) => !members[i]!.isEstimated));

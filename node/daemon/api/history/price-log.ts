@@ -1,6 +1,6 @@
 /** Predictions and realised prices of the main chain, read from block receipts. */
 
-import { purchasesOf } from '../../../chain/accounting/purchases.ts';
+import { sumPurchases } from '../../../chain/accounting/purchases.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { realisedPrice } from '../../../chain/market/prediction/realised.ts';
 import { NOBODY } from '../../../chain/protocol/accounts.ts';
@@ -12,7 +12,7 @@ import type { Queries } from '../queries.ts';
 import { baseOf } from './base.ts';
 import { findBlocks, lookUp } from './branch.ts';
 import { blocksOfStep } from './step-blocks.ts';
-import { viewOf } from './view.ts';
+import { openView } from './view.ts';
 
 /** Number of blocks whose issued predictions are cached. */
 const MAX_BLOCKS = 2048;
@@ -59,7 +59,7 @@ export async function* resultsDownFrom(queries: Queries, step: number): AsyncGen
   let to = tip.height;
   if (step < tipState(access).market().nextToSettle) {
     const settled = (await lookUp(access, TERMS.step(step), tip)).at(-1);
-    const view = await viewOf(queries);
+    const view = await openView(queries);
     // The index lacks the steps of an outage.
     to = settled?.height ?? (await view.boundary(Math.max(step + 1, view.base.firstStep))).endHeight;
   }
@@ -108,7 +108,7 @@ export async function realisedOf(
   if (account === NOBODY) return issue.inputs.settled.priceMicroEurPerKwh;
   const blocks = await Promise.all((await blocksOfStep(queries, issue.step)).map(queries.walk.receipts));
   return realisedPrice(
-    purchasesOf(
+    sumPurchases(
       blocks.map(({ receipts }) => receipts),
       issue.step,
       account,

@@ -1,14 +1,14 @@
 /** The statement lines that one block books to members' accounts. */
 
 import {
-  depositLines,
+  buildDepositLines,
+  buildPostingLines,
+  buildSharingLines,
+  buildTradeLines,
   type Line,
-  postingLines,
-  sharingLines,
-  tradeLines,
 } from '../../../chain/accounting/statement-lines.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { hiddenOrders } from '../../../chain/market/rules/sealed.ts';
+import { listHiddenOrders } from '../../../chain/market/rules/sealed.ts';
 import { commitWindow } from '../../../chain/market/windows.ts';
 import { isSystemAccount, SYSTEM_ACCOUNT_BASE } from '../../../chain/protocol/accounts.ts';
 import type { SealedEntry } from '../../../chain/protocol/state.ts';
@@ -56,22 +56,22 @@ export async function readEntries(queries: Queries, node: HeaderNode, history: P
     const { state, node: base } = await baseOf(access);
     // If pruning has passed the block or moved the base meanwhile, sealed orders would be missed.
     requireKept(access.core.chain, Math.min(node.height, base.height + 1));
-    const earlier = state === null ? [] : hiddenOrders({ state }, step);
+    const earlier = state === null ? [] : listHiddenOrders({ state }, step);
     sealed.push({ step, earlier, transactions: await transactionsBefore(access, step, node) });
   }
   const linesOf = (member: number): Line[] => {
     const rules = { genesis, member, policyAtClearing: history.atClearing, policies: history.known() };
     return [
-      ...tradeLines({ author: node.author, receipts, tradeId }, rules).map((line) =>
+      ...buildTradeLines({ author: node.author, receipts, tradeId }, rules).map((line) =>
         history.isKnown(line.step) ? line : { ...line, tariff: null },
       ),
       ...sealed.flatMap(({ step, transactions, earlier }) =>
-        depositLines(rules, step, transactions, earlier),
+        buildDepositLines(rules, step, transactions, earlier),
       ),
       ...receipts.settlements
         .filter((line) => line.member === member)
-        .flatMap((line) => sharingLines(genesis, line)),
-      ...postingLines(rules, receipts.actions),
+        .flatMap((line) => buildSharingLines(genesis, line)),
+      ...buildPostingLines(rules, receipts.actions),
     ];
   };
   /** Every member that may have a line. */

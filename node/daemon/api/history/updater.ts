@@ -4,7 +4,7 @@ import { pacedSteps } from '../../../platform/time/launcher-link.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { queriesOf } from '../queries.ts';
 import { TOTALS_INTERVAL } from './running-totals.ts';
-import { viewOf } from './view.ts';
+import { openView } from './view.ts';
 
 type Log = Record<'info' | 'warn', (fields: object, message: string) => void>;
 
@@ -23,7 +23,7 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
   let isStopped = false;
 
   async function run(): Promise<void> {
-    const view = await viewOf(queriesOf(access));
+    const view = await openView(queriesOf(access));
     const tipHeight = view.tip.height;
     await view.totals(tipHeight, (height) => {
       if (height % PROGRESS_BLOCKS === 0)

@@ -102,7 +102,7 @@ async function* readIndexedBlocks(
   await access.store.index.reportDamage(`it lacks blocks between heights ${from} and ${to}`);
 }
 
-export async function viewOf(queries: Queries): Promise<View> {
+export async function openView(queries: Queries): Promise<View> {
   const { chain } = queries.access.core;
   const base = await baseOf(queries.access);
   const accumulator = accumulators.get(base) ?? createAccumulator(queries, base);
@@ -126,7 +126,7 @@ export async function viewOf(queries: Queries): Promise<View> {
  * Clamps a step range (default end: the last cleared step) to the stored steps. Throws HISTORY_NOT_KEPT if it is
  * entirely pruned.
  */
-export function storedRange(
+export function clampToStoredSteps(
   { base, state }: View,
   asked: { fromStep?: number | undefined; toStep?: number | undefined },
 ): { fromStep: number; toStep: number } {

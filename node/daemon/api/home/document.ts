@@ -17,7 +17,7 @@ import { ownCreditWarnings } from '../../warnings/credit.ts';
 import { isSimulatedInNode, readSimulatedPeriods } from '../../warnings/simulated-home.ts';
 import { evccRates } from '../evcc.ts';
 import type { Sums } from '../history/sums.ts';
-import { viewOf } from '../history/view.ts';
+import { openView } from '../history/view.ts';
 import { memberStatusOf } from '../prosumer.ts';
 import { queriesOf } from '../queries.ts';
 import { createEnergyReader } from './energy.ts';
@@ -112,7 +112,7 @@ function createFigureReader(access: NodeAccess): (member: number, timeZone: stri
   const readEnergy = createEnergyReader();
   const boundaries = createLru<string, Sums>(CACHED_BOUNDARIES);
   const read = async (member: number, timeZone: string): Promise<Read> => {
-    const view = await viewOf(queries);
+    const view = await openView(queries);
     const sumsBefore = async (step: number): Promise<Sums> => {
       const key = `${view.base.node.height}/${step}`;
       const known = boundaries.get(key);

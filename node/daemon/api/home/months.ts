@@ -2,15 +2,15 @@
 
 import {
   type Booked,
-  correctionsOf,
-  hasherOf,
+  createHasher,
+  listCorrections,
   overlaps,
   partIn,
   type Span,
   settledIn,
-  totalOf,
+  sumBooked,
 } from '../../../chain/accounting/corrections.ts';
-import { type Line, postingLines } from '../../../chain/accounting/statement-lines.ts';
+import { buildPostingLines, type Line } from '../../../chain/accounting/statement-lines.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
@@ -73,18 +73,18 @@ async function ledgerFrom({ queries, view, member }: Subject, fromStep: number):
   const from = await firstHeightOfStep(queries.access, fromStep, view.tip);
   for await (const node of view.blocks('billing', from, view.tip.height)) {
     const { receipts } = await queries.walk.receipts(node);
-    const lines = postingLines({ genesis, member }, receipts.actions);
+    const lines = buildPostingLines({ genesis, member }, receipts.actions);
     postings.push(...lines.filter(({ counterparty }) => counterparty !== FUND));
   }
-  const hashOf = hasherOf(toHex(genesisRoot));
-  return { postings, corrections: correctionsOf({ hashOf }, { member: accountName(member), postings }) };
+  const hashOf = createHasher(toHex(genesisRoot));
+  return { postings, corrections: listCorrections({ hashOf }, { member: accountName(member), postings }) };
 }
 
 /** The ledger's charge for a span: its own lines plus its corrections, whenever they were booked. */
 function chargedFor({ postings, corrections }: Ledger, span: Span, linesNanoEur: bigint): bigint {
   const booked = postings.filter(({ step }) => step >= span.fromStep && step < span.untilStep);
   const parts = corrections.filter((entry) => overlaps(entry, span)).map((entry) => partIn(entry, span));
-  return totalOf(booked) - linesNanoEur - totalOf(parts);
+  return sumBooked(booked) - linesNanoEur - sumBooked(parts);
 }
 
 const isCleared = ({ corrections }: Ledger, span: Span): boolean =>
@@ -139,7 +139,7 @@ async function revisedFor({ member, sumsBefore }: Subject, ledger: Ledger, span:
   const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
   // An invoice that equals the ledger's charge books no further clearing.
   if (isInvoiced(ledger, span, chargedFor(ledger, span, amountOf(sums, member)))) return 0n;
-  return -totalOf(revisions.map((entry) => partIn(entry, span)));
+  return -sumBooked(revisions.map((entry) => partIn(entry, span)));
 }
 
 async function accountOf(

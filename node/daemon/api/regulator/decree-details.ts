@@ -1,7 +1,7 @@
 /** Describes a decree's effects as text for its signers. */
 
 import { referenceHex } from '../../../chain/market/postings.ts';
-import { admissionOf } from '../../../chain/market/rules/joining.ts';
+import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { AUTHORITY_ROLES, type AuthorityChange } from '../../../chain/protocol/authority-types.ts';
@@ -57,7 +57,7 @@ function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendmen
 }
 
 function admissionLines(state: StateStore, body: TransactionBody): string[] {
-  const { registration, terms } = admissionOf(body);
+  const { registration, terms } = readAdmission(body);
   const found = state.registrations().find(({ id }) => equalBytes(id, registration));
   if (found === undefined) return [`registration ${toHex(registration)}`];
   const { key, connectionW, creditLimitNanoEur } = { ...found.member, ...terms };

@@ -1,6 +1,6 @@
 /** Proposes, reviews and co-signs decrees. */
 
-import { admissionOf } from '../../../chain/market/rules/joining.ts';
+import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { checkTransactionVersion } from '../../../chain/market/rules/upgrade.ts';
 import { orderWindow } from '../../../chain/market/windows.ts';
 import { createBody, kindOf, payloadOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
@@ -180,7 +180,7 @@ function bodyOf(
 
 /** Throws ADMIT_POSITION if the household's registered location is too precise to publish. */
 function checkPosition(access: NodeAccess, body: TransactionBody): void {
-  const { registration } = admissionOf(body);
+  const { registration } = readAdmission(body);
   const found = tipState(access)
     .registrations()
     .find(({ id }) => equalBytes(id, registration));

@@ -1,10 +1,10 @@
 /** Builds the regulator's postings, admissions and changes to members. */
 
-import { referenceOf } from '../../../chain/market/postings.ts';
-import { departureStep } from '../../../chain/market/rules/membership.ts';
+import { hashReference } from '../../../chain/market/postings.ts';
+import { findDepartureStep } from '../../../chain/market/rules/membership.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
-import { amendmentOf, NEVER, POSTING_KINDS } from '../../../chain/protocol/membership.ts';
+import { buildAmendment, NEVER, POSTING_KINDS } from '../../../chain/protocol/membership.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { firstStepOfDate } from '../../../inputs/tariffs/periods.ts';
@@ -88,17 +88,17 @@ export function membershipBody(
       kind: POSTING_KINDS.indexOf(entry.kind),
       account: accountOf(access, entry.account),
       amountNanoEur: BigInt(entry.amountNanoEur),
-      reference: entry.reference === undefined ? 0n : referenceOf(state.genesisRoot, entry.reference),
+      reference: entry.reference === undefined ? 0n : hashReference(state.genesisRoot, entry.reference),
     }));
     return createBody({ kind: 'post', ...place, payload: { entries } });
   }
   const member = accountOf(access, proposal.member);
   if (proposal.kind === 'endMembership') {
-    const leaveStep = leaveStepOf(access, proposal, departureStep(state, member));
-    return createBody({ kind: 'amend', ...place, payload: amendmentOf(member, { leaveStep }) });
+    const leaveStep = leaveStepOf(access, proposal, findDepartureStep(state, member));
+    return createBody({ kind: 'amend', ...place, payload: buildAmendment(member, { leaveStep }) });
   }
   const { creditLimitNanoEur, meterKey } = proposal;
-  const payload = amendmentOf(member, {
+  const payload = buildAmendment(member, {
     ...proposal,
     creditLimitNanoEur: creditLimitNanoEur === undefined ? undefined : BigInt(creditLimitNanoEur),
     meterKey: meterKey === undefined ? undefined : fromHex(meterKey)!,

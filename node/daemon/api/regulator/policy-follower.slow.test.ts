@@ -1,6 +1,6 @@
 /** A built-in objective beside an operator's own decrees, through the handlers. */
 import { beforeEach, expect, it } from 'vitest';
-import { announceableSteps } from '../../../chain/market/incentives.ts';
+import { findAnnounceableSteps } from '../../../chain/market/incentives.ts';
 import { OBJECTIVES } from '../../../chain/market/regulator.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
@@ -16,7 +16,7 @@ let fixture: Fixture;
 let follow: () => Promise<void>;
 
 const state = () => tipState(fixture.access);
-const steps = () => announceableSteps(fixture.core.chain.rules.genesis, fixture.core.clockMs());
+const steps = () => findAnnounceableSteps(fixture.core.chain.rules.genesis, fixture.core.clockMs());
 const levyAt = (step) =>
   state()
     .announced()

@@ -3,7 +3,7 @@
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../../chain/core/chain.ts';
 import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
-import { announceableSteps } from '../../../chain/market/incentives.ts';
+import { findAnnounceableSteps } from '../../../chain/market/incentives.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import type { RegulatorAction } from '../../../chain/protocol/receipts.ts';
 import { transactionMessage } from '../../../chain/protocol/signing.ts';
@@ -57,7 +57,7 @@ function trackAnnouncements(access: NodeAccess, note: (body: TransactionBody) =>
   return async (tip: HeaderNode): Promise<void> => {
     if (read === null) {
       const clockMs = access.core.clockMs();
-      const { first, end } = announceableSteps(genesis, clockMs);
+      const { first, end } = findAnnounceableSteps(genesis, clockMs);
       const sinceMs = clockMs - (end - first + 1) * genesis.params.stepMs;
       read = blockAt(chain, tip, firstHeightAt(chain, sinceMs, tip) - 1);
     }

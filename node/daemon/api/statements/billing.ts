@@ -20,7 +20,7 @@ import { blockAt, firstHeightOfStep } from '../history/branch.ts';
 import { memberOf } from '../history/statement-entries.ts';
 import { amountOf, combine, zeroSums } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
-import { viewOf } from '../history/view.ts';
+import { openView } from '../history/view.ts';
 import { chainName } from '../node.ts';
 import { asOf, type Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
@@ -55,7 +55,7 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
   const genesis = genesisOf(access);
   const locale = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
   const monthOf = (step: number) => localDateAt(calendarMs(genesis, step), locale.timeZone).slice(0, 7);
-  const view = await viewOf(queries);
+  const view = await openView(queries);
   const finalUntil = (await view.totals(finalHeightOf(queries, view))).nextToSettle;
   const month = asked ?? monthOf(Math.max(0, finalUntil - 1));
   const { fromStep, untilStep } = stepsOfMonth(genesis, month, locale.timeZone);
@@ -118,7 +118,7 @@ async function getActivity(
   const { chain } = access.core;
   const { fromStep, untilStep, cursor } = params;
   const only = params.member === undefined ? null : memberOf(access, params.member);
-  const view = await viewOf(queries);
+  const view = await openView(queries);
   const { tip, state } = view;
   const finalHeight = finalHeightOf(queries, view);
   await requireFinal(queries, view, params);
@@ -155,7 +155,7 @@ export function billingHandlers(
 ): Pick<RpcHandlers, 'billing_getPeriod' | 'billing_getActivity' | 'billing_getSteps'> {
   return {
     async billing_getSteps(params) {
-      const view = await viewOf(queries);
+      const view = await openView(queries);
       await requireFinal(queries, view, params);
       return recordedPage(queries.access, view.base, params, limits);
     },

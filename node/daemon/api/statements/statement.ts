@@ -12,7 +12,7 @@ import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
 import { memberOf, readEntries } from '../history/statement-entries.ts';
 import { amountOf } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
-import { storedRange, viewOf } from '../history/view.ts';
+import { clampToStoredSteps, openView } from '../history/view.ts';
 import { chainName } from '../node.ts';
 import type { Queries } from '../queries.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
@@ -32,8 +32,8 @@ async function getStatement(
   const { access } = queries;
   const member = memberOf(access, asked.id);
   const { chain } = access.core;
-  const view = await viewOf(queries);
-  const { fromStep, toStep } = storedRange(view, asked);
+  const view = await openView(queries);
+  const { fromStep, toStep } = clampToStoredSteps(view, asked);
   const [start, end] = [await view.boundary(fromStep), await view.boundary(toStep + 1)];
   const blocks = memberBlocks(chain.rules.genesis, view, member, {
     from: start.startHeight,

@@ -3,7 +3,7 @@
  * aggregator sells at 30 ct and buys at 10, so shared energy costs 20.
  */
 
-import { referenceOf } from '../../../chain/market/postings.ts';
+import { hashReference } from '../../../chain/market/postings.ts';
 import type { PlannedStep } from '../../../chain/market/sharing/testing/community.ts';
 import { decree } from '../../../chain/market/testing/helpers.ts';
 import { POSTING_KINDS, type PostingKind } from '../../../chain/protocol/membership.ts';
@@ -30,7 +30,7 @@ export function homeChain(postings: readonly OctoberPosting[] = []): ReturnType<
     kind: POSTING_KINDS.indexOf(kind),
     account: 0,
     amountNanoEur: BigInt(Math.round(cents * 1e7)),
-    reference: referenceOf(genesisRoot, reference),
+    reference: hashReference(genesisRoot, reference),
     ...{ fromStep: 0, untilStep: 4, importWh: 0, exportWh: 0 },
   }));
   const bodies = entries.length === 0 ? [] : [decree('post', { step: 9, sequence: 0 }, { entries })];

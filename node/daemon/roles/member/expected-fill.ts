@@ -8,8 +8,8 @@ import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { isProven } from '../../../chain/core/light/proven-state.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
-import { forecastReference, reportedValues } from '../../../chain/market/observations.ts';
-import { stepAuction } from '../../../chain/market/step-auction.ts';
+import { establishReportedValues, forecastReference } from '../../../chain/market/observations.ts';
+import { runStepAuction } from '../../../chain/market/step-auction.ts';
 import { deliveryStartMs, openSteps, stepAt } from '../../../chain/market/windows.ts';
 import type { OrderEntry } from '../../../chain/protocol/state.ts';
 import type { Agent } from '../../../home/agent/interface.ts';
@@ -33,9 +33,13 @@ function runTrialAuction(core: Core, step: number): Map<number, number> {
   const { state } = context;
   const wholesaleMicroEurPerKwh =
     forecastReference(context, step) ??
-    reportedValues(state, step).wholesaleMicroEurPerKwh ??
+    establishReportedValues(state, step).wholesaleMicroEurPerKwh ??
     state.market().wholesaleMicroEurPerKwh;
-  const { orders, auction } = stepAuction(context, { step, wholesaleMicroEurPerKwh, policy: state.policy() });
+  const { orders, auction } = runStepAuction(context, {
+    step,
+    wholesaleMicroEurPerKwh,
+    policy: state.policy(),
+  });
 
   const fills = new Map<number, number>();
   const add = ({ account }: OrderEntry, energyWh: number) =>

@@ -3,7 +3,7 @@
 import type { Notice } from '../../../chain/core/events.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { expectedIncentives } from '../../../chain/market/incentives.ts';
-import { forecastReference, reportedValues } from '../../../chain/market/observations.ts';
+import { establishReportedValues, forecastReference } from '../../../chain/market/observations.ts';
 import { openSteps } from '../../../chain/market/windows.ts';
 import { AGGREGATOR } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
@@ -70,7 +70,7 @@ function referencesOf(genesis: Genesis, state: StateStore, clockMs: number): Map
   const { first, end } = openSteps(genesis, clockMs);
   for (let step = first; step < end; step++) {
     const forecast = forecastReference({ state, genesis }, step);
-    const reference = forecast ?? reportedValues(state, step).wholesaleMicroEurPerKwh;
+    const reference = forecast ?? establishReportedValues(state, step).wholesaleMicroEurPerKwh;
     if (reference !== null) references.set(step, reference);
   }
   return references;

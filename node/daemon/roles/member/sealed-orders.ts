@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
 import type { Core } from '../../../chain/core/node.ts';
 import { checkOrderTerms, enterOrder } from '../../../chain/market/rules/orders.ts';
-import { commitmentOf, hiddenOrders } from '../../../chain/market/rules/sealed.ts';
+import { computeCommitment, listHiddenOrders } from '../../../chain/market/rules/sealed.ts';
 import { reserve } from '../../../chain/market/rules/shared.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import { revealWindow } from '../../../chain/market/windows.ts';
@@ -98,7 +98,7 @@ export function createSealedOrders(given: {
   const { genesis, file, salt } = given;
   const genesisRoot = Genesis.hashTreeRoot(genesis);
   const entryOf = (kept: KeptOrder): Entry => {
-    const commitment = commitmentOf({ genesisRoot, ...kept, salt: fromHex(kept.saltHex)! });
+    const commitment = computeCommitment({ genesisRoot, ...kept, salt: fromHex(kept.saltHex)! });
     return { kept, commitment, sentAt: null };
   };
   let entries = file.load().map(entryOf);
@@ -109,7 +109,7 @@ export function createSealedOrders(given: {
     const tip = core.chain.tip();
     const { state } = core.chain.execution(tip);
     if (step < state.market().nextToClear) return false;
-    const isHidden = hiddenOrders({ state }, step).some(
+    const isHidden = listHiddenOrders({ state }, step).some(
       (held) =>
         held.account === account && held.sequence === sequence && equalBytes(held.commitment, commitment),
     );
@@ -139,7 +139,7 @@ export function createSealedOrders(given: {
     },
     committed(core, account, step) {
       const { state } = core.chain.execution(core.chain.tip());
-      const own = hiddenOrders({ state }, step).filter((held) => held.account === account);
+      const own = listHiddenOrders({ state }, step).filter((held) => held.account === account);
       const waiting = core.mempool.list().flatMap(({ transaction: { body } }) => {
         if (kindOf(body) !== 'sealedOrder' || body.step !== step || body.account !== account) return [];
         return [{ sequence: body.sequence, ...payloadOf(body, 'sealedOrder') }];

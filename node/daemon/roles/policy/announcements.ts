@@ -1,6 +1,10 @@
 /** Reduces the incentives that a policy asks for to those that the chain accepts and does not have yet. */
 
-import { announceableSteps, expectedTerms, incentiveCaps } from '../../../chain/market/incentives.ts';
+import {
+  computeIncentiveCaps,
+  expectedTerms,
+  findAnnounceableSteps,
+} from '../../../chain/market/incentives.ts';
 import {
   type AnnouncedStep,
   type IncentiveRates,
@@ -22,7 +26,7 @@ export function createAnnouncer(
   state: StateStore,
   clockMs: number,
 ): (wanted: readonly AnnouncedStep[]) => Announcement {
-  const { first, end } = announceableSteps(genesis, clockMs);
+  const { first, end } = findAnnounceableSteps(genesis, clockMs);
   const announced = new Map<number, IncentiveRates>(state.announced().map((entry) => [entry.step, entry]));
   return (wanted) => {
     const termsOf = expectedTerms(genesis, state);
@@ -38,10 +42,8 @@ export function createAnnouncer(
       announced.set(step, entry);
       entries.push(entry);
       const { policy, prices } = termsOf(step);
-      const { exportLevyMicroEurPerKwh: maxLevy, sharedRewardMicroEurPerKwh: maxReward } = incentiveCaps(
-        policy.tariff,
-        prices,
-      );
+      const { exportLevyMicroEurPerKwh: maxLevy, sharedRewardMicroEurPerKwh: maxReward } =
+        computeIncentiveCaps(policy.tariff, prices);
       if (entry.exportLevyMicroEurPerKwh > maxLevy)
         notices.push({ step, reason: 'export-levy-capped', capMicroEurPerKwh: maxLevy });
       if (entry.sharedRewardMicroEurPerKwh > maxReward)

@@ -1,9 +1,9 @@
 /** Announces the incentives of the chain's built-in objective, from public chain data only. Used by every host. */
 
 import {
-  announceableSteps,
+  computeIncentiveCaps,
   expectedTerms,
-  incentiveCaps,
+  findAnnounceableSteps,
   maxRateMicroEurPerKwh,
 } from '../../../chain/market/incentives.ts';
 import { OBJECTIVES } from '../../../chain/market/regulator.ts';
@@ -56,12 +56,15 @@ function createPlanner(genesis: Genesis, first: StateStore, protectMembers: bool
       outlook.observe(view);
       // Drops the forecasts that were made for an earlier view.
       community.observe([]);
-      const { first: from, end } = announceableSteps(genesis, clockMs);
+      const { first: from, end } = findAnnounceableSteps(genesis, clockMs);
       const termsOf = expectedTerms(genesis, state);
       const steps = Array.from({ length: end - from }, (_, i) => {
         const { policy } = termsOf(from + i);
         const { prices, demandWh } = community.at(from + i, { ...view, policy });
-        const rewardCapMicroEurPerKwh = incentiveCaps(policy.tariff, prices).sharedRewardMicroEurPerKwh;
+        const rewardCapMicroEurPerKwh = computeIncentiveCaps(
+          policy.tariff,
+          prices,
+        ).sharedRewardMicroEurPerKwh;
         return { step: from + i, objective: policy.objective, prices, demandWh, rewardCapMicroEurPerKwh };
       });
       const weightOf = createLevyWeight(steps);
@@ -83,7 +86,7 @@ const scheduleKey = (state: StateStore): string =>
 
 /** The objective of each step that can be announced. */
 function objectivesOf(genesis: Genesis, state: StateStore, clockMs: number): Map<number, number> {
-  const { first, end } = announceableSteps(genesis, clockMs);
+  const { first, end } = findAnnounceableSteps(genesis, clockMs);
   const termsOf = expectedTerms(genesis, state);
   return new Map(
     Array.from({ length: end - first }, (_, i) => [first + i, termsOf(first + i).policy.objective]),
@@ -110,7 +113,7 @@ export function createObjectiveRegulator(
     decrees(state, clockMs) {
       const active = plannerOf(state);
       if (active === null) return [];
-      const { first } = announceableSteps(genesis, clockMs);
+      const { first } = findAnnounceableSteps(genesis, clockMs);
       const key = scheduleKey(state);
       if (planned === null || key !== planned.key || first >= planned.untilStep) {
         const objectives = objectivesOf(genesis, state, clockMs);

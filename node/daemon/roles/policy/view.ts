@@ -1,7 +1,16 @@
 /** Builds a policy's view of a settled step. */
 
-import { energyByTier, indexTrades, meteringOf, paymentsOf } from '../../../chain/accounting/member-step.ts';
-import { announceableSteps, expectedTerms, incentiveCaps } from '../../../chain/market/incentives.ts';
+import {
+  indexTrades,
+  inferMetering,
+  sumEnergyByTier,
+  sumMemberPayments,
+} from '../../../chain/accounting/member-step.ts';
+import {
+  computeIncentiveCaps,
+  expectedTerms,
+  findAnnounceableSteps,
+} from '../../../chain/market/incentives.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
@@ -15,7 +24,7 @@ import type { PolicyMember, PolicyStep, UpcomingStep } from './interface.ts';
 
 export function upcomingSteps(genesis: Genesis, state: StateStore, clockMs: number): UpcomingStep[] {
   if (!rulesOfState(state).announcesIncentives) return [];
-  const { first, end } = announceableSteps(genesis, clockMs);
+  const { first, end } = findAnnounceableSteps(genesis, clockMs);
   const termsOf = expectedTerms(genesis, state);
   const announced = new Map(state.announced().map((entry) => [entry.step, entry]));
   return Array.from({ length: end - first }, (_, i) => {
@@ -23,7 +32,7 @@ export function upcomingSteps(genesis: Genesis, state: StateStore, clockMs: numb
     const { policy, prices } = termsOf(step);
     const startMs = calendarMs(genesis, step);
     const { hour, weekday } = localClock(policy)(startMs);
-    const caps = incentiveCaps(policy.tariff, prices);
+    const caps = computeIncentiveCaps(policy.tariff, prices);
     const rates = announced.get(step);
     return {
       step,
@@ -63,7 +72,7 @@ export function policyStepOf(
     const member = state.member(line.member);
     if (member.status !== 0 || !hasHousehold(member)) return [];
     const own = tradesOf(line.member);
-    const energy = energyByTier(line, own);
+    const energy = sumEnergyByTier(line, own);
     return {
       id: accountName(line.member),
       neighbourhood: member.neighbourhood,
@@ -71,14 +80,14 @@ export function policyStepOf(
       batteryWh: member.batteryWh,
       importWh: line.importWh,
       exportWh: line.exportWh,
-      isEstimated: meteringOf(line, own).metering !== 'exact',
+      isEstimated: inferMetering(line, own).metering !== 'exact',
       boughtWh: line.boughtWh,
       soldWh: line.soldWh,
       deliveredWh: line.sharing!.deliveredWh,
       sharedWh: line.sharing!.sharedWh,
       gridBoughtWh: energy.boughtGridWh,
       gridSoldWh: energy.soldGridWh,
-      cost: Number(paymentsOf(line, own).costNanoEur) / 1e9,
+      cost: Number(sumMemberPayments(line, own).costNanoEur) / 1e9,
       suspendedUntilStep: member.suspendedUntilStep,
     };
   });

@@ -1,7 +1,7 @@
 /** Builds and finds `register` transactions. */
 
 import type { Core } from '../../../chain/core/node.ts';
-import { registrantOf } from '../../../chain/market/rules/joining.ts';
+import { deriveRegistrant } from '../../../chain/market/rules/joining.ts';
 import { createBody, kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import type { Signer } from '../../../chain/protocol/signing.ts';
@@ -14,7 +14,7 @@ export function registrationBody(member: Member, step: number): TransactionBody 
   return createBody({
     kind: 'register',
     step,
-    account: registrantOf(member.key),
+    account: deriveRegistrant(member.key),
     sequence: 0,
     payload: { member },
   });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
-import { memberState } from '../../../chain/core/light/proven-state.ts';
+import { createMemberState } from '../../../chain/core/light/proven-state.ts';
 import {
   accountSigner,
   createTestGenesis,
@@ -62,7 +62,10 @@ test('after a restart a departed member is refused unless it still mines', () =>
 
 test('a restarted light node admits only miners until it has a state, and renews no grace period', () => {
   const statusOf = follow();
-  const state = memberState({ members: genesis.members, root: new Uint8Array(32) }, founded.genesisRoot);
+  const state = createMemberState(
+    { members: genesis.members, root: new Uint8Array(32) },
+    founded.genesisRoot,
+  );
   expect(statusOf(accountSigner(0), { state, height: 900 })).toBe('current');
   expect(statusOf(accountSigner(11))).toBe('unknown');
   expect(statusOf(regulatorSigner(0))).toBe('unknown');

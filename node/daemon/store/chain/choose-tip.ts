@@ -1,6 +1,6 @@
 /** Fork choice among the stored branches at start-up. */
 import type { Finality } from '../../../chain/consensus/finality.ts';
-import { ancestorAt, commonAncestor, type HeaderNode } from '../../../chain/consensus/header-chain.ts';
+import { ancestorAt, findCommonAncestor, type HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { branch } from '../../../chain/core/block-tree.ts';
 import type { AbandonedBranch } from '../../../chain/core/events.ts';
 import type { CommitRecord } from '../../../platform/storage/commit.ts';
@@ -60,7 +60,7 @@ export function findLeftBranch(
   const committed = commit === null ? undefined : nodes.get(toHex(commit.tipId));
   if (committed === undefined) return undefined;
 
-  const fork = commonAncestor(committed, tip);
+  const fork = findCommonAncestor(committed, tip);
   if (fork === committed || fork === tip) return undefined;
 
   const firstId = ancestorAt(committed, fork.height + 1)!.id;
@@ -108,6 +108,6 @@ export function witnessBranch(
   if (justifier === tip || justifier.work > tip.work) return [];
   const justified = finality.justifiedHeight(justifier);
   if (justified <= finality.justifiedHeight(tip)) return [];
-  const fork = commonAncestor(justifier, tip);
+  const fork = findCommonAncestor(justifier, tip);
   return fork.height < Math.max(justified, snapshotHeight) ? [] : branch(justifier, fork).reverse();
 }

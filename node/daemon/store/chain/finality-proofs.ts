@@ -2,7 +2,7 @@
 import { finalityOf } from '../../../chain/consensus/finality.ts';
 import { mayHideLargerQuorum } from '../../../chain/consensus/finality-proof.ts';
 import { ancestorAt, type HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { changesUpTo, heightOf, pendingSets } from '../../../chain/consensus/miner-set.ts';
+import { heightOf, listChangesUpTo, pendingSets } from '../../../chain/consensus/miner-set.ts';
 import { ifReadable } from '../../../chain/core/header-archive.ts';
 import { encode } from '../../../chain/protocol/codec.ts';
 import { FINALITY_DEPTH_GINDEX, MINERS_GINDEX, proveGenesis } from '../../../chain/protocol/proof.ts';
@@ -67,7 +67,7 @@ function selectHeaders(
   if (finalHeight(tip) < node.height || ancestorAt(tip, node.height)?.idHex !== node.idHex)
     return 'not-final';
 
-  const starts = [...changesUpTo(minerSchedule(node).decreed).map(heightOf), node.height];
+  const starts = [...listChangesUpTo(minerSchedule(node).decreed).map(heightOf), node.height];
   const findNextHeight = (last: HeaderNode): number | null => {
     if (last.height >= node.height) return finalHeight(last) >= node.height ? null : last.height + 1;
 

@@ -7,7 +7,7 @@ import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
 import type { OwnBlock } from '../../../chain/core/own-conflicts.ts';
 import { indexOfKey } from '../../../chain/protocol/authorities.ts';
 import { blockId, decode } from '../../../chain/protocol/codec.ts';
-import { signalOf } from '../../../chain/protocol/miner-signal.ts';
+import { decodeSignal } from '../../../chain/protocol/miner-signal.ts';
 import { Block, type Genesis, type SignedHeader } from '../../../chain/protocol/types.ts';
 import { decodeAuthored } from '../../../platform/storage/authored.ts';
 import { type CommitRecord, decodeCommit } from '../../../platform/storage/commit.ts';
@@ -261,7 +261,7 @@ function withOwn(
   const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => toHex(parent)));
   const members = new Set([member]);
   for (const { header } of [...changes, ...records.headers.values()]) {
-    const signal = signalOf(header.body);
+    const signal = decodeSignal(header.body);
     if (signal?.kind === 'change' && indexOfKey(keys, signal.newKey) >= 0) members.add(signal.member);
   }
   const own = [...guards];

@@ -5,7 +5,7 @@ import { genesisRoot, requireGenesis } from '../../../chain/consensus/genesis.ts
 import type { ChainRules } from '../../../chain/consensus/header.ts';
 import type { CoreLimits } from '../../../chain/core/limits.ts';
 import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
-import { type MinerKeys, minerIdentityAmong } from '../../../chain/core/miner-identity.ts';
+import { findMinerIdentity, type MinerKeys } from '../../../chain/core/miner-identity.ts';
 import { type Core, createCore } from '../../../chain/core/node.ts';
 import { type GenesisDocument, genesisFromJson } from '../../../chain/protocol/genesis-file.ts';
 import type { Signer, Verifier } from '../../../chain/protocol/signing.ts';
@@ -185,7 +185,7 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
   // Without the role a node mines once the regulator adds its key, but never with a copy of a founding miner's.
   const isMiner =
     account !== null &&
-    (config.roles.includes('miner') || minerIdentityAmong(genesis.miners, { signer: account }) === null);
+    (config.roles.includes('miner') || findMinerIdentity(genesis.miners, { signer: account }) === null);
   const raw = await openStore(folder.chain, log);
   try {
     const chain = await readChain(raw, {

@@ -6,7 +6,7 @@ import { folderDamagedError } from '../../../platform/storage/store-errors.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { type RecordedRun, recordRun } from '../../host/testing/crash-world.ts';
-import { pruneLimit } from './archive/window.ts';
+import { computePruneLimit } from './archive/window.ts';
 import { createPruning } from './pruning.ts';
 
 let life: RecordedRun;
@@ -85,8 +85,8 @@ describe('pruning', () => {
 
   it('deletes no header while its block is stored', () => {
     const commit = { tipHeight: 200_000, finalHeight: 199_000, baseHeight: 110_592 } as never;
-    expect(pruneLimit(commit, 0)).toBeLessThanOrEqual(0);
-    expect(pruneLimit(commit, 64_000)).toBe(64_000 - 1536);
+    expect(computePruneLimit(commit, 0)).toBeLessThanOrEqual(0);
+    expect(computePruneLimit(commit, 64_000)).toBe(64_000 - 1536);
   });
 
   it('continues past unreadable headers', async () => {

@@ -1,6 +1,6 @@
 /** Recomputes stored predictions and checks their receipts against the block headers. */
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { byteOf } from '../../../chain/market/prediction/bundle.ts';
+import { findChangedByte } from '../../../chain/market/prediction/bundle.ts';
 import { checkPredictions } from '../../../chain/market/prediction/verify.ts';
 import type { Prediction } from '../../../chain/protocol/receipts.ts';
 import { Receipts, type Receipts as ReceiptsValue } from '../../../chain/protocol/receipts.ts';
@@ -87,7 +87,7 @@ export function checkBlock(
         receipt: `predictions[${index}]`,
         member,
         field,
-        byte: byteOf(prediction, first),
+        byte: findChangedByte(prediction, first),
         expected: String(expected),
         found: String(found),
         message: `${field} is ${found}, expected ${expected} from the inputs and genesis`,

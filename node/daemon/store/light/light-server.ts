@@ -1,10 +1,10 @@
 /** Serves light nodes: long-polls their requests until the next block and responds with proofs. */
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import {
-  blocksAfter,
-  ownTransactions,
+  listBlocksAfter,
+  prepareServedBlock,
+  proveOwnTransactions,
   type ServedBlock,
-  servedBlock,
 } from '../../../chain/core/light/answer.ts';
 import { followWaitMs } from '../../../chain/core/light/following.ts';
 import { scopeAfter } from '../../../chain/core/light/scope.ts';
@@ -124,7 +124,7 @@ async function readServedBlock(
   const receipts = await store.receipts(node.id);
   return block === null || receipts === null
     ? null
-    : servedBlock({ receipts, transactions: block.transactions });
+    : prepareServedBlock({ receipts, transactions: block.transactions });
 }
 
 async function answerFollow(
@@ -136,7 +136,7 @@ async function answerFollow(
   // Capture tip, blocks and state before any await, so that disk reads cannot mix two branches.
   const tip = chain.tip();
   const { state: after } = chain.execution(tip);
-  const nodes = blocksAfter(chain, asked.locator);
+  const nodes = listBlocksAfter(chain, asked.locator);
   const rechecked = asked.again.map((id) => chain.node(toHex(id)));
   const blocks = cutToSize(await Promise.all(nodes.map(servedBlockOf)));
   const reaches = blocks.length === nodes.length && (nodes.length === 0 || nodes.at(-1) === tip);
@@ -157,10 +157,10 @@ async function answerFollow(
   return encode(FollowAnswer, {
     tip: tip.id,
     headers: nodes.slice(0, blocks.length).map(({ signed }) => signed),
-    facts: blocks.map((block) => ({ receipts: block!.receipts, own: ownTransactions(block!, account) })),
+    facts: blocks.map((block) => ({ receipts: block!.receipts, own: proveOwnTransactions(block!, account) })),
     state,
     again: again.map((block) =>
-      block === null ? { isKnown: 0, own: [] } : { isKnown: 1, own: ownTransactions(block, account) },
+      block === null ? { isKnown: 0, own: [] } : { isKnown: 1, own: proveOwnTransactions(block, account) },
     ),
   });
 }

@@ -1,8 +1,13 @@
 /** Creates and verifies recovery checkpoints against a node's chain. */
 
-import { newestByAuthor, quorumOf } from '../../../chain/consensus/finality.ts';
+import { listNewestByAuthor, quorumOf } from '../../../chain/consensus/finality.ts';
 import { ancestorAt } from '../../../chain/consensus/header-chain.ts';
-import { type ChangedSet, changesUpTo, heightOf, pendingSets } from '../../../chain/consensus/miner-set.ts';
+import {
+  type ChangedSet,
+  heightOf,
+  listChangesUpTo,
+  pendingSets,
+} from '../../../chain/consensus/miner-set.ts';
 import type { Chain } from '../../../chain/core/chain.ts';
 import { ifReadable } from '../../../chain/core/header-archive.ts';
 import { isProven } from '../../../chain/core/light/proven-state.ts';
@@ -42,7 +47,7 @@ export function reviewCheckpoint(chain: Chain, file: CheckpointFile): Checkpoint
   const { genesis, verifier } = chain.rules;
   // The best branch always contains this node's final block.
   const schedule = chain.minerSchedule(chain.bestHeader());
-  const set = changesUpTo(schedule.decreed).find((change) => hashOf(change) === file.blockHash);
+  const set = listChangesUpTo(schedule.decreed).find((change) => hashOf(change) === file.blockHash);
   const height = set === undefined ? null : heightOf(set);
   const { state } = chain.execution(chain.tip());
   const { regulators, regulatorThreshold } = isProven(state) ? authoritiesOf(genesis, state) : genesis;
@@ -99,7 +104,7 @@ function requireMinority(chain: Chain, checkpoint: ChangedSet): void {
   const tip = chain.tip();
   const miners = chain.miners(tip);
   const lowest = Math.max(heightOf(checkpoint), tip.height - RECENT_BLOCKS_PER_MINER * miners.length) + 1;
-  const authors = new Set(newestByAuthor(tip, lowest, miners.length).map(({ author }) => author));
+  const authors = new Set(listNewestByAuthor(tip, lowest, miners.length).map(({ author }) => author));
   const missing = miners.filter(
     ({ member, key }) => !authors.has(member) || !checkpoint.miners.some((kept) => equalBytes(kept.key, key)),
   );

@@ -1,6 +1,6 @@
 /** Per-member totals of a replayed chain over a window of steps, from block receipts. */
 
-import { energyByTier, indexTrades, paymentsOf } from '../../../chain/accounting/member-step.ts';
+import { indexTrades, sumEnergyByTier, sumMemberPayments } from '../../../chain/accounting/member-step.ts';
 import type { BlockContext } from '../../../chain/market/context.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
 import { isSystemAccount } from '../../../chain/protocol/accounts.ts';
@@ -128,8 +128,8 @@ export function createTallyBook(
 }
 
 function addLine(tally: MemberTally, line: SettlementLine, trades: readonly Trade[]): void {
-  const paid = paymentsOf(line, trades);
-  const energy = energyByTier(line, trades);
+  const paid = sumMemberPayments(line, trades);
+  const energy = sumEnergyByTier(line, trades);
   tally.billNanoEur += paid.costNanoEur;
   tally.bonusNanoEur += paid.bonusNanoEur;
   tally.penaltyNanoEur += paid.penaltyNanoEur;

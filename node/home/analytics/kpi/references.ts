@@ -2,12 +2,12 @@
 
 import {
   indexTrades,
+  inferMetering,
   meteredCostNanoEur,
-  meteringOf,
-  paymentsOf,
+  sumMemberPayments,
 } from '../../../chain/accounting/member-step.ts';
 import { ASK } from '../../../chain/market/clearing/interface.ts';
-import { legFees } from '../../../chain/market/fees.ts';
+import { computeLegFees } from '../../../chain/market/fees.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { BaselineStep } from '../baselines/baseline.ts';
 import { welfareNanoEur } from '../baselines/welfare.ts';
@@ -24,7 +24,9 @@ import {
 
 function zoneFees(genesis: Genesis, settled: SettledStep): number[] {
   const zones = genesis.members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
-  return Array.from(legFees(policyOfStep(genesis, settled), zones, settled.clearing.wholesaleMicroEurPerKwh));
+  return Array.from(
+    computeLegFees(policyOfStep(genesis, settled), zones, settled.clearing.wholesaleMicroEurPerKwh),
+  );
 }
 
 /** The exactly metered net loads of a step at its break-even prices. Netting, where it exists, has no zone fees. */
@@ -36,7 +38,8 @@ export function netLoadsOf(genesis: Genesis, settled: SettledStep): BaselineStep
   return {
     members: lines.map((line) => ({
       member: line.member,
-      netWh: meteringOf(line, tradesOf(line.member)).metering === 'exact' ? line.importWh - line.exportWh : 0,
+      netWh:
+        inferMetering(line, tradesOf(line.member)).metering === 'exact' ? line.importWh - line.exportWh : 0,
       zone: genesis.members[line.member]!.neighbourhood,
     })),
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
@@ -115,7 +118,7 @@ export function createReferenceBook(genesis: Genesis): ReferenceBook {
       for (const line of settled.lines) {
         optimumCostNanoEur += meteredCostNanoEur(line, tradesOf(line.member), settled.prices);
         optimumCostNanoEur += settled.flows[line.member]?.offChain?.costNanoEur ?? 0n;
-        bonuses.paidNanoEur += paymentsOf(line, tradesOf(line.member)).bonusNanoEur;
+        bonuses.paidNanoEur += sumMemberPayments(line, tradesOf(line.member)).bonusNanoEur;
       }
       // A policy file's rewards are not earned by trades.
       bonuses.paidNanoEur -= policyTotal(settled.lines, 'policyRewardNanoEur');

@@ -1,5 +1,5 @@
 /** The regulator's revenue and spending in a run, and the metered flows that measure its effect. */
-import { indexTrades, paymentsOf } from '../../../chain/accounting/member-step.ts';
+import { indexTrades, sumMemberPayments } from '../../../chain/accounting/member-step.ts';
 import { levyNanoEur } from '../../../chain/market/sharing/savings.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
@@ -43,7 +43,7 @@ export function addPayments(
 ): void {
   const tradesOf = indexTrades(trades);
   for (const line of lines) {
-    const { bonusNanoEur, penaltyNanoEur } = paymentsOf(line, tradesOf(line.member));
+    const { bonusNanoEur, penaltyNanoEur } = sumMemberPayments(line, tradesOf(line.member));
     const { sharing, incentives, policyRewardNanoEur = 0n } = line;
     const rewardsNanoEur =
       (sharing?.incentiveNanoEur ?? 0n) + (incentives?.rewardNanoEur ?? 0n) + policyRewardNanoEur;

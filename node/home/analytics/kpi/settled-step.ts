@@ -2,14 +2,14 @@
 
 import type { RegulatedLine } from '../../../chain/accounting/member-step.ts';
 import {
-  energyByTier,
   indexTrades,
+  inferMetering,
   meteredCostNanoEur,
-  meteringOf,
-  paymentsOf,
+  sumEnergyByTier,
+  sumMemberPayments,
 } from '../../../chain/accounting/member-step.ts';
 import { levyNanoEur, tradeCostNanoEur } from '../../../chain/market/sharing/savings.ts';
-import { poolPrices } from '../../../chain/market/sharing/terms.ts';
+import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import type { AggregatorPrices } from '../../../chain/market/tariff.ts';
 import {
   type ClearingReceipt,
@@ -75,7 +75,7 @@ export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'
     const { member, importWh, exportWh, sharing } = line;
     const own = tradesOf(member);
     const home = flows[member];
-    const { costNanoEur, bonusNanoEur, feeNanoEur } = paymentsOf(line, own);
+    const { costNanoEur, bonusNanoEur, feeNanoEur } = sumMemberPayments(line, own);
     fundOutNanoEur += bonusNanoEur + (sharing?.refundNanoEur ?? 0n);
     networkFeesNanoEur += feeNanoEur + (sharing?.chargesNanoEur ?? 0n);
     if (sharing) deliveredWh = (deliveredWh ?? 0) + (importWh > exportWh ? sharing.deliveredWh : 0);
@@ -92,10 +92,10 @@ export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'
       standAlone: home?.standAlone,
       offChain: home?.offChain,
       inexact:
-        meteringOf(line, own).metering === 'exact'
+        inferMetering(line, own).metering === 'exact'
           ? undefined
           : { gridOnlyNanoEur: meteredCostNanoEur(line, own, prices) },
-      ...energyByTier(line, own),
+      ...sumEnergyByTier(line, own),
     };
   });
   return {
@@ -117,7 +117,7 @@ export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'
 
 /** The aggregator's prices that a step was billed at; only version 6 lines record them. */
 export function billedPrices(lines: readonly SettlementLine[]): AggregatorPrices | undefined {
-  const sharing = lines.find((line) => meteringOf(line, []).metering !== 'catch-up')?.sharing;
+  const sharing = lines.find((line) => inferMetering(line, []).metering !== 'catch-up')?.sharing;
   return (
     sharing && {
       buyMicroEurPerKwh: sharing.buyMicroEurPerKwh,
@@ -133,7 +133,7 @@ export function policyOfStep(genesis: Genesis, settled: Pick<SettledStep, 'polic
 /** The range in which a local price beats the aggregator: buyers pay the charges on shared energy on top. */
 export function breakEvenPrices(genesis: Genesis, settled: SettledStep): AggregatorPrices {
   const { prices } = settled;
-  const { chargesMicroEurPerKwh } = poolPrices(policyOfStep(genesis, settled).tariff, prices);
+  const { chargesMicroEurPerKwh } = computePoolPrices(policyOfStep(genesis, settled).tariff, prices);
   return { ...prices, buyMicroEurPerKwh: prices.buyMicroEurPerKwh - chargesMicroEurPerKwh };
 }
 

@@ -1,6 +1,6 @@
 /** The energy that members' stores gain over a run, compared with their stand-alone baselines. */
 
-import { poolPrices } from '../../../chain/market/sharing/terms.ts';
+import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
@@ -30,7 +30,7 @@ export function createStoreTally(genesis: Genesis, models: HomeModels = []) {
   return {
     add(settled: SettledStep): void {
       pool.steps++;
-      pool.sumMicroEurPerKwh += poolPrices(
+      pool.sumMicroEurPerKwh += computePoolPrices(
         policyOfStep(genesis, settled).tariff,
         settled.prices,
       ).poolMicroEurPerKwh;

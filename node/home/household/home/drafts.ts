@@ -32,7 +32,7 @@ const KEPT_HOURS = 4 * LONGEST_CYCLE_HOURS;
 const KEPT_DAYS = 3;
 
 /** One hour's draws: mean powers in W, the cycles that start in it, and the seed for finer noise. */
-export interface Draft {
+export interface HourlyDraw {
   cycles: readonly Cycle[];
   /** Share of the clear sky's power that the roof yields. */
   readonly roof: number;
@@ -52,9 +52,9 @@ interface DailyDraw {
   readonly comfort: number;
 }
 
-export interface Drafts {
+export interface HourlyDraws {
   /** By hour since 1970. */
-  hourAt(index: number): Draft;
+  hourAt(index: number): HourlyDraw;
 }
 
 /** Memoises a function by index, evicting entries far from the latest computed index. */
@@ -87,7 +87,7 @@ function normaliseDays(days: readonly DailyDraw[]): DailyDraw[] {
 }
 
 /** Scales the hours so that together they use exactly their expected energy. */
-function normaliseHours(hours: Draft[]): Draft[] {
+function normaliseHours(hours: HourlyDraw[]): HourlyDraw[] {
   const drawnWh = meanBy(hours, ({ cycles, restW }) =>
     cycles.reduce((wh, { startMs, endMs, watts }) => wh + (watts * (endMs - startMs)) / HOUR_MS, restW),
   );
@@ -118,11 +118,11 @@ function computeRestNoise(innovationAt: (index: number) => number, index: number
 }
 
 /** A pure function of seed and world; draws evicted from the cache are recomputed on demand. */
-export function createDrafts<Attributes extends HouseholdAttributes>(
+export function createHourlyDraws<Attributes extends HouseholdAttributes>(
   { attributes, seed, model }: HouseholdOptions<Attributes>,
   world: HouseholdWorld<Attributes>,
   resident: Resident,
-): Drafts {
+): HourlyDraws {
   const seedRng = (label: string) => createRng(deriveSeed(seed, label));
   const drawLocalDay = (localDay: number) => drawDay(seedRng(`day:${localDay}`));
   const innovationAt = memoiseNearby(2 * REST_TERMS, (index) => gaussian(seedRng(`base:${index}`)));
@@ -133,7 +133,7 @@ export function createDrafts<Attributes extends HouseholdAttributes>(
     ? memoiseInBlocks(7, (week) => normaliseDays(week.map(drawLocalDay)))
     : memoiseNearby(KEPT_DAYS, drawLocalDay);
 
-  const drawHour = (index: number): Draft => {
+  const drawHour = (index: number): HourlyDraw => {
     const startMs = index * HOUR_MS;
     const { hour: localHour, weekday, month, offsetMs } = world.localTime(startMs);
     const day = dayAt(Math.floor((startMs + offsetMs) / DAY_MS));

@@ -2,7 +2,7 @@
 
 import { createGenesisBlock, createGenesisState, genesisRoot } from '../../../chain/consensus/genesis.ts';
 import type { Core } from '../../../chain/core/node.ts';
-import { commitmentOf } from '../../../chain/market/rules/sealed.ts';
+import { computeCommitment } from '../../../chain/market/rules/sealed.ts';
 import { upgradeFileBody } from '../../../chain/market/upgrade.ts';
 import { deliveryStartMs, openSteps, readingWindow, stepAt } from '../../../chain/market/windows.ts';
 import { NETWORK_OPERATOR } from '../../../chain/protocol/accounts.ts';
@@ -176,7 +176,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
     const salt = bytesFromBigint(BigInt(rng.below(2 ** 30)), 32);
     const slot = { step, account, sequence: 0 };
     secrets.push(createBody({ kind: 'reveal', ...slot, payload: { order, salt } }));
-    const commitment = commitmentOf({ genesisRoot: root, ...slot, order, salt });
+    const commitment = computeCommitment({ genesisRoot: root, ...slot, order, salt });
     return createBody({ kind: 'sealedOrder', ...slot, payload: { commitment } });
   };
   const dueReveals = (genesis: Genesis, clockMs: number): TransactionBody[] => {

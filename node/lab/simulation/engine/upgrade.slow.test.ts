@@ -1,6 +1,6 @@
 /** Light, snapshot and pruned nodes across an upgrade. None of them holds the upgrade file. */
 import { beforeAll, expect, it } from 'vitest';
-import { changesUpTo } from '../../../chain/consensus/miner-set.ts';
+import { listChangesUpTo } from '../../../chain/consensus/miner-set.ts';
 import { createLightCore } from '../../../chain/core/light/node.ts';
 import { openSteps } from '../../../chain/market/windows.ts';
 import { blockId, createBody } from '../../../chain/protocol/codec.ts';
@@ -173,7 +173,7 @@ it('light and snapshot nodes of an upgraded chain follow a miner change and a re
       community.decree(createBody({ kind: 'authority', step, account: 0, sequence, payload })),
     );
     await until(() => core.chain.tip().height > before.height + 8);
-    return blockId(changesUpTo(core.chain.minerSchedule(core.chain.tip()).decreed).at(-1)!.signed.header);
+    return blockId(listChangesUpTo(core.chain.minerSchedule(core.chain.tip()).decreed).at(-1)!.signed.header);
   };
   await until(() => versionAt(HOLDER) === 6);
   await rekey(3);

@@ -6,7 +6,7 @@ import { greatest, least, movedInto, quotientDown } from './numbers.ts';
 /** A factor or share of 1, in basis points. */
 export const ONE = 10_000n;
 /** In microEUR/kWh, like every price here. */
-export const MOST_PRICE = 1_000_000_000n;
+export const MAX_PRICE = 1_000_000_000n;
 /** An error is relative to at least this price, so that it is defined at a price of zero. */
 const MIN_ERROR_BASE = 10_000n;
 
@@ -14,11 +14,11 @@ const MIN_ERROR_BASE = 10_000n;
 export const times = (value: bigint, bps: bigint): bigint => quotientDown(value * bps, ONE);
 
 /** The protocol's `bounded`. */
-export const boundedShare = (share: bigint): bigint => movedInto(0n, 4n * ONE, share);
+export const boundShare = (share: bigint): bigint => movedInto(0n, 4n * ONE, share);
 
 /** The protocol's `share`: a price in basis points of the supplier's, which must be positive. */
-export const shareOf = (price: bigint, asked: bigint): bigint =>
-  boundedShare(quotientDown(price * ONE, asked));
+export const computeShare = (price: bigint, asked: bigint): bigint =>
+  boundShare(quotientDown(price * ONE, asked));
 
 /** The factor of the last band that the value reaches, or 1. */
 export function bandFactor(bands: readonly FactorBand[], value: bigint): bigint {
@@ -29,13 +29,13 @@ export function bandFactor(bands: readonly FactorBand[], value: bigint): bigint 
 export const listFactor = (list: readonly number[], index: number): bigint => BigInt(list[index] ?? ONE);
 
 /** The protocol's `mean`: the average price of a purchase, or null without one. */
-export function paidPrice(purchasedWh: bigint, paidNanoEur: bigint): bigint | null {
+export function computeMeanPrice(purchasedWh: bigint, paidNanoEur: bigint): bigint | null {
   if (purchasedWh === 0n) return null;
-  return movedInto(-MOST_PRICE, MOST_PRICE, quotientDown(paidNanoEur, purchasedWh));
+  return movedInto(-MAX_PRICE, MAX_PRICE, quotientDown(paidNanoEur, purchasedWh));
 }
 
 /** The protocol's `error`: how far a prediction was off, in basis points of the paid price, up to 100 %. */
-export function errorOf(predicted: bigint, paid: bigint): bigint {
+export function computeError(predicted: bigint, paid: bigint): bigint {
   const distance = greatest(predicted - paid, paid - predicted);
   const base = greatest(paid, -paid, MIN_ERROR_BASE);
   return least(ONE, quotientDown(distance * ONE, base));
@@ -49,7 +49,7 @@ export const smooth = (average: bigint, latest: bigint, weightBps: number): bigi
 const weightsByDecay = new Map<number, bigint[]>();
 
 /** The protocol's `fade`: the weight left after `steps` steps. Each step rounds down, so it is not a plain power. */
-export function faded(decayBps: number, steps: number): bigint {
+export function fade(decayBps: number, steps: number): bigint {
   const weights = getOrInsert(weightsByDecay, decayBps, () => [ONE]);
   while (weights.length <= steps) weights.push(times(weights.at(-1)!, BigInt(decayBps)));
   return weights[steps]!;

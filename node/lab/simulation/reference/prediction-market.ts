@@ -3,7 +3,7 @@ import type { BookOutlook, PredictionInputs } from '../../../chain/protocol/rece
 import { auctionOf } from './clearing.ts';
 import type { Row } from './matching.ts';
 import { greatest, least, movedInto, quotientDown, sumOf } from './numbers.ts';
-import { ONE, paidPrice, shareOf, times } from './prediction-figures.ts';
+import { computeMeanPrice, computeShare, ONE, times } from './prediction-figures.ts';
 import { sharingCharges, stepPrices } from './prices.ts';
 import { bookOf, type Progress } from './state.ts';
 
@@ -57,7 +57,7 @@ export function priorShare(progress: Progress, step: number, reference: bigint):
   if (buy <= 0n) return ONE;
   const supply = supplyShare(progress, step);
   const covered = times(buy - charges - pool, least(supply, ONE));
-  return shareOf(buy - covered - times((pool - sell) / 2n, movedInto(0n, ONE, supply - ONE)), buy);
+  return computeShare(buy - covered - times((pool - sell) / 2n, movedInto(0n, ONE, supply - ONE)), buy);
 }
 
 export function bookOutlook(
@@ -81,7 +81,7 @@ export function bookOutlook(
   return {
     entries: rows.length + contracts.length,
     agreedWh: Number(agreedWh),
-    agreedMicroEurPerKwh: Number(paidPrice(agreedWh, paid) ?? 0n),
+    agreedMicroEurPerKwh: Number(computeMeanPrice(agreedWh, paid) ?? 0n),
     bidWh: Number(
       unfilledWh((row) => row.side === 0 && row.limitMicroEurPerKwh > pool) +
         unfilledWh((row) => row.side === 0 && row.limitMicroEurPerKwh <= pool) / 5n,
@@ -106,5 +106,5 @@ export function bookShare({ book, askedMicroEurPerKwh }: PredictionInputs): bigi
     netted * of('poolMicroEurPerKwh') +
     (of('agreedWh') + netted) * of('chargesMicroEurPerKwh') +
     (need - netted) * asked;
-  return shareOf(paidPrice(of('agreedWh') + need, paid)!, asked);
+  return computeShare(computeMeanPrice(of('agreedWh') + need, paid)!, asked);
 }

@@ -5,14 +5,14 @@ import { greatest, least, movedInto, quotientDown, sumOf } from './numbers.ts';
 import { reportedValue } from './observations.ts';
 import {
   bandFactor,
-  boundedShare,
-  errorOf,
-  faded,
+  boundShare,
+  computeError,
+  computeMeanPrice,
+  computeShare,
+  fade,
   listFactor,
-  MOST_PRICE,
+  MAX_PRICE,
   ONE,
-  paidPrice,
-  shareOf,
   smooth,
   times,
 } from './prediction-figures.ts';
@@ -74,7 +74,7 @@ function pastOf(progress: Progress, settledStep: number) {
   };
   const weightsOf = (sameKind: boolean) =>
     Array.from({ length: prediction.windowDays }, (_, day) => {
-      const weight = faded(prediction.dayDecayBps, day);
+      const weight = fade(prediction.dayDecayBps, day);
       return sameKind ? weight : times(weight, BigInt(prediction.otherKindBps));
     });
   const sameKind = weightsOf(true);
@@ -129,8 +129,7 @@ function references(progress: Progress, past: Past, newest: number, first: numbe
   const prices = usuals.map((value, i) => {
     const ahead = first + i - newest;
     const corrections =
-      times(level, faded(prediction.levelDecayBps, ahead)) +
-      times(last, faded(prediction.lastDecayBps, ahead));
+      times(level, fade(prediction.levelDecayBps, ahead)) + times(last, fade(prediction.lastDecayBps, ahead));
     return limited(value + corrections);
   });
   return { level, last, usuals, prices };
@@ -160,16 +159,16 @@ function communityOf(progress: Progress, inputs: PredictionInputs): Prediction {
   const { params } = progress.genesis;
   const { prediction } = params;
   const { recent, demand, temperature } = pushes(progress, inputs);
-  const left = (i: number) => faded(prediction.shareDecayBps, inputs.firstTargetStep + i - inputs.issuedStep);
+  const left = (i: number) => fade(prediction.shareDecayBps, inputs.firstTargetStep + i - inputs.issuedStep);
   const learned = targetsOf((i) =>
-    boundedShare(BigInt(inputs.usualShareBps[i]!) + times(recent + demand + temperature, left(i))),
+    boundShare(BigInt(inputs.usualShareBps[i]!) + times(recent + demand + temperature, left(i))),
   );
   const booked = bookShare(inputs) ?? learned[0]!;
   const prices = inputs.askedMicroEurPerKwh.map((price, i) => {
     const asked = BigInt(price);
     if (asked <= 0n) return asked;
-    const share = learned[i]! + times(booked - learned[0]!, faded(prediction.shareDecayBps, i));
-    return least(MOST_PRICE, times(asked, boundedShare(share)));
+    const share = learned[i]! + times(booked - learned[0]!, fade(prediction.shareDecayBps, i));
+    return least(MAX_PRICE, times(asked, boundShare(share)));
   });
   const season = (step: number) => {
     const { month } = localDate(
@@ -237,7 +236,7 @@ function learned(
   const { member } = household;
   const { ownBps, errorBps } = progress.genesis.params.prediction;
   const account = progress.state.accounts[member]!;
-  const paid = paidPrice(household.purchasedWh, household.paidNanoEur);
+  const paid = computeMeanPrice(household.purchasedWh, household.paidNanoEur);
   const price = BigInt(settled.priceMicroEurPerKwh);
   if (paid === null || paid <= 0n || price <= 0n) return progress;
   const fixed = fixedFactors(progress, household);
@@ -248,7 +247,7 @@ function learned(
   const wanted = movedInto(1000n, 40_000n, quotientDown(ratio * ONE, always));
   const state = withAccount(progress.state, member, {
     ownFactorBps: shared ? smooth(account.ownFactorBps, wanted, ownBps) : account.ownFactorBps,
-    ownErrorBps: smooth(account.ownErrorBps, errorOf(expected, paid), errorBps),
+    ownErrorBps: smooth(account.ownErrorBps, computeError(expected, paid), errorBps),
   });
   return { ...progress, state };
 }
@@ -264,7 +263,7 @@ function householdOf(
   const whereShared = productOf([...fixed, ownFactorBps]);
   const price = (of: number, i: number) => {
     const factor = isShared(inputs.usualShareBps[i]!) ? whereShared : always;
-    return movedInto(-MOST_PRICE, MOST_PRICE, times(BigInt(of), factor));
+    return movedInto(-MAX_PRICE, MAX_PRICE, times(BigInt(of), factor));
   };
   return {
     ...community,
@@ -286,7 +285,7 @@ function remembered(progress: Progress, row: ReferenceRow): Progress {
     if (forecast?.first !== first) return error;
     const young = versionOfStep(progress.state, row.step) >= 7 ? Math.floor(10_000 / (first + 1)) : 0;
     const weight = Math.max(params.prediction.errorBps, young);
-    return smooth(error, errorOf(forecast.prices[i]!, row.priceMicroEurPerKwh), weight);
+    return smooth(error, computeError(forecast.prices[i]!, row.priceMicroEurPerKwh), weight);
   });
   const rows = [...priceRows];
   while (rows.length <= row.step % ring) rows.push(null);
@@ -304,7 +303,7 @@ export function predict(
   const boughtWh = sumOf(households.map(({ purchasedWh }) => purchasedWh));
   const paid = sumOf(households.map(({ paidNanoEur }) => paidNanoEur));
   const price =
-    paidPrice(boughtWh, paid) ?? (begun.state.policy.tariff.local === undefined ? reference : asked);
+    computeMeanPrice(boughtWh, paid) ?? (begun.state.policy.tariff.local === undefined ? reference : asked);
   const { observedMicroEurPerKwh, temperatureCentiC } = bookOf(begun.state, step);
   const hasShare = asked > 0n && (boughtWh > 0n || versionOfStep(begun.state, step) < 7);
   const row: ReferenceRow = {
@@ -312,7 +311,7 @@ export function predict(
     observedMicroEurPerKwh,
     temperatureCentiC,
     priceMicroEurPerKwh: price,
-    shareBps: hasShare ? shareOf(price, asked) : 0n,
+    shareBps: hasShare ? computeShare(price, asked) : 0n,
     demandWh: least(10_000_000_000n, sumOf(households.map(({ importWh }) => importWh))),
   };
   let progress = remembered(begun, row);

@@ -1,7 +1,7 @@
 /** A miner's declarations on random block trees, judged by the checker, which knows the true ancestry. */
 import { expect, it } from 'vitest';
 import { finalityOf } from '../../../chain/consensus/finality.ts';
-import { ancestorAt, commonAncestor, linkHeader } from '../../../chain/consensus/header-chain.ts';
+import { ancestorAt, findCommonAncestor, linkHeader } from '../../../chain/consensus/header-chain.ts';
 import { createTestChain, fakeNode } from '../../../chain/consensus/testing/helpers.ts';
 import { declareConflicts, traceBranch } from '../../../chain/core/own-conflicts.ts';
 import { createRng } from '../../../platform/util/rng.ts';
@@ -47,7 +47,7 @@ function runHistory(seed, distort = (own) => own) {
   };
 
   const switchTo = (next) => {
-    const forkHeight = commonAncestor(tip, next).height;
+    const forkHeight = findCommonAncestor(tip, next).height;
     tip = next;
     const isPruned = rng.below(4) > 0;
     for (let node = tip; node !== null; node = node.parent) held.set(node.idHex, node);

@@ -10,7 +10,7 @@ import type { AuctionTerms, Fill } from '../../../chain/market/clearing/auction.
 import type { Book } from '../../../chain/market/clearing/interface.ts';
 import { type BlockContext, createBlockContext } from '../../../chain/market/context.ts';
 import type { MeteredMember } from '../../../chain/market/metered-member.ts';
-import { bookOf, termsOf } from '../../../chain/market/order-book.ts';
+import { buildAuctionTerms, buildBook } from '../../../chain/market/order-book.ts';
 import { bookSharing } from '../../../chain/market/sharing/booking.ts';
 import { tradeCostNanoEur } from '../../../chain/market/sharing/savings.ts';
 import type { AggregatorPrices } from '../../../chain/market/tariff.ts';
@@ -30,8 +30,8 @@ function bookOfStep(genesis: Genesis, settled: SettledStep): { book: Book; terms
   const { members, policy } = genesis;
   const zones = members.reduce((most, { neighbourhood }) => Math.max(most, neighbourhood), 0) + 1;
   return {
-    book: bookOf(orders, step, (account) => members[account]!.neighbourhood),
-    terms: termsOf(genesis, policy, { ...clearing, zones, orders }),
+    book: buildBook(orders, step, (account) => members[account]!.neighbourhood),
+    terms: buildAuctionTerms(genesis, policy, { ...clearing, zones, orders }),
   };
 }
 

@@ -1,6 +1,6 @@
 /** Runs a community's homes through the days before step 0, so that a short run is taken from the middle of its life. */
 
-import { announceableSteps } from '../../../chain/market/incentives.ts';
+import { findAnnounceableSteps } from '../../../chain/market/incentives.ts';
 import { calendarMs, stepsPerDay } from '../../../chain/market/windows.ts';
 import { NO_RATES } from '../../../chain/protocol/incentives.ts';
 import type { MarketView } from '../../../home/agent/interface.ts';
@@ -78,7 +78,7 @@ export async function warmUp(
     signal,
   );
 
-  const { first } = announceableSteps(community.genesis, community.genesis.timeMs);
+  const { first } = findAnnounceableSteps(community.genesis, community.genesis.timeMs);
   const firstIncentives = Array.from(
     { length: first },
     (_, step) => announced?.get(history.length + step) ?? NO_RATES,

@@ -1,6 +1,6 @@
 /** Collects the assumptions that a plan's first page states. */
 
-import { poolPrices } from '../../../chain/market/sharing/terms.ts';
+import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import { isFullyMeasured } from '../../../home/household/model.ts';
 import { statedLocation } from '../../../inputs/community/file/homes.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
@@ -67,7 +67,7 @@ export function describeCase(
   const modelled = file.weather ? [] : homes.filter(({ member }) => !isFullyMeasured(member.model));
 
   const { prices, terms } = period.pricesOf(supplierOf(file));
-  const pool = [...new Set(prices)].map((step) => poolPrices(terms.tariffAt(0), step));
+  const pool = [...new Set(prices)].map((step) => computePoolPrices(terms.tariffAt(0), step));
   const sharedPricePerKwh = priceRange(pool, 'poolMicroEurPerKwh');
   const invoiced = findInvoiceTerms(file);
   const span = (priceAt: (pool: number) => number): Range => [

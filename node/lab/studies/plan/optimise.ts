@@ -1,6 +1,6 @@
 /** Runs the optimum over a plan's period, for one home or for the community. */
 
-import { poolPrices } from '../../../chain/market/sharing/terms.ts';
+import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import { offsetMsOf } from '../../../chain/protocol/locale.ts';
 import { DEFAULT_EFFICIENCY_BPS } from '../../../home/household/battery.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
@@ -46,7 +46,10 @@ export async function optimise(
   const { terms = null, ...settings } = options;
   // What buyers pay beyond what sellers get leaves the members, like a charge. The solver takes no negative one.
   const charges = common.prices.map((prices, step) => {
-    const { poolMicroEurPerKwh, chargesMicroEurPerKwh } = poolPrices(common.terms.tariffAt(step), prices);
+    const { poolMicroEurPerKwh, chargesMicroEurPerKwh } = computePoolPrices(
+      common.terms.tariffAt(step),
+      prices,
+    );
     const { buy, sell } = computeMarkups(terms, poolMicroEurPerKwh / 1e6);
     return homes.length === 1 ? 0 : Math.max(0, chargesMicroEurPerKwh + Math.round((buy - sell) * 1e6));
   });

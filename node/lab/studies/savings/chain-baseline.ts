@@ -1,5 +1,5 @@
 /** Adds the stand-alone and off-chain parts to the flows of a finished run on nodes, real or simulated. */
-import { meteringOf } from '../../../chain/accounting/member-step.ts';
+import { inferMetering } from '../../../chain/accounting/member-step.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
@@ -138,7 +138,8 @@ function replayAlone(
       } = run.flowsOf(accountName(line.member), step)!;
       const alone = home.deliver(step, { loadWh: loadWh - flexibleWh, pvWh: pvWh + curtailedWh });
       // These homes behaved as they would alone, and their meters are more exact than a replay.
-      const isUnchanged = (home.isPassive || homes.size === 1) && meteringOf(line, []).metering === 'exact';
+      const isUnchanged =
+        (home.isPassive || homes.size === 1) && inferMetering(line, []).metering === 'exact';
       const netWh = line.importWh - line.exportWh;
       const uncontrolledWh = home.isPassive ? netWh : alone.uncontrolledWh;
       flows[line.member] = isUnchanged ? { ...alone, netWh, uncontrolledWh, storedWh, loadWh, pvWh } : alone;

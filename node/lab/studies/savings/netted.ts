@@ -1,6 +1,6 @@
 /** The netted cost: batteries serve only their own home, devices charge at once, and the flows are shared pro rata. */
 
-import { poolPrices } from '../../../chain/market/sharing/terms.ts';
+import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import { isInverted } from '../../../chain/market/tariff.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { createExactSum } from '../../../home/analytics/kpi/community-step.ts';
@@ -28,7 +28,7 @@ export function createNettedCost(genesis: Genesis, spec: IncentiveSpec | undefin
       const sharedWh = isInverted(prices) ? 0 : Math.min(importWh, exportWh);
       cost.addProduct(importWh - sharedWh, prices.buyMicroEurPerKwh);
       cost.addProduct(sharedWh - exportWh, prices.sellMicroEurPerKwh);
-      cost.addProduct(sharedWh, poolPrices(genesis.policy.tariff, prices).chargesMicroEurPerKwh);
+      cost.addProduct(sharedWh, computePoolPrices(genesis.policy.tariff, prices).chargesMicroEurPerKwh);
       incentive?.add(settled);
     },
     /** Net of the incentive on these flows. */

@@ -3,7 +3,7 @@
  * Shared energy is allocated by the key regardless of trades, and each member's supplier bills the rest.
  */
 import { netCostNanoEur } from '../../../chain/accounting/member-step.ts';
-import { poolPrices } from '../../../chain/market/sharing/terms.ts';
+import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import { isInverted } from '../../../chain/market/tariff.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
@@ -50,8 +50,8 @@ export function createOwnTerms(
   });
   return (settled) => {
     const { step, lines, flows, clearing } = settled;
-    const chain = poolPrices(policyOfStep(genesis, settled).tariff, settled.prices);
-    const season = poolPrices(
+    const chain = computePoolPrices(policyOfStep(genesis, settled).tariff, settled.prices);
+    const season = computePoolPrices(
       community.tariffAt(step),
       community.pricesAt(step, clearing.wholesaleMicroEurPerKwh),
     );

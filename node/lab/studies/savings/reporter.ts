@@ -1,6 +1,6 @@
 /** Builds the savings report from the settled steps of a market-only study or a full simulation. */
 
-import { poolPrices, sharingTerms } from '../../../chain/market/sharing/terms.ts';
+import { computePoolPrices, sharingTerms } from '../../../chain/market/sharing/terms.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
 import { localClock, localeOf } from '../../../chain/protocol/locale.ts';
@@ -161,7 +161,7 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
   });
   return {
     add(settled, step) {
-      const prices = { ...settled.prices, ...poolPrices(genesis.policy.tariff, settled.prices) };
+      const prices = { ...settled.prices, ...computePoolPrices(genesis.policy.tariff, settled.prices) };
       bills.add(step);
       energy.add(settled, step);
       netted.add(settled);

@@ -67,11 +67,11 @@ export function findConfirmation(order: Order): Booking | undefined {
 export const isUnconfirmed = (order: Order): boolean =>
   findConfirmation(order) === undefined && findEvent(order, 'not-executed') === undefined;
 
-export const unconfirmedOrders = ({ orders }: Account): Order[] => orders.filter(isUnconfirmed);
+export const listUnconfirmedOrders = ({ orders }: Account): Order[] => orders.filter(isUnconfirmed);
 
 /** The part of the balance that no order covers. */
 export const uncoveredCents = (account: Account): number =>
-  balanceCents(account) - sumCents(unconfirmedOrders(account));
+  balanceCents(account) - sumCents(listUnconfirmedOrders(account));
 
 export function orderState(order: Order): OrderEvent['state'] | 'ordered' {
   if (findEvent(order, 'returned')) return 'returned';

@@ -1,5 +1,5 @@
 /** Interprets payments that name no order: those of books format 1, and those recorded on a chain. */
-import { type Account, unconfirmedOrders } from './account.ts';
+import { type Account, listUnconfirmedOrders } from './account.ts';
 import type { BookedPayment, Booking, OrderEvent } from './records.ts';
 
 /**
@@ -7,7 +7,7 @@ import type { BookedPayment, Booking, OrderEvent } from './records.ts';
  * amount. This rule must not change: stored books depend on it for their open orders.
  */
 function inferEvent(account: Account, { number, cents }: BookedPayment): OrderEvent | null {
-  const open = unconfirmedOrders(account).find((order) =>
+  const open = listUnconfirmedOrders(account).find((order) =>
     number ? order.number === number && order.cents * cents >= 0 : order.cents === cents,
   );
   if (open) return { number: open.number, state: cents === 0 ? 'not-executed' : 'confirmed' };

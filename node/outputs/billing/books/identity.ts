@@ -8,7 +8,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { centsText } from '../cents.ts';
 import type { Invoice } from '../model/invoice.ts';
 import { balanceCents } from './account.ts';
-import { type Books, issuesOf } from './journal.ts';
+import { type Books, listIssues } from './journal.ts';
 import { buildLedger } from './ledger.ts';
 
 interface Community {
@@ -17,10 +17,10 @@ interface Community {
 }
 
 const listInvoices = (books: Books, month?: string): Invoice[] =>
-  issuesOf(books, month).flatMap(({ invoices }) => invoices);
+  listIssues(books, month).flatMap(({ invoices }) => invoices);
 
 /** Ids by account: that of its latest document. A new member gets its position in the file, or the next unused id. */
-export function memberIds({ source, books }: Community): Map<string, string> {
+export function assignMemberIds({ source, books }: Community): Map<string, string> {
   const ids = new Map<string, string>();
   const used = new Set<string>();
   const invoices = listInvoices(books);

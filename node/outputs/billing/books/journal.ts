@@ -122,10 +122,10 @@ export async function appendEntry(books: Books, entry: Entry): Promise<Books> {
   return grown;
 }
 
-export const issuesOf = ({ entries }: Books, month?: string): Issue[] =>
+export const listIssues = ({ entries }: Books, month?: string): Issue[] =>
   entries.filter((entry): entry is Issue => entry.kind === 'issue' && (month ?? entry.month) === entry.month);
 
 export const findLastNumber = (books: Books): string | undefined =>
-  issuesOf(books)
+  listIssues(books)
     .flatMap(({ invoices }) => invoices)
     .at(-1)?.number;

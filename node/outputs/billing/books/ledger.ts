@@ -40,10 +40,10 @@ export interface Ledger {
 export const shortId = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
 
 /** The id by which the operator names a booking. */
-export const handleOf = ({ source, entry, id }: Booking): string =>
+export const deriveHandle = ({ source, entry, id }: Booking): string =>
   source === 'bank' ? entry! : shortId(id);
 
-export const accountIn = ({ accounts }: Ledger, key: string): Account =>
+export const ensureAccount = ({ accounts }: Ledger, key: string): Account =>
   getOrInsert(accounts, key, emptyAccount);
 
 /** Whether an entry is a chain's payment that awaited a decision, and no line of a bank statement. */
@@ -53,7 +53,7 @@ export const isFromChain = (entry: Pick<BankEntry, 'layout'> | undefined): boole
 export const isInSuspense = ({ suspenseCents, decisions }: EntryState): boolean =>
   suspenseCents !== 0 || decisions.length === 0;
 
-export const suspenseList = ({ entries }: Ledger): EntryState[] => [...entries.values()].filter(isInSuspense);
+export const listSuspense = ({ entries }: Ledger): EntryState[] => [...entries.values()].filter(isInSuspense);
 
 /** The payments, the write-offs, and the records that an order was not executed. */
 export const listBookings = ({ payments, orders, accounts }: Ledger): Booking[] => [
@@ -81,7 +81,7 @@ function applyBooking(ledger: Ledger, booking: Booking): void {
   applyEvent(ledger, booking.order, booking, entry);
   if (booking.cents === 0) return;
 
-  const account = accountIn(ledger, booking.account);
+  const account = ensureAccount(ledger, booking.account);
   if (booking.source === 'write-off') {
     account.writeOffs.push(booking);
     return;
@@ -137,7 +137,10 @@ export function applyRecord(ledger: Ledger, record: Exclude<MoneyRecord, { type:
 export function adoptPayments(ledger: Ledger, account: string, payments: readonly Payment[]): void {
   for (const payment of payments) {
     if (ledger.bookedIds.has(payment.id)) continue;
-    applyBooking(ledger, upgradePayment(accountIn(ledger, account), { account, number: null, ...payment }));
+    applyBooking(
+      ledger,
+      upgradePayment(ensureAccount(ledger, account), { account, number: null, ...payment }),
+    );
   }
 }
 
@@ -163,7 +166,7 @@ function listChainRepeats(ledger: Ledger, { account, listedPayments = [] }: Invo
 
 function applyIssue(ledger: Ledger, issue: Issue): void {
   for (const invoice of issue.invoices) {
-    const account = accountIn(ledger, invoice.account);
+    const account = ensureAccount(ledger, invoice.account);
     if (account.documents.length === 0) account.openingCents = invoice.previousCents;
     else if (invoice.openingCents !== undefined)
       account.openingCents += invoice.openingCents - fileOpeningCents(account);
@@ -178,7 +181,7 @@ function applyIssue(ledger: Ledger, issue: Issue): void {
   for (const kind of ORDER_KINDS) {
     for (const invoice of ordersOf(issue, kind)) {
       const order = { issue, invoice, number: invoice.number, cents: orderedCents(invoice), events: [] };
-      accountIn(ledger, invoice.account).orders.push(order);
+      ensureAccount(ledger, invoice.account).orders.push(order);
       ledger.orders.set(order.number, order);
       getOrInsert(ledger.batches, batchId(issue, kind), () => []).push(order);
     }

@@ -7,7 +7,7 @@ import type { Issuer, Party } from '../model/invoice.ts';
 const addressLines = (address: string | string[] = []): string[] => [address].flat();
 
 /** Throws CONFIG_INVALID for a wrong IBAN or creditor identifier, which every invoice would print. */
-export function issuerOf({ file, fail }: CommunitySource): Issuer {
+export function readIssuer({ file, fail }: CommunitySource): Issuer {
   const { name = file.name, address, vatId, email, bic, ...given } = file.billing?.issuer ?? {};
 
   const readIdentifier = (key: 'iban' | 'creditorId', validate: (text: string) => string | null) => {
@@ -35,7 +35,7 @@ export function issuerOf({ file, fail }: CommunitySource): Issuer {
   };
 }
 
-export function recipientOf({ name, address, vatId, iban }: MemberSection): Party {
+export function readRecipient({ name, address, vatId, iban }: MemberSection): Party {
   return {
     name,
     address: addressLines(address),

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { listMarkedFolders } from '../books/bookmark.ts';
-import { type Books, findLastNumber, issuesOf, readBooks } from '../books/journal.ts';
+import { type Books, findLastNumber, listIssues, readBooks } from '../books/journal.ts';
 import { buildLedger, type EntryState, isInSuspense } from '../books/ledger.ts';
 import { isOwner } from '../invoices/close.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
@@ -29,7 +29,7 @@ function listOtherBooks({ source, books }: IssueRequest): Books[] {
       // Two communities in one folder can both have a "Flat 1".
       const isSame = marked.includes(dir)
         ? isOwner(source.file, other)
-        : issuesOf(other).some(({ community }) => community === source.file.name);
+        : listIssues(other).some(({ community }) => community === source.file.name);
       return dir !== own && isSame ? { ...other, dir: relative('.', dir) } : [];
     } catch (error) {
       // A damaged copy may lie beside the books that were restored in its place.
@@ -44,7 +44,7 @@ export function checkSecondBooks(request: IssueRequest, { month, revision }: Iss
   const { books } = request;
   const isNew = books.entries.length === 0;
   const other =
-    revision === 1 && listOtherBooks(request).find((own) => isNew || issuesOf(own, month).length > 0);
+    revision === 1 && listOtherBooks(request).find((own) => isNew || listIssues(own, month).length > 0);
   if (!other) return [];
 
   return [
@@ -93,7 +93,7 @@ export function checkLostMonths({ books, rebuild }: IssueRequest, { invoices, mo
 
 export function checkFirstNumber({ source, books }: IssueRequest, issue: Issue): Finding[] {
   const wanted = source.file.billing?.firstNumber;
-  const first = (issuesOf(books)[0] ?? issue).invoices[0]?.number;
+  const first = (listIssues(books)[0] ?? issue).invoices[0]?.number;
   if (wanted === undefined || first === wanted) return [];
 
   const isNew = books.entries.length === 0;

@@ -4,8 +4,8 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { changedYearWarnings } from '../export/exported-years.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
-import { termsWarnings } from '../model/terms.ts';
-import { vatWarnings } from '../model/vat.ts';
+import { listTermsWarnings } from '../model/terms.ts';
+import { listVatWarnings } from '../model/vat.ts';
 import { checkFirstNumber, checkLostMonths, checkSecondBooks } from './books.ts';
 import { editWarnings } from './edits.ts';
 import { type Finding, findingText } from './finding.ts';
@@ -48,9 +48,9 @@ export function checkIssue(request: IssueRequest, issue: Issue): Verdict {
     hasDoubts: findings.some(({ level }) => level === 'doubt'),
     warnings: [
       ...findings.filter(({ level }) => level !== 'stop').map(findingText),
-      ...termsWarnings(file, issue.month),
+      ...listTermsWarnings(file, issue.month),
       ...editWarnings(request, issue),
-      ...vatWarnings(issue),
+      ...listVatWarnings(issue),
       ...unusedKeyWarnings(file, 'billing'),
       ...changedYearWarnings(request),
     ],

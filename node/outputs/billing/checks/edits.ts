@@ -2,17 +2,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { addMonths } from '../../../platform/util/time.ts';
-import { issuesOf } from '../books/journal.ts';
-import { type IssueRequest, latestInvoices, updatedMembers } from '../invoices/issue.ts';
+import { listIssues } from '../books/journal.ts';
+import { findLatestInvoices, findUpdatedMembers, type IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
 import {
-  billingTermsOf,
-  fileRatesOn,
-  fileSupplyVatOn,
   lastDayOf,
+  listRatePeriods,
   type Rates,
-  ratePeriods,
   ratesOn,
+  readBillingTerms,
+  readRatesOn,
+  readSupplyVatOn,
   supplyVatOn,
 } from '../model/terms.ts';
 
@@ -31,23 +31,23 @@ function findEdits(
   days: readonly string[],
 ) {
   const rates = RATE_NAMES.filter(([key]) =>
-    days.some((day) => !isDeepStrictEqual(ratesOn(terms, day)[key], fileRatesOn(file, day)[key])),
+    days.some((day) => !isDeepStrictEqual(ratesOn(terms, day)[key], readRatesOn(file, day)[key])),
   );
 
-  const invoices = latestInvoices(books, month);
+  const invoices = findLatestInvoices(books, month);
   const members = file.members.filter((member) => {
     const invoice = invoices.get(accountKey(member));
     return (
       invoice &&
       invoice.exportWh > 0 &&
-      days.some((day) => supplyVatOn(terms, invoice, day) !== fileSupplyVatOn(member, day))
+      days.some((day) => supplyVatOn(terms, invoice, day) !== readSupplyVatOn(member, day))
     );
   });
   return { rates: [...new Set(rates.map(([, name]) => name))].join(' and '), members };
 }
 
 function undatedWarnings(request: IssueRequest, month: string): string[] {
-  const before = issuesOf(request.books, addMonths(month, -1)).at(-1);
+  const before = listIssues(request.books, addMonths(month, -1)).at(-1);
   if (before === undefined) return [];
 
   const { rates, members } = findEdits(request, before, [lastDayOf(before.month)]);
@@ -64,12 +64,12 @@ export function editWarnings(request: IssueRequest, issue: Issue): string[] {
   if (revision === 1) return undatedWarnings(request, month);
   if (request.reprice) return [];
 
-  const periods = [terms, billingTermsOf(request.source.file, month)].flatMap((own) =>
-    ratePeriods(own, month),
+  const periods = [terms, readBillingTerms(request.source.file, month)].flatMap((own) =>
+    listRatePeriods(own, month),
   );
   const days = periods.map(({ from }) => from);
   const { rates, members } = findEdits(request, issue, days);
-  const updated = updatedMembers(request);
+  const updated = findUpdatedMembers(request);
   return [
     ...(rates === ''
       ? []

@@ -6,10 +6,10 @@ import { listOf } from '../../../inputs/tables/table.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { validIban } from '../bank/identifiers.ts';
 import { balanceCents, fileOpeningCents, uncoveredCents } from '../books/account.ts';
-import { type Books, issuesOf } from '../books/journal.ts';
-import { accountIn, buildLedger } from '../books/ledger.ts';
+import { type Books, listIssues } from '../books/journal.ts';
+import { buildLedger, ensureAccount } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
-import { type IssueRequest, latestInvoices } from '../invoices/issue.ts';
+import { findLatestInvoices, type IssueRequest } from '../invoices/issue.ts';
 import { listCharges } from '../invoices/lines.ts';
 import { type Invoice, type Issue, isCancellation } from '../model/invoice.ts';
 import { lastDayOf } from '../model/terms.ts';
@@ -20,11 +20,11 @@ import type { Finding } from './finding.ts';
 type Billed = ReadonlyMap<string, ReadonlyMap<string, Invoice>>;
 
 function listBilled(books: Books): Billed {
-  const months = [...new Set(issuesOf(books).map(({ month }) => month))].sort();
+  const months = [...new Set(listIssues(books).map(({ month }) => month))].sort();
   return new Map(
     months.map((month) => [
       month,
-      new Map([...latestInvoices(books, month)].filter(([, invoice]) => !isCancellation(invoice))),
+      new Map([...findLatestInvoices(books, month)].filter(([, invoice]) => !isCancellation(invoice))),
     ]),
   );
 }
@@ -48,7 +48,7 @@ export function checkSuccessors({ source, books }: IssueRequest, issue: Issue): 
     if (older === undefined || !issue.invoices.some((invoice) => invoice.account === key)) return [];
 
     // An unconfirmed order can still fail, and would then be the newcomer's.
-    const state = accountIn(ledger, key);
+    const state = ensureAccount(ledger, key);
     const openCents = uncoveredCents(state) || balanceCents(state);
 
     // A revision may rightly move "joined", but must not refund one person's money to another's account.
@@ -87,7 +87,7 @@ export function checkBankDetails({ source, books }: IssueRequest, issue: Issue):
     const sharing = members.filter(
       (other) => other !== member && (sharesMandate(other) || validIban(other.iban ?? '') === recipient.iban),
     );
-    const isNew = accountIn(ledger, account).orders.length === 0;
+    const isNew = ensureAccount(ledger, account).orders.length === 0;
     const former = sharing.find((other) => isNew && isSuccessor(member, other));
     const other = former ?? sharing.find((entry) => sharesMandate(entry) && holder(entry) !== holder(member));
     if (other === undefined) return [];
@@ -161,7 +161,7 @@ export function checkMoves(request: IssueRequest, issue: Issue): Finding[] {
   const books = withIssue(request, issue);
   const billed = listBilled(books);
   const start =
-    issuesOf(books)[0]!
+    listIssues(books)[0]!
       .invoices.map(({ from }) => from)
       .sort()[0] ?? '';
 
@@ -217,7 +217,7 @@ export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
       },
     );
 
-    const [account, last] = [accountIn(ledger, key), invoicesOf(billed, member).at(-1)];
+    const [account, last] = [ensureAccount(ledger, key), invoicesOf(billed, member).at(-1)];
     const isAwaited = account.documents.length === 0 && left >= issue.month;
     if (isAwaited || Math.round(openingBalance * 100) === fileOpeningCents(account)) return unbilled;
     return [

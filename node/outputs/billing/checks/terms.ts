@@ -2,12 +2,12 @@
 import { hasPlaceholderTariff } from '../../../inputs/community/file/placeholder.ts';
 import { toMicro } from '../../../inputs/tariffs/bands.ts';
 import { addMonths } from '../../../platform/util/time.ts';
-import { issuesOf } from '../books/journal.ts';
+import { listIssues } from '../books/journal.ts';
 import { buildLedger } from '../books/ledger.ts';
 import { listIssuerAdditions, listIssuerChanges } from '../invoices/content.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
-import { lastDayOf, type Rates, ratePeriods, ratesOn } from '../model/terms.ts';
+import { lastDayOf, listRatePeriods, type Rates, ratesOn } from '../model/terms.ts';
 import type { Finding } from './finding.ts';
 
 /** A slipped decimal point changes a value tenfold; real changes stay well below this factor. */
@@ -56,8 +56,8 @@ export function checkPrices({ source, books, reprice }: IssueRequest, issue: Iss
   const { month, terms, revision } = issue;
   if (revision > 1 && !reprice) return [];
 
-  const last = issuesOf(books, addMonths(month, -1)).at(-1);
-  const periods = ratePeriods(terms, month);
+  const last = listIssues(books, addMonths(month, -1)).at(-1);
+  const periods = listRatePeriods(terms, month);
   const before = [last && ratesOn(last.terms, lastDayOf(last.month)), ...periods];
   const findings = periods
     .flatMap((rates, i) => describeImplausible(rates, before[i]))
@@ -100,7 +100,7 @@ export function checkIssuer({ books, reprice }: IssueRequest, issue: Issue): Fin
       remedy: 'if that was wrong, --reprice corrects them',
     });
 
-  const formerIban = issuesOf(books).at(-1)?.issuer.iban ?? issuer.iban;
+  const formerIban = listIssues(books).at(-1)?.issuer.iban ?? issuer.iban;
   if (formerIban !== issuer.iban)
     findings.push({
       level: 'doubt',

@@ -1,7 +1,7 @@
 /** A year of the books: documents by their day of issue, and money by the day on which it moved. */
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { type Account, type IssuedDocument, sumCents } from '../books/account.ts';
-import { memberIds } from '../books/identity.ts';
+import { assignMemberIds } from '../books/identity.ts';
 import { buildLedger, isFromChain, type Ledger } from '../books/ledger.ts';
 import type { Booking } from '../books/records.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
@@ -70,7 +70,7 @@ function listTakenOver({ documents }: Account): { date: string; cents: number }[
 export function collectYear(request: Pick<IssueRequest, 'source' | 'books'>, year: string) {
   const { file } = request.source;
   const ledger = buildLedger(request.books);
-  const ids = memberIds(request);
+  const ids = assignMemberIds(request);
   const names = new Map(file.members.map((member) => [accountKey(member), member.name]));
   const within = <T extends { date: string }>(rows: Iterable<T>): T[] =>
     [...rows].filter(({ date }) => date.startsWith(year)).sort((a, b) => a.date.localeCompare(b.date));

@@ -1,7 +1,7 @@
 /** Reads one month from a chain: the recorded steps, and the postings since its start. */
 
 import type { Span } from '../../../chain/accounting/corrections.ts';
-import { hasherOf } from '../../../chain/accounting/corrections.ts';
+import { createHasher } from '../../../chain/accounting/corrections.ts';
 import type { RecordedPeriod } from '../../../chain/accounting/final-settlement.ts';
 import type { RecordedReading, RecordedStep } from '../../../chain/accounting/recorder.ts';
 import { Policy } from '../../../chain/protocol/types.ts';
@@ -81,7 +81,7 @@ export async function readLedger(client: Client, period: Period, member?: string
   const { accounts, genesisRoot } = await readActivity(client, { ...finalSteps(period), member });
   return {
     accounts: new Map(accounts.map((account) => [account.member, account])),
-    hashOf: hasherOf(genesisRoot),
+    hashOf: createHasher(genesisRoot),
   };
 }
 

@@ -2,13 +2,13 @@
 import {
   clearingReference,
   correction,
-  correctionsOf,
   creditOf,
+  listCorrections,
   overlaps,
   type Posting,
   partIn,
   type Span,
-  totalOf,
+  sumBooked,
 } from '../../../chain/accounting/corrections.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import type { Activity } from '../activity.ts';
@@ -49,8 +49,8 @@ export function earlierCorrections(
   booked: Span,
 ): bigint {
   const earlier = { fromStep: 0, untilStep: firstStep };
-  return totalOf(
-    correctionsOf(ledger, account)
+  return sumBooked(
+    listCorrections(ledger, account)
       .filter(
         (entry) =>
           entry.bookedStep >= booked.fromStep &&
@@ -66,11 +66,11 @@ function ledgerNanoEur(ledger: Ledger, account: Activity, month: Span): bigint {
   const posted = account.postings
     .filter(({ step }) => step < month.untilStep)
     .map((line) => ({ amountNanoEur: BigInt(line.amountNanoEur) }));
-  const corrections = correctionsOf(ledger, account).filter((entry) => overlaps(entry, month));
+  const corrections = listCorrections(ledger, account).filter((entry) => overlaps(entry, month));
   return (
     BigInt(account.totals.amountNanoEur) -
-    totalOf(posted) +
-    totalOf(corrections.map((entry) => partIn(entry, month)))
+    sumBooked(posted) +
+    sumBooked(corrections.map((entry) => partIn(entry, month)))
   );
 }
 
@@ -86,7 +86,7 @@ export function clearingOf(ledger: Ledger, month: Span, invoices: readonly Invoi
     const invoiced =
       BigInt(grossCents(invoice.lines.filter(({ kind }) => kind !== 'earlier'))) * NANO_PER_CENT;
     const creditNanoEur = -invoiced - ledgerNanoEur(ledger, account, month);
-    const earlier = correctionsOf(ledger, account).filter(
+    const earlier = listCorrections(ledger, account).filter(
       (entry) => entry.purpose === 'clearing' && entry.fromStep === fromStep,
     );
     const reference = clearingReference(member, fromStep, earlier.length + 1);
@@ -125,13 +125,13 @@ export function paymentsToCopy(
     const postedLater = account.postings
       .filter(({ step }) => step >= month.untilStep)
       .map((line) => ({ amountNanoEur: BigInt(line.amountNanoEur) }));
-    const ofLaterMonths = correctionsOf(ledger, account).filter((entry) => overlaps(entry, later));
+    const ofLaterMonths = listCorrections(ledger, account).filter((entry) => overlaps(entry, later));
     const notInvoiced =
       BigInt(account.laterNanoEur) -
-      totalOf(postedLater) +
-      totalOf(ofLaterMonths.map((entry) => partIn(entry, later))) +
+      sumBooked(postedLater) +
+      sumBooked(ofLaterMonths.map((entry) => partIn(entry, later))) +
       earlierCorrections(ledger, account, given.firstStep, later) +
-      totalOf(chainPayments(ledger, account, books).filter(({ id }) => !bookedIds.has(id)));
+      sumBooked(chainPayments(ledger, account, books).filter(({ id }) => !bookedIds.has(id)));
     const cleared = given.clearing.reduce(
       (total, posting) => (posting.account === member ? total + creditOf(posting) : total),
       0n,

@@ -7,7 +7,7 @@ import {
   NO_CARRY,
   NO_CLOSING,
 } from '../../../chain/accounting/carry.ts';
-import { correctionsOf, isClearingHash, overlaps } from '../../../chain/accounting/corrections.ts';
+import { isClearingHash, listCorrections, overlaps } from '../../../chain/accounting/corrections.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { addMonths } from '../../../platform/util/time.ts';
@@ -64,7 +64,7 @@ function lacksRecord(
     ({ member, line, isKnown }) =>
       !isKnown &&
       line.step >= knownStep &&
-      correctionsOf({ hashOf }, { member, postings: [line] })[0]?.purpose === 'settlement',
+      listCorrections({ hashOf }, { member, postings: [line] })[0]?.purpose === 'settlement',
   );
 }
 

@@ -9,10 +9,10 @@ import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { offChainKeyOf } from '../../../inputs/tariffs/schema.ts';
 import { localDateAt, localTimeAt } from '../../../platform/time/local-time.ts';
 import { type Activity, balancesOf } from '../activity.ts';
-import { issuesOf } from '../books/journal.ts';
+import { listIssues } from '../books/journal.ts';
 import { centsOf, centsText } from '../cents.ts';
-import { type IssueRequest, termsOfMonth } from '../invoices/issue.ts';
-import { settledPart } from '../invoices/items.ts';
+import { type IssueRequest, resolveTerms } from '../invoices/issue.ts';
+import { convertSettlement } from '../invoices/items.ts';
 import type { Register } from '../lists.ts';
 import type { Item, MemberTotals, MonthData } from '../model/totals.ts';
 import { type Period, spanText, stepStartMs } from '../period.ts';
@@ -24,7 +24,7 @@ import { withStanding } from './standing.ts';
 
 /** The first step that invoices cover. Earlier months of the chain were closed as statements, or not at all. */
 export function firstInvoicedStep({ books }: Pick<IssueRequest, 'books'>, period: Period): number {
-  const months = issuesOf(books)
+  const months = listIssues(books)
     .map(({ month }) => month)
     .filter((month) => month >= firstChainMonth(period));
   const params = { calendarStartMs: period.calendarStartMs, stepNominalMs: period.stepMs };
@@ -64,7 +64,7 @@ function totalsOf(
   const account = month.accounts.get(id)!;
   const fromMs = stepStartMs(period, month.fromStep + own.findIndex(Boolean));
   const firstDay = localTimeAt(fromMs, period.timeZone).day - 1;
-  const part = settledPart(totals, recorded.steps.at(-1)!.policy.tariff, {
+  const part = convertSettlement(totals, recorded.steps.at(-1)!.policy.tariff, {
     firstDay,
     cancelledWh: cancelledWh(member),
   });
@@ -97,7 +97,7 @@ function totalsOf(
 
 /** Italy's incentive by position in `members`; null unless the invoices divide it. */
 function incentiveOf(request: IssueRequest, { month, members, official }: SettledMonth) {
-  const { incentiveKeptBps, tariff } = termsOfMonth(request, month.period.month);
+  const { incentiveKeptBps, tariff } = resolveTerms(request, month.period.month);
   if (incentiveKeptBps === null) return null;
   const tally = createIncentiveTally(tariff.incentive!);
   for (const [i, { step, wholesaleMicroEurPerKwh }] of month.recorded.steps.entries()) {
@@ -165,7 +165,7 @@ function lackingFiles({ source, books }: IssueRequest, member: SettledMember, na
     export:
       (entry?.pv ?? entry?.export) !== undefined ||
       member.own.some((reading) => (reading?.exportWh ?? 0) > 0) ||
-      issuesOf(books).some(({ invoices }) =>
+      listIssues(books).some(({ invoices }) =>
         invoices.some(({ recipient, exportWh }) => recipient.name === name && exportWh > 0),
       ),
   };
@@ -211,7 +211,7 @@ export function invoiceData(
       'give each its own name, here and in register.csv',
     );
   // Such a correction is for the supplier's energy, which only `community` invoices.
-  const isSupplier = termsOfMonth(request, month.period.month).model === 'community';
+  const isSupplier = resolveTerms(request, month.period.month).model === 'community';
   const standing = settled.members.flatMap(({ id, standing }) =>
     standing.map(
       (entry) =>

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { addMonths } from '../../../platform/util/time.ts';
-import { issuesOf, readBooks } from '../books/journal.ts';
-import { type IssueRequest, latestInvoices } from '../invoices/issue.ts';
+import { listIssues, readBooks } from '../books/journal.ts';
+import { findLatestInvoices, type IssueRequest } from '../invoices/issue.ts';
 import type { Register } from '../lists.ts';
 import type { MonthData } from '../model/totals.ts';
 import { type Period, stepTime } from '../period.ts';
@@ -49,7 +49,7 @@ function checkBooks({ books, source }: IssueRequest, own: string | null, period:
       "use this community's file",
     );
   const start = stepTime(period, 0).slice(0, 10);
-  if ([...latestInvoices(books, month).values()].some(({ from }) => from < start))
+  if ([...findLatestInvoices(books, month).values()].some(({ from }) => from < start))
     throw mismatch(
       `${month} was billed from files, and the chain begins on ${start}`,
       'revise it from files too, without naming a node',
@@ -89,7 +89,7 @@ function lateStartWarnings({ books }: IssueRequest, period: Period): string[] {
     period.month,
     period.timeZone,
   );
-  if (period.calendarStartMs <= fromMs || issuesOf(books, addMonths(period.month, -1)).length === 0)
+  if (period.calendarStartMs <= fromMs || listIssues(books, addMonths(period.month, -1)).length === 0)
     return [];
   return [
     `the chain begins at ${stepTime(period, 0)}, so the days before are on no invoice; to include them, bill this month from files`,
@@ -121,7 +121,7 @@ export async function readInvoiceMonth(
   checkBooks(request, ownDir, period);
 
   const recordsDir = findRecordsDir(request, ownDir, month);
-  const invoicedRoot = issuesOf(request.books, month).at(-1)?.root;
+  const invoicedRoot = listIssues(request.books, month).at(-1)?.root;
   const entry = await settleFromRecords(new History(chain, recordsDir), period, {
     recalculate,
     invoicedRoot,

@@ -1,7 +1,7 @@
 /** Collects the postings that a closed month still needs on the chain. */
 import type { Posting } from '../../../chain/accounting/corrections.ts';
-import { type Books, issuesOf } from '../books/journal.ts';
-import { latestInvoices } from '../invoices/issue.ts';
+import { type Books, listIssues } from '../books/journal.ts';
+import { findLatestInvoices } from '../invoices/issue.ts';
 import { type Client, readLedger } from './chain-month.ts';
 import { clearingOf, firstChainMonth, paymentsToCopy } from './clearing.ts';
 import { firstInvoicedStep } from './invoice-data.ts';
@@ -11,7 +11,10 @@ const CHECKED_MONTHS = 23;
 
 async function openClearing(client: Client, books: Books, month: string) {
   const period = await client.call('billing_getPeriod', { month });
-  const [ledger, invoices] = [await readLedger(client, period), [...latestInvoices(books, month).values()]];
+  const [ledger, invoices] = [
+    await readLedger(client, period),
+    [...findLatestInvoices(books, month).values()],
+  ];
   return { period, ledger, invoices, clearing: clearingOf(ledger, period, invoices) };
 }
 
@@ -25,11 +28,11 @@ export async function readLedgerPostings(
   month: string,
 ): Promise<{ entries: Posting[]; openMonth?: string }> {
   const { period, ledger, invoices, clearing } = await openClearing(client, books, month);
-  if (issuesOf(books).some((issue) => issue.month > month)) return { entries: clearing };
+  if (listIssues(books).some((issue) => issue.month > month)) return { entries: clearing };
   const firstStep = firstInvoicedStep({ books }, period);
   const payments = paymentsToCopy(ledger, period, books, { invoices, clearing, firstStep });
   // An open difference from an earlier month would be mistaken for a payment.
-  const earlier = [...new Set(issuesOf(books).map((issue) => issue.month))].filter(
+  const earlier = [...new Set(listIssues(books).map((issue) => issue.month))].filter(
     (name) => name < month && name >= firstChainMonth(period),
   );
   for (const name of payments.length === 0 ? [] : earlier.sort().slice(-CHECKED_MONTHS)) {

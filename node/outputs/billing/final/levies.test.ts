@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { decree } from '../../../chain/market/testing/helpers.ts';
 import { NO_RATES } from '../../../chain/protocol/incentives.ts';
-import { settledPart } from '../invoices/items.ts';
-import { linesOf } from '../invoices/lines.ts';
+import { convertSettlement } from '../invoices/items.ts';
+import { buildLines } from '../invoices/lines.ts';
 import { net, runMarket } from '../testing/recorded-market.ts';
 import { matchesRoot, parseCheck } from './member-check.ts';
 
@@ -44,9 +44,9 @@ it("the invoice states energy and rate, and the member's file each step's rate",
   const market = runMarket(plan);
   expect(market.balances()).toEqual(RIGHT);
   const settled = market.settle({});
-  const totals = settledPart(settled.members[0].totals, market.genesis.policy.tariff);
+  const totals = convertSettlement(settled.members[0].totals, market.genesis.policy.tariff);
   const terms = { model: 'own-suppliers', prices: null, vatBps: 0, feeCents: 0, feeVatBps: 0 };
-  const lines = linesOf(totals, terms, {
+  const lines = buildLines(totals, terms, {
     from: '2027-05-03',
     to: '2027-05-03',
     supplyVatBps: 0,

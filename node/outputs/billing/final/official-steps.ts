@@ -1,5 +1,5 @@
 /** Converts the grid operator's intervals and a price file to the steps of a month. */
-import { type OfficialData, ownReadings } from '../../../chain/accounting/final-settlement.ts';
+import { groupOwnReadings, type OfficialData } from '../../../chain/accounting/final-settlement.ts';
 import {
   DIRECTIONS,
   type OfficialValues,
@@ -102,7 +102,7 @@ function overlay(count: number, earlier: OfficialValues, later: OfficialValues):
 export function officialData(month: ChainMonth, files: OfficialFiles, earlier: OfficialData): OfficialData {
   const { period, recorded } = month;
   const members = new Map<number, OfficialValues>();
-  for (const [member, own] of ownReadings(recorded)) {
+  for (const [member, own] of groupOwnReadings(recorded)) {
     const given = valuesOf(month, files.meters.get(accountName(member)) ?? {}, own);
     const values = overlay(own.length, earlier.members.get(member) ?? {}, given);
     if (Object.keys(values).length > 0) members.set(member, values);

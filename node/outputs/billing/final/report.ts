@@ -2,7 +2,7 @@
 
 import { CALCULATIONS } from '../../../chain/accounting/calculations.ts';
 import { findOutage } from '../../../chain/accounting/carry.ts';
-import { totalOf } from '../../../chain/accounting/corrections.ts';
+import { sumBooked } from '../../../chain/accounting/corrections.ts';
 import { DIRECTIONS, type Direction, type Outage } from '../../../chain/accounting/official-readings.ts';
 import { cancelledIn } from '../../../chain/accounting/period.ts';
 import { sum } from '../../../chain/market/sharing/keys.ts';
@@ -73,7 +73,7 @@ export function memberRow({ month }: SettledMonth, member: SettledMember) {
     receivedWh: totals.receivedWh,
     suppliedWh: totals.suppliedWh,
     differenceNanoEur: String(member.differenceNanoEur),
-    bookedNanoEur: String(totalOf(member.booked)),
+    bookedNanoEur: String(sumBooked(member.booked)),
     differences,
     corrections: member.posting === null ? [] : [member.posting],
   };

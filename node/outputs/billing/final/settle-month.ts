@@ -7,7 +7,7 @@ import {
   correction,
   type Posting,
   settlementReference,
-  totalOf,
+  sumBooked,
 } from '../../../chain/accounting/corrections.ts';
 import {
   type FinalMember,
@@ -82,7 +82,7 @@ function separateStanding(month: ChainMonth, booked: Booked[], given: OfficialVa
 }
 
 function postingOf(month: ChainMonth, root: string, member: FinalMember, booked: Booked[]): Posting | null {
-  const creditNanoEur = member.differenceNanoEur - totalOf(booked);
+  const creditNanoEur = member.differenceNanoEur - sumBooked(booked);
   if (creditNanoEur > -NANO_PER_CENT && creditNanoEur < NANO_PER_CENT) return null;
   const account = accountName(member.member);
   const rest = (field: 'importWh' | 'exportWh'): number =>

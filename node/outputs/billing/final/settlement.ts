@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Basis, FIRST_BASIS, LATEST_CALCULATION } from '../../../chain/accounting/calculations.ts';
 import { type Closing, findOutage } from '../../../chain/accounting/carry.ts';
-import { correctionsOf, overlaps, type Span } from '../../../chain/accounting/corrections.ts';
+import { listCorrections, overlaps, type Span } from '../../../chain/accounting/corrections.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
@@ -45,7 +45,7 @@ export interface SettleOptions {
 /** Whether the chain holds a correction of the month for one of these purposes. */
 export const hasBooked = (month: ChainMonth, ...purposes: ('settlement' | 'clearing')[]): boolean =>
   [...month.accounts.values()].some((account) =>
-    correctionsOf(month, account).some(
+    listCorrections(month, account).some(
       (entry) => overlaps(entry, month) && purposes.some((purpose) => purpose === entry.purpose),
     ),
   );

@@ -1,6 +1,6 @@
 /** Corrections that no official data replace, as items of an invoice. */
 
-import { type Booked, totalOf } from '../../../chain/accounting/corrections.ts';
+import { type Booked, sumBooked } from '../../../chain/accounting/corrections.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
 import { BPS_ONE, valueNanoEur } from '../../../chain/protocol/units.ts';
 import type { Item, MemberTotals } from '../model/totals.ts';
@@ -23,7 +23,7 @@ export function withStanding(totals: MemberTotals, month: ChainMonth, standing: 
   const energy = (field: 'importWh' | 'exportWh'): number =>
     standing.reduce((wh, entry) => wh + entry[field], 0);
   const exportNanoEur = standing.reduce((total, entry) => total + exportCreditOf(month, entry), 0n);
-  const importNanoEur = exportNanoEur - totalOf(standing);
+  const importNanoEur = exportNanoEur - sumBooked(standing);
   const { vatBps = 0 } = totals.items.find(({ kind }) => kind === 'grid-import')!;
   const items: Item[] = [
     {
@@ -40,6 +40,6 @@ export function withStanding(totals: MemberTotals, month: ChainMonth, standing: 
     exportWh: totals.exportWh + energy('exportWh'),
     items: [...totals.items, ...items],
     standAloneNanoEur:
-      totals.standAloneNanoEur === null ? null : totals.standAloneNanoEur - totalOf(standing),
+      totals.standAloneNanoEur === null ? null : totals.standAloneNanoEur - sumBooked(standing),
   };
 }

@@ -1,6 +1,6 @@
 /** Versions of the calculation from files. A closed month keeps its own, so that an upgrade never changes it. */
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { issuesOf } from '../books/journal.ts';
+import { listIssues } from '../books/journal.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
 
 export interface Calculation {
@@ -23,7 +23,7 @@ export const PRESENT_CALCULATION = CALCULATIONS.at(-1)!;
 
 /** Throws BILLING_MISMATCH for a month of a later release. */
 export function selectCalculation({ books, recalculate }: IssueRequest, month: string): Calculation {
-  const closed = issuesOf(books, month).at(-1);
+  const closed = listIssues(books, month).at(-1);
   if (closed === undefined) return PRESENT_CALCULATION;
 
   const own = CALCULATIONS.find(({ version }) => version === (closed.calculation ?? 1));

@@ -12,9 +12,9 @@ import type { MemberSection } from '../../../inputs/community/file/member-schema
 import type { Period } from '../../../inputs/meter-exports/series.ts';
 import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
 import { addMonths } from '../../../platform/util/time.ts';
-import { memberIds } from '../books/identity.ts';
-import { issuesOf } from '../books/journal.ts';
-import { type IssueRequest, latestInvoices, updatedMembers } from '../invoices/issue.ts';
+import { assignMemberIds } from '../books/identity.ts';
+import { listIssues } from '../books/journal.ts';
+import { findLatestInvoices, findUpdatedMembers, type IssueRequest } from '../invoices/issue.ts';
 import type { Invoice } from '../model/invoice.ts';
 
 export interface MonthMember {
@@ -94,10 +94,13 @@ export function selectMembers(
   warn: Warn,
 ): MonthMember[] {
   const { source, books } = request;
-  const [closed, before] = [latestInvoices(books, month), latestInvoices(books, addMonths(month, -1))];
-  const [ids, updated] = [memberIds(request), updatedMembers(request)];
+  const [closed, before] = [
+    findLatestInvoices(books, month),
+    findLatestInvoices(books, addMonths(month, -1)),
+  ];
+  const [ids, updated] = [assignMemberIds(request), findUpdatedMembers(request)];
   const earlier = new Set(
-    issuesOf(books).flatMap((issue) =>
+    listIssues(books).flatMap((issue) =>
       issue.month < month ? issue.invoices.map(({ account }) => account) : [],
     ),
   );

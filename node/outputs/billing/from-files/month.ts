@@ -11,8 +11,8 @@ import { shellWord } from '../../../platform/util/shell-word.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { checkAccounts } from '../books/identity.ts';
-import { issuesOf } from '../books/journal.ts';
-import { type IssueRequest, prepareIssue, termsOfMonth } from '../invoices/issue.ts';
+import { listIssues } from '../books/journal.ts';
+import { type IssueRequest, prepareIssue, resolveTerms } from '../invoices/issue.ts';
 import { sumOf } from '../model/invoice.ts';
 import type { MonthData } from '../model/totals.ts';
 import { type Calculation, PRESENT_CALCULATION, selectCalculation } from './calculation.ts';
@@ -48,7 +48,7 @@ function resolveBilledPeriod(
     timeZone,
   );
 
-  const [first] = issuesOf(books);
+  const [first] = listIssues(books);
   if (given !== undefined && (!given.startsWith(month) || (first && first.month !== month)))
     throw usageError(
       `--from ${given} is not a day of the first billed month, ${first?.month ?? month}`,
@@ -67,7 +67,7 @@ function calculateMonth(
   calculation: Calculation,
 ): MonthData {
   const { source, books, nowMs } = request;
-  const terms = termsOfMonth(request, month);
+  const terms = resolveTerms(request, month);
   const { timeZone } = terms;
   const period = resolveBilledPeriod(request, month, timeZone, options.from);
   const warnings = new Set<string>();
@@ -94,7 +94,7 @@ function calculateMonth(
     return { ...member, flows: own, readings };
   });
 
-  const disputes = disputeLines(members, timeZone, issuesOf(books, month).length > 0);
+  const disputes = disputeLines(members, timeZone, listIssues(books, month).length > 0);
   const checked = checkData(members, period, timeZone);
   const missing = missingLines(members, timeZone);
 

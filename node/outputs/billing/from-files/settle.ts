@@ -10,7 +10,7 @@ import { cutPricesNotice } from '../../../inputs/tariffs/cut-prices.ts';
 import { createIncentiveTally, isEligible } from '../../../inputs/tariffs/italy.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
-import { settledPart } from '../invoices/items.ts';
+import { convertSettlement } from '../invoices/items.ts';
 import type { BillingTerms } from '../model/terms.ts';
 import type { Item } from '../model/totals.ts';
 import type { Calculation } from './calculation.ts';
@@ -142,7 +142,7 @@ export function settleDays(
     return {
       owner,
       settled,
-      items: [...settledPart(settled, tariff, { cancelledWh }).items, extraItem],
+      items: [...convertSettlement(settled, tariff, { cancelledWh }).items, extraItem],
       standAloneNanoEur:
         wholesale === null || supplier?.lacksPrices ? null : settled.standAloneNanoEur + extra,
       incentiveNanoEur: imported + exported,

@@ -4,7 +4,7 @@ import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import type { Period } from '../../../inputs/meter-exports/series.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sumOf } from '../model/invoice.ts';
-import { type BillingTerms, ratePeriods } from '../model/terms.ts';
+import { type BillingTerms, listRatePeriods } from '../model/terms.ts';
 import type { Energy, MemberTotals } from '../model/totals.ts';
 import type { Calculation } from './calculation.ts';
 import type { BilledMember } from './checks.ts';
@@ -69,7 +69,7 @@ export function settleMonth(
   { month, period, calculation }: { month: string; period: Period; calculation: Calculation },
   members: readonly BilledMember[],
 ) {
-  const results = ratePeriods(terms, month).flatMap(({ from, to, ...rates }) => {
+  const results = listRatePeriods(terms, month).flatMap(({ from, to, ...rates }) => {
     const days = clipToDays(period, { from, to }, terms.timeZone);
     return isEmpty(days)
       ? []

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { batchId, ORDER_KINDS, sepaFile } from '../bank/sepa.ts';
 import { type Order, orderState } from '../books/account.ts';
-import { type Books, issuesOf } from '../books/journal.ts';
+import { type Books, listIssues } from '../books/journal.ts';
 import { buildLedger } from '../books/ledger.ts';
 import type { Issue } from '../model/invoice.ts';
 import { issueFolder, SEPA_FILES } from './documents.ts';
@@ -32,7 +32,7 @@ function replaceFile(path: string, text: string | null): boolean {
  */
 export function updateBankFiles(books: Books): string[] {
   const { batches } = buildLedger(books);
-  const issues = issuesOf(books).filter(
+  const issues = listIssues(books).filter(
     (issue) => issue.invoices.length > 0 && !issue.isRebuilt && existsSync(issueFolder(books.dir, issue)),
   );
 

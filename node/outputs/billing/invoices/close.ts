@@ -6,7 +6,7 @@ import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { addMonths } from '../../../platform/util/time.ts';
-import { appendEntry, type Books, issuesOf, readBooks } from '../books/journal.ts';
+import { appendEntry, type Books, listIssues, readBooks } from '../books/journal.ts';
 import type { Issue } from '../model/invoice.ts';
 import type { MonthData } from '../model/totals.ts';
 import { issueFolder, writeDocuments } from './documents.ts';
@@ -17,7 +17,7 @@ const createRefusal = (code: 'BILLING_ORDER' | 'BILLING_MISMATCH', message: stri
 
 /** Whether the books are empty or this community's: its name or a member must match. */
 export function isOwner(file: CommunityFile, books: Books): boolean {
-  const last = issuesOf(books).at(-1);
+  const last = listIssues(books).at(-1);
   if (last === undefined || last.community === file.name) return true;
 
   const listed = new Set(file.members.map(accountKey));
@@ -29,14 +29,14 @@ export function checkOwner({ books, source: { file } }: IssueRequest): void {
   if (isOwner(file, books)) return;
   throw createRefusal(
     'BILLING_MISMATCH',
-    `${books.dir} holds the books of "${issuesOf(books).at(-1)!.community}"`,
+    `${books.dir} holds the books of "${listIssues(books).at(-1)!.community}"`,
     'choose another folder with --books',
   );
 }
 
 /** Checks that months close in order and in one currency. Throws BILLING_ORDER, BILLING_MISMATCH. */
 export function checkOrder({ books, source, nowMs }: IssueRequest, month: string): void {
-  const issues = issuesOf(books);
+  const issues = listIssues(books);
   const last = issues.at(-1);
   if (last === undefined) return;
 
@@ -74,7 +74,7 @@ export function checkOrder({ books, source, nowMs }: IssueRequest, month: string
 /** Writes the folders of a month that a crash or a deletion left missing. Returns those written. */
 export async function restoreDocuments(books: Books, month: string): Promise<string[]> {
   const written: string[] = [];
-  for (const issue of issuesOf(books, month))
+  for (const issue of listIssues(books, month))
     if (await writeDocuments(books.dir, issue)) written.push(issueFolder(books.dir, issue));
   return written;
 }

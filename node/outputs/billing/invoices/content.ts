@@ -4,13 +4,13 @@ import { accountKey, metersIn } from '../../../inputs/community/file/billing-sch
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import type { IssuedDocument } from '../books/account.ts';
-import { recipientOf } from '../books/parties.ts';
+import { readRecipient } from '../books/parties.ts';
 import { type Invoice, type InvoiceLine, type Issue, type Issuer, isCancellation } from '../model/invoice.ts';
 import type { MemberTotals } from '../model/totals.ts';
-import { linesOf, savingOf } from './lines.ts';
+import { buildLines, computeSaving } from './lines.ts';
 
 /** The part of an invoice that describes the month. */
-export function contentOf(
+export function buildContent(
   totals: MemberTotals,
   member: MemberSection,
   head: Issue,
@@ -23,7 +23,7 @@ export function contentOf(
   ];
 
   const lines = [
-    ...linesOf(totals, terms, { ...own, account: accountKey(member), from, to }),
+    ...buildLines(totals, terms, { ...own, account: accountKey(member), from, to }),
     ...own.charges,
   ];
 
@@ -40,16 +40,16 @@ export function contentOf(
     suppliedWh,
     lines,
     supplyVatBps: own.supplyVatBps,
-    saving: savingOf(totals, terms, lines),
+    saving: computeSaving(totals, terms, lines),
     estimate,
     isAllocated,
     days: totals.days.map((day) => [day.importWh, day.receivedWh, day.exportWh, day.suppliedWh] as const),
   };
 }
-export type Content = Pick<Invoice, keyof ReturnType<typeof contentOf>>;
+export type Content = Pick<Invoice, keyof ReturnType<typeof buildContent>>;
 
 /** For a member who was invoiced but, by the revised dates, was not a member in that month. */
-export function cancelled({ member, meters, from, to, supplyVatBps }: Invoice): Content {
+export function buildCancellation({ member, meters, from, to, supplyVatBps }: Invoice): Content {
   const energy = { importWh: 0, exportWh: 0, receivedWh: 0, suppliedWh: 0 };
   return {
     member,
@@ -80,7 +80,7 @@ export function isUnchanged(earlier: Invoice, content: Content, member: MemberSe
   return (
     isDeepStrictEqual(listStated(earlier), listStated(content)) &&
     isCancellation(earlier) === isCancellation(content) &&
-    isDeepStrictEqual(listPrinted(earlier.recipient), listPrinted(recipientOf(member)))
+    isDeepStrictEqual(listPrinted(earlier.recipient), listPrinted(readRecipient(member)))
   );
 }
 

@@ -10,7 +10,7 @@ import { printable } from '../print/fonts.ts';
 import { invoiceHtml } from '../print/html.ts';
 import { invoicePdf } from '../print/pdf.ts';
 import { viewOf } from '../print/view.ts';
-import { summaryCsv } from './summary.ts';
+import { formatSummaryCsv } from './summary.ts';
 
 export const SEPA_FILES = { debit: 'direct-debits.xml', payout: 'credit-transfers.xml' } as const;
 
@@ -26,7 +26,7 @@ async function writeFiles(folder: string, issue: Issue, isDraft: boolean): Promi
     write(`${invoice.number}.html`, invoiceHtml(view));
     write(`${invoice.number}.pdf`, await invoicePdf(view, issue.issuedAtMs));
   }
-  write('invoices.csv', summaryCsv(issue));
+  write('invoices.csv', formatSummaryCsv(issue));
 
   // A preview orders nothing, and the bank already has the orders of a rebuilt month.
   if (isDraft || issue.isRebuilt) return;
@@ -71,7 +71,7 @@ export async function writeDraftDocuments(dir: string, issue: Issue): Promise<st
 }
 
 /** Names the texts that a PDF cannot show. */
-export function scriptWarnings({ issuer, note, invoices }: Issue): string[] {
+export function listScriptWarnings({ issuer, note, invoices }: Issue): string[] {
   const texts = [issuer, ...invoices.map(({ recipient }) => recipient)].flatMap(({ name, address }) => [
     name,
     ...address,

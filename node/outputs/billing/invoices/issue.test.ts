@@ -9,7 +9,7 @@ import { checkIssue } from '../checks/check-issue.ts';
 import { requestedCents } from '../model/invoice.ts';
 import { bookByHand } from '../payments/by-hand.ts';
 import { undo } from '../payments/decisions.ts';
-import { journalEntry, openDraft } from '../payments/draft.ts';
+import { buildJournalEntry, openDraft } from '../payments/draft.ts';
 import { listReminders } from '../payments/reminders.ts';
 import { bookStatement } from '../payments/statement.ts';
 import { readOrders } from '../payments/testing/bank.ts';
@@ -17,7 +17,7 @@ import { writeOff } from '../payments/write-off.ts';
 import { dueOf } from '../print/due.ts';
 import { translatorOf } from '../print/language.ts';
 import { prepareIssue } from './issue.ts';
-import { summaryOf } from './summary.ts';
+import { summariseInvoice } from './summary.ts';
 import { findWrongOrders, withdrawOrders } from './wrong-orders.ts';
 
 const SOURCE = readCommunityFile(join(import.meta.dirname, '../payments/testing/community.json5'));
@@ -62,7 +62,7 @@ function openBooks(billing = {}) {
   const book = (day: string, action) => {
     const draft = openDraft(request(day));
     action(draft);
-    entries.push(journalEntry(draft));
+    entries.push(buildJournalEntry(draft));
   };
   const pay = (day: string, member: string, cents: number, reference: string) =>
     book(day, (draft) =>
@@ -109,7 +109,7 @@ it("prices each line, adds each seller's VAT, and orders the total", () => {
       ['fee', 150, 15],
     ],
   ]);
-  expect(summaryOf(issue, issue.invoices[0])).toMatchObject({
+  expect(summariseInvoice(issue, issue.invoices[0])).toMatchObject({
     outputVat: 0.15,
     inputVat: 10.92,
     total: -93.27,

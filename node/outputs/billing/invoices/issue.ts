@@ -6,15 +6,15 @@ import { localDateAt } from '../../../platform/time/local-time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { executionDay } from '../bank/calendar.ts';
 import { type Account, fileOpeningCents } from '../books/account.ts';
-import { checkAccounts, memberIds } from '../books/identity.ts';
-import { type Books, findLastNumber, issuesOf } from '../books/journal.ts';
-import { accountIn, buildLedger, type Ledger } from '../books/ledger.ts';
-import { issuerOf, recipientOf } from '../books/parties.ts';
+import { assignMemberIds, checkAccounts } from '../books/identity.ts';
+import { type Books, findLastNumber, listIssues } from '../books/journal.ts';
+import { buildLedger, ensureAccount, type Ledger } from '../books/ledger.ts';
+import { readIssuer, readRecipient } from '../books/parties.ts';
 import { grossCents, type Invoice, type Issue } from '../model/invoice.ts';
 import {
   type BillingTerms,
-  billingTermsOf,
-  fileSupplyVatOn,
+  readBillingTerms,
+  readSupplyVatOn,
   requireBillable,
   withSupplyVat,
 } from '../model/terms.ts';
@@ -23,14 +23,14 @@ import { stateDemand } from '../payments/demands.ts';
 import { settleAccount } from '../payments/next-order.ts';
 import { addDays } from '../period.ts';
 import {
+  buildCancellation,
+  buildContent,
   type Content,
-  cancelled,
-  contentOf,
   isUnchanged,
   listIssuerAdditions,
   listIssuerChanges,
 } from './content.ts';
-import { deductionsOf, divideIncentive, listCharges } from './lines.ts';
+import { buildDeductions, divideIncentive, listCharges } from './lines.ts';
 
 /** The inputs for pricing a month, apart from its settlement. */
 export interface MonthPricing {
@@ -58,9 +58,9 @@ export interface IssueRequest {
 }
 
 /** Finds the members that `--update` names. Throws USAGE. */
-export function updatedMembers(request: IssueRequest): MemberSection[] {
+export function findUpdatedMembers(request: IssueRequest): MemberSection[] {
   const { source, update = [] } = request;
-  const ids = memberIds(request);
+  const ids = assignMemberIds(request);
 
   return update.map((given) => {
     const member =
@@ -75,14 +75,14 @@ export function updatedMembers(request: IssueRequest): MemberSection[] {
 }
 
 /** Returns the terms that a closed month was issued with, or else the community file's. */
-export function termsOfMonth(request: IssueRequest, month: string): BillingTerms {
+export function resolveTerms(request: IssueRequest, month: string): BillingTerms {
   const { source, books, reprice, pricing } = request;
   // A revision prices the month as it was priced, whatever the community file says by now.
-  const kept = reprice ? undefined : (pricing ?? issuesOf(books, month).at(-1))?.terms;
-  if (kept !== undefined) return withSupplyVat(kept, updatedMembers(request), month);
+  const kept = reprice ? undefined : (pricing ?? listIssues(books, month).at(-1))?.terms;
+  if (kept !== undefined) return withSupplyVat(kept, findUpdatedMembers(request), month);
 
   requireBillable(source);
-  return billingTermsOf(source.file, month);
+  return readBillingTerms(source.file, month);
 }
 
 /** Italy's incentive, from GSE's payment in the community file or the books, or else from the estimate. */
@@ -94,7 +94,7 @@ function computeIncentive(
   if (terms.incentiveKeptBps === null) return null;
 
   const paid = source.file.billing?.incentive?.paid?.[month];
-  const booked = issuesOf(books, month).at(-1)?.incentive;
+  const booked = listIssues(books, month).at(-1)?.incentive;
   const bookedCents = booked?.isEstimate === false ? booked.cents : undefined;
   return divideIncentive(
     members,
@@ -104,9 +104,9 @@ function computeIncentive(
 }
 
 /** Each account's latest document of a month. */
-export const latestInvoices = (books: Books, month: string): Map<string, Invoice> =>
+export const findLatestInvoices = (books: Books, month: string): Map<string, Invoice> =>
   new Map(
-    issuesOf(books, month).flatMap(({ invoices }) => invoices.map((invoice) => [invoice.account, invoice])),
+    listIssues(books, month).flatMap(({ invoices }) => invoices.map((invoice) => [invoice.account, invoice])),
   );
 
 /** Builds an issue without invoices: its dates, issuer and terms. */
@@ -114,13 +114,13 @@ function buildHead(request: IssueRequest, { month, root, calculation }: PeriodTo
   const { source, books, nowMs } = request;
   const { name, timeZone, currency, billing: { dueDays = 14, note = '' } = {} } = source.file;
   const issueDate = localDateAt(nowMs, timeZone);
-  const issuer = issuerOf(source);
+  const issuer = readIssuer(source);
   const usesSepa = currency === 'EUR' && issuer.iban !== null;
 
   return {
     kind: 'issue',
     month,
-    revision: issuesOf(books, month).length + 1,
+    revision: listIssues(books, month).length + 1,
     root,
     ...(calculation !== undefined && { calculation }),
     separatesVat: true,
@@ -131,7 +131,7 @@ function buildHead(request: IssueRequest, { month, root, calculation }: PeriodTo
     issueDate,
     dueDate: usesSepa ? executionDay(issueDate, dueDays) : addDays(issueDate, dueDays),
     note,
-    terms: termsOfMonth(request, month),
+    terms: resolveTerms(request, month),
     incentive: null,
     invoices: [],
   };
@@ -181,7 +181,7 @@ interface Part {
 /** Undefined for a member who has no part in the month, and had none. */
 function describeMonth({ request, issue, updated }: Run, part: Part): Content | undefined {
   const { member, totals, incentiveCents, earlier } = part;
-  if (totals === undefined) return earlier && cancelled(earlier);
+  if (totals === undefined) return earlier && buildCancellation(earlier);
 
   // VAT and one-off charges stay as closed, unless --update or --reprice asks for the file's.
   const isUpdated = updated.includes(member);
@@ -189,13 +189,13 @@ function describeMonth({ request, issue, updated }: Run, part: Part): Content | 
   const supplyVatBps =
     priced && !request.reprice && !isUpdated
       ? priced.supplyVatBps
-      : fileSupplyVatOn(member, `${issue.month}-01`);
+      : readSupplyVatOn(member, `${issue.month}-01`);
   const charges =
     earlier && !request.reprice && !isUpdated
       ? earlier.lines.filter(({ kind }) => kind === 'charge')
       : listCharges(member, issue.terms, issue.month);
 
-  return contentOf(totals, member, issue, { supplyVatBps, incentiveCents, charges });
+  return buildContent(totals, member, issue, { supplyVatBps, incentiveCents, charges });
 }
 
 /** The file's opening balance, if a first document or `--update` changes that of the books. */
@@ -222,7 +222,7 @@ function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
   if (content === undefined) return undefined;
 
   const key = accountKey(member);
-  const account = accountIn(ledger, key);
+  const account = ensureAccount(ledger, key);
   const openingCents = findOpening(run, account, member);
 
   // A correction takes a new number, so only a member for whom something changes gets one.
@@ -236,7 +236,7 @@ function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
   const { billing = {} } = request.source.file;
 
   // A correction states the whole month, less what was invoiced.
-  const deductions = deductionsOf(earlier?.lines ?? []);
+  const deductions = buildDeductions(earlier?.lines ?? []);
   const totalCents = grossCents([...content.lines, ...deductions]);
 
   const document = { account: key, member, billing, head: issue, lines: content.lines, totalCents };
@@ -245,7 +245,7 @@ function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
   const invoice = stateDemand(account, {
     number: nextNumber(),
     account: key,
-    recipient: recipientOf(member),
+    recipient: readRecipient(member),
     language: member.language ?? billing.language ?? 'en',
     isFinal: member.left?.startsWith(issue.month) ?? false,
     ...content,
@@ -270,10 +270,10 @@ export function prepareIssue(
   const head = buildHead(request, totals);
   checkAccounts(request, head.month);
 
-  const [indexes, billed] = [indexTotalsByName(request, totals), latestInvoices(books, head.month)];
+  const [indexes, billed] = [indexTotalsByName(request, totals), findLatestInvoices(books, head.month)];
   const incentive = computeIncentive(request, head.terms, totals);
   const issue = { ...head, incentive: incentive?.whole ?? null };
-  const run = { request, issue, ledger: buildLedger(books), updated: updatedMembers(request) };
+  const run = { request, issue, ledger: buildLedger(books), updated: findUpdatedMembers(request) };
 
   const nextNumber = createNumbering(request, head.issueDate);
   const built = source.file.members.flatMap((member) => {

@@ -12,7 +12,7 @@ type SettledPart = Pick<
  * `tariff` gives the VAT rates. `firstDay`: the member's first in `settled.days`. `cancelledWh`: import and export that
  * cancelled within a step, which the settlement prices in neither direction.
  */
-export function settledPart(
+export function convertSettlement(
   settled: Settled,
   tariff: Tariff,
   { firstDay = 0, cancelledWh = 0 } = {},

@@ -9,8 +9,8 @@ import { grossCents, type Invoice, type InvoiceLine, sumOf } from '../model/invo
 import {
   type BillingTerms,
   lastDayOf,
+  listRatePeriods,
   type RatePeriod,
-  ratePeriods,
   ratesOn,
   supplyVatOn,
 } from '../model/terms.ts';
@@ -165,8 +165,8 @@ function buildFeeLines(periods: readonly RatePeriod[], currency: string, own: Me
   });
 }
 
-export function linesOf(totals: MemberTotals, terms: BillingTerms, own: MemberTerms): InvoiceLine[] {
-  const periods = ratePeriods(terms, own.from.slice(0, 7)).filter(
+export function buildLines(totals: MemberTotals, terms: BillingTerms, own: MemberTerms): InvoiceLine[] {
+  const periods = listRatePeriods(terms, own.from.slice(0, 7)).filter(
     ({ from, to }) => from <= own.to && own.from <= to,
   );
 
@@ -204,7 +204,7 @@ export function listCharges(
 }
 
 /** Stand-alone cost, less the supplier's remaining bill and this month's lines. */
-export function savingOf(
+export function computeSaving(
   totals: MemberTotals,
   terms: BillingTerms,
   lines: readonly InvoiceLine[],
@@ -228,7 +228,7 @@ export function savingOf(
 }
 
 /** Cancels earlier lines, with one line per VAT rate and direction. */
-export function deductionsOf(earlier: readonly InvoiceLine[]): InvoiceLine[] {
+export function buildDeductions(earlier: readonly InvoiceLine[]): InvoiceLine[] {
   return sumVat(earlier).map((sum) => ({
     kind: 'invoiced',
     ...NO_QUANTITY,

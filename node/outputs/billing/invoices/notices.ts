@@ -3,9 +3,15 @@ import type { BillingSection } from '../../../inputs/community/file/billing-sche
 import { lastUploadDay } from '../bank/calendar.ts';
 import { sepaArea } from '../bank/identifiers.ts';
 import { batchId, ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
-import { balanceCents, orderState, sumCents, unconfirmedOrders, uncoveredCents } from '../books/account.ts';
+import {
+  balanceCents,
+  listUnconfirmedOrders,
+  orderState,
+  sumCents,
+  uncoveredCents,
+} from '../books/account.ts';
 import type { Books } from '../books/journal.ts';
-import { accountIn, buildLedger, type Ledger } from '../books/ledger.ts';
+import { buildLedger, ensureAccount, type Ledger } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
 import type { Issue } from '../model/invoice.ts';
 import { findPossibleRepeats } from '../payments/chain-repeats.ts';
@@ -23,7 +29,7 @@ export const lastNoticeDay = (
   { noticeDays = NOTICE_DAYS }: BillingSection = {},
 ): string => addDays(dueDate, -noticeDays);
 
-export function lateNoticeWarnings(
+export function listLateNoticeWarnings(
   issue: Issue,
   billing: BillingSection | undefined,
   today: string,
@@ -38,8 +44,8 @@ export function lateNoticeWarnings(
 
 function warnOfOverpayments(ledger: Ledger, issue: Issue): string[] {
   return ordersOf(issue, 'payout').flatMap((invoice) => {
-    const account = accountIn(ledger, invoice.account);
-    const earlier = unconfirmedOrders(account).filter(
+    const account = ensureAccount(ledger, invoice.account);
+    const earlier = listUnconfirmedOrders(account).filter(
       ({ number, cents }) => number !== invoice.number && cents < 0,
     );
 
@@ -82,7 +88,7 @@ const warnOfPossibleRepeats = (ledger: Ledger, { invoices }: Issue): string[] =>
   );
 
 /** Names the orders that a draft makes too large or cancels while the bank can still be stopped. */
-export function outdatedOrderWarnings({ books, ledger, today }: Draft): string[] {
+export function listOutdatedOrderWarnings({ books, ledger, today }: Draft): string[] {
   const before = buildLedger(books);
 
   return [...ledger.orders.values()].flatMap((order) => {
@@ -93,7 +99,8 @@ export function outdatedOrderWarnings({ books, ledger, today }: Draft): string[]
     if (orderState(order) === 'not-executed')
       return `${name} is still in its SEPA file. Do not upload that file, or cancel the order at your bank`;
 
-    const excessIn = (state: Ledger) => -Math.sign(cents) * uncoveredCents(accountIn(state, invoice.account));
+    const excessIn = (state: Ledger) =>
+      -Math.sign(cents) * uncoveredCents(ensureAccount(state, invoice.account));
     if (excessIn(ledger) <= Math.max(0, excessIn(before))) return [];
 
     const excess = centsText(Math.min(excessIn(ledger), Math.abs(cents)));
@@ -102,7 +109,7 @@ export function outdatedOrderWarnings({ books, ledger, today }: Draft): string[]
 }
 
 /** For an issue that is not in the books yet. */
-export function moneyWarnings(
+export function listMoneyWarnings(
   { entries }: Books,
   issue: Issue,
   billing: BillingSection | undefined,
@@ -113,7 +120,7 @@ export function moneyWarnings(
     ...warnOfMissingBics(issue),
     ...warnOfChainRepeats(issue),
     ...warnOfPossibleRepeats(ledger, issue),
-    ...lateNoticeWarnings(issue, billing, issue.issueDate),
+    ...listLateNoticeWarnings(issue, billing, issue.issueDate),
   ];
 
   const unconfirmed = issue.invoices.flatMap(({ pending }) => pending.map(({ number }) => number));

@@ -24,7 +24,7 @@ function buildVatFields({ lines, deductions }: Invoice) {
 }
 
 /** Energy is in kWh and amounts are in currency units; what the member owes is positive. */
-export function summaryOf(issue: Issue, invoice: Invoice) {
+export function summariseInvoice(issue: Issue, invoice: Invoice) {
   const lines = [...invoice.lines, ...invoice.deductions];
   const net = (...kinds: InvoiceLine['kind'][]) =>
     sumOf(lines, (line) => (kinds.includes(line.kind) ? line.netCents : 0)) / 100;
@@ -80,8 +80,8 @@ export function summaryOf(issue: Issue, invoice: Invoice) {
 }
 
 /** The issue must have an invoice. */
-export function summaryCsv(issue: Issue): string {
-  const rows = issue.invoices.map((invoice) => summaryOf(issue, invoice));
+export function formatSummaryCsv(issue: Issue): string {
+  const rows = issue.invoices.map((invoice) => summariseInvoice(issue, invoice));
   const cell = ([name, value]: [string, CsvCell]): CsvCell =>
     typeof value === 'number' && name !== 'estimatedSteps'
       ? value.toFixed(name.endsWith('Kwh') ? 3 : 2)

@@ -3,13 +3,13 @@ import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { validIban } from '../bank/identifiers.ts';
 import { type Order, orderState, uncoveredCents } from '../books/account.ts';
 import type { Entry } from '../books/journal.ts';
-import { accountIn, buildLedger } from '../books/ledger.ts';
+import { buildLedger, ensureAccount } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
 import { markNotExecuted } from '../payments/decisions.ts';
-import { correctedSince } from '../payments/demands.ts';
-import { journalEntry, openDraft } from '../payments/draft.ts';
+import { sumCorrectionsSince } from '../payments/demands.ts';
+import { buildJournalEntry, openDraft } from '../payments/draft.ts';
 
 interface WrongOrders {
   /** Before their execution day. */
@@ -23,14 +23,15 @@ export function findWrongOrders({ source, books }: IssueRequest, issue: Issue): 
   const ledger = buildLedger({ entries: [...books.entries, issue] });
   const members = new Map(source.file.members.map((member) => [accountKey(member), member]));
   const isBilled = (key: string) =>
-    accountIn(ledger, key).documents.some((document) => document.issue.month === issue.month);
+    ensureAccount(ledger, key).documents.some((document) => document.issue.month === issue.month);
   const open = [...ledger.orders.values()].filter(
     (order) => order.issue !== issue && orderState(order) === 'ordered' && isBilled(order.invoice.account),
   );
 
-  const isCorrected = (order: Order) => correctedSince(accountIn(ledger, order.invoice.account), order) !== 0;
+  const isCorrected = (order: Order) =>
+    sumCorrectionsSince(ensureAccount(ledger, order.invoice.account), order) !== 0;
   const isTooLarge = ({ invoice, cents }: Order) =>
-    uncoveredCents(accountIn(ledger, invoice.account)) * cents < 0;
+    uncoveredCents(ensureAccount(ledger, invoice.account)) * cents < 0;
   const hasOtherBank = ({ invoice: { account, recipient, mandate }, issue: { issuer } }: Order) => {
     const member = members.get(account);
     return (
@@ -58,7 +59,7 @@ export function withdrawOrders(request: IssueRequest, orders: readonly Order[]):
   const draft = openDraft(request);
   for (const { number } of orders) markNotExecuted(draft, number, draft.today);
 
-  const entry = journalEntry(draft);
+  const entry = buildJournalEntry(draft);
   const books = { ...request.books, entries: [...request.books.entries, entry] };
   return [entry, { ...request, books, reorder: orders.map(({ invoice }) => invoice.account) }];
 }

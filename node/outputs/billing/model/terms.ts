@@ -40,7 +40,7 @@ export const lastDayOf = (month: string): string => `${month}-${daysOfMonth(mont
 const listChangesWithin = <T extends { from: string }>(month: string, changes: readonly T[] = []): T[] =>
   changes.filter(({ from }) => from.startsWith(month) && from !== `${month}-01`);
 
-export function fileRatesOn({ billing = {}, tariff: firstTariff }: CommunityFile, day: string): Rates {
+export function readRatesOn({ billing = {}, tariff: firstTariff }: CommunityFile, day: string): Rates {
   const given = { ...billing, tariff: firstTariff };
   for (const change of (billing.changes ?? []).filter(({ from }) => from <= day)) {
     const { incentive } = given.tariff;
@@ -61,7 +61,7 @@ export function fileRatesOn({ billing = {}, tariff: firstTariff }: CommunityFile
   };
 }
 
-export const fileSupplyVatOn = (member: MemberSection, day: string): number =>
+export const readSupplyVatOn = (member: MemberSection, day: string): number =>
   percentToBps((member.changes?.findLast(({ from }) => from <= day) ?? member).vatPercent);
 
 export function ratesOn(terms: BillingTerms, day: string): Rates {
@@ -84,7 +84,7 @@ export function supplyVatOn(
 export const changesTariff = ({ tariff, changes = [] }: BillingTerms): boolean =>
   changes.some((change) => !isDeepStrictEqual(change.tariff, tariff));
 
-export function ratePeriods(terms: BillingTerms, month: string): RatePeriod[] {
+export function listRatePeriods(terms: BillingTerms, month: string): RatePeriod[] {
   const changes = [...(terms.changes ?? []), ...(terms.supplyVatChanges ?? [])];
   const starts = [...new Set([`${month}-01`, ...changes.map(({ from }) => from)])].sort();
 
@@ -118,13 +118,13 @@ export function withSupplyVat(
   return supplyVatChanges.length === 0 ? rest : { ...rest, supplyVatChanges };
 }
 
-export function billingTermsOf(file: CommunityFile, month: string): BillingTerms {
+export function readBillingTerms(file: CommunityFile, month: string): BillingTerms {
   const { stepMinutes, timeZone, currency, billing = {} } = file;
   const { model = 'community' } = billing;
-  const { tariff, ...rates } = fileRatesOn(file, `${month}-01`);
+  const { tariff, ...rates } = readRatesOn(file, `${month}-01`);
   const changes = listChangesWithin(month, billing.changes).map(({ from }) => ({
     from,
-    ...fileRatesOn(file, from),
+    ...readRatesOn(file, from),
   }));
 
   const terms = {
@@ -171,9 +171,9 @@ export function requireBillable({ file, fail }: CommunitySource): void {
 }
 
 /** Warnings about the billing section, shown before invoices are issued. */
-export function termsWarnings(file: CommunityFile, month: string): string[] {
+export function listTermsWarnings(file: CommunityFile, month: string): string[] {
   const { model, issuer = {}, incentive } = file.billing ?? {};
-  const { tariff, prices, vatBps } = fileRatesOn(file, lastDayOf(month));
+  const { tariff, prices, vatBps } = readRatesOn(file, lastDayOf(month));
   const vatPercent = vatBps / 100;
   const gridVatPercent = tariff.vatPercent ?? 0;
   const missing = (['address', 'iban'] as const).filter((key) => issuer[key] === undefined);

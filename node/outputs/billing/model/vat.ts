@@ -32,7 +32,7 @@ export const supplyVatCents = (lines: readonly InvoiceLine[]): number =>
   sumOf(lines.filter(isSaleLine), ({ vatCents }) => vatCents);
 
 /** Warns of details that a document with VAT must state: the seller's VAT number and the addresses. */
-export function vatWarnings({ issuer, invoices }: Issue): string[] {
+export function listVatWarnings({ issuer, invoices }: Issue): string[] {
   const listTaxed = (isSale: boolean) =>
     invoices.filter(({ lines }) => lines.some((line) => line.vatCents !== 0 && isSaleLine(line) === isSale));
   const listNames = (some: readonly Invoice[]) => listOf(some.map(({ recipient }) => recipient.name));

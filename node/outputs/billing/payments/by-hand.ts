@@ -1,14 +1,14 @@
 /** Payments that the operator books without a bank statement. */
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { balanceCents, unconfirmedOrders } from '../books/account.ts';
-import { accountIn, handleOf, suspenseList } from '../books/ledger.ts';
+import { balanceCents, listUnconfirmedOrders } from '../books/account.ts';
+import { deriveHandle, ensureAccount, listSuspense } from '../books/ledger.ts';
 import { type Booking, BY_HAND_DAYS, type OrderEvent } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { daysBetween } from '../period.ts';
 import { isOfAnotherMember, readClues } from './clues.ts';
 import { findAccount, isExecution, isForeign, showsAmount, tieEntry } from './decisions.ts';
-import { addRecord, addRemark, type Draft, unusedId } from './draft.ts';
+import { addRecord, addRemark, type Draft, findUnusedId } from './draft.ts';
 import { canReturn } from './evidence.ts';
 import { listOpenItems, openDemandCents } from './open-items.ts';
 
@@ -34,7 +34,7 @@ const createDuplicateError = (what: string, { date, cents, account }: Booking, r
 /** The booking that this one repeats. Throws POSTING_DUPLICATE where that is uncertain. */
 function findRepeated({ ledger }: Draft, booking: Booking, isDated: boolean): Booking | undefined {
   const { date, cents, number, reference } = booking;
-  const account = accountIn(ledger, booking.account);
+  const account = ensureAccount(ledger, booking.account);
   const hasReference = (other: Booking) =>
     number === null ? other.reference?.toUpperCase() === reference!.toUpperCase() : other.number === number;
   const equal = account.payments.filter((other) => other.cents === cents);
@@ -94,7 +94,7 @@ function inferEvent({ ledger }: Draft, number: string, cents: number, date: stri
 function connectToListed(draft: Draft, booking: Booking): void {
   const { ledger, warnings } = draft;
   const { account, cents, date } = booking;
-  const listed = suspenseList(ledger).filter(
+  const listed = listSuspense(ledger).filter(
     (entry) =>
       entry.decisions.length === 0 &&
       showsAmount(entry, cents) &&
@@ -107,11 +107,11 @@ function connectToListed(draft: Draft, booking: Booking): void {
   else {
     for (const entry of listed) {
       const reason = `the same amount of "${account}" is booked by hand on ${date}; this may be that payment`;
-      addRemark(draft, entry, { type: 'doubt', doubt: { reason, hint: ['same-as', handleOf(booking)] } });
+      addRemark(draft, entry, { type: 'doubt', doubt: { reason, hint: ['same-as', deriveHandle(booking)] } });
     }
   }
 
-  const order = unconfirmedOrders(accountIn(ledger, account)).find((open) => open.cents === cents);
+  const order = listUnconfirmedOrders(ensureAccount(ledger, account)).find((open) => open.cents === cents);
   if (order && booking.order === null)
     warnings.push(
       `the order of ${order.number} for the same amount is still expected. If this payment is that order or replaces it, run "billing pay" with --not-executed ${order.number}`,
@@ -120,7 +120,7 @@ function connectToListed(draft: Draft, booking: Booking): void {
 
 /** Warns of a booking that exceeds the balance, if a statement or a chain has an equal payment on another day. */
 function warnOfRepeat({ ledger, warnings }: Draft, booking: Booking): void {
-  const account = accountIn(ledger, booking.account);
+  const account = ensureAccount(ledger, booking.account);
   const twin = account.payments.findLast(
     ({ source, cents, date }) =>
       source !== 'hand' &&
@@ -130,7 +130,7 @@ function warnOfRepeat({ ledger, warnings }: Draft, booking: Booking): void {
   if (twin === undefined || balanceCents(account) * booking.cents >= 0) return;
 
   warnings.push(
-    `the same amount of "${booking.account}" is booked on ${twin.date}. If this is that payment, run "billing pay" with --undo ${handleOf(booking)}`,
+    `the same amount of "${booking.account}" is booked on ${twin.date}. If this is that payment, run "billing pay" with --undo ${deriveHandle(booking)}`,
   );
 }
 
@@ -150,7 +150,7 @@ export function bookByHand(draft: Draft, payment: HandPayment): void {
     );
 
   const booking: Booking = {
-    id: unusedId(draft, `hand:${reference.toUpperCase()}`),
+    id: findUnusedId(draft, `hand:${reference.toUpperCase()}`),
     date,
     cents,
     account,

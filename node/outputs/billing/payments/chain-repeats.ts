@@ -1,6 +1,6 @@
 /** Finds payments that seem to be recorded both on a chain and in the books. */
 
-import { accountIn, isFromChain, type Ledger } from '../books/ledger.ts';
+import { ensureAccount, isFromChain, type Ledger } from '../books/ledger.ts';
 import { type Booking, BY_HAND_DAYS } from '../books/records.ts';
 import type { Invoice } from '../model/invoice.ts';
 import type { Payment } from '../model/totals.ts';
@@ -13,7 +13,7 @@ export function findChainRepeats(
   recorded: readonly Payment[],
 ): NonNullable<Invoice['listedPayments']> {
   const added = recorded.filter(({ id }) => !ledger.bookedIds.has(id));
-  const unpaired = accountIn(ledger, account).payments.filter(
+  const unpaired = ensureAccount(ledger, account).payments.filter(
     ({ source, entry }) => source !== 'chain' && !isFromChain(ledger.entries.get(entry ?? '')),
   );
 
@@ -35,7 +35,7 @@ const isOnlyOnChain = ({ source, entry }: Booking): boolean => source === 'chain
  * recorded in different places and are equal or leave a balance. The ledger must include the invoice.
  */
 export function findPossibleRepeats(ledger: Ledger, invoice: Invoice): { chain: Booking; books: Booking }[] {
-  const { payments } = accountIn(ledger, invoice.account);
+  const { payments } = ensureAccount(ledger, invoice.account);
 
   const undecided: Booking[] = [];
   for (const payment of payments) {

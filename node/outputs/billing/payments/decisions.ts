@@ -2,13 +2,13 @@
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { findConfirmation, isUnconfirmed, type Order, orderState } from '../books/account.ts';
-import { memberIds } from '../books/identity.ts';
-import { accountIn, type EntryState, handleOf, isInSuspense, listBookings } from '../books/ledger.ts';
+import { assignMemberIds } from '../books/identity.ts';
+import { deriveHandle, type EntryState, ensureAccount, isInSuspense, listBookings } from '../books/ledger.ts';
 import type { Booking, OrderEvent } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { listCandidates, quotes, readClues } from './clues.ts';
-import { addFee, addRecord, addRemark, addShare, addUndo, type Draft, unusedId } from './draft.ts';
-import { canConfirm, canReturn, orderShare, ordersWithTotal } from './evidence.ts';
+import { addFee, addRecord, addRemark, addShare, addUndo, type Draft, findUnusedId } from './draft.ts';
+import { buildOrderShare, canConfirm, canReturn, findOrdersWithTotal } from './evidence.ts';
 
 const SEE_LIST = '"billing pay --list" shows the ids';
 
@@ -24,7 +24,7 @@ export function findAccount({ source, books, ledger }: Draft, member: string): s
   const invoiced = [...ledger.documents.values()].findLast(({ invoice }) => invoice.member === id);
   if (invoiced) return invoiced.invoice.account;
 
-  const newcomer = [...memberIds({ source, books })].find(([, own]) => own === id);
+  const newcomer = [...assignMemberIds({ source, books })].find(([, own]) => own === id);
   if (newcomer) return newcomer[0];
 
   throw usageError(
@@ -83,7 +83,7 @@ function inferEvent(draft: Draft, entry: EntryState, account: string, part: numb
   const clues = readClues(draft, entry);
   const cents = part === entry.cents ? clues.cents : part;
   const isNamed = clues.quoted.some(({ invoice }) => invoice.account === account);
-  const orders = accountIn(draft.ledger, account).orders.filter(
+  const orders = ensureAccount(draft.ledger, account).orders.filter(
     ({ number }) => !isNamed || quotes(clues, number),
   );
 
@@ -138,7 +138,7 @@ export function assignToMember(draft: Draft, id: string, member: string, partCen
 function findAdvanceBooking({ ledger }: Draft, order: Order): Booking | undefined {
   if (orderState(order) !== 'not-executed') return undefined;
 
-  return accountIn(ledger, order.invoice.account).payments.find(
+  return ensureAccount(ledger, order.invoice.account).payments.find(
     ({ source, entry, cents, number }) =>
       source === 'hand' && entry === null && cents === order.cents && number === order.number,
   );
@@ -146,7 +146,7 @@ function findAdvanceBooking({ ledger }: Draft, order: Order): Booking | undefine
 
 /** An order whose amount is booked is tied, not booked again. */
 function assignToBatch(draft: Draft, entry: EntryState, name: string, all: Order[]): void {
-  const orders = ordersWithTotal(all, entry.originalCents ?? entry.cents);
+  const orders = findOrdersWithTotal(all, entry.originalCents ?? entry.cents);
   if (orders === undefined)
     throw usageError(
       `entry ${entry.id} does not have the total of ${name}`,
@@ -159,7 +159,7 @@ function assignToBatch(draft: Draft, entry: EntryState, name: string, all: Order
     const booked = findConfirmation(order) ?? findAdvanceBooking(draft, order);
     const isTransfer = isNew && (booked?.source === 'bank' || booked?.source === 'format-1');
     if (booked?.cents === order.cents && !isTransfer) tieEntry(draft, entry, booked);
-    else addShare(draft, entry, orderShare(order, 'confirmed'));
+    else addShare(draft, entry, buildOrderShare(order, 'confirmed'));
   }
 }
 
@@ -182,7 +182,7 @@ export function assignToOrder(draft: Draft, id: string, name: string): void {
         'undo that booking, or use --member',
       );
 
-    const share = orderShare(order, isReturn ? 'returned' : 'confirmed');
+    const share = buildOrderShare(order, isReturn ? 'returned' : 'confirmed');
     // Any difference is booked as the bank's fee, which can only lower the entry.
     if (entry.cents > share.cents)
       throw usageError(
@@ -198,10 +198,10 @@ export function assignToOrder(draft: Draft, id: string, name: string): void {
 /** By id, or by the reference of a booking by hand. */
 function findBookings({ ledger }: Draft, name: string): Booking[] {
   const found = listBookings(ledger).filter((booking) =>
-    [handleOf(booking), booking.reference?.toLowerCase()].includes(name.trim().toLowerCase()),
+    [deriveHandle(booking), booking.reference?.toLowerCase()].includes(name.trim().toLowerCase()),
   );
 
-  const handles = [...new Set(found.map(handleOf))];
+  const handles = [...new Set(found.map(deriveHandle))];
   if (handles.length === 0) throw usageError(`the books have no booking "${name}"`, SEE_LIST);
   if (handles.length > 1)
     throw usageError(
@@ -249,7 +249,7 @@ export function undo(draft: Draft, name: string): void {
 
   for (const payment of entry.payments.filter(({ id }) => !entry.decisions.includes(id)))
     draft.warnings.push(
-      `the payment of "${payment.account}" that ${name} showed stays booked; its id is ${handleOf(payment)}`,
+      `the payment of "${payment.account}" that ${name} showed stays booked; its id is ${deriveHandle(payment)}`,
     );
   addUndo(draft, entry.decisions);
 }
@@ -271,7 +271,7 @@ export function markNotExecuted(draft: Draft, name: string, date: string): void 
   for (const { number, invoice } of open) {
     addRecord(draft, {
       type: 'booking',
-      id: unusedId(draft, `unexecuted:${number}`),
+      id: findUnusedId(draft, `unexecuted:${number}`),
       date,
       cents: 0,
       account: invoice.account,

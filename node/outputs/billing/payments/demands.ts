@@ -3,10 +3,10 @@
 import {
   type Account,
   fileOpeningCents,
+  listUnconfirmedOrders,
   type Order,
   orderState,
   sumCents,
-  unconfirmedOrders,
 } from '../books/account.ts';
 import { type Invoice, requestedCents, sumOf } from '../model/invoice.ts';
 
@@ -65,7 +65,7 @@ function relateDemands(
 }
 
 /** By how much later corrections, `next` included, change the months that an order settles. */
-export function correctedSince({ documents }: Account, { number }: Order, next?: Invoice): number {
+export function sumCorrectionsSince({ documents }: Account, { number }: Order, next?: Invoice): number {
   const invoices = [...documents.map(({ invoice }) => invoice), ...(next ? [next] : [])];
   const end = invoices.findIndex((invoice) => invoice.number === number) + 1;
   const months = new Set(invoices.slice(0, end).map(({ to }) => to.slice(0, 7)));
@@ -76,12 +76,12 @@ export function correctedSince({ documents }: Account, { number }: Order, next?:
 /** A payout that a correction has made too large is asked back only once a statement shows that it was paid. */
 function awaitPayout(account: Account, invoice: Invoice): Invoice {
   const { dueCents, settledBy } = invoice;
-  const payouts = unconfirmedOrders(account).filter(
+  const payouts = listUnconfirmedOrders(account).filter(
     (order) => order.cents < 0 && orderState(order) === 'ordered',
   );
   if (payouts.length === 0 || (settledBy !== 'transfer' && settledBy !== 'debit')) return invoice;
 
-  const excessCents = Math.max(...payouts.map((order) => correctedSince(account, order, invoice)));
+  const excessCents = Math.max(...payouts.map((order) => sumCorrectionsSince(account, order, invoice)));
   const cents = Math.min(dueCents, excessCents, -sumCents(payouts));
   if (cents <= 0) return invoice;
 

@@ -6,7 +6,7 @@ import { getOrInsert } from '../../../platform/util/maps.ts';
 import { validIban } from '../bank/identifiers.ts';
 import type { Books, Entry } from '../books/journal.ts';
 import { applyRecord, buildLedger, type EntryState, type Ledger } from '../books/ledger.ts';
-import { issuerOf } from '../books/parties.ts';
+import { readIssuer } from '../books/parties.ts';
 import type { Booking, MoneyRecord, Remark } from '../books/records.ts';
 
 /** A member's part of a bank entry. */
@@ -33,7 +33,7 @@ export function openDraft({
   nowMs,
 }: Pick<Draft, 'source' | 'books'> & { nowMs: number }): Draft {
   const ledger = buildLedger(books);
-  const issuers = [issuerOf(source), ...[...ledger.documents.values()].map(({ issue }) => issue.issuer)];
+  const issuers = [readIssuer(source), ...[...ledger.documents.values()].map(({ issue }) => issue.issuer)];
 
   const holders = new Map<string, string[]>();
   for (const member of source.file.members) {
@@ -54,10 +54,14 @@ export function openDraft({
   };
 }
 
-export const journalEntry = ({ today, records }: Draft): Entry => ({ kind: 'money', date: today, records });
+export const buildJournalEntry = ({ today, records }: Draft): Entry => ({
+  kind: 'money',
+  date: today,
+  records,
+});
 
 /** `stem`, with a running number if the books have used it. */
-export function unusedId({ ledger }: Draft, stem: string): string {
+export function findUnusedId({ ledger }: Draft, stem: string): string {
   let id = stem;
   for (let count = 2; ledger.bookedIds.has(id); count++) id = `${stem}:${count}`;
   return id;
@@ -69,13 +73,13 @@ export function addRecord(draft: Draft, record: Exclude<MoneyRecord, { type: 'un
 }
 
 export function addRemark(draft: Draft, { id }: EntryState, remark: Remark): void {
-  addRecord(draft, { ...remark, id: unusedId(draft, `${remark.type}:${id}`), entry: id });
+  addRecord(draft, { ...remark, id: findUnusedId(draft, `${remark.type}:${id}`), entry: id });
 }
 
 export function addShare(draft: Draft, { id: entry, date }: EntryState, share: Share): void {
   addRecord(draft, {
     type: 'booking',
-    id: unusedId(draft, `bank:${entry}`),
+    id: findUnusedId(draft, `bank:${entry}`),
     date,
     ...share,
     source: 'bank',
@@ -90,5 +94,5 @@ export function addFee(draft: Draft, entry: EntryState): void {
 
 export function addUndo(draft: Draft, ids: readonly string[]): void {
   draft.records.push(...ids.map((id) => ({ type: 'undo', id }) as const));
-  draft.ledger = buildLedger({ entries: [...draft.books.entries, journalEntry(draft)] });
+  draft.ledger = buildLedger({ entries: [...draft.books.entries, buildJournalEntry(draft)] });
 }

@@ -5,20 +5,23 @@ import {
   findConfirmation,
   findEvent,
   isUnconfirmed,
+  listUnconfirmedOrders,
   type Order,
   orderState,
   sumCents,
-  unconfirmedOrders,
   uncoveredCents,
 } from '../books/account.ts';
-import { accountIn, type EntryState } from '../books/ledger.ts';
+import { type EntryState, ensureAccount } from '../books/ledger.ts';
 import type { Doubt } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { type Clues, isOfAnotherMember, listCandidates, quotes } from './clues.ts';
 import type { Draft, Share } from './draft.ts';
 import { listOpenItems, openDemandCents } from './open-items.ts';
 
-export const orderShare = ({ invoice, number, cents }: Order, state: 'confirmed' | 'returned'): Share => ({
+export const buildOrderShare = (
+  { invoice, number, cents }: Order,
+  state: 'confirmed' | 'returned',
+): Share => ({
   account: invoice.account,
   cents: state === 'confirmed' ? cents : -cents,
   number,
@@ -34,7 +37,7 @@ export function canConfirm(order: Order, date: string): boolean {
 export const canReturn = (order: Order): boolean => ['ordered', 'confirmed'].includes(orderState(order));
 
 /** The orders of a SEPA file that add up to an amount: all, or all that the bank executed. */
-export const ordersWithTotal = (orders: Order[], cents: number): Order[] | undefined =>
+export const findOrdersWithTotal = (orders: Order[], cents: number): Order[] | undefined =>
   [orders, orders.filter((order) => orderState(order) !== 'not-executed')].find(
     (some) => some.length > 0 && sumCents(some) === cents,
   );
@@ -44,7 +47,7 @@ function listBatches({ ledger }: Draft, clues: Clues) {
   const isBare = clues.quoted.length + clues.ibans.length === 0;
 
   return [...ledger.batches].flatMap(([id, all]) => {
-    const orders = ordersWithTotal(all, clues.cents);
+    const orders = findOrdersWithTotal(all, clues.cents);
     const fits = orders && !clues.isReturn && (clues.batch ? clues.batch === id : isBare);
     return fits ? { id, orders, day: orders[0]!.issue.dueDate } : [];
   });
@@ -76,19 +79,19 @@ function matchOrder(account: Account, clues: Clues): Share | undefined {
 
   const executed = due.filter((order) => order.cents === cents && isOwn(order) && canConfirm(order, date));
   const confirmed = executed.findLast(isUnconfirmed) ?? executed.at(-1);
-  if (confirmed && !isReturn) return orderShare(confirmed, 'confirmed');
+  if (confirmed && !isReturn) return buildOrderShare(confirmed, 'confirmed');
 
   const returned = due.findLast(
     (order) =>
       order.cents === -cents && canReturn(order) && (isReturn || (quoted.length > 0 && isOwn(order))),
   );
-  return returned && orderShare(returned, 'returned');
+  return returned && buildOrderShare(returned, 'returned');
 }
 
 /** Why a transfer cannot be assigned to this member; null if it can. */
 function findTransferProblem(key: string, account: Account, clues: Clues): string | null {
   const { cents, date, quoted, holders } = clues;
-  const { items } = listOpenItems(account, unconfirmedOrders(account));
+  const { items } = listOpenItems(account, listUnconfirmedOrders(account));
   const uncovered = uncoveredCents(account);
   const isHolder = holders.includes(key);
   const issued = (quoted.length > 0 ? quoted : account.documents)
@@ -139,7 +142,7 @@ function suggestOrder(account: Account, clues: Clues): Order | undefined {
 }
 
 function judgeMember(draft: Draft, key: string, clues: Clues): Share | Doubt {
-  const account = accountIn(draft.ledger, key);
+  const account = ensureAccount(draft.ledger, key);
   const share = matchOrder(account, clues);
   if (share) return share;
 

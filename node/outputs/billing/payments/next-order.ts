@@ -5,14 +5,14 @@ import { sepaArea, validIban } from '../bank/identifiers.ts';
 import {
   type Account,
   balanceCents,
+  listUnconfirmedOrders,
   type Order,
   orderState,
   sumCents,
-  unconfirmedOrders,
   uncoveredCents,
 } from '../books/account.ts';
-import { accountIn, adoptPayments, type Ledger } from '../books/ledger.ts';
-import { recipientOf } from '../books/parties.ts';
+import { adoptPayments, ensureAccount, type Ledger } from '../books/ledger.ts';
+import { readRecipient } from '../books/parties.ts';
 import { type BankDetails, grossCents, type Invoice, type Issue, sumOf } from '../model/invoice.ts';
 import type { MemberTotals } from '../model/totals.ts';
 import { findChainRepeats } from './chain-repeats.ts';
@@ -72,7 +72,7 @@ function sumUnpaidIncentive({ documents }: Account, { billing, head, lines }: Ne
 function carryForward(account: Account, document: NewDocument, dueCents: number): Invoice['carried'] {
   const { billing, member, head } = document;
   // A transfer cannot be recalled, so neither an unconfirmed debit nor an awaited incentive funds a payout.
-  const debits = sumCents(unconfirmedOrders(account).filter(({ cents }) => cents > 0));
+  const debits = sumCents(listUnconfirmedOrders(account).filter(({ cents }) => cents > 0));
   const incentive = sumUnpaidIncentive(account, document);
   const held = dueCents > 0 ? 0 : Math.max(dueCents, -debits - incentive);
 
@@ -124,7 +124,7 @@ function chooseMethod(account: Account, document: NewDocument, dueCents: number)
     amendment: undefined,
   };
   const parties = {
-    recipient: recipientOf(member),
+    recipient: readRecipient(member),
     mandate: mandate ?? null,
     bank,
     issuer: document.head.issuer,
@@ -148,7 +148,7 @@ function chooseMethod(account: Account, document: NewDocument, dueCents: number)
 
 /** Adds the chain's new payments to the ledger, and returns the document's fields about money. */
 export function settleAccount(ledger: Ledger, document: NewDocument) {
-  const account = accountIn(ledger, document.account);
+  const account = ensureAccount(ledger, document.account);
   if (account.documents.length === 0) account.openingCents = document.recorded?.openingCents ?? 0;
 
   // A chain's payment with an equal one in the books may be the same money, so it awaits the operator's decision.
@@ -163,7 +163,7 @@ export function settleAccount(ledger: Ledger, document: NewDocument) {
     previousCents: balanceCents(account) + sumCents(account.unprinted),
     payments: account.unprinted.map(({ id, date, cents }) => ({ id, date, cents })),
     ...(listedPayments.length > 0 && { listedPayments }),
-    pending: unconfirmedOrders(account).map(({ number, cents }) => ({ number, cents })),
+    pending: listUnconfirmedOrders(account).map(({ number, cents }) => ({ number, cents })),
     dueCents,
     ...chooseMethod(account, document, dueCents),
   };

@@ -4,12 +4,12 @@ import type { MemberSection } from '../../../inputs/community/file/member-schema
 import {
   type Account,
   type IssuedDocument,
+  listUnconfirmedOrders,
   sumCents,
-  unconfirmedOrders,
   uncoveredCents,
 } from '../books/account.ts';
-import { memberIds } from '../books/identity.ts';
-import { issuerOf } from '../books/parties.ts';
+import { assignMemberIds } from '../books/identity.ts';
+import { readIssuer } from '../books/parties.ts';
 import type { Issuer } from '../model/invoice.ts';
 import { addDays } from '../period.ts';
 import { listOpenDemands } from './demands.ts';
@@ -35,7 +35,7 @@ function listUnpaid(account: Account, { left }: MemberSection): Reminder['items'
   const demands = listOpenDemands(account, uncoveredCents(account));
 
   const hasLeft = left !== undefined && documents.some(({ invoice }) => invoice.to >= left);
-  const awaitsBank = unconfirmedOrders(account).some(({ cents }) => cents < 0);
+  const awaitsBank = listUnconfirmedOrders(account).some(({ cents }) => cents < 0);
   const restCents = hasLeft && !awaitsBank ? uncoveredCents(account) - sumCents(demands) : 0;
 
   return documents.map((document, i) => {
@@ -45,7 +45,7 @@ function listUnpaid(account: Account, { left }: MemberSection): Reminder['items'
 }
 
 export function listReminders({ source, books, ledger, today: date }: Draft): Reminder[] {
-  const [ids, issuer] = [memberIds({ source, books }), issuerOf(source)];
+  const [ids, issuer] = [assignMemberIds({ source, books }), readIssuer(source)];
   const dueDate = addDays(date, source.file.billing?.dueDays ?? 14);
 
   return source.file.members.flatMap((member) => {

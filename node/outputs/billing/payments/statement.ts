@@ -3,13 +3,13 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { BankStatement } from '../bank/transaction.ts';
 import { findConfirmation, findEvent, isUnconfirmed, type Order } from '../books/account.ts';
 import { findLastNumber } from '../books/journal.ts';
-import { accountIn, type EntryState, handleOf, isFromChain, isInSuspense } from '../books/ledger.ts';
+import { deriveHandle, type EntryState, ensureAccount, isFromChain, isInSuspense } from '../books/ledger.ts';
 import { type Booking, BY_HAND_DAYS, type Doubt } from '../books/records.ts';
 import { daysBetween } from '../period.ts';
 import { type Clues, findNumbers, isOfAnotherMember, listCandidates, quotes, readClues } from './clues.ts';
 import { isForeign, showsAmount, tieEntry } from './decisions.ts';
 import { addFee, addRemark, addShare, type Draft } from './draft.ts';
-import { findCollective, judgeEntry, orderShare } from './evidence.ts';
+import { buildOrderShare, findCollective, judgeEntry } from './evidence.ts';
 import { listOpenItems, openDemandCents } from './open-items.ts';
 import { storeEntries } from './store-entries.ts';
 
@@ -40,7 +40,7 @@ function checkAccount({ ownIbans }: Draft, { accounts }: BankStatement, path: st
 /** The booked payments of the entry's members with its amount. */
 const listEqualPayments = ({ draft, entry, clues }: NewEntry): Booking[] =>
   listCandidates(draft, clues)
-    .flatMap((key) => accountIn(draft.ledger, key).payments)
+    .flatMap((key) => ensureAccount(draft.ledger, key).payments)
     .filter(({ cents }) => showsAmount(entry, cents));
 
 /** The entry that shows a payment, if there is one. */
@@ -84,7 +84,7 @@ function wasReturnedBefore({ draft, entry }: NewEntry, { order }: Booking): bool
 
 /** Whether an invoice of the entry was issued before the payment, and is no longer open for that amount. */
 function hasSettled({ draft, clues, collective }: NewEntry, { account, date, cents }: Booking): boolean {
-  const { items } = listOpenItems(accountIn(draft.ledger, account));
+  const { items } = listOpenItems(ensureAccount(draft.ledger, account));
 
   return (collective?.orders ?? clues.quoted).some(
     ({ issue, invoice }) =>
@@ -119,7 +119,7 @@ const describeRepeat = ({ account, date }: Booking): string =>
   `the same amount of "${account}" is booked on ${date}; this may be that payment`;
 
 const listOrderPayments = ({ ledger }: Draft, { invoice, cents }: Order): Booking[] =>
-  accountIn(ledger, invoice.account).payments.filter((payment) => payment.cents === cents);
+  ensureAccount(ledger, invoice.account).payments.filter((payment) => payment.cents === cents);
 
 /** Ties an entry all of whose money is booked. */
 function tieBooked(item: NewEntry): void {
@@ -148,7 +148,7 @@ function assignCollective(item: NewEntry, { id, orders }: NonNullable<NewEntry['
       };
   }
 
-  for (const order of orders) addShare(draft, entry, orderShare(order, 'confirmed'));
+  for (const order of orders) addShare(draft, entry, buildOrderShare(order, 'confirmed'));
   addFee(draft, entry);
   return null;
 }
@@ -188,7 +188,7 @@ function assignEntry(item: NewEntry, readUntil: string | undefined): Doubt | nul
   }
 
   const twin = listEqualPayments(item).find((payment) => mayBeSame(item, payment));
-  if (twin) return { reason: describeRepeat(twin), hint: ['same-as', handleOf(twin)] };
+  if (twin) return { reason: describeRepeat(twin), hint: ['same-as', deriveHandle(twin)] };
 
   const verdict = judgeEntry(draft, entry, clues);
   if ('reason' in verdict) return describeUnissued(item) ?? verdict;
@@ -214,7 +214,7 @@ function listEntry(item: NewEntry, doubt: Doubt): void {
   else if (twin && !doubt.hint)
     addRemark(draft, entry, {
       type: 'doubt',
-      doubt: { reason: describeRepeat(twin), hint: ['same-as', handleOf(twin)] },
+      doubt: { reason: describeRepeat(twin), hint: ['same-as', deriveHandle(twin)] },
     });
   else addRemark(draft, entry, { type: 'doubt', doubt });
 }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { findReturnStop, type OrderDetail, returnText, type Stop } from '../bank/return-reasons.ts';
 import { type Account, findEvent, type Order, orderState } from '../books/account.ts';
-import { accountIn, type EntryState } from '../books/ledger.ts';
+import { type EntryState, ensureAccount } from '../books/ledger.ts';
 import type { Invoice, Issuer } from '../model/invoice.ts';
 import { findAccount } from './decisions.ts';
 import { addRemark, type Draft } from './draft.ts';
@@ -71,7 +71,7 @@ export function findStop(account: Account, parties: Parties, isDebit: boolean) {
 /** Allows further orders after the returns of a member, named by itself or by one of its returned orders. */
 export function liftStops(draft: Draft, name: string): string[] {
   const key = draft.ledger.orders.get(name)?.invoice.account ?? findAccount(draft, name);
-  const stops = listStops(accountIn(draft.ledger, key));
+  const stops = listStops(ensureAccount(draft.ledger, key));
   if (stops.length === 0)
     throw usageError(
       `no return stops the orders of "${key}"`,

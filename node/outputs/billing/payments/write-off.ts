@@ -1,11 +1,11 @@
 /** Gives up a debt, or a credit that nobody claims. */
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { unconfirmedOrders, uncoveredCents } from '../books/account.ts';
-import { accountIn, handleOf } from '../books/ledger.ts';
+import { listUnconfirmedOrders, uncoveredCents } from '../books/account.ts';
+import { deriveHandle, ensureAccount } from '../books/ledger.ts';
 import type { Booking } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { findAccount } from './decisions.ts';
-import { addRecord, type Draft, unusedId } from './draft.ts';
+import { addRecord, type Draft, findUnusedId } from './draft.ts';
 
 interface WriteOff {
   readonly member: string;
@@ -17,7 +17,7 @@ interface WriteOff {
 /** A repeated write-off of the same day changes nothing. Throws USAGE. */
 export function writeOff(draft: Draft, { member, cents: partCents, reason }: WriteOff): Booking {
   const key = findAccount(draft, member);
-  const account = accountIn(draft.ledger, key);
+  const account = ensureAccount(draft.ledger, key);
 
   const repeated = account.writeOffs.find(
     ({ date, reference, cents }) =>
@@ -30,7 +30,7 @@ export function writeOff(draft: Draft, { member, cents: partCents, reason }: Wri
     throw usageError(`"${member}" has no invoice yet`, 'write its balance off after its first invoice');
 
   // Until the bank confirms an order, the open amount is not known.
-  const [order] = unconfirmedOrders(account);
+  const [order] = listUnconfirmedOrders(account);
   if (order)
     throw usageError(
       `no bank statement confirms the order of ${order.number} for "${member}"`,
@@ -43,13 +43,13 @@ export function writeOff(draft: Draft, { member, cents: partCents, reason }: Wri
     const last = account.writeOffs.at(-1);
     throw usageError(
       `"${member}" has an open balance of ${centsText(openCents)}`,
-      `write off no more than that${last ? `; the last write-off has the id ${handleOf(last)}` : ''}`,
+      `write off no more than that${last ? `; the last write-off has the id ${deriveHandle(last)}` : ''}`,
     );
   }
 
   addRecord(draft, {
     type: 'booking',
-    id: unusedId(draft, `write-off:${key}`),
+    id: findUnusedId(draft, `write-off:${key}`),
     date: draft.today,
     cents,
     account: key,

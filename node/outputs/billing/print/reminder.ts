@@ -1,7 +1,7 @@
 /** A payment reminder, laid out like an invoice. It has no payment code, because its invoices have theirs. */
 
 import { sumCents } from '../books/account.ts';
-import { recipientOf } from '../books/parties.ts';
+import { readRecipient } from '../books/parties.ts';
 import type { Reminder } from '../payments/reminders.ts';
 import { transferFields } from './due.ts';
 import { translatorOf } from './language.ts';
@@ -14,7 +14,7 @@ export function reminderView({ member, id, issuer, date, dueDate, items }: Remin
   const language = member.language ?? last.invoice.language;
   const speaker = translatorOf(language, last.issue.terms.currency);
   const { say } = speaker;
-  const { name, address } = recipientOf(member);
+  const { name, address } = readRecipient(member);
   const { number } = last.invoice;
 
   const rows = items.map(({ issue, invoice, cents }) => {

@@ -1,6 +1,6 @@
 /** A month's bills in whole cents. Also runs in the browser. */
 
-import { correctionsOf, hasherOf } from '../../../chain/accounting/corrections.ts';
+import { createHasher, listCorrections } from '../../../chain/accounting/corrections.ts';
 import { withKwh } from '../../reports/format.ts';
 import { kindText, type Line } from '../../reports/statement/rows.ts';
 import { type Activity, balancesOf, type Caller, readActivity } from '../activity.ts';
@@ -77,7 +77,7 @@ function postingNote(period: Period, line: Line): string {
 /** One line per payment and correction, and one per other kind. */
 function linesOf(period: Period, account: Activity, genesisRoot: string): BillLine[] {
   const { totals, postings } = account;
-  const clearings = correctionsOf({ hashOf: hasherOf(genesisRoot) }, account).filter(
+  const clearings = listCorrections({ hashOf: createHasher(genesisRoot) }, account).filter(
     ({ purpose }) => purpose === 'clearing',
   );
   const { untilStep } = finalSteps(period);

@@ -1,17 +1,22 @@
 /** Replaces a month's provisional saving by that of its final settlement. Also runs in the browser. */
-import { correctionsOf, hasherOf, type Span, settledIn } from '../../../chain/accounting/corrections.ts';
+import {
+  createHasher,
+  listCorrections,
+  type Span,
+  settledIn,
+} from '../../../chain/accounting/corrections.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 
 type Activity = Result<'billing_getActivity'>['items'][number];
 
 /** As `settledIn`, for an account. */
 export const bookedFor = (hashOf: (reference: string) => string, account: Activity, span: Span) =>
-  settledIn(correctionsOf({ hashOf }, account), span);
+  settledIn(listCorrections({ hashOf }, account), span);
 
 /** The saving is unknown where the chain has booked a settlement whose result this node lacks. */
 export function monthOutcome(genesisRoot: string, account: Activity, span: Span) {
   const { outcome, final } = account;
-  const booked = bookedFor(hasherOf(genesisRoot), account, span);
+  const booked = bookedFor(createHasher(genesisRoot), account, span);
   if (final && booked.equals(final.differenceNanoEur)) {
     const { savingNanoEur, standAloneNanoEur } = final;
     const costNanoEur = String(BigInt(standAloneNanoEur) - BigInt(savingNanoEur));

@@ -1,11 +1,11 @@
 /** Chains of signed headers without work, and proof files for them. Every block has the genesis state. */
 import { NO_CONFLICTS } from '../../../chain/consensus/conflicts.ts';
 import { finalityOf } from '../../../chain/consensus/finality.ts';
-import { proofRulesWith } from '../../../chain/consensus/finality-proof.ts';
+import { createProofRules } from '../../../chain/consensus/finality-proof.ts';
 import { type HeaderNode, linkHeader } from '../../../chain/consensus/header-chain.ts';
 import { createTestChain, signHeader } from '../../../chain/consensus/testing/helpers.ts';
 import { accountSigner } from '../../../chain/market/testing/helpers.ts';
-import { changedMiners, NO_KEY } from '../../../chain/protocol/authorities.ts';
+import { applyMinerChange, NO_KEY } from '../../../chain/protocol/authorities.ts';
 import { encode } from '../../../chain/protocol/codec.ts';
 import { encodeSignal } from '../../../chain/protocol/miner-signal.ts';
 import {
@@ -53,7 +53,7 @@ export function createSignedChain(version: number, finalityDepth = 1) {
       const change = { oldKey: keyOf(remove), newKey: keyOf(add), member: add ?? 0 };
       return extend(parent, author, {
         conflicts: encodeSignal({ kind: 'change', ...change }),
-        minersRoot: Miners.hashTreeRoot(changedMiners(minerSchedule(parent).decreed.miners, change)),
+        minersRoot: Miners.hashTreeRoot(applyMinerChange(minerSchedule(parent).decreed.miners, change)),
       });
     },
     recover: (parent: HeaderNode, author: number, checkpoint: HeaderNode) =>
@@ -81,7 +81,7 @@ export function createSignedChain(version: number, finalityDepth = 1) {
       });
     },
     proofRules: (checkpoints: readonly string[] = []): ProofRules => ({
-      ...proofRulesWith(rules.verifier, checkpoints),
+      ...createProofRules(rules.verifier, checkpoints),
       hasWork: () => true,
     }),
   };

@@ -7,12 +7,12 @@
  */
 
 import {
-  energyByTier,
   indexTrades,
+  inferMetering,
   meteredCostNanoEur,
-  meteringOf,
   netCostNanoEur,
-  paymentsOf,
+  sumEnergyByTier,
+  sumMemberPayments,
 } from '../../../chain/accounting/member-step.ts';
 import { accountFromName, accountName } from '../../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
@@ -136,7 +136,7 @@ interface RowSource {
   readonly startUtc: string;
   readonly line: SettlementLine;
   readonly trades: readonly Trade[];
-  readonly paid: ReturnType<typeof paymentsOf>;
+  readonly paid: ReturnType<typeof sumMemberPayments>;
   readonly balanceNanoEur: bigint;
   /** Limit of the member's first order in the step. */
   readonly limitMicroEurPerKwh: number | undefined;
@@ -172,7 +172,7 @@ function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number
   const { sharing } = line;
   const wholesale = step.clearing?.wholesaleMicroEurPerKwh;
   const home = findHome(source);
-  const energy = energyByTier(line, trades);
+  const energy = sumEnergyByTier(line, trades);
   const alone = standAloneOf(source);
   return {
     hour: source.hour,
@@ -220,7 +220,7 @@ function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number
     delivered_wh: sharing?.deliveredWh,
     avoidable_wh: sharing?.avoidableWh,
     corrected_wh: line.correctedWh,
-    metering: meteringOf(line, trades).metering,
+    metering: inferMetering(line, trades).metering,
     grid_buy_micro_eur_per_kwh: alone?.prices.buyMicroEurPerKwh,
     grid_sell_micro_eur_per_kwh: alone?.prices.sellMicroEurPerKwh,
     pool_price_micro_eur_per_kwh: sharing?.poolMicroEurPerKwh,
@@ -264,7 +264,7 @@ export function createProsumerRows(
     const statuses = findStatuses(sanctions, step.step);
     const rows = step.lines.map((line) => {
       const trades = tradesOf(line.member);
-      const paid = paymentsOf(line, trades);
+      const paid = sumMemberPayments(line, trades);
       const balanceNanoEur = (balances.get(line.member) ?? 0n) - paid.costNanoEur;
       balances.set(line.member, balanceNanoEur);
       const prosumer = memberOf(line.member);

@@ -14,7 +14,7 @@ import type { CommunityFile } from '../../../../inputs/community/file/schema.ts'
 import { appendEntry } from '../../../../outputs/billing/books/journal.ts';
 import { monthFromFiles } from '../../../../outputs/billing/from-files/month.ts';
 import { prepareIssue } from '../../../../outputs/billing/invoices/issue.ts';
-import { moneyWarnings } from '../../../../outputs/billing/invoices/notices.ts';
+import { listMoneyWarnings } from '../../../../outputs/billing/invoices/notices.ts';
 import type { Payment } from '../../../../outputs/billing/model/totals.ts';
 import { run } from '../../../testing/served-chain.ts';
 import { openBooks } from '../books.ts';
@@ -84,7 +84,7 @@ export function testLane() {
     const members = totals.members.map((own) => ({ ...own, payments: onChain[own.name] ?? [] }));
     const prepared = prepareIssue(request, { ...totals, members });
     await appendEntry(request.books, prepared.issue);
-    const notices = moneyWarnings(request.books, prepared.issue, file.billing);
+    const notices = listMoneyWarnings(request.books, prepared.issue, file.billing);
     return { ...prepared.issue, warnings: prepared.warnings, notices };
   };
 

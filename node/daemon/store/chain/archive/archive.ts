@@ -1,16 +1,16 @@
 /** Main-chain headers on disk, loaded on demand (docs/adr/0037-header-archive.md). */
 import { type Finality, finalityOf } from '../../../../chain/consensus/finality.ts';
 import {
-  archivedNode,
+  createArchivedNode,
   type HeaderNode,
   linkHeader,
   markArchived,
 } from '../../../../chain/consensus/header-chain.ts';
 import {
-  changesUpTo,
+  advanceSchedule,
   initialSchedule,
+  listChangesUpTo,
   type MinerSet,
-  nextSchedule,
 } from '../../../../chain/consensus/miner-set.ts';
 import type { HeaderArchive } from '../../../../chain/core/header-archive.ts';
 import type { Genesis, SignedHeader } from '../../../../chain/protocol/types.ts';
@@ -150,7 +150,7 @@ export class Archive implements HeaderArchive {
     const segment = this.#segments.get(end) ?? readSegment(this.store, end);
     this.#segments.set(end, segment);
     const { id, work, justified, settled, sinceHeight, inForce, decreed } = entryAt(segment, height);
-    const node = archivedNode(this, readSignedHeader(this.store, { height, id }), work);
+    const node = createArchivedNode(this, readSignedHeader(this.store, { height, id }), work);
     const schedule = { sinceHeight, inForce: this.#minerSets[inForce]!, decreed: this.#minerSets[decreed]! };
     this.finality.restore(node, { justified, settled, schedule });
     this.#nodes.set(height, node);
@@ -160,6 +160,6 @@ export class Archive implements HeaderArchive {
 
 function minerSetsOf({ miners }: Genesis, changes: readonly SignedHeader[]): MinerSet[] {
   const initial = initialSchedule(miners);
-  const { decreed } = changes.reduce((schedule, signed) => nextSchedule(schedule, signed, 0), initial);
-  return [initial.decreed, ...changesUpTo(decreed)];
+  const { decreed } = changes.reduce((schedule, signed) => advanceSchedule(schedule, signed, 0), initial);
+  return [initial.decreed, ...listChangesUpTo(decreed)];
 }

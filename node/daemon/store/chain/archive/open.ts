@@ -7,7 +7,7 @@ import type { StoreLog } from '../../../../platform/storage/level-open.ts';
 import { Archive, type ArchiveOrigin, isUnavailable } from './archive.ts';
 import { deriveSegments } from './derive.ts';
 import { EMPTY_EXTENT, type Extent, putExtent, readExtent, readSegment, SEGMENT_LENGTH } from './records.ts';
-import { archiveLimit, type NodeKind } from './window.ts';
+import { computeArchiveLimit, type NodeKind } from './window.ts';
 
 const PROGRESS_HEADERS = 16_384;
 
@@ -53,7 +53,7 @@ async function catchUp(archive: Archive, { kind, log }: ArchiveOptions): Promise
   const commit = bytes && decodeCommit(bytes);
   if (!commit) return;
   const { top: above, baseHeight } = archive.extent;
-  const upTo = archiveLimit(commit, kind);
+  const upTo = computeArchiveLimit(commit, kind);
   if (upTo <= above) return;
   log?.info({ done: above, total: upTo }, 'archiving headers');
   const descendant = { height: commit.tipHeight, id: commit.tipId };

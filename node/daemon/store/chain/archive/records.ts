@@ -2,7 +2,7 @@
 import { ContainerType, ListCompositeType, type ValueOf, VectorCompositeType } from '@chainsafe/ssz';
 import type { Finality } from '../../../../chain/consensus/finality.ts';
 import type { HeaderNode } from '../../../../chain/consensus/header-chain.ts';
-import { changesUpTo } from '../../../../chain/consensus/miner-set.ts';
+import { listChangesUpTo } from '../../../../chain/consensus/miner-set.ts';
 import { ifReadable } from '../../../../chain/core/header-archive.ts';
 import { blockId, decode, decodeStoredHeader, encode } from '../../../../chain/protocol/codec.ts';
 import { Uint32, Uint256 } from '../../../../chain/protocol/ssz-basic.ts';
@@ -59,13 +59,13 @@ export function entryOf(finality: Finality, node: HeaderNode): Entry {
     justified,
     settled,
     sinceHeight: schedule.sinceHeight,
-    inForce: changesUpTo(schedule.inForce).length,
-    decreed: changesUpTo(schedule.decreed).length,
+    inForce: listChangesUpTo(schedule.inForce).length,
+    decreed: listChangesUpTo(schedule.decreed).length,
   };
 }
 
 export function changesAt(finality: Finality, node: HeaderNode): SignedHeader[] {
-  return changesUpTo(finality.minerSchedule(node).decreed).map(({ signed }) => signed);
+  return listChangesUpTo(finality.minerSchedule(node).decreed).map(({ signed }) => signed);
 }
 
 export function putHeader(signed: SignedHeader): StoreOp {

@@ -18,12 +18,12 @@ type Commit = Omit<CommitRecord, 'sequence'>;
 export type NodeKind = 'full' | 'pruning' | 'light';
 
 /** How far the archive may reach. A full node restarts from its snapshot, which must lie in the window. */
-export function archiveLimit({ tipHeight, snapshotHeight }: Commit, kind: NodeKind): number {
+export function computeArchiveLimit({ tipHeight, snapshotHeight }: Commit, kind: NodeKind): number {
   return roundDown(Math.min(tipHeight - HEADER_WINDOW, kind === 'light' ? tipHeight : snapshotHeight));
 }
 
 /** Headers are deleted after their blocks, because deleting a block restores its header if that is missing. */
-export function pruneLimit({ tipHeight, finalHeight }: Commit, prunedHeight: number): number {
+export function computePruneLimit({ tipHeight, finalHeight }: Commit, prunedHeight: number): number {
   const belowBlocks = Math.min(prunedHeight, finalHeight) - HEADER_WINDOW;
   return roundDown(Math.min(tipHeight - MIN_KEPT_HEADERS, belowBlocks));
 }
@@ -37,7 +37,7 @@ export function withWindow<S extends ChainStore>(
   let lastWrite = Promise.resolve();
 
   async function moveWindow(commit: Commit): Promise<void> {
-    while (archive.extent.top < archiveLimit(commit, kind)) {
+    while (archive.extent.top < computeArchiveLimit(commit, kind)) {
       const firstHeight = archive.extent.top + 1;
       const segment = Array.from({ length: SEGMENT_LENGTH }, (_, i) => chain.mainChainAt(firstHeight + i)!);
       await archive.append(segment, chain.baseHeight());
@@ -47,7 +47,7 @@ export function withWindow<S extends ChainStore>(
     if (archive.extent.top > chain.archivedHeight()) chain.evictBelow(archive.top());
     if (kind !== 'pruning') return;
 
-    const limit = pruneLimit(commit, store.prunedHeight());
+    const limit = computePruneLimit(commit, store.prunedHeight());
     for (let i = 0; i < PRUNED_AT_ONCE && archive.extent.floor < limit; i++) await archive.prune();
   }
 

@@ -2,7 +2,7 @@
 import { checkHeader } from '../../../../chain/consensus/header.ts';
 import { type HeaderNode, linkHeader } from '../../../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../../../chain/core/chain.ts';
-import { adoptionBatch, MAX_STATE_BYTES } from '../../../../chain/core/snapshot-sync.ts';
+import { buildAdoptionBatch, MAX_STATE_BYTES } from '../../../../chain/core/snapshot-sync.ts';
 import { blockId, decode, encode } from '../../../../chain/protocol/codec.ts';
 import { deserializeState } from '../../../../chain/protocol/state-store.ts';
 import {
@@ -130,7 +130,7 @@ async function adoptState({ store, archive, window }: Progress, ask: PeerRequest
   if (state === null || !equalBytes(state.root(), signed.header.body.stateRoot)) {
     return `a peer did not send the state of final block ${height}`;
   }
-  await createChainStore(store, 0n).persist(adoptionBatch(1, headers, state));
+  await createChainStore(store, 0n).persist(buildAdoptionBatch(1, headers, state));
   return null;
 }
 

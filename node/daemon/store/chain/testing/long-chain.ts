@@ -4,7 +4,7 @@ import { buildBody } from '../../../../chain/consensus/apply-block.ts';
 import { NO_CONFLICTS } from '../../../../chain/consensus/conflicts.ts';
 import { type ChainRules, targetAfter } from '../../../../chain/consensus/header.ts';
 import { type HeaderNode, linkHeader, marketClockMs } from '../../../../chain/consensus/header-chain.ts';
-import { changeSignal } from '../../../../chain/consensus/miner-set.ts';
+import { encodeChangeSignal } from '../../../../chain/consensus/miner-set.ts';
 import { createTestChain, signTransaction } from '../../../../chain/consensus/testing/helpers.ts';
 import type { CoreEvent } from '../../../../chain/core/events.ts';
 import { answerRequest } from '../../../../chain/core/server.ts';
@@ -75,7 +75,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
       parent: parent.id,
       timestampMs: parent.timestampMs + spacingMs,
       target: targetAfter(parent, spacingMs),
-      conflicts: changeSignal(transactions) ?? NO_CONFLICTS,
+      conflicts: encodeChangeSignal(transactions) ?? NO_CONFLICTS,
       transactionsRoot,
       receiptsRoot,
       stateRoot,

@@ -5,12 +5,12 @@ import type { CommunitySource } from '../../../../inputs/community/file/read.ts'
 import { localDayStartUtcMs } from '../../../../platform/time/local-time.ts';
 import { addMonths } from '../../../../platform/util/time.ts';
 import type { BankStatement } from '../../bank/transaction.ts';
-import { issuesOf } from '../../books/journal.ts';
+import { listIssues } from '../../books/journal.ts';
 import { checkIssue } from '../../checks/check-issue.ts';
 import { type IssueRequest, prepareIssue } from '../../invoices/issue.ts';
 import type { MemberTotals, PeriodTotals } from '../../model/totals.ts';
 import { addDays } from '../../period.ts';
-import { journalEntry, openDraft } from '../draft.ts';
+import { buildJournalEntry, openDraft } from '../draft.ts';
 import { bookStatement } from '../statement.ts';
 
 /** Members move at the turn of a month. */
@@ -41,7 +41,7 @@ export function buildTotals(
 }
 
 const findNextMonth = ({ books }: IssueRequest): string =>
-  addMonths(issuesOf(books).findLast(({ revision }) => revision === 1)!.month, 1);
+  addMonths(listIssues(books).findLast(({ revision }) => revision === 1)!.month, 1);
 
 export function checkNextClose(request: IssueRequest) {
   const amounts = request.source.file.members.map(() => 1234);
@@ -72,7 +72,7 @@ export function tryOldBooks(request: IssueRequest, statement: BankStatement): vo
   const draft = openDraft(request);
   bookStatement(draft, statement, 'statement');
 
-  const books = { ...request.books, entries: [...request.books.entries, journalEntry(draft)] };
+  const books = { ...request.books, entries: [...request.books.entries, buildJournalEntry(draft)] };
   const { stops, warnings } = checkNextClose({ ...request, books });
   const said = [...stops.map(({ message }) => message), ...warnings].join();
   assert.match(said, /out of date/, 'old books are trusted: no second order is justified');

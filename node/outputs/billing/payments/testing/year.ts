@@ -5,14 +5,14 @@ import { addMonths } from '../../../../platform/util/time.ts';
 import { ORDER_KINDS, sepaFile } from '../../bank/sepa.ts';
 import { balanceCents, isUnconfirmed, sumCents } from '../../books/account.ts';
 import type { Entry } from '../../books/journal.ts';
-import { buildLedger, type EntryState, isInSuspense, suspenseList } from '../../books/ledger.ts';
+import { buildLedger, type EntryState, isInSuspense, listSuspense } from '../../books/ledger.ts';
 import { prepareIssue } from '../../invoices/issue.ts';
 import { findWrongOrders, withdrawOrders } from '../../invoices/wrong-orders.ts';
 import { type Invoice, type Issue, requestedCents, sumOf } from '../../model/invoice.ts';
 import { addDays } from '../../period.ts';
 import { bookByHand } from '../by-hand.ts';
 import { assignToMember, assignToOrder, ignoreEntry, markNotExecuted, undo } from '../decisions.ts';
-import { type Draft, journalEntry, openDraft } from '../draft.ts';
+import { buildJournalEntry, type Draft, openDraft } from '../draft.ts';
 import { listOpenItems } from '../open-items.ts';
 import { bookStatement } from '../statement.ts';
 import { type BankOrder, findMovements, type Movement, readOrders, writeStatement } from './bank.ts';
@@ -129,7 +129,7 @@ export class Year {
   private pay(action: (draft: Draft) => void): void {
     const draft = openDraft(this.request());
     action(draft);
-    this.append(journalEntry(draft));
+    this.append(buildJournalEntry(draft));
   }
 
   private readStatement(from: string, days: number): void {
@@ -159,7 +159,7 @@ export class Year {
   }
 
   private clearSuspense(): void {
-    for (const entry of suspenseList(this.ledger)) this.resolve(entry);
+    for (const entry of listSuspense(this.ledger)) this.resolve(entry);
 
     for (const order of this.neverUploaded.splice(0)) {
       this.orders.delete(order);

@@ -1,6 +1,6 @@
 /** Verifies proofs without trusting the node: the code of `wattmesh proof verify`, with browser cryptography. */
 import './ssz-runtime.ts';
-import { proofRulesWith } from '../../../../chain/consensus/finality-proof.ts';
+import { createProofRules } from '../../../../chain/consensus/finality-proof.ts';
 import { accountName } from '../../../../chain/protocol/accounts.ts';
 import { checkProofText, type UnprovenQuorum } from '../../../../chain/protocol/proof-check.ts';
 import { proofTextOf } from '../../../../daemon/rpc/proof-text.ts';
@@ -23,7 +23,7 @@ export type Verdict =
     }
   | { ok: false; where: string; message: string; changed: number | null };
 
-const RULES = proofRulesWith(browserVerifier);
+const RULES = createProofRules(browserVerifier);
 
 /** Changes one hex digit in the middle of the proven data. */
 function tampered(text: string): { text: string; at: number } {
