@@ -33,7 +33,7 @@ import { outcomeOf, withUnusedEnergy } from '../../../outputs/reports/outcome.ts
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { regulatorReportOf, sumPayments } from '../../../outputs/reports/regulator.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
