@@ -46,7 +46,7 @@ export const DIAL_RESULTS = {
   },
   blocked: {
     text: 'blocked by this node',
-    remedy: 'check p2p.allowedPeers, and the bans: wattmesh peers --banned',
+    remedy: "check p2p.allowedPeers, a testnet's partition, and the bans: wattmesh peers --banned",
   },
   closed: { text: 'the connection was closed', remedy: 'if this lasts, read the log of the node there' },
 } as const;
