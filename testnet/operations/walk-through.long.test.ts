@@ -7,7 +7,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { RpcClient } from '../../node/daemon/rpc/client.ts';
 import { MOSQUITTO } from '../../node/home/metering/testing/mosquitto.ts';
 import { reservePorts } from '../setup/ports.ts';
-import { build, until } from '../testing/daemon.ts';
+import { build } from '../testing/daemon.ts';
+import { keepLogs } from '../testing/logs.ts';
+import { untilChain } from '../testing/until-chain.ts';
 import { openGuideShell, pathWithWattmesh } from './testing/guide-shell.ts';
 import {
   buildFromWrongRequests,
@@ -105,7 +107,7 @@ async function bill({ dir, guide, nodes }: Run): Promise<void> {
 
 /** The members agree on one chain, which the new miner extends and the departed member no longer receives. */
 async function checkNetwork({ dir, nodes }: Run): Promise<void> {
-  await until('a block by every miner', async () => {
+  await untilChain(nodes[0]!, 'a block by every miner', async () => {
     const { miners } = await nodes[0]!.call('regulator_getAuthorities', {});
     return miners.every(({ lastHeight }) => lastHeight !== null);
   });
@@ -149,8 +151,10 @@ it.runIf(MOSQUITTO !== null)(
     const guide = openGuideShell(GUIDE, dir, env);
     onTestFinished(async ({ task }) => {
       await guide.close();
-      if (task.result?.state === 'fail') process.stderr.write(`The nodes' folders and logs are in ${dir}\n`);
-      else rmSync(dir, { recursive: true });
+      if (task.result?.state !== 'fail') return rmSync(dir, { recursive: true });
+
+      keepLogs(dir, 'walk-through.long');
+      process.stderr.write(`The nodes' folders are in ${dir}\n`);
     });
 
     const run: Run = { dir, guide, nodes: [] };
