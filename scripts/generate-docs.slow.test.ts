@@ -4,8 +4,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { referencePages, stalePages } from './docs/main.ts';
-// @ts-expect-error A script without types.
-import { PROMISED, quickstart } from './newcomer.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
@@ -156,7 +154,7 @@ describe('the written documents', () => {
     const wrong: string[] = [];
     let checked = 0;
     for (const path of written) {
-      const blocks = [...read(path).matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block]) => block!);
+      const blocks = [...read(path).matchAll(/^```sh[^\n]*\n([\s\S]*?)^```$/gm)].map(([, block]) => block!);
       for (const line of blocks.join('').replaceAll('\\\n', '').split('\n')) {
         const words = /^(?:npx )?wattmesh (.*?)(?:\s#.*|[|&;>].*)?$/.exec(line)?.[1]?.split(/\s+/);
         if (words === undefined) continue;
@@ -169,10 +167,5 @@ describe('the written documents', () => {
     }
     expect(checked).toBeGreaterThan(50);
     expect(wrong).toEqual([]);
-  });
-
-  it('include a short quickstart', () => {
-    expect(quickstart().length).toBeGreaterThan(4);
-    expect(quickstart().length).toBeLessThanOrEqual(PROMISED.commands);
   });
 });

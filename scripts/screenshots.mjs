@@ -1,10 +1,10 @@
 /**
  * Pictures of every page of the dashboard from a real run, for docs/images.
  *
- * Usage: node scripts/screenshots.mjs [--steps 4] [--out docs/images] [--split-only]
+ * Usage: node scripts/screenshots.mjs [--steps 4] [--out docs/images]
  *
- * Starts a testnet, waits until some steps are settled and an auction had a match, opens each page in Chromium,
- * splits the network for the picture of the Network page, and ends the testnet.
+ * Starts a testnet, waits until some steps are settled and an auction had a match, opens each page in Chromium, and
+ * ends the testnet. The picture of the Network page comes from `npm run tutorials`.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -22,14 +22,9 @@ const WINDOW = { width: 1280, height: 860 };
 /** The top of the Live page, for the README. */
 const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 706 };
 
-/** The first screen of the Network page during a split, for the README. */
-const PROJECTOR = { width: 1280, height: 720 };
-const BRANCH_BLOCKS = 5;
-
 const { values } = readArguments(import.meta.url, {
   options: {
     steps: { type: 'string', default: '4' },
-    'split-only': { type: 'boolean', default: false },
     out: { type: 'string', default: join(ROOT, 'docs/images') },
   },
 });
@@ -69,29 +64,11 @@ async function takePicture(page, path) {
   await page.screenshot({ path });
 }
 
-async function takeSplit(page, url, dir) {
-  await page.setViewportSize(PROJECTOR);
-  await page.goto(`${url}/network`);
-  await page.locator('.branch .block.final').first().waitFor({ timeout: LIMIT_MS });
-  wattmesh('testnet', 'partition', '--halves', '--dir', dir);
-
-  const count = (selector) => page.locator(selector).count();
-  await until('two branches', async () => {
-    const blocks = await Promise.all(
-      [1, 2].map((tone) => count(`.followed.tone-${tone} > .block:not(.tone-5)`)),
-    );
-    return Math.min(...blocks) >= BRANCH_BLOCKS && (await count('.branch.followed')) === 2;
-  });
-  await page.screenshot({ path: join(values.out, 'network.png'), animations: 'disabled' });
-  process.stdout.write('network\n');
-}
-
-async function takePictures(url, dir, executablePath) {
+async function takePictures(url, executablePath) {
   const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
   const browser = await chromium.launch({ executablePath, args });
   try {
     const page = await browser.newPage({ viewport: WINDOW });
-    if (values['split-only']) return await takeSplit(page, url, dir);
     await page.goto(`${url}/home`);
     await page.getByText('From neighbours').waitFor();
     await takePicture(page, join(values.out, 'home.png'));
@@ -109,7 +86,6 @@ async function takePictures(url, dir, executablePath) {
       if (name === 'live') await page.screenshot({ path: join(values.out, 'overview.png'), clip: OVERVIEW });
       process.stdout.write(`${name}\n`);
     }
-    await takeSplit(page, url, dir);
   } finally {
     await browser.close();
   }
@@ -134,7 +110,7 @@ async function main() {
       return (await call(url, 'community_getKpis')).settledSteps >= Number(values.steps);
     });
     await until('a match in the auction', async () => (await matchedStep(url)) !== null);
-    await takePictures(url, dir, executablePath);
+    await takePictures(url, executablePath);
   } finally {
     wattmesh('testnet', 'down', '--dir', dir);
     rmSync(home, { recursive: true, force: true });

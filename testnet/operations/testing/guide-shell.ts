@@ -37,10 +37,10 @@ export function openGuideShell(guide: URL, dir: string, env: NodeJS.ProcessEnv) 
 
   /** Returns the script's output. Throws if a command fails. */
   const runScript = async (title: string, script: string): Promise<string> => {
-    const log = `${title.replace(/\W+/g, '-')}.out`;
-    shell.stdin.write(`{\n${script}} < /dev/null > ${log} 2>&1\necho\n`);
+    const log = join(dir, `${title.replace(/\W+/g, '-')}.out`);
+    shell.stdin.write(`{\n${script}} < /dev/null > "${log}" 2>&1\necho\n`);
     const { done } = await finished.next();
-    const output = readFileSync(join(dir, log), 'utf8');
+    const output = readFileSync(log, 'utf8');
     if (done) throw new Error(`a command of "${title}" failed:\n${output}`);
     return output;
   };
