@@ -261,7 +261,7 @@ it('tells a small community at its first founding request to bill from files', a
   expect(err).toMatch(/3 home.*Two to nine homes bill from their meter files.*billing close/s);
 });
 
-it("produces invoices for the README's five homes", async () => {
+it('bills an unedited draft of community init at the pool price', async () => {
   const { at } = street();
   const community = at('five.json5');
   await run(
