@@ -85,7 +85,7 @@ function packLightNodes(manifest: Manifest, { nodesPerProcess }: UpOptions): Man
 
 async function createTestnet(options: UpOptions): Promise<Opened> {
   const planned = packLightNodes(await planTestnet(options, { timeMs: Date.now() }), options);
-  requireRoom(measureSize(planned));
+  requireRoom({ ...measureSize(planned), steps: options.speed === undefined ? undefined : options.steps });
 
   const dir = resolve(options.dir ?? freshDir(planned.community ? 'community' : planned.preset));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');

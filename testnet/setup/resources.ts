@@ -5,11 +5,17 @@ import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts'
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 
-const MEMORY_MB = { launcher: 500, fullNode: 170, lightProcess: 150, lightNode: 12 };
+const MEMORY_MB = { launcher: 500, fullNode: 170, lightProcess: 150 };
+/** For each light node, its own process and every full node need memory, which grows during the first day. */
+const MB_PER_LIGHT_NODE = { own: { start: 7, perStep: 0.33 }, full: { start: 0.4, perStep: 0.015 } };
+const GROWING_STEPS = 24;
 /** The launcher holds three ports for each node, and connections to it. */
 const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 50 };
-/** CPU time on a recent server core, for a node's start and for each block. */
-const CPU_MS = { full: { start: 1000, block: 40 }, light: { start: 200, block: 12 } };
+/** A node's CPU time on a recent server core: to start, for each block, and for each member in each step. */
+const CPU_MS = {
+  full: { start: 1500, block: 30, member: 4.5 },
+  light: { start: 330, block: 6, member: 0.3 },
+};
 /** Fewer nodes in a process would cost memory and compilation time; more would delay each other. */
 const NODES_PER_PROCESS = { least: 20, most: 100 };
 const LIMITS_FILE = '/proc/self/limits';
@@ -18,6 +24,8 @@ export interface Size {
   readonly full: number;
   readonly light: number;
   readonly nodesPerProcess: number;
+  /** Undefined: the testnet keeps running. */
+  readonly steps?: number | undefined;
 }
 
 export interface Machine {
@@ -45,9 +53,13 @@ function inspectMachine(): Machine {
   };
 }
 
-function estimateNeeds({ full, light, nodesPerProcess }: Size): Machine {
-  const { launcher, fullNode, lightProcess, lightNode } = MEMORY_MB;
+function estimateNeeds({ full, light, nodesPerProcess, steps = GROWING_STEPS }: Size): Machine {
+  const { launcher, fullNode, lightProcess } = MEMORY_MB;
   const { base, perNode, perNodeInProcess } = OPEN_FILES;
+
+  const grow = ({ start, perStep }: { start: number; perStep: number }): number =>
+    start + perStep * Math.min(steps, GROWING_STEPS);
+  const lightNode = grow(MB_PER_LIGHT_NODE.own) + full * grow(MB_PER_LIGHT_NODE.full);
 
   const processes = Math.ceil(light / nodesPerProcess);
   return {
@@ -93,10 +105,11 @@ export function requireRoom(size: Size, machine = inspectMachine()): void {
 export function estimateWallMs(manifest: Manifest, steps: number, speed: number | undefined): number {
   const preset = presetOf(manifest);
   const { full, light } = measureSize(manifest);
-  const spreadMs = (part: 'start' | 'block'): number =>
+  const spreadMs = (part: keyof typeof CPU_MS.full): number =>
     (full * CPU_MS.full[part] + light * CPU_MS.light[part]) / availableParallelism();
 
   const chainMs = expectedMs(preset, steps);
-  const busyMs = (chainMs / preset.params.spacingMs) * spreadMs('block');
+  const busyMs =
+    (chainMs / preset.params.spacingMs) * spreadMs('block') + steps * (full + light) * spreadMs('member');
   return spreadMs('start') + (speed === undefined ? chainMs : Math.max(chainMs / speed, busyMs));
 }
