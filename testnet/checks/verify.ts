@@ -106,6 +106,12 @@ export async function verifyTestnet(
   return Promise.race([verifyAll(addresses, { signal, restartLimitMs }), aborted]);
 }
 
+/** Neighbouring nodes share a process and thus one core, so those that verify together are taken from far apart. */
+function spreadIndices(count: number): number[] {
+  const stride = Math.ceil(count / PARALLEL_NODES);
+  return Array.from({ length: count }, (_, i) => i).sort((a, b) => (a % stride) - (b % stride));
+}
+
 async function verifyAll(addresses: readonly NodeAddress[], patience: Patience): Promise<Verdict> {
   const probeAt = createPatientCalls(patience, PROBE_LIMIT_MS);
   const finals = await mapPool(addresses, PARALLEL_NODES, ({ url }) => askFinalHeight(probeAt(url)));
@@ -114,9 +120,11 @@ async function verifyAll(addresses: readonly NodeAddress[], patience: Patience):
   const height = known.length === 0 ? 0 : Math.min(...known);
 
   const callAt = createPatientCalls(patience, VERIFY_LIMIT_MS);
-  const nodes = await mapPool(addresses, PARALLEL_NODES, (address, i) =>
-    verifyNode(address, height, finals[i] === null ? null : callAt(address.url)),
-  );
+  const nodes: NodeVerdict[] = [];
+  await mapPool(spreadIndices(addresses.length), PARALLEL_NODES, async (i) => {
+    const address = addresses[i]!;
+    nodes[i] = await verifyNode(address, height, finals[i] === null ? null : callAt(address.url));
+  });
 
   const broken = nodes.filter((node) => !node.verified && !silent.includes(node.name));
   const problems = broken.map((node) => `${node.name}: ${node.problem}`);

@@ -29,6 +29,22 @@ describe('createRpcClient', () => {
     expect((await rpc.call('market_submitOrder', order)).account).toBe('p-0003');
   });
 
+  it.each([
+    [2, 60_000, 'fine'],
+    [Number.POSITIVE_INFINITY, 50, 'RPC_TIMEOUT'],
+  ])('repeats a request that a stalled node leaves unread %d times', async (stalls, timeoutMs, outcome) => {
+    let requests = 0;
+    const server = createServer((_, response) => {
+      if (requests++ < stalls) response.writeHead(408).end('{"error":"Request Timeout"}');
+      else response.end('{"jsonrpc":"2.0","id":1,"result":"fine"}');
+    });
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => void server.close());
+
+    const rpc = client({ url: `http://127.0.0.1:${server.address().port}`, timeoutMs });
+    expect(await rpc.callAny('node_info').catch(({ code }) => code)).toBe(outcome);
+  });
+
   it('passes on the errors of the node', async () => {
     const handlers = exampleHandlers({
       tx_get() {

@@ -46,6 +46,7 @@ export interface RpcClientOptions {
 }
 
 const DEFAULT_TIMEOUT_MS = 30_000;
+const HTTP_REQUEST_TIMEOUT = 408;
 
 export function createRpcClient(options: RpcClientOptions): RpcClient {
   const agent = new Agent({ keepAlive: true, maxSockets: 16 });
@@ -57,10 +58,17 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
 
   const post = async (body: unknown): Promise<unknown> => {
     const text = JSON.stringify(body);
-    const target = { url: options.url, headers, timeoutMs };
-    const first = await exchange({ ...target, agent }, text);
+    const target = { url: options.url, headers };
+    const endMs = performance.now() + timeoutMs;
+    let response = await exchange({ ...target, agent, timeoutMs }, text);
+
     // Retry on a new connection: the other idle ones have probably been closed too.
-    return first === RETRY ? exchange({ ...target, agent: false }, text) : first;
+    while (response === RETRY) {
+      const leftMs = endMs - performance.now();
+      if (leftMs <= 0) throw connectionError('ETIMEDOUT', options.url);
+      response = await exchange({ ...target, agent: false, timeoutMs: leftMs }, text);
+    }
+    return response;
   };
   const callAny = async (method: string, params?: unknown): Promise<unknown> => {
     const id = nextId++;
@@ -115,7 +123,7 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
   };
 }
 
-/** One POST. `RETRY`: a kept-alive connection had been closed before the request was read. */
+/** One POST. `RETRY`: the node did not read the request, because it had closed the connection or was too busy. */
 function exchange(
   target: { url: string; agent: Agent | false; headers: Record<string, string>; timeoutMs: number },
   text: string,
@@ -135,6 +143,13 @@ function exchange(
     };
     request.on('error', (error) => fail(error, true));
     request.on('response', (response) => {
+      // A node that was stalled for seconds finds the request's time limit passed before it reads the socket.
+      if (response.statusCode === HTTP_REQUEST_TIMEOUT) {
+        clearTimeout(timer);
+        response.destroy();
+        return resolve(RETRY);
+      }
+
       readJson(response, url).then(
         (value) => {
           clearTimeout(timer);
