@@ -7,7 +7,9 @@ import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { nodeModel } from '../../node/inputs/community/home-models.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
+import { writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { startNodes } from '../launcher/launcher.ts';
 import { stopProcesses } from '../launcher/processes.ts';
@@ -41,6 +43,7 @@ async function startHomes(homes: number, minerSettings = {}) {
     Object.assign(config.p2p, { targetPeers: 1 }, node.member === 0 ? minerSettings : {});
     const keys = keysOf(manifest, node);
     writeNodeFolder(nodeFolder(dir, node.name), { genesis, config: { ...config, household: null }, keys });
+    writeHomeModel(nodeFolder(dir, node.name), nodeModel(node));
   }
   writeFileSync(manifestPath(dir), JSON.stringify(manifest));
 
