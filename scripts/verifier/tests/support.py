@@ -15,7 +15,7 @@ from chaincheck.schema import Header
 from chaincheck.verification import Verifier
 
 HERE = Path(__file__).parent
-VECTORS = HERE.parents[2] / "node" / "protocol" / "vectors"
+VECTORS = HERE.parents[2] / "node" / "chain" / "protocol" / "vectors"
 DATA = HERE / "data"
 
 
