@@ -61,6 +61,7 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
       network: { peers: () => [{}], meshPeers: () => [{}] },
       core: node.core,
       store: node.store,
+      nowMs: () => node.core.clockMs(),
       damage: () => [],
       unready: () => [],
     } as unknown as NodeAccess);

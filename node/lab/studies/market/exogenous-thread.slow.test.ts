@@ -11,7 +11,7 @@ const CHOICE = { preset: 'demo', config: null, seed: '5', steps: 700 };
 let bundle: Awaited<ReturnType<typeof bundleWorker>>;
 let thread: ExogenousThread;
 beforeAll(async () => {
-  bundle = await bundleWorker('../../studies/market/exogenous-worker.ts');
+  bundle = await bundleWorker('../../../lab/studies/market/exogenous-worker.ts');
   thread = createExogenousThread(bundle.workerUrl);
 });
 afterAll(() => {
