@@ -4,6 +4,8 @@ import { createLru } from '../../node/platform/util/lru.ts';
 
 /** Tolerated delays in chain ms. An agent waits 1,500 ms for a partner, and blocks are at least 2,000 ms apart. */
 const BUDGET_MS = { response: 1000, block: 320, negotiation: 700 };
+/** Stale blocks follow from the delay as a share of the block spacing; this share keeps them below a tenth. */
+const BLOCK_DELAY_SHARE = 0.11;
 /** Weight of a new block in the mean propagation time. */
 const BLOCK_WEIGHT = 0.15;
 /** A node that connects a block later than this, in real ms, was cut off and is catching up. */
@@ -27,7 +29,11 @@ function averageMs(delaysMs: readonly number[]): number {
 }
 
 /** Returns a function that takes each round in turn, and gives the rate of the next. */
-export function createPaceControl(fullNodes: number): (round: Round) => number {
+export function createPaceControl(
+  fullNodes: number,
+  spacingMs = Number.POSITIVE_INFINITY,
+): (round: Round) => number {
+  const blockBudgetMs = Math.min(BUDGET_MS.block, BLOCK_DELAY_SHARE * spacingMs);
   const firstSeenMs = createLru<string, number>(KEPT_BLOCKS);
   let propagationMs = 0;
   let rate = 1;
@@ -45,7 +51,7 @@ export function createPaceControl(fullNodes: number): (round: Round) => number {
     for (const tip of tips) recordTip(tip);
 
     const negotiationMs = averageMs(reports.flatMap((report) => report.negotiationsMs));
-    const byMessages = Math.min(BUDGET_MS.block / propagationMs, BUDGET_MS.negotiation / negotiationMs);
+    const byMessages = Math.min(blockBudgetMs / propagationMs, BUDGET_MS.negotiation / negotiationMs);
     const allowed = Math.min(BUDGET_MS.response / responseMs, Math.max(byMessages, hasFaults ? 1 : 0));
 
     rate = Math.max(MIN_RATE, Math.min(allowed, MAX_RISE * rate, Math.max(1, maxRate)));

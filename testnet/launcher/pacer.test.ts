@@ -12,8 +12,15 @@ const PATIENT = { timeout: 100_000 };
 
 describe('the rate', () => {
   /** The rate after many rounds with these real delays. */
-  function settle({ responseMs = 5, blockMs = 5, negotiationMs = 5, maxRate = 4, hasFaults = false }) {
-    const chooseRate = createPaceControl(2);
+  function settle({
+    responseMs = 5,
+    blockMs = 5,
+    negotiationMs = 5,
+    maxRate = 4,
+    hasFaults = false,
+    spacingMs,
+  }) {
+    const chooseRate = createPaceControl(2, spacingMs);
     const rates = Array.from({ length: 200 }, (_, round) => {
       const reports = [0, blockMs].map((ms) => ({
         tips: [{ hash: String(round), realMs: 200 * round + ms }],
@@ -26,6 +33,12 @@ describe('the rate', () => {
 
   it.each([0, 0.5, 4])('reaches a limit of %d while all keep up', (maxRate) => {
     expect(settle({ maxRate })).toBe(maxRate);
+  });
+
+  it('keeps the delay of blocks near a tenth of a short spacing', () => {
+    const delayMs = 50 * settle({ blockMs: 50, maxRate: 16, spacingMs: 2000 });
+    expect(delayMs).toBeGreaterThan(150);
+    expect(delayMs).toBeLessThan(250);
   });
 
   it.each(['responseMs', 'blockMs', 'negotiationMs'])(

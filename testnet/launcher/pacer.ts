@@ -20,6 +20,7 @@ export interface PacerOptions {
   readonly startMs: number;
   readonly steps: number;
   readonly fullNodes: number;
+  readonly spacingMs: number;
   readonly hasFaults: () => boolean;
   /** Default: 10 s. */
   readonly silenceMs?: number;
@@ -75,7 +76,7 @@ function sendPace(follower: Follower, message: PaceMessage, silenceMs: number): 
 export function startPacer(options: PacerOptions): Pacer {
   const { startMs, steps, silenceMs = SILENCE_MS } = options;
   const followers = new Set<Follower>();
-  const chooseRate = createPaceControl(options.fullNodes);
+  const chooseRate = createPaceControl(options.fullNodes, options.spacingMs);
   let pace: Pace = { realMs: readMachineMs(), chainMs: startMs, rate: 0, untilMs: startMs };
   let maxRate = 0;
   let releasedMs: number | null = null;

@@ -66,6 +66,7 @@ function startClock({ dir, manifest }: Testnet, steps: number): Pacer {
     startMs: manifest.timeMs,
     steps,
     fullNodes: manifest.nodes.filter(({ roles }) => !roles.includes('light')).length,
+    spacingMs: presetOf(manifest).params.spacingMs,
     hasFaults: () => existsSync(faultsPath(dir)),
   });
 }

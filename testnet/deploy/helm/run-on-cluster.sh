@@ -67,7 +67,6 @@ await 'the first miner is ready' is_ready turin-miner-0
 await 'the first step has begun' has_begun 0
 delete_pod turin-miner-3
 
-# A home that restarts while orders are open forgets its contracts, and may then send an order that the miners drop.
 await 'the last step has begun' has_begun $((steps - 1))
 delete_pod turin-prosumer-10
 
