@@ -38,10 +38,10 @@ describe('createRpcClient', () => {
       if (requests++ < stalls) response.writeHead(408).end('{"error":"Request Timeout"}');
       else response.end('{"jsonrpc":"2.0","id":1,"result":"fine"}');
     });
-    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     onTestFinished(() => void server.close());
 
-    const rpc = client({ url: `http://127.0.0.1:${server.address().port}`, timeoutMs });
+    const rpc = client({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, timeoutMs });
     expect(await rpc.callAny('node_info').catch(({ code }) => code)).toBe(outcome);
   });
 
