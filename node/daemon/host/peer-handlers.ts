@@ -34,7 +34,7 @@ export interface PeerSide {
   readonly expectFill: ExpectFill;
   /** Topics and protocols of the chain. */
   readonly options: Required<Pick<NetworkOptions, 'topics' | 'protocols' | 'askedProtocols' | 'exploreMs'>> &
-    Pick<NetworkOptions, 'heartbeatMs'>;
+    Pick<NetworkOptions, 'heartbeatMs' | 'extraOfferPeers'>;
   readonly handlers: Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' | 'onPeerIntroduced' | 'onRequest'>;
   /** Call on every new tip. */
   onTip(): void;
@@ -134,6 +134,8 @@ function lightSide({ config, runtime, network, log, lookMs = POLL_MS }: SidePart
       exploreMs: 10 * EXPLORE_MS,
       // A light node gossips only intents, which do not wait for a heartbeat.
       heartbeatMs: 3_000,
+      // A home keeps links to dozens of trading partners, and each of them has peers of its own.
+      extraOfferPeers: 2,
     },
     handlers: {
       onPeerUp: () => {},

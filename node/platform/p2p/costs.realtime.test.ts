@@ -1,6 +1,8 @@
 /** Counts that keep a large network cheap: copies of a gossip message, connections and pings. */
 import { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { toHex } from '../util/bytes.ts';
+import { hashMessage } from './gossip.ts';
 import { flushWrites } from './joined-writes.ts';
 import { bytesOf, createTestCluster, type TestNode, type TestOptions, until } from './testing/nodes.ts';
 
@@ -88,6 +90,35 @@ describe('a batched gossip message', () => {
 
     expect(await a!.network.publish('tx', bytesOf('order'))).toMatchObject({ recipients: 2 });
     await until('offered and fetched', () => c!.received.includes('order'));
+  });
+
+  it('is offered to only the set number of peers outside the mesh', async () => {
+    const hub = await cluster.node({ ...PASSIVE, extraOfferPeers: 2 });
+    const homes: TestNode[] = [];
+    for (let i = 0; i < 17; i++) homes.push(await cluster.node({ ...PASSIVE, seeds: [hub.address()] }));
+    const countPruned = () => homes.filter(({ network }) => network.meshPeers('tx').length === 0).length;
+    await until('linked', () => hub.ups.length === homes.length);
+    for (const [i, { network }] of homes.entries()) {
+      await vi.waitFor(async () => {
+        const { recipients } = await network.publish('tx', bytesOf(`hello ${i} ${performance.now()}`));
+        expect(recipients).toBe(1);
+      });
+    }
+    await until('pruned', () => countPruned() === homes.length - hub.network.meshPeers('tx').length);
+
+    const encode = vi.spyOn(RPC, 'encode');
+    const order = bytesOf('order');
+    const id = toHex(hashMessage({ topic: '/wattmesh/test/tx/2', data: order }));
+    const countOffers = () =>
+      encode.mock.calls
+        .flatMap(([rpc]) => rpc.control?.ihave ?? [])
+        .filter(({ messageIDs }) => messageIDs.map(toHex).includes(id)).length;
+    const inMesh = homes.find(({ network }) => hub.network.meshPeers('tx').includes(network.peerId))!;
+    await inMesh.network.publish('tx', order);
+    await until('offered', () => countOffers() > 0);
+
+    expect(countPruned()).toBeGreaterThan(2);
+    expect(countOffers()).toBe(2);
   });
 });
 

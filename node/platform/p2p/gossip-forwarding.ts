@@ -48,6 +48,7 @@ interface Entry {
 interface Forwarding {
   readonly router: Router;
   readonly maxBatchBytes: number;
+  readonly extraOfferPeers: number;
   /** Messages whose id has not been offered yet. */
   readonly entries: Map<string, Entry>;
   /** Those of them that have not been forwarded yet. */
@@ -102,11 +103,16 @@ function forwardBatch(state: Forwarding): void {
   for (const [peerId, messages] of frames) router.sendRpc(peerId, { subscriptions: [], messages });
 }
 
-/** All subscribers, because one outside the mesh may have no other peer. */
-function pickOfferPeers(router: Router, topic: string): string[] {
-  return [...(router.topics.get(topic) ?? [])].filter(
-    (peerId) => router.getScore(peerId) >= GOSSIP_THRESHOLD,
+/** The mesh, and subscribers outside it, which may have no other peer. */
+function pickOfferPeers({ router, extraOfferPeers }: Forwarding, topic: string): string[] {
+  const isTrusted = (peerId: string): boolean => router.getScore(peerId) >= GOSSIP_THRESHOLD;
+  const mesh = router.getMeshPeers(topic).filter(isTrusted);
+  const others = [...(router.topics.get(topic) ?? [])].filter(
+    (peerId) => !mesh.includes(peerId) && isTrusted(peerId),
   );
+
+  while (others.length > extraOfferPeers) others.splice(Math.floor(Math.random() * others.length), 1);
+  return [...mesh, ...others];
 }
 
 /** Offers ids (IHAVE) to the peers that are not known to hold the messages; the router serves their IWANT. */
@@ -124,7 +130,7 @@ function offerIds(state: Forwarding): void {
 
   const offers = new Map<string, RPC.ControlIHave[]>();
   for (const [topicID, held] of byTopic) {
-    for (const peerId of pickOfferPeers(router, topicID)) {
+    for (const peerId of pickOfferPeers(state, topicID)) {
       const messageIDs = held
         .filter(({ entry }) => !holds(router, peerId, entry))
         .map(({ idBytes }) => idBytes);
@@ -187,6 +193,7 @@ interface ForwardingOptions {
   /** The batched topics, by wire id. */
   topics: ReadonlySet<string>;
   maxBatchBytes: number;
+  extraOfferPeers: number;
   /** While true, messages of the other topics are not forwarded; only their ids are offered. */
   offersOnly(): boolean;
 }
@@ -194,12 +201,13 @@ interface ForwardingOptions {
 /** Takes over the forwarding of some topics. Returns the function that discards what is pending. */
 export function batchForwarding(
   gossip: GossipRouter,
-  { topics, maxBatchBytes, offersOnly }: ForwardingOptions,
+  { topics, maxBatchBytes, extraOfferPeers, offersOnly }: ForwardingOptions,
 ): () => void {
   const router = gossip as Router;
   const state: Forwarding = {
     router,
     maxBatchBytes,
+    extraOfferPeers,
     entries: new Map(),
     batch: [],
     batchBytes: 0,

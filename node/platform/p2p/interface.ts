@@ -187,6 +187,8 @@ export interface NetworkOptions {
   publishTopics?: readonly string[];
   /** Topics whose messages are forwarded a moment later, together, and only to peers that probably lack them. */
   batchedTopics?: readonly string[];
+  /** How many subscribers outside the mesh are offered the ids of those messages; default: all. */
+  extraOfferPeers?: number;
   /** Off: every request opens a stream, as with peers that offer no channel. Default on. */
   usesChannels?: boolean;
   /** Served protocols, by short name; `peers` is built in and may not be named here. */

@@ -34,6 +34,7 @@ export function createMessages(parts: MessageParts): Messages {
   const stop = batchForwarding(gossip, {
     topics: new Set(settings.batchedTopics.map(names.id)),
     maxBatchBytes: settings.maxMessageBytes,
+    extraOfferPeers: settings.extraOfferPeers,
     offersOnly: () => isBehindRouter(parts),
   });
 

@@ -24,6 +24,7 @@ export function settingsOf(options: NetworkOptions): Settings {
     forwardedTopics: [],
     publishTopics: [],
     batchedTopics: [],
+    extraOfferPeers: Number.POSITIVE_INFINITY,
     usesChannels: true,
     askedProtocols: [],
     targetPeers: 8,
