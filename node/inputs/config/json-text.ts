@@ -12,9 +12,9 @@ export class JsonTextError extends Error {
   }
 }
 
-/** Comments, single- and double-quoted strings, words and numbers, punctuation, newlines. */
+/** Comments, single- and double-quoted strings, whole lists of numbers, punctuation, newlines, words and numbers. */
 const TOKENS =
-  /\/\/[^\n]*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"|'(?:[^'\\]|\\[\s\S])*'|[{}[\],:\n]|[^\s"'{}[\],:/]+/g;
+  /\/\/[^\n]*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"|'(?:[^'\\]|\\[\s\S])*'|\[[-\d,.]+\]|[{}[\],:\n]|[^\s"'{}[\],:/]+/g;
 
 /** Far more than any of our files needs. Checking deeper values would overflow the stack. */
 const MAX_DEPTH = 64;
@@ -32,10 +32,10 @@ export function linesOfKeys(
   let line = 1;
   for (const [token] of text.matchAll(TOKENS)) {
     const top = open.at(-1);
-    if (token === '{' || token === '[') {
+    if (token === '{' || token.startsWith('[')) {
       if (open.length === maxDepth)
         throw new JsonTextError(`brackets are nested more than ${maxDepth} deep`, line);
-      open.push({ isObject: token === '{', key: '0', isAtKey: true, index: 0 });
+      if (token.length === 1) open.push({ isObject: token === '{', key: '0', isAtKey: true, index: 0 });
     } else if (token === '}' || token === ']') open.pop();
     else if (token === ',' && top !== undefined) {
       top.isAtKey = true;
@@ -53,11 +53,20 @@ export function linesOfKeys(
   return lines;
 }
 
+/** JSON5's parser is far slower, so it gets only what is not plain JSON. */
+function parseJson5(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return JSON5.parse(text);
+  }
+}
+
 /** The value of a text, and the line of every key by its path. Throws JsonTextError. */
 export function readJsonText(text: string): { value: unknown; lines: ReadonlyMap<string, number> } {
   let value: unknown;
   try {
-    value = JSON5.parse(text);
+    value = parseJson5(text);
   } catch (cause) {
     const { message, lineNumber } = cause as Error & { lineNumber?: number };
     throw new JsonTextError(message.replace(/^JSON5: | at \d+:\d+$/g, ''), lineNumber ?? 1);

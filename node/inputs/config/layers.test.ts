@@ -55,6 +55,15 @@ describe('JSON5', () => {
     expect(() => readJsonText('{"a": 1,, }')).toThrow();
   });
 
+  it('follows keys past lists of numbers, and counts those lists towards the depth', () => {
+    expect(() => readJsonText('{"a": [1,-2.5],\n"a": [3]}')).toThrow('a is given twice, first in line 1');
+    expect([...readJsonText('[[1,2],{"a": [3]}]').lines]).toEqual([['1.a', 1]]);
+
+    const nest = (depth: number) => `${'['.repeat(depth)}1${']'.repeat(depth)}`;
+    expect(readJsonText(nest(64)).value).toHaveLength(1);
+    expect(() => readJsonText(nest(65))).toThrow('nested more than 64 deep');
+  });
+
   it('includes list indices in key paths', () => {
     expect([...readJsonText('[{"a": 1},\n{"a": 2}]').lines]).toEqual([
       ['0.a', 1],
