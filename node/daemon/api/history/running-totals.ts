@@ -105,25 +105,62 @@ export async function policiesAt(
 const isEmpty = ({ emptyRoot }: Accumulator, node: HeaderNode): boolean =>
   equalBytes(node.signed.header.body.receiptsRoot, emptyRoot);
 
+async function computeSums(
+  accumulator: Accumulator,
+  node: HeaderNode,
+  policyHeights: readonly number[],
+): Promise<Map<number, Sums>> {
+  const { queries } = accumulator;
+  const steps = new Map<number, Sums>();
+  const at = (step: number) => getOrInsert(steps, step, zeroSums);
+
+  const history = await policiesAt(accumulator, node, policyHeights);
+  const { members, linesOf } = await readEntries(queries, node, history);
+  for (const member of members()) {
+    for (const line of linesOf(member)) memberSums(at(line.step), member).amountNanoEur += line.amountNanoEur;
+  }
+
+  for (const [step, part] of (await queries.walk.digest(node)).steps) addTotals(at(step).market, part);
+  for (const outcome of await outcomesIn(queries, node, () => history)) addOutcome(at(outcome.step), outcome);
+  return steps;
+}
+
+/** The light nodes of a process hold the same receipts. Two blocks may have equal receipts, so the id is kept too. */
+const sharedSums = new WeakMap<Receipts, { idHex: string; steps: Map<number, Sums> }>();
+
+async function computeSumsOnce(
+  accumulator: Accumulator,
+  node: HeaderNode,
+  policyHeights: readonly number[],
+): Promise<Map<number, Sums>> {
+  const { queries, base } = accumulator;
+  const { receipts } = await queries.walk.receipts(node);
+
+  // Policies and forfeited deposits are read from transactions, of which each light node has only its own.
+  const needsTransactions =
+    policyHeights.length > 0 || receipts.clearings.some(({ unrevealed }) => unrevealed > 0);
+  const isSameForAll = queries.access.store.isLight === true && base.node.height === 0 && !needsTransactions;
+  if (!isSameForAll) return computeSums(accumulator, node, policyHeights);
+
+  const known = sharedSums.get(receipts);
+  if (known?.idHex === node.idHex) return known.steps;
+
+  const steps = await computeSums(accumulator, node, policyHeights);
+  sharedSums.set(receipts, { idHex: node.idHex, steps });
+  return steps;
+}
+
 /** One block's contribution to the sums, by step. */
 export async function sumsIn(
   accumulator: Accumulator,
   node: HeaderNode,
   policyHeights: readonly number[],
 ): Promise<ReadonlyMap<number, Sums>> {
-  const { queries, parts } = accumulator;
-  const known = isEmpty(accumulator, node) ? new Map() : parts.get(node.idHex);
-  if (known !== undefined) return known;
-  const steps = new Map<number, Sums>();
-  const at = (step: number) => getOrInsert(steps, step, zeroSums);
-  const history = await policiesAt(accumulator, node, policyHeights);
-  const { members, linesOf } = await readEntries(queries, node, history);
-  for (const member of members()) {
-    for (const line of linesOf(member)) memberSums(at(line.step), member).amountNanoEur += line.amountNanoEur;
-  }
-  for (const [step, part] of (await queries.walk.digest(node)).steps) addTotals(at(step).market, part);
-  for (const outcome of await outcomesIn(queries, node, () => history)) addOutcome(at(outcome.step), outcome);
-  parts.set(node.idHex, steps);
+  if (isEmpty(accumulator, node)) return new Map();
+
+  const steps =
+    accumulator.parts.get(node.idHex) ?? (await computeSumsOnce(accumulator, node, policyHeights));
+  accumulator.parts.set(node.idHex, steps);
   return steps;
 }
 

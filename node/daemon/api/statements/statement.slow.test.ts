@@ -7,6 +7,7 @@ import { emptyReceipts } from '../../../chain/market/context.ts';
 import { ask, bid, sealed } from '../../../chain/market/testing/helpers.ts';
 import { transactionIdHex } from '../../../chain/protocol/codec.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
+import { toHex } from '../../../platform/util/bytes.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { queriesOf } from '../queries.ts';
@@ -191,6 +192,25 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
         ['auction-sale 0', 'deposit -50000000', 'aggregator-purchase 0'],
         [],
       ]);
+    });
+
+    it('adds up on light nodes that share the receipts, but hold only their own orders', async () => {
+      const { access } = await sealedChain();
+      const { chain } = access.core;
+      const receipts = async (id: Uint8Array) => chain.execution(chain.node(toHex(id))!).receipts;
+
+      for (const account of [4, 2, 3]) {
+        const block = (idHex: string) => ({
+          transactions: chain.block(idHex)!.transactions.filter(({ body }) => body.account === account),
+        });
+        const core = { ...access.core, chain: { ...chain, block } };
+        const light = { ...access, core, store: { ...access.store, isLight: true, receipts } };
+        const { prosumer_getStatement } = statementHandlers(queriesOf(light as unknown as NodeAccess));
+
+        // The opening balance comes from the totals, and includes the deposit lost in step 0.
+        const asked = { id: String(account), fromStep: 1 };
+        expect((await prosumer_getStatement(asked, { access: 'read' })).residualNanoEur).toBe('0');
+      }
     });
   });
 });
