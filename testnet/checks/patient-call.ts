@@ -1,6 +1,7 @@
 /** RPC calls for the checks of a run, during which nodes may be slow or restarting. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 export interface Patience {
@@ -10,7 +11,7 @@ export interface Patience {
 }
 
 /** Nodes that are asked at once. */
-export const PARALLEL_NODES = 16;
+const PARALLEL_NODES = 16;
 const RETRY_MS = 1000;
 /** Holds on a machine that its nodes saturate. */
 const ANSWER_LIMIT_MS = 120_000;
@@ -41,6 +42,21 @@ export function createPatientCalls(
   return (url) =>
     (method, ...rest) =>
       retry(() => callOf({ url, timeoutMs })(method, ...rest));
+}
+
+/** Asks several nodes at once. Neighbours share a process and thus one core, so they are taken from far apart. */
+export async function mapNodes<N, R>(
+  nodes: readonly N[],
+  ask: (node: N, index: number) => Promise<R>,
+): Promise<R[]> {
+  const stride = Math.ceil(nodes.length / PARALLEL_NODES);
+  const order = [...nodes.keys()].sort((a, b) => (a % stride) - (b % stride));
+
+  const answers: R[] = [];
+  await mapPool(order, PARALLEL_NODES, async (i) => {
+    answers[i] = await ask(nodes[i]!, i);
+  });
+  return answers;
 }
 
 const MAX_NAMES = 10;

@@ -2,7 +2,6 @@
 
 import { accountName } from '../../node/chain/protocol/accounts.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
-import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { HomeModel } from '../../node/home/household/model.ts';
 import { combineHomeLines, type HomesLine, initialChargeWh } from '../../node/inputs/community/home-flows.ts';
@@ -17,7 +16,7 @@ import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { configOf } from '../setup/folders.ts';
-import { listSome, PARALLEL_NODES } from './patient-call.ts';
+import { listSome, mapNodes } from './patient-call.ts';
 
 export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'household' | 'feedsSeed'> {
   node: ManifestNode;
@@ -97,7 +96,7 @@ export async function askRecords(
     return [];
   };
 
-  const answers = await mapPool(manifest.nodes, PARALLEL_NODES, (node) =>
+  const answers = await mapNodes(manifest.nodes, (node) =>
     callOf(node.name)('lab_getRecord', { steps }).then(
       (answer) => [parseRecord(manifest, node, answer)],
       noteFailure(node.name),

@@ -1,11 +1,10 @@
 /** Verifies a testnet over RPC: every node verifies its whole chain, and all must agree. */
 import { once } from 'node:events';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
-import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Check, NodeVerdict, Verdict } from '../../node/outputs/reports/chain/verdict.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { createPatientCalls, listSome, PARALLEL_NODES, type Patience } from './patient-call.ts';
+import { createPatientCalls, listSome, mapNodes, type Patience } from './patient-call.ts';
 
 /** Re-executing a long chain is slow. */
 const VERIFY_LIMIT_MS = 600_000;
@@ -106,25 +105,17 @@ export async function verifyTestnet(
   return Promise.race([verifyAll(addresses, { signal, restartLimitMs }), aborted]);
 }
 
-/** Neighbouring nodes share a process and thus one core, so those that verify together are taken from far apart. */
-function spreadIndices(count: number): number[] {
-  const stride = Math.ceil(count / PARALLEL_NODES);
-  return Array.from({ length: count }, (_, i) => i).sort((a, b) => (a % stride) - (b % stride));
-}
-
 async function verifyAll(addresses: readonly NodeAddress[], patience: Patience): Promise<Verdict> {
   const probeAt = createPatientCalls(patience, PROBE_LIMIT_MS);
-  const finals = await mapPool(addresses, PARALLEL_NODES, ({ url }) => askFinalHeight(probeAt(url)));
+  const finals = await mapNodes(addresses, ({ url }) => askFinalHeight(probeAt(url)));
   const silent = addresses.filter((_, i) => finals[i] === null).map(({ name }) => name);
   const known = finals.filter((height) => height !== null);
   const height = known.length === 0 ? 0 : Math.min(...known);
 
   const callAt = createPatientCalls(patience, VERIFY_LIMIT_MS);
-  const nodes: NodeVerdict[] = [];
-  await mapPool(spreadIndices(addresses.length), PARALLEL_NODES, async (i) => {
-    const address = addresses[i]!;
-    nodes[i] = await verifyNode(address, height, finals[i] === null ? null : callAt(address.url));
-  });
+  const nodes = await mapNodes(addresses, (address, i) =>
+    verifyNode(address, height, finals[i] === null ? null : callAt(address.url)),
+  );
 
   const broken = nodes.filter((node) => !node.verified && !silent.includes(node.name));
   const problems = broken.map((node) => `${node.name}: ${node.problem}`);

@@ -2,7 +2,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { readingWindow } from '../../node/chain/market/windows.ts';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
-import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
@@ -12,7 +11,7 @@ import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { listSome, PARALLEL_NODES } from '../checks/patient-call.ts';
+import { listSome, mapNodes } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
 import { askPolicyComplete } from './policy.ts';
 import { type FinishedRun, judge } from './results.ts';
@@ -144,9 +143,7 @@ function createFinalityPoll(run: FinishedRun): () => Promise<Polled<number>> {
 function createCatchUpPoll(addresses: readonly NodeAddress[], height: number): () => Promise<Polled<null>> {
   let behind = addresses;
   return async () => {
-    const infos = await mapPool(behind, PARALLEL_NODES, ({ url }) =>
-      callAt(url)('chain_getInfo', {}).catch(ignoreSilence),
-    );
+    const infos = await mapNodes(behind, ({ url }) => callAt(url)('chain_getInfo', {}).catch(ignoreSilence));
     behind = behind.filter((_, i) => (infos[i]?.finalHeight ?? 0) < height);
     if (behind.length === 0) return { value: null };
     return { awaited: `block ${height} to be final on ${listSome(behind.map(({ name }) => name))}` };

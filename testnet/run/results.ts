@@ -4,7 +4,6 @@ import { localeOf } from '../../node/chain/protocol/locale.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { BPS_ONE } from '../../node/chain/protocol/units.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
-import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
 import { memberNames } from '../../node/inputs/community/file/plan.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
@@ -41,7 +40,7 @@ import {
 } from '../../node/outputs/reports/outcome.ts';
 import { objectiveChanges, regulatorReportOf, sumPayments } from '../../node/outputs/reports/regulator.ts';
 import { feederCheck } from '../checks/feeder.ts';
-import { createPatientCalls, PARALLEL_NODES } from '../checks/patient-call.ts';
+import { createPatientCalls, mapNodes } from '../checks/patient-call.ts';
 import { readingsLine } from '../checks/readings.ts';
 import {
   askRecords,
@@ -75,7 +74,7 @@ async function askPowers(
   full: readonly NodeAddress[],
   callAt: CallAt,
 ): Promise<MinerPower[]> {
-  const infos = await mapPool(full, PARALLEL_NODES, ({ url }) => callAt(url)('mining_getInfo', {}));
+  const infos = await mapNodes(full, ({ url }) => callAt(url)('mining_getInfo', {}));
   return listPowers(infos, preset.params.hashUnit);
 }
 
