@@ -18,7 +18,7 @@ export interface Ledger {
   /** Read-only view of a member's account. */
   account(member: number): Readonly<Account>;
   change(member: number, change: Partial<Account>): void;
-  /** Writes the changes to the state and checks that money is conserved. Throws on a broken invariant. */
+  /** Writes the changes to the state. Throws if the community fund is below zero. */
   flush(): void;
 }
 
@@ -40,8 +40,6 @@ export function createLedger(state: StateStore): Ledger {
   const system = new Map<number, Balance>();
   /** Members whose account was written, not only read. */
   const changed = new Set<number>();
-  let creditedNanoEur = 0n;
-  let debitedNanoEur = 0n;
 
   const entry = (account: number): Account | Balance => {
     if (!isSystemAccount(account)) return member(account);
@@ -59,9 +57,6 @@ export function createLedger(state: StateStore): Ledger {
 
     if (!isSystemAccount(from)) changed.add(from);
     if (!isSystemAccount(to)) changed.add(to);
-
-    debitedNanoEur += amountNanoEur;
-    creditedNanoEur += amountNanoEur;
   };
 
   return {
@@ -89,7 +84,6 @@ export function createLedger(state: StateStore): Ledger {
 
       const fund = state.systemBalance(FUND);
       assert(fund.creditNanoEur >= fund.debitNanoEur, 'the community fund is below zero');
-      assert(creditedNanoEur === debitedNanoEur, 'a transfer had one side');
     },
   };
 }
