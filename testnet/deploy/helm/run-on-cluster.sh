@@ -65,10 +65,8 @@ helm install turin "$here/wattmesh" --namespace "$namespace" \
 
 await 'the first miner is ready' is_ready turin-miner-0
 await 'the first step has begun' has_begun 0
-delete_pod turin-miner-3
-
-await 'the last step has begun' has_begun $((steps - 1))
 delete_pod turin-prosumer-10
+delete_pod turin-miner-3
 
 await 'the Job has ended' has_job_ended
 kube logs --tail=-1 --selector app.kubernetes.io/component=report
