@@ -174,6 +174,23 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     expect(resources.map(({ kind }) => kind)).not.toContain('Job');
   });
 
+  it.each([
+    ['042', '042'],
+    [123456789012, '123456789012'],
+  ])('passes the seed %j as it is written', (seed, word) => {
+    const { texts } = render((v) => Object.assign(v.community!, { seed }));
+    expect(texts.get('nodes.yaml')).toContain(`--seed ${word}\n`);
+  });
+
+  it('leaves room for twenty homes in a pod of a community file', () => {
+    const { texts } = render((v) => {
+      Object.assign(v.community!, { file: '{}' });
+      Object.assign(v.miners!, { count: 10 });
+      Object.assign(v.prosumers!, { count: 2 });
+    });
+    expect(texts.get('network-policies.yaml')).toContain('port: 8645, endPort: 8664');
+  });
+
   it('gives every pod the placement and pull settings', () => {
     const placement = {
       nodeSelector: { pool: 'lab' },
@@ -234,7 +251,7 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     const ports = policies.flatMap(({ spec }) =>
       spec.ingress!.flatMap((rule) => rule.ports.map(({ port }) => port)),
     );
-    expect(ports).toEqual([4001, 8645, 'mqtt', 'flows']);
+    expect(ports).toEqual([4001, 'p2p', 8645, 'mqtt', 'flows']);
   });
 
   it.skipIf(IS_WINDOWS)('starts every Wattmesh pod on the same chain, with valid shell (needs sh)', () => {

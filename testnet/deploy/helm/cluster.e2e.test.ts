@@ -43,5 +43,12 @@ it.skipIf(!hasCluster)(
     run('helm', 'uninstall', 'turin', '--namespace', 'energy', '--wait');
     expect(names('statefulset')).toEqual([]);
     expect(() => run('helm', 'install', 'turin', CHART, '--namespace', 'energy')).toThrow('delete pvc');
+
+    // Earlier charts recorded nothing, and had one node in each volume.
+    run('kubectl', 'delete', 'configmap', 'turin-chain', '--namespace', 'energy');
+    const packed = ['--set', 'community.preset=turin-100', ...GENESIS];
+    expect(() => run('helm', 'install', 'turin', CHART, '--namespace', 'energy', ...packed)).toThrow(
+      'Set prosumers.count',
+    );
   },
 );

@@ -23,6 +23,8 @@ newer values, so each of them may be missing.
 {{- $isFromFile := not (empty (or $c.config $c.file)) }}
 {{- $isLight := not (empty (or $hasSize $c.nodesPerProcess (and (last $preset) (not $isFromFile)))) }}
 {{- $perPod := int ($c.nodesPerProcess | default (ternary 20 1 (and $isLight (not $hasCount)))) }}
+{{- /* A large community file packs its homes by itself, and the chart cannot read its size. */}}
+{{- $mostPerPod := ternary 20 $perPod (and (not (empty $c.file)) (not $isLight)) }}
 {{- $miners := int (.Values.miners.count | default 10) }}
 {{- $pods := int .Values.prosumers.count }}
 {{- $needed := $pods }}
@@ -41,7 +43,7 @@ newer values, so each of them may be missing.
   {{- fail (printf "prosumers.count is %d, but the community needs %d such pods: set it to null, and choose the size with community.prosumers" $pods $needed) }}
   {{- end }}
 {{- end }}
-{{- toJson (dict "miners" $miners "pods" $pods "needed" $needed "perPod" $perPod "isLight" $isLight "isFromFile" $isFromFile) }}
+{{- toJson (dict "miners" $miners "pods" $pods "needed" $needed "perPod" $perPod "mostPerPod" $mostPerPod "isLight" $isLight "isFromFile" $isFromFile) }}
 {{- end }}
 
 {{/* The genesis time: as given, else that of the running chain, else ahead by the margin. Computed once per render. */}}
@@ -92,7 +94,8 @@ wattmesh testnet folder {{ with $c.preset }}--preset {{ . }} {{ end }}--seed {{ 
 {{- if .Values.community.prices }} --prices /etc/wattmesh/prices.csv{{ end }}
 {{- end }}
 
-{{/* Helm reads a number in a values file as a float, which prints with an exponent. */}}
+{{/* Helm reads a number in a values file as a float, which prints with an exponent. int64 would read "042" as octal. */}}
 {{- define "wattmesh.seed" -}}
-{{ int64 .Values.community.seed }}
+{{- $seed := .Values.community.seed -}}
+{{ ternary $seed (int64 $seed) (kindIs "string" $seed) }}
 {{- end }}

@@ -9,18 +9,22 @@
 {{- range list "prices" "priceOptions" "config" "file" }}
 {{- $_ := set $chain . (ternary "" (index $c . | toJson | sha256sum | trunc 12) (empty (index $c .))) }}
 {{- end }}
+{{- $_ := set $chain "dataFiles" (ternary "" ($c.dataFiles | default dict | toJson | sha256sum | trunc 12) (empty $c.file)) }}
 {{- /* An edited policy file is applied, but its presence is part of the genesis. */}}
 {{- $_ := set $chain "policyFile" (ternary "" "set" (empty $c.policyFile)) }}
 
 {{- /* The pods would refuse another chain too, but only after Helm has reported success. */}}
 {{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-miner-0" .Release.Name) }}
 {{- $recorded := dig "data" dict (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
+{{- if and (not $recorded) (gt (int $counts.perPod) 1) }}
+{{- fail "the release's volumes are from chart 0.2.0 or earlier, and hold one node each. Set prosumers.count to their number (2 by default), and leave out community.nodesPerProcess" }}
+{{- end }}
 {{- $changes := list }}
 {{- range $key, $value := $recorded }}
 {{- if ne $value (get $chain $key) }}{{ $changes = append $changes (printf "community.%s (%q, not %q)" $key $value (get $chain $key)) }}{{ end }}
 {{- end }}
 {{- if $changes }}
-{{- fail (printf "the release's volumes hold a chain with another %s. To continue it, use those values. For a new chain, uninstall the release and run: kubectl -n %s delete pvc -l app.kubernetes.io/instance=%s" (join ", " $changes) .Release.Namespace .Release.Name) }}
+{{- fail (printf "the release's volumes hold a chain with another %s. To continue it, use those values; if the pods refused them, first delete the ConfigMap %s. For a new chain, uninstall the release and run: kubectl -n %s delete pvc -l app.kubernetes.io/instance=%s" (join ", " $changes) $name .Release.Namespace .Release.Name) }}
 {{- end }}
 {{- end }}
 # What the volumes were created with. Like them, it outlives the release.

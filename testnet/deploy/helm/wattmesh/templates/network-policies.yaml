@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-{{- $further := sub (include "wattmesh.counts" . | fromJson).perPod 1 }}
+{{- $further := sub (include "wattmesh.counts" . | fromJson).mostPerPod 1 }}
 # Peers speak with peers; JSON-RPC is for the release and the namespaces named in the values; nothing else comes in.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -21,6 +21,8 @@ spec:
               wattmesh/node: "true"
       ports:
         - { protocol: TCP, port: {{ .Values.ports.p2p }}, endPort: {{ add .Values.ports.p2p $further }} }
+        # While an upgrade changes the port, a pod that has not restarted yet still listens on the old one.
+        - { protocol: TCP, port: p2p }
     - from:
         {{- if .Values.networkPolicy.rpcFromNamespaces }}
         - podSelector:
