@@ -131,10 +131,15 @@ export function recordsCheck(records: RunRecords, { settlements }: Pick<ChainDat
   );
   const problems = [...records.problems, ...(unknown.length > 0 ? [`no flows of ${listSome(unknown)}`] : [])];
 
+  const limit = settlements.some(({ step }) => step >= MOST_STEPS)
+    ? `; none are kept from step ${MOST_STEPS} on`
+    : '';
+
   return {
     name: 'the records of all nodes and homes are complete',
     ok: problems.length === 0,
-    detail: listSome(problems, '; ') || `${records.nodes.length} nodes, flows of ${read.length} readings`,
+    detail:
+      listSome(problems, '; ') || `${records.nodes.length} nodes, flows of ${read.length} readings${limit}`,
   };
 }
 

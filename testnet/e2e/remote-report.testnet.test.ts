@@ -32,7 +32,7 @@ async function createMachines(root: string) {
   await ask(
     ...['testnet', 'folder', '--all', '--out', net, '--genesis-time', genesis, '--prosumers', '1'],
     ...['--hosts', '127.0.0.{n}', '--p2p-port', String(p2pPort), '--rpc-port', String(rpcPort)],
-    ...['--broker', broker.url, '--meters-url', `http://${listen}`],
+    ...['--broker', broker.url, '--meters-url', `http://${listen}`, '--steps', String(STEPS)],
   );
 
   const meters = launchWattmesh(
@@ -63,7 +63,7 @@ it.skipIf(MOSQUITTO === null)('reports a testnet across machines, one of which r
   const out = join(root, 'out');
   const read = (name: string) => readFileSync(join(out, name), 'utf8');
 
-  const reported = wattmesh('testnet', 'report', '--url', url, '--steps', String(STEPS), '--out', out);
+  const reported = wattmesh('testnet', 'report', '--url', url, '--out', out);
   const nodes = await Promise.all(Array.from({ length: NODES }, (_, i) => startMachine(i + 1)));
 
   // A miner is killed while the command waits.

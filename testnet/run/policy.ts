@@ -1,6 +1,7 @@
 /** Asks the regulator's node for the results of its policy file. */
 
 import { localeOf } from '../../node/chain/protocol/locale.ts';
+import { hashPolicyFile } from '../../node/daemon/roles/policy/file.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { PolicyResult } from '../../node/home/analytics/kpi/policy.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
@@ -31,6 +32,16 @@ export async function askPolicyComplete(
   callAt = (url: string) => nodeCall({ url }),
 ): Promise<boolean> {
   return (await askResults(run, callAt))?.isComplete === true;
+}
+
+/** Whether exactly this version of the file decided all of the steps. */
+export async function ranOnly(
+  run: Regulated,
+  path: string,
+  callAt: (url: string) => RpcCall,
+): Promise<boolean> {
+  const hashes = (await askResults(run, callAt))?.fileHashes ?? [];
+  return hashes.length === 1 && hashes[0] === hashPolicyFile(path);
 }
 
 /** Undefined without a policy file. Without an answer it has no steps, which fails the policy's check. */

@@ -10,17 +10,21 @@ import { parseManifest } from '../../node/inputs/community/manifest-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
+import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listSome, mapNodes } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
-import { askPolicyComplete } from './policy.ts';
+import { askPolicyComplete, ranOnly } from './policy.ts';
 import { type FinishedRun, judge } from './results.ts';
 
-export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'measureEffect'> {
+export interface RemoteOptions extends Pick<FinishedRun, 'output'> {
   /** Of any full node. */
   url: string;
-  /** Default: the preset's. */
+  /** Default: those of the testnet's description, or else the preset's. */
   steps: number | undefined;
+  /** The local copy of the testnet's policy file, which `measureEffect` studies. */
+  policyFile: string | undefined;
+  measureEffect(manifest: Manifest, steps: number): Promise<PolicyEffect | null>;
   /** Receives the result files. */
   dir: string;
   /** The limit of all waiting; default: from the length of the run. */
@@ -64,7 +68,7 @@ function ignoreSilence(error: unknown): null {
 /** Throws NODE_UNREACHABLE, and LAB_DISABLED for a node outside a testnet. */
 async function findTestnet(
   options: RemoteOptions,
-): Promise<{ manifest: Manifest; addresses: NodeAddress[] }> {
+): Promise<{ manifest: Manifest; addresses: NodeAddress[]; steps: number | null }> {
   const { url, waitMs = FIRST_NODE_LIMIT_MS } = options;
   const poll = async () => {
     const value = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
@@ -85,7 +89,7 @@ async function findTestnet(
     url: found.value.urls[i]!,
     isLight: roles.includes('light'),
   }));
-  return { manifest, addresses };
+  return { manifest, addresses, steps: found.value.steps };
 }
 
 /** Searches back to `closeMs`, the end of the step's readings: a full block leaves the settlement to a later one. */
@@ -161,22 +165,36 @@ async function waitUntilFinal(run: FinishedRun, untilMs: number, options: Remote
   return { name, ok: true, detail: `by block ${final.value}` };
 }
 
+/** A study of another file than the one that ran would credit the run with an effect that it never had. */
+async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promise<PolicyEffect | null> {
+  const { manifest } = run.testnet;
+  const path = manifest.policyFile && options.policyFile;
+  if (path && !(await ranOnly(run, path, callAt))) {
+    options.output.line(
+      `note: the policy's effect is not estimated; ${path} is not the file that decided all of these steps`,
+    );
+    return null;
+  }
+
+  return options.measureEffect(manifest, run.steps);
+}
+
 /** Checks a testnet that keeps running, and writes its result files. Throws NODE_UNREACHABLE, LAB_DISABLED. */
 export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
-  const { dir, output, measureEffect, signal, waitMs } = options;
+  const { dir, output, signal, waitMs } = options;
   const beganMs = Date.now();
-  const { manifest, addresses } = await findTestnet(options);
+  const { manifest, addresses, steps: described } = await findTestnet(options);
   const preset = presetOf(manifest);
-  const steps = options.steps ?? preset.steps;
+  const steps = options.steps ?? described ?? preset.steps;
   output.line(`Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps; seed ${manifest.seed}`);
 
-  const run = {
+  const run: FinishedRun = {
     testnet: { dir, manifest },
     addresses,
     preset,
     steps,
     output,
-    measureEffect,
+    measureEffect: () => measureOwnEffect(run, options),
     startOptions: { signal },
   };
   const untilMs =

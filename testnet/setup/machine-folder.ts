@@ -204,7 +204,7 @@ async function writeFolders(
     if (lacksModel({ node, root })) {
       writeHomeModel(root, startsWarm(manifest, node) ? warmed![node.member!] : nodeModel(node, community));
     }
-    writeTestnetFile(root, node, { manifest, urls, metersUrl });
+    writeTestnetFile(root, node, { manifest, urls, metersUrl, steps: options.steps });
     return writeConfig(options, plan, { node, root });
   });
   return { dataDir, chainName: chainNameOf(manifest), isNew, changed: [...new Set(changed)] };

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { followChain } from '../api/regulator/policy-follower.ts';
-import { loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
+import { hashPolicyFile, loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
 import { createObjectiveRegulator, hasAnnouncingObjective } from '../roles/policy/objective-regulator.ts';
 import { createRegulator } from '../roles/policy/regulator.ts';
 import type { Journal } from '../testnet-support/journal.ts';
@@ -13,14 +13,15 @@ type Follow = () => Promise<void>;
 
 /** Logs each step's result. */
 function followFile(
-  { log }: Assembly,
+  { config, folder, log }: Assembly,
   access: NodeAccess,
   file: PolicyFile,
   journal: Journal | null,
 ): Follow {
+  const fileHash = hashPolicyFile(resolve(folder.root, config.policyFile!));
   const regulator = createRegulator(genesisOf(access), file, (result) => {
     const fields = { event: 'policy', policy: file.name, measure: file.measure ?? null, result } as const;
-    journal?.note(fields);
+    journal?.note({ ...fields, fileHash });
     const isReduced = result.notices.some(({ reason }) => reason !== 'settled');
     if (result.error !== null) log.error(fields, `policy failed at step ${result.step}: ${result.error}`);
     else if (result.isReorganised)

@@ -7,7 +7,12 @@ import { parseManifest } from '../../inputs/community/manifest-file.ts';
 import { type TestnetDescription, testnetFilePath } from '../../inputs/community/testnet-file.ts';
 import { MAX_BYTES, readTextFile } from '../../platform/files/read-file.ts';
 
-const Description = z.object({ manifest: Manifest, urls: z.array(z.url()), metersUrl: z.url().nullable() });
+const Description = z.object({
+  manifest: Manifest,
+  urls: z.array(z.url()),
+  metersUrl: z.url().nullable(),
+  steps: z.int().min(1).optional(),
+});
 
 /** `lab` is the node's setting. Full nodes only. Throws MANIFEST_DAMAGED. */
 export function readDescription(dataDir: string, lab: string | null): TestnetDescription {

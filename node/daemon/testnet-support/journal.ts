@@ -12,7 +12,7 @@ export type JournalEntry =
   | { event: 'started'; atMs: number }
   | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
   | { event: 'expired'; transaction: { id: string; kind: TransactionKind; step: number; parties?: string[] } }
-  | { event: 'policy'; policy: string; measure: string | null; result: PolicyResult }
+  | { event: 'policy'; policy: string; measure: string | null; fileHash: string; result: PolicyResult }
   | { event: 'delivered'; delivery: HomeDelivery };
 
 export interface Journal {

@@ -12,6 +12,8 @@ export interface TestnetDescription {
   urls: readonly string[];
   /** Address of `meters simulate --listen`; null if there is none. */
   metersUrl: string | null;
+  /** What a report covers by default; undefined: the preset's steps. */
+  steps?: number | undefined;
 }
 
 export const testnetFilePath = (dataDir: string): string => join(dataDir, 'testnet.json');

@@ -61,7 +61,7 @@ function chooseTarget({ url, dir: given, out, policy, prices }: ReportArguments)
 /** Null, with a note, if an input of the study is not on this machine. */
 async function measureEffect(
   manifest: Manifest,
-  { policyFile, prices: file, steps }: Target & { steps: number | undefined },
+  { policyFile, prices: file, steps }: Target & { steps: number },
   signal: AbortSignal,
 ): Promise<PolicyEffect | null> {
   const lacking = [
@@ -124,7 +124,8 @@ export async function report(args: ReportArguments): Promise<void> {
       waitMs: waitSeconds && 1000 * waitSeconds,
       signal,
       output: { line: args.json ? printNote : printLine, isVerbose: args.verbose },
-      measureEffect: (manifest) => measureEffect(manifest, { ...target, steps }, signal),
+      policyFile: target.policyFile,
+      measureEffect: (manifest, reported) => measureEffect(manifest, { ...target, steps: reported }, signal),
     }),
   );
   concludeRun(summary, { dir, json: args.json, remedy: "read the nodes' logs" });

@@ -16,7 +16,7 @@ export function reportCommand(y: Argv): Argv {
         })
         .option('steps', {
           type: 'number',
-          describe: 'Number of steps to wait for (default: from the preset)',
+          describe: 'Number of steps to wait for (default: those of testnet folder, or of the preset)',
         })
         .option('out', {
           type: 'string',

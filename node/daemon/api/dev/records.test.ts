@@ -1,7 +1,8 @@
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { ranOnly } from '../../../../testnet/run/policy.ts';
 import { configOf, keysOf } from '../../../../testnet/setup/folders.ts';
 import { createManifest } from '../../../inputs/community/manifest.ts';
 import { writeTestnetFile } from '../../../inputs/community/testnet-file.ts';
@@ -79,4 +80,24 @@ it('the record outlives restarts and a torn line', async () => {
     blocksStale: 1,
     expired: [expired(1)],
   });
+});
+
+it('tells whether one version of the policy file decided the reported steps', async () => {
+  const { dataDir, handlers } = createNode();
+  const journal = openJournal(dataDir, 100, log);
+  const SHA256_OF_ABC = 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad';
+  for (const [step, fileHash] of [SHA256_OF_ABC, SHA256_OF_ABC, 'edited'].entries()) {
+    journal.note({ event: 'policy', policy: 'mine', measure: null, fileHash, result: { step } as never });
+  }
+
+  const check = (text: string, steps: number) => {
+    const path = join(dataDir, 'policy.mjs');
+    writeFileSync(path, text);
+    const addresses = manifest.nodes.map(({ name }) => ({ name, url: '' }));
+    const call = async () => handlers.lab_getPolicyResults({ steps }, context);
+    return ranOnly({ testnet: { manifest }, addresses, steps }, path, () => call as never);
+  };
+  expect(await check('abc', 2)).toBe(true);
+  expect(await check('abc', 3)).toBe(false);
+  expect(await check('abd', 2)).toBe(false);
 });

@@ -72,17 +72,19 @@ async function fetchHomesText({ dataDir, config: { lab } }: NodeAccess, range: S
 export function recordHandlers(access: NodeAccess): RecordHandlers {
   return {
     lab_getTestnet() {
-      const { manifest, urls } = readDescription(access.dataDir, access.config.lab);
-      return { manifest, urls: [...urls] };
+      const { manifest, urls, steps = null } = readDescription(access.dataDir, access.config.lab);
+      return { manifest, urls: [...urls], steps };
     },
     lab_getRecord: (params) => readRecord(access, params),
     lab_getPolicyResults({ steps }) {
       const decided = readJournal(access.dataDir).filter((entry) => entry.event === 'policy');
+      const reported = decided.filter(({ result }) => result.step < steps);
       return {
+        fileHashes: [...new Set(reported.map(({ fileHash }) => fileHash))],
         policy: decided[0]?.policy ?? null,
         measure: decided[0]?.measure ?? null,
         isComplete: decided.some(({ result }) => result.step >= steps - 1),
-        results: decided.flatMap(({ result }) => (result.step < steps ? { ...result } : [])),
+        results: reported.map(({ result }) => ({ ...result })),
       };
     },
     lab_getHomes: async (range) => ({ lines: parseHomeLines(await fetchHomesText(access, range)) }),

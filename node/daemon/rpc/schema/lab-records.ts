@@ -52,10 +52,15 @@ export const labRecordMethods = {
       z.strictObject({
         manifest: document().describe('manifest.json'),
         urls: z.array(text(300)).describe("JSON-RPC addresses, in the order of the manifest's nodes"),
+        steps: uint32().nullable().describe("what a report covers by default; null: the preset's steps"),
       }),
     example: () => ({
       params: {},
-      result: { manifest: { preset: 'demo', nodes: [{ name: 'n01' }] }, urls: ['http://n01:8645'] },
+      result: {
+        manifest: { preset: 'demo', nodes: [{ name: 'n01' }] },
+        urls: ['http://n01:8645'],
+        steps: 24,
+      },
     }),
   }),
   lab_getRecord: method({
@@ -92,12 +97,15 @@ export const labRecordMethods = {
       z.strictObject({
         policy: text().nullable().describe('its name; null before the first result'),
         measure: text().nullable(),
+        fileHashes: z
+          .array(text())
+          .describe('SHA-256 of each version of the file that decided one of the steps'),
         isComplete: z.boolean().describe('the last of the steps, or a later one, is decided'),
         results: z.array(document()),
       }),
     example: () => ({
       params: { steps: 24 },
-      result: { policy: null, measure: null, isComplete: false, results: [] },
+      result: { policy: null, measure: null, fileHashes: [], isComplete: false, results: [] },
     }),
   }),
   lab_getHomes: method({
