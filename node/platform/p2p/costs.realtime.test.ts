@@ -160,6 +160,21 @@ describe('connections', () => {
     expect(nodes.flatMap(({ ups }) => ups).length / nodes.length).toBeLessThanOrEqual(6);
   });
 
+  it('stay within the limit when several peers dial at once', async () => {
+    const hub = await cluster.node({ ...PASSIVE, maxConnections: 2 });
+    // An advertised loopback address is dialled only with a local peer.
+    const other = await cluster.node(PASSIVE);
+    const dialling = await Promise.all(
+      [1, 2, 3, 4].map(() => cluster.node({ ...PASSIVE, seeds: [other.address()] })),
+    );
+    await until('linked', () => dialling.every(({ ups }) => ups.length > 0));
+
+    const answers = await Promise.allSettled(dialling.map((home) => ask(home, hub)));
+
+    expect(answers.filter(({ status }) => status === 'fulfilled')).toHaveLength(2);
+    expect(hub.logs.map(({ message }) => message).join()).toContain('raise p2p.maxConnections');
+  });
+
   it('are pinged only when silent, and closed when the ping gets no answer', async () => {
     const b = await cluster.node(PASSIVE);
     const intervals = vi.spyOn(globalThis, 'setInterval');

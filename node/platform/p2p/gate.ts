@@ -53,6 +53,8 @@ export function createGate(options: {
     gater: {
       denyDialPeer: (peer) => refuses(peer.toString(), 'outbound'),
       denyInboundConnection: isFull,
+      // Peers that dial at the same time all pass the first check, because a handshake is no connection yet.
+      denyInboundUpgradedConnection: isFull,
       denyInboundEncryptedConnection: (peer) => refuses(peer.toString(), 'inbound'),
       denyOutboundEncryptedConnection: (peer) => refuses(peer.toString(), 'outbound'),
     },
