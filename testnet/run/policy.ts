@@ -1,11 +1,11 @@
 /** Asks the regulator's node for the results of its policy file. */
 
 import { localeOf } from '../../node/chain/protocol/locale.ts';
-import { hashPolicyFile } from '../../node/daemon/roles/policy/file.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { PolicyResult } from '../../node/home/analytics/kpi/policy.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { hashPolicyFile } from '../../node/inputs/community/testnet-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { type PolicyReport, policyReportOf } from '../../node/outputs/reports/policy.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';

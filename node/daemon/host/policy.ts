@@ -1,8 +1,9 @@
 /** Runs the regulator of a node: the file of the `policyFile` setting, or else the chain's built-in objective. */
 import { resolve } from 'node:path';
+import { hashPolicyFile } from '../../inputs/community/testnet-file.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { followChain } from '../api/regulator/policy-follower.ts';
-import { hashPolicyFile, loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
+import { loadPolicyFile, type PolicyFile } from '../roles/policy/file.ts';
 import { createObjectiveRegulator, hasAnnouncingObjective } from '../roles/policy/objective-regulator.ts';
 import { createRegulator } from '../roles/policy/regulator.ts';
 import type { Journal } from '../testnet-support/journal.ts';

@@ -1,5 +1,6 @@
 /** The file that tells a node on its own machine which testnet it belongs to. A local testnet's nodes have `lab` instead. */
-import { existsSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
@@ -27,4 +28,9 @@ export function writeTestnetFile(dataDir: string, node: ManifestNode, testnet: T
 /** Never true in a founded community, whatever its folder holds: what its homes do behind the meter is private. */
 export function isTestnetNode(dataDir: string, { lab }: Pick<NodeConfig, 'lab'>, genesis: Genesis): boolean {
   return genesis.membersOnly !== true && (lab !== null || existsSync(testnetFilePath(dataDir)));
+}
+
+/** Identifies the version of a testnet's policy file: the SHA-256 of the file itself, without what it imports. */
+export function hashPolicyFile(path: string): string {
+  return createHash('sha256').update(readFileSync(path)).digest('hex');
 }

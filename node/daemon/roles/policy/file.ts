@@ -1,6 +1,4 @@
 /** Loads a regulator policy file into a plug-in thread. */
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
@@ -18,11 +16,6 @@ export interface PolicyFile {
   /** Like `decide`; undefined if the policy has no such function. */
   readonly onStart?: ((outlook: PolicyOutlook) => unknown) | undefined;
   close(): void;
-}
-
-/** SHA-256 of the file itself, without what it imports. */
-export function hashPolicyFile(path: string): string {
-  return createHash('sha256').update(readFileSync(path)).digest('hex');
 }
 
 /** Each load starts with fresh module variables. `seed` determines `Math.random`. Throws POLICY_FILE. */
