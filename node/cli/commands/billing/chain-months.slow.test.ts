@@ -185,19 +185,22 @@ async function restoreRelease(commit: string, ...proposals: string[]): Promise<v
     await nodes[1]!.callers.call('regulator_cosign', { transaction: readFileSync(at(name), 'utf8').trim() });
 }
 
-it('keeps the roots, invoices and next number of the months that release dc9b9bf6 settled and closed', async () => {
-  await restoreRelease('dc9b9bf6', 'november.tx', 'december.tx');
-  for (const month of ['2027-11', '2027-12']) {
-    const { root } = JSON.parse(readFileSync(at(`home0/billing/final/${month}/p-0001.json`), 'utf8'));
-    expect((await json('reconcile', '--month', month)).months).toMatchObject([{ root, calculation: 2 }]);
-    expect(await close(month, '--revise')).toBeUndefined();
-  }
+it.each(['dc9b9bf6', 'f353ec12'])(
+  'keeps the roots, invoices and next number of the months of release %s',
+  async (commit) => {
+    await restoreRelease(commit, 'november.tx', 'december.tx');
+    for (const month of ['2027-11', '2027-12']) {
+      const { root } = JSON.parse(readFileSync(at(`home0/billing/final/${month}/p-0001.json`), 'utf8'));
+      expect((await json('reconcile', '--month', month)).months).toMatchObject([{ root, calculation: 2 }]);
+      expect(await close(month, '--revise')).toBeUndefined();
+    }
 
-  expect((await json('close', '--month=2028-01')).bills).toMatchObject([
-    { number: '2028-00005', total: -6.2, amountDue: -12.8 },
-    { number: '2028-00006', total: 24.8, amountDue: 51.1 },
-  ]);
-});
+    expect((await json('close', '--month=2028-01')).bills).toMatchObject([
+      { number: '2028-00005', total: -6.2, amountDue: -12.8 },
+      { number: '2028-00006', total: 24.8, amountDue: 51.1 },
+    ]);
+  },
+);
 
 /**
  * The archive holds what that release wrote: November, settled by both regulators and closed; December, closed at 25.80

@@ -1,30 +1,63 @@
-/** The archive holds the journal that release dc9b9bf6 wrote for the script's November, and its answers to the whole script. */
+/** Each archive holds the books that a release wrote for its script's November, and its answers to the whole script. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
-import { expect, it } from 'vitest';
-import { closeNovember, closeWinter, editFile, listBooks } from './testing/released-script.ts';
+import { describe, expect, it } from 'vitest';
+import {
+  addOneOffs,
+  closeNovember,
+  closeWinter,
+  closeWithWriteOffs,
+  editFile,
+  listBooks,
+} from './testing/released-script.ts';
 import { FIXTURES, setDay, testLane } from './testing/test-lane.ts';
 
-const { 'answers.json': answers, ...journal } = unzipSync(readFileSync(join(FIXTURES, 'format-2.zip')));
-const { november, list, winter } = JSON.parse(strFromU8(answers));
+function readArchive(name: string) {
+  const { 'answers.json': answers, ...files } = unzipSync(readFileSync(join(FIXTURES, name)));
+  return { ...JSON.parse(strFromU8(answers)), files: Object.entries(files) };
+}
 
-it('opens books of format 2 with the same balances, orders and next number, and leaves their bytes', async () => {
+function restoreLane(files: [string, Uint8Array][]) {
   const lane = testLane();
-  for (const [name, bytes] of Object.entries(journal)) lane.write(name, bytes);
-  editFile(lane);
+  for (const [name, bytes] of files) lane.write(name, bytes);
   setDay('2027-01-08');
+  return lane;
+}
 
-  expect(await listBooks(lane)).toMatchObject(list);
-  expect(await closeWinter(lane)).toMatchObject(winter);
-  expect(winter[0].bills[0].number).toBe('2027-00004');
-  for (const [name, bytes] of Object.entries(journal))
-    expect(readFileSync(lane.at(name)).equals(bytes)).toBe(true);
+describe.each([
+  { release: 'dc9b9bf6', format: 2, script: closeNovember, edits: [editFile], next: '2027-00004' },
+  {
+    release: 'f353ec12',
+    format: 3,
+    script: closeWithWriteOffs,
+    edits: [addOneOffs, editFile],
+    next: '2027-00001',
+  },
+])('release $release', ({ format, script, edits, next }) => {
+  const { november, list, winter, files } = readArchive(`format-${format}.zip`);
+
+  it('wrote books that open with the same balances, orders and next number, and keep their bytes', async () => {
+    const lane = restoreLane(files);
+    for (const edit of edits) edit(lane);
+
+    expect(await listBooks(lane)).toMatchObject(list);
+    expect(await closeWinter(lane)).toMatchObject(winter);
+    expect(winter[0].bills[0].number).toBe(next);
+    for (const [name, bytes] of files.filter(([path]) => path.startsWith('billing/')))
+      expect(readFileSync(lane.at(name)).equals(bytes), name).toBe(true);
+  });
+
+  it('had a script that runs without new flags, to the same bills', async () => {
+    const lane = testLane();
+    expect(await script(lane)).toMatchObject(november);
+    expect(await listBooks(lane)).toMatchObject(list);
+    expect(await closeWinter(lane)).toMatchObject(winter);
+  });
 });
 
-it("runs that release's script without new flags, to the same bills", async () => {
-  const lane = testLane();
-  expect(await closeNovember(lane)).toMatchObject(november);
+it("keeps the balances of format 3 in which Loft's 15.00 were written off and then paid", async () => {
+  const { list, files } = readArchive('format-3-paid-late.zip');
+  const lane = restoreLane(files);
   expect(await listBooks(lane)).toMatchObject(list);
-  expect(await closeWinter(lane)).toMatchObject(winter);
 });

@@ -1,4 +1,4 @@
-/** A bookkeeper's script for the test lane, with only the flags of release dc9b9bf6. */
+/** A bookkeeper's scripts for the test lane, with only released flags. */
 import { setDay, type testLane } from './test-lane.ts';
 
 type Lane = ReturnType<typeof testLane>;
@@ -42,4 +42,27 @@ export async function closeWinter(lane: Lane) {
 
   setDay('2027-02-08');
   return [december, await close(lane, '2027-01'), await listBooks(lane)];
+}
+
+/** The edits of the community file during `closeWithWriteOffs`. */
+export const addOneOffs = ({ edit }: Lane): void =>
+  edit(({ members }) => {
+    members[1]!.charges = [{ month: '2026-11', text: 'Joining fee', amount: 25, vatPercent: 20 }];
+    members[3]!.openingBalance = 8;
+  });
+
+/** Leaves what format 3 added: an opening balance, a charge, replaced orders, and two write-offs, one of them undone. */
+export async function closeWithWriteOffs(lane: Lane) {
+  addOneOffs(lane);
+  const closed = await close(lane, '2026-11');
+  editFile(lane);
+  const revised = await close(lane, '2026-11', '--revise', '--reprice', '--replace-orders');
+
+  setDay('2027-01-08');
+  await lane.payRows('2026-12-21,62.40,AT479999900000000003,Shop', '2026-12-22,500.00,,grant');
+  await lane.billing('write-off', '--member=Loft', '--amount=3', '--reason=mistake');
+  await lane.pay('--undo mistake');
+  await lane.billing('write-off', '--member=Loft', '--amount=8', '--reason=disputed');
+  await lane.pay('--member Loft --amount 2 --reference cash');
+  return [closed, revised];
 }
