@@ -1,8 +1,10 @@
 /** Identity attacks: Sybils, peers of another chain and forged addresses. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeAddresses, MAX_ADVERTISED_ADDRESSES } from '../../node/platform/p2p/address-frame.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { createNames } from '../../node/platform/p2p/names.ts';
+import { type PortRange, reservePorts } from '../setup/ports.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { NOTHING, statusBytes } from './attacks-sync.ts';
 import type { Answer, HostilePeer } from './peer.ts';
@@ -10,28 +12,40 @@ import { randomBytes } from './tools.ts';
 import { waitFor } from './view.ts';
 
 const SYBILS = 40;
+const DEAD_PORTS = 100;
+
+let deadPorts: Promise<PortRange> | undefined;
+
+/** The first of the ports that invented addresses name. This process holds them, so that no real service is dialled. */
+async function reserveDeadPorts(): Promise<number> {
+  deadPorts ??= reservePorts(DEAD_PORTS);
+  return (await deadPorts).base;
+}
 
 /** Unreachable addresses with invented peer ids. */
-function inventedAddresses(arena: Arena): Uint8Array {
+function inventedAddresses(arena: Arena, portBase: number): Uint8Array {
   return encodeAddresses(
     Array.from({ length: MAX_ADVERTISED_ADDRESSES }, () => {
       const { peerId } = identityFromSeed(randomBytes(arena.rng, 32));
-      return `/ip4/127.0.0.1/tcp/${1 + arena.rng.below(1023)}/p2p/${peerId}`;
+      return `/ip4/127.0.0.1/tcp/${portBase + arena.rng.below(DEAD_PORTS)}/p2p/${peerId}`;
     }),
   );
 }
 
 /** Responds honestly except for the peer addresses. */
-function answerWithFakeAddresses(arena: Arena, protocol: string): Answer {
-  if (protocol === 'peers') return inventedAddresses(arena);
+function answerWithFakeAddresses(arena: Arena, protocol: string, portBase: number): Answer {
+  if (protocol === 'peers') return inventedAddresses(arena, portBase);
   return protocol === 'status' ? statusBytes(arena) : NOTHING;
 }
 
 async function sybils(arena: Arena): Promise<AttackResult> {
+  const portBase = await reserveDeadPorts();
   const sinceMs = performance.now();
   const crowd: HostilePeer[] = [];
   for (let i = 0; i < SYBILS; i++) {
-    crowd.push(await arena.create({ answer: (protocol) => answerWithFakeAddresses(arena, protocol) }));
+    crowd.push(
+      await arena.create({ answer: (protocol) => answerWithFakeAddresses(arena, protocol, portBase) }),
+    );
   }
   const results = await Promise.allSettled(crowd.map((peer) => peer.connect()));
   await delay(3000, undefined, { signal: arena.signal });
@@ -61,11 +75,12 @@ async function wrongChain(arena: Arena): Promise<AttackResult> {
 const WELL_LINKED = 40;
 
 async function poisonedAddresses(arena: Arena): Promise<AttackResult> {
+  const portBase = await reserveDeadPorts();
   let sent = 0;
   const culprit = await arena.create({
     answer(protocol) {
       if (protocol === 'peers') sent++;
-      return answerWithFakeAddresses(arena, protocol);
+      return answerWithFakeAddresses(arena, protocol, portBase);
     },
   });
   const sinceMs = performance.now();
