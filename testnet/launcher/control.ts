@@ -25,6 +25,7 @@ import {
 import {
   faultsPath,
   forgetNodeProcess,
+  forgetSupervisor,
   livingSupervisor,
   readNodeProcess,
   requestStart,
@@ -174,6 +175,8 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
     left: [...total.left, ...stage.left],
   }));
   rmSync(faultsPath(dir), { force: true });
+  forgetSupervisor(dir);
+
   // If nothing was running, other programs may be using the ports by now.
   const ports =
     result.stopped + result.killed + result.left.length === 0 ? [] : manifest.nodes.flatMap(portsOf);

@@ -8,15 +8,14 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { sendWindow } from '../../node/chain/market/windows.ts';
-import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { type Manifest, portsOf, processesOf } from '../../node/inputs/community/manifest.ts';
-import { readToken } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { writeGenesis } from '../setup/folders.ts';
 import { holdPorts, type PortRange } from '../setup/ports.ts';
+import { adminCall } from './control.ts';
 import { type StartedNode, type StartOptions, startNodes, waitForPeers } from './launcher.ts';
 import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { stopProcesses } from './processes.ts';
@@ -81,9 +80,8 @@ async function connectAll(testnet: Testnet, ports: PortRange, options: StartOpti
 }
 
 /** Starts the miners at the genesis time or, if that has passed, now. */
-async function releaseMiners(
+export async function releaseMiners(
   { dir, manifest }: Testnet,
-  started: readonly StartedNode[],
   { signal, onNote, pacer }: StartOptions,
 ): Promise<void> {
   const waitMs = Math.max(0, manifest.timeMs - Date.now());
@@ -92,11 +90,9 @@ async function releaseMiners(
   while (Date.now() < manifest.timeMs) await delay(manifest.timeMs - Date.now(), undefined, { signal });
   pacer?.setMaxRate(1);
 
-  const miners = started.filter(({ node }) => node.roles.includes('miner'));
+  const miners = manifest.nodes.filter(({ roles }) => roles.includes('miner'));
   await startMining(
-    miners.map(({ node, running }) =>
-      callOf({ url: running.url, token: readToken(nodeFolder(dir, node.name)) }),
-    ),
+    miners.map(({ name }) => adminCall({ dir, manifest }, name)),
     { turnMs: buildGenesis(manifest).params.spacingMs / 2, signal },
   );
 }
@@ -123,7 +119,7 @@ export async function startFirstTime(
     const started = await connectAll(testnet, ports, options);
     const nowMs = options.pacer?.nowMs() ?? Date.now();
     if (nowMs <= testnet.manifest.timeMs + graceMs(testnet.manifest)) {
-      await releaseMiners(testnet, started, options);
+      await releaseMiners(testnet, options);
       return started;
     }
     const tookMs = performance.now() - beganMs;

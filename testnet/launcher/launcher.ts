@@ -19,6 +19,7 @@ import { type Testnet, writeNodeProcess } from './state.ts';
 
 const POLL_MS = 50;
 const READY_POLL_MS = 250;
+const READY_POLL_MS_PER_NODE = 20;
 const PARALLEL_ASKS = 8;
 const CRASH_LINES = 20;
 const EXIT_NEWS_MS = 5000;
@@ -32,6 +33,8 @@ export interface StartOptions {
   nodeScript: string;
   /** The nodes die with this process, however it dies. */
   bound: boolean;
+  /** The testnet does not become the most recent one. */
+  isPrivate?: boolean | undefined;
   /** The clock of the nodes and meters; absent: real time. */
   pacer?: Pacer | undefined;
   signal: AbortSignal;
@@ -247,6 +250,6 @@ async function waitForNodes(
         details: { laggards },
       });
     }
-    await delay(READY_POLL_MS);
+    await delay(Math.min(READY_POLL_MS, READY_POLL_MS_PER_NODE * nodes.length));
   }
 }

@@ -1,5 +1,5 @@
 /** The process that simulates every home of a testnet: each meter publishes to the broker of its own node. */
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
@@ -25,6 +25,8 @@ export async function startMeters(
   if (running !== null || manifest.nodes.every(({ mqttPort }) => mqttPort === null)) return running;
   const folder = processFolder(dir, METERS);
   mkdirSync(folder, { recursive: true });
+  rmSync(join(folder, METERS_CONNECTED_FILE), { force: true });
+
   const args = ['meters', 'simulate', '--testnet', dir, '--state', folder];
   const { record } = await spawnProcess({
     script: join(dirname(options.nodeScript), 'cli.mjs'),
@@ -37,7 +39,7 @@ export async function startMeters(
   return record;
 }
 
-/** Waits until every meter of a new testnet is connected to its broker; throws TESTNET_NOT_READY. */
+/** Waits until every meter is connected to its broker; throws TESTNET_NOT_READY. */
 export async function waitForMeters(
   dir: string,
   meters: ProcessRecord,

@@ -1,5 +1,14 @@
 /** Stored state of a testnet's processes. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { processFolder } from '../../node/inputs/community/folder.ts';
@@ -18,6 +27,8 @@ const TestnetState = z.object({
   startedMs: z.int(),
   /** The process whose exit also stops the nodes; null if they are detached. */
   supervisor: Process.nullable(),
+  /** The first start has not yet released the miners. */
+  holdsMiners: z.boolean().optional(),
 });
 export type TestnetState = z.infer<typeof TestnetState>;
 
@@ -25,37 +36,50 @@ export type TestnetState = z.infer<typeof TestnetState>;
 const NodeProcess = z.object({ ...Process.shape, startedMs: z.int() });
 export type NodeProcess = z.infer<typeof NodeProcess>;
 
-function readJson<T>(path: string, schema: z.ZodType<T>): T | null {
+/** The testnet folder that a record was written in. Records of version 0.3 and earlier have none. */
+const Owned = z.object({ folder: z.object({ path: z.string(), inode: z.string() }).optional() });
+
+/** A renamed folder keeps its inode. The path serves on file systems whose inodes change. */
+function identifyFolder(dir: string): { path: string; inode: string } {
+  const { dev, ino } = statSync(dir, { bigint: true });
+  return { path: realpathSync(dir), inode: `${dev}:${ino}` };
+}
+
+/** Null if the record is missing or invalid, or was copied from another testnet's folder. */
+function readRecord<T>(dir: string, path: string, schema: z.ZodType<T>): T | null {
   try {
-    return schema.parse(JSON.parse(readFileSync(path, 'utf8')));
+    const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    const own = identifyFolder(dir);
+    const { folder = own } = Owned.parse(record);
+    return folder.inode === own.inode || folder.path === own.path ? schema.parse(record) : null;
   } catch {
     return null;
   }
 }
 
-function writeJson(path: string, value: unknown): void {
+function writeRecord(dir: string, path: string, record: object): void {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileAtomic(path, `${JSON.stringify(value, null, 2)}\n`);
+  writeFileAtomic(path, `${JSON.stringify({ ...record, folder: identifyFolder(dir) }, null, 2)}\n`);
 }
 
 const statePath = (dir: string): string => join(dir, 'testnet.json');
 const processPath = (dir: string, name: string): string => join(processFolder(dir, name), 'process.json');
 
 export function readState(dir: string): TestnetState | null {
-  return readJson(statePath(dir), TestnetState);
+  return readRecord(dir, statePath(dir), TestnetState);
 }
 
 export function writeState(dir: string, state: TestnetState): void {
-  writeJson(statePath(dir), state);
+  writeRecord(dir, statePath(dir), state);
 }
 
 /** The process started last for a node, whether it still runs or not. */
 export function readNodeProcess(dir: string, name: string): NodeProcess | null {
-  return readJson(processPath(dir, name), NodeProcess);
+  return readRecord(dir, processPath(dir, name), NodeProcess);
 }
 
 export function writeNodeProcess(dir: string, name: string, record: NodeProcess): void {
-  writeJson(processPath(dir, name), record);
+  writeRecord(dir, processPath(dir, name), record);
 }
 
 /** Deletes the process record of a node that stopped while its shared process keeps running. */
@@ -77,6 +101,12 @@ export function runningNodes(dir: string, manifest: Manifest): Map<string, Proce
 export function livingSupervisor(dir: string): ProcessRecord | null {
   const supervisor = readState(dir)?.supervisor ?? null;
   return supervisor !== null && isRunning(supervisor) ? supervisor : null;
+}
+
+/** A supervisor may live on after its testnet, and a later `down` must not end it. */
+export function forgetSupervisor(dir: string): void {
+  const state = readState(dir);
+  if (state?.supervisor) writeState(dir, { ...state, supervisor: null });
 }
 
 /** A testnet that exists: its folder and its manifest. */

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { requirePreset } from '../../node/inputs/community/configured.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import { type Manifest, portsOf } from '../../node/inputs/community/manifest.ts';
+import { isDevelopment, type Manifest, portsOf } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -19,13 +19,13 @@ import {
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
 import { chooseNodesPerProcess, measureSize, requireRoom } from '../setup/resources.ts';
-import { backdate, scheduled, startFirstTime } from './first-start.ts';
-import { type StartedNode, type StartOptions, startNodes, waitUntilReady } from './launcher.ts';
+import { backdate, releaseMiners, scheduled, startFirstTime } from './first-start.ts';
+import { type StartOptions, startNodes, waitForPeers, waitUntilReady } from './launcher.ts';
 import { rememberTestnet, stateHome } from './locate.ts';
-import { runningMeters, startMeters } from './meters.ts';
+import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { withOwnMeters } from './own-meters.ts';
 import { ownRecord, stopProcesses } from './processes.ts';
-import { livingSupervisor, runningNodes, type Testnet, writeState } from './state.ts';
+import { livingSupervisor, readState, runningNodes, type Testnet, writeState } from './state.ts';
 
 /** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;
@@ -76,10 +76,14 @@ function movePorts(manifest: Manifest, base: number): Manifest {
   return { ...manifest, nodes };
 }
 
-/** Sizes the processes of light nodes for this machine, unless the user chose. A few nodes keep a process each. */
+/**
+ * Sizes the processes of light nodes for this machine, unless the user chose. A few nodes keep a process each, except
+ * in a development testnet, which should start quickly.
+ */
 function packLightNodes(manifest: Manifest, { nodesPerProcess }: UpOptions): Manifest {
   const { light } = measureSize(manifest);
-  if (nodesPerProcess !== undefined || light <= FEW_LIGHT_NODES) return manifest;
+  if (nodesPerProcess !== undefined || light <= (isDevelopment(manifest) ? 1 : FEW_LIGHT_NODES))
+    return manifest;
   return { ...manifest, nodesPerProcess: chooseNodesPerProcess(light) };
 }
 
@@ -150,15 +154,33 @@ export function dashboardLine(nodes: readonly UpNode[]): string {
   return `Dashboard: ${chooseFrontNode(nodes).rpc}/live`;
 }
 
-function upNodes({ dir, manifest }: Testnet, started: readonly StartedNode[]): UpNode[] {
-  const fresh = new Map(started.map((entry) => [entry.node.name, entry.running]));
+function upNodes({ dir, manifest }: Testnet): UpNode[] {
   return manifest.nodes.map((node) => {
     const dataDir = nodeFolder(dir, node.name);
-    const running = fresh.get(node.name) ?? readRunningFile(dataDir);
+    const running = readRunningFile(dataDir);
     if (running === null) throw new Error(`node ${node.name} did not write running.json`);
     const p2p = running.p2p[0] ?? '';
     return { name: node.name, pid: running.pid, rpc: running.url, p2p, roles: [...node.roles], dataDir };
   });
+}
+
+/** A node that an interrupted launcher left starting has not yet recorded its address. */
+function listAddresses({ dir, manifest }: Testnet): { name: string; url: string }[] {
+  return manifest.nodes.map(({ name, rpcPort }) => ({
+    name,
+    url: readRunningFile(nodeFolder(dir, name))?.url ?? `http://127.0.0.1:${rpcPort}`,
+  }));
+}
+
+/** Starts the stopped nodes and meters of an existing testnet, and waits until all are connected. */
+async function restart({ testnet, ports }: Opened, options: StartOptions): Promise<void> {
+  const running = runningNodes(testnet.dir, testnet.manifest);
+  const down = testnet.manifest.nodes.filter(({ name }) => !running.has(name));
+  await startNodes(testnet, down, ports, options);
+
+  const meters = await startMeters(testnet, options);
+  await waitForPeers(listAddresses(testnet), options);
+  if (meters !== null) await waitForMeters(testnet.dir, meters, options);
 }
 
 /**
@@ -166,29 +188,33 @@ function upNodes({ dir, manifest }: Testnet, started: readonly StartedNode[]): U
  * testnet's `manifest` may be replaced by one with a later genesis time. Throws NODE_CRASHED, NODE_START_TIMEOUT,
  * TESTNET_NOT_READY, PORT_BUSY.
  */
-export async function bringUp({ testnet, ports, isNew }: Opened, options: StartOptions): Promise<UpNode[]> {
+export async function bringUp(opened: Opened, options: StartOptions): Promise<UpNode[]> {
+  const { testnet, isNew } = opened;
   const { dir, manifest } = testnet;
   const before = runningNodes(dir, manifest);
-  const down = manifest.nodes.filter((node) => !before.has(node.name));
+  const hadMeters = runningMeters(dir) !== null;
+
+  const isHalfStarted = readState(dir)?.holdsMiners === true;
   const supervisor = options.bound ? ownRecord(dir) : livingSupervisor(dir);
-  writeState(dir, { version: 1, startedMs: Date.now(), supervisor });
-  rememberTestnet(dir);
+  const state = { version: 1, startedMs: Date.now(), supervisor } as const;
+  writeState(dir, { ...state, holdsMiners: isNew || isHalfStarted });
+  if (!options.isPrivate) rememberTestnet(dir);
+
   try {
-    const started = isNew
-      ? await startFirstTime(testnet, ports, options)
-      : await startNodes(testnet, down, ports, options);
-    const nodes = upNodes(testnet, started);
-    await waitUntilReady(
-      nodes.map(({ name, rpc }) => ({ name, url: rpc })),
-      options,
-    );
-    if (!isNew) await startMeters(testnet, options);
-    return nodes;
+    if (isNew) await startFirstTime(testnet, opened.ports, options);
+    else await restart(opened, { ...options, holdsMiners: isHalfStarted });
+    if (isHalfStarted) await releaseMiners(testnet, options);
+    writeState(dir, state);
+
+    await waitUntilReady(listAddresses(testnet), options);
+    return upNodes(testnet);
   } catch (error) {
     const after = runningNodes(dir, manifest);
     const ours = [...after].filter(([name]) => !before.has(name)).map(([, record]) => record);
-    const meters = isNew ? runningMeters(dir) : null;
-    await stopProcesses(meters === null ? ours : [meters, ...ours], STOP_GRACE_MS);
+    const meters = hadMeters ? null : runningMeters(dir);
+    // The meters would wait for brokers that are stopping. Their readings are spooled, so a kill loses none.
+    await stopProcesses(meters === null ? [] : [meters], 0);
+    await stopProcesses(ours, STOP_GRACE_MS);
     throw error;
   }
 }

@@ -1,13 +1,22 @@
 /** The description of a testnet. The same description gives the same homes and the same day wherever the nodes run. */
+
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { MIN_MINERS } from '../../node/chain/protocol/authorities.ts';
+import { MAX_MINERS } from '../../node/chain/protocol/types.ts';
 import { impliedPreset, presetOf } from '../../node/inputs/community/configured.ts';
 import { CommunityPlan, type LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
-import { createManifest, lightOf, type Manifest } from '../../node/inputs/community/manifest.ts';
+import {
+  createManifest,
+  isDevelopment,
+  lightOf,
+  type Manifest,
+} from '../../node/inputs/community/manifest.ts';
 import { type PolicyChoice, requirePolicySupport } from '../../node/inputs/community/policy-choice.ts';
 import { loadRunPrices } from '../../node/inputs/community/prices.ts';
 import { chooseStart, type RunStart } from '../../node/inputs/community/run-start.ts';
 import type { PriceReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
 
 export interface TestnetDescription extends PolicyChoice, RunStart {
   /** Default: the existing testnet's preset, or `demo`; `polito-2025` if a configuration is given. */
@@ -24,6 +33,10 @@ export interface TestnetDescription extends PolicyChoice, RunStart {
   nodesPerProcess?: number | undefined;
   /** Households on light nodes; undefined: as many as the preset has. */
   prosumers?: number | undefined;
+  /** Default: as many as the preset has. Fewer than ten make a development chain. */
+  miners?: number | undefined;
+  /** False: the homes report readings, but place no orders or contracts of their own. */
+  agents?: boolean | undefined;
   /** Runs a new testnet's warm-up, and returns the members' home models. Without it, batteries start empty. */
   prepareHomes?: (manifest: Manifest) => Promise<LoadedCommunity['models']>;
 }
@@ -33,6 +46,24 @@ const DEFAULT_SEED = '42';
 
 export function choosePreset({ preset, config = null, community }: TestnetDescription): string {
   return preset ?? impliedPreset(config, community?.plan) ?? DEFAULT_PRESET;
+}
+
+function checkMiners(miners: number | undefined): number | undefined {
+  if (miners === undefined || (Number.isInteger(miners) && miners >= 1 && miners <= MAX_MINERS))
+    return miners;
+  throw usageError(`invalid --miners ${miners}`, `use a whole number from 1 to ${MAX_MINERS}`);
+}
+
+/** Notes for the user; none with enough miners for a real community. */
+export function describeDevelopment(manifest: Manifest): string[] {
+  if (!isDevelopment(manifest)) return [];
+
+  const miners = manifest.miners === 1 ? '1 miner' : `${manifest.miners} miners`;
+  const notes = [`With ${miners}, this testnet is for development: a real community needs ${MIN_MINERS}.`];
+  if (manifest.prices !== null && manifest.nodes.filter(({ oracle }) => oracle !== null).length < 2) {
+    notes.push('warning: one oracle cannot change the wholesale price; for --prices, use --miners 2 or more');
+  }
+  return notes;
 }
 
 /** Checks a description and plans its testnet, with ports from 1 up. Throws the codes of `presetOf` and of price files. */
@@ -46,6 +77,7 @@ export async function planTestnet(
     config,
     community: description.community?.plan,
     protocol,
+    miners: checkMiners(description.miners),
   };
   const { warmUpDays, startHour } = chooseStart(description, chain);
   const preset = presetOf({ ...chain, startHour });
@@ -53,6 +85,7 @@ export async function planTestnet(
 
   return createManifest({
     ...chain,
+    agents: description.agents,
     objective,
     protectMembers,
     policyFile: policyFile && resolve(policyFile),
@@ -76,6 +109,7 @@ export function listSettings(manifest: Manifest) {
     '--community': community && JSON.stringify(CommunityPlan.parse(community)),
     '--seed': manifest.seed,
     '--prosumers': lightNodes,
+    '--miners': presetOf(manifest).community.miners,
     '--nodes-per-process': lightNodes === 0 ? undefined : manifest.nodesPerProcess,
     '--policy': manifest.policyFile ?? manifest.objective,
     '--protect-members': manifest.protectMembers ?? true,
@@ -102,6 +136,7 @@ export async function listGivenSettings(
     '--community': asked['--community'],
     '--seed': description.seed,
     '--prosumers': description.prosumers,
+    '--miners': description.miners,
     '--nodes-per-process': description.nodesPerProcess,
     '--policy': policyFile === undefined ? description.objective : resolve(policyFile),
     '--protect-members': description.protectMembers,

@@ -7,7 +7,12 @@ import { CommunityPlan, type LoadedCommunity } from '../../node/inputs/community
 import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { householdSeed, nodeModel, startsWarm } from '../../node/inputs/community/home-models.ts';
-import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/inputs/community/manifest.ts';
+import {
+  isDevelopment,
+  isMinerOnly,
+  type Manifest,
+  type ManifestNode,
+} from '../../node/inputs/community/manifest.ts';
 import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
@@ -41,9 +46,10 @@ export function seedsOf({ nodes }: Manifest, node: ManifestNode): ManifestNode[]
   // Light nodes soon fill a miner's peer target, so it must know the other miners from the start.
   if (!isLight(node)) return miners;
 
-  // Each miner is a seed of equally many light nodes.
+  // Each miner is a seed of equally many light nodes. Where miners are too few, the preceding light nodes fill in.
   const index = nodes.findIndex(({ name }) => name === node.name);
-  return turned(miners, index).slice(0, SEED_NODES);
+  const preceding = nodes.slice(0, index).filter(isLight).reverse();
+  return [...turned(miners, index), ...preceding].slice(0, SEED_NODES);
 }
 
 /** The seed addresses of a node in a local testnet. */
@@ -90,6 +96,7 @@ export function configOf(
           seed: String(householdSeed(BigInt(manifest.seed), node, community)),
           knowsPast: node.meter === undefined,
           ...presetOf(manifest).household,
+          ...(manifest.agents === false && { trading: false }),
         },
     metering: node.mqttPort === null ? null : { port: node.mqttPort, meters: node.meter ? [node.meter] : [] },
     log: {},
@@ -143,7 +150,7 @@ export async function writeDataFolders(
   community?: LoadedCommunity | null,
   warmed: LoadedCommunity['models'] = [],
 ): Promise<void> {
-  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
+  const genesis = genesisFileText(buildGenesis(manifest), { development: isDevelopment(manifest) });
   for (const node of manifest.nodes) {
     writeNodeFolder(nodeFolder(dir, node.name), {
       genesis,
@@ -158,7 +165,7 @@ export async function writeDataFolders(
 
 /** Replaces the manifest, and the genesis of every node, in a testnet that has no chain yet. */
 export function writeGenesis(dir: string, manifest: Manifest): void {
-  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
+  const genesis = genesisFileText(buildGenesis(manifest), { development: isDevelopment(manifest) });
   for (const { name } of manifest.nodes) writeFileAtomic(dataFolder(nodeFolder(dir, name)).genesis, genesis);
   writeManifest(dir, manifest);
 }

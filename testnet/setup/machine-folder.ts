@@ -10,7 +10,12 @@ import { presetOf } from '../../node/inputs/community/configured.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis, chainNameOf, keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { nodeModel, startsWarm } from '../../node/inputs/community/home-models.ts';
-import { type Manifest, type ManifestNode, processesOf } from '../../node/inputs/community/manifest.ts';
+import {
+  isDevelopment,
+  type Manifest,
+  type ManifestNode,
+  processesOf,
+} from '../../node/inputs/community/manifest.ts';
 import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import { writeTestnetFile } from '../../node/inputs/community/testnet-file.ts';
@@ -150,9 +155,10 @@ function requireSameNode(
 function writeConfig(options: MachineFolderOptions, plan: Plan, { node, root }: PlannedFolder): string[] {
   const path = dataFolder(root).config;
   const isNew = !existsSync(path);
-  // No fault injection on machines that others can reach, and there is no testnet folder to show.
+  // Others can reach these machines, so they allow fault injection only if the genesis needs development mode.
+  const dev = isDevelopment(plan.manifest);
   const before = isNew
-    ? { ...configOf(plan.manifest, node, [], options.community), metering: null, dev: false, lab: null }
+    ? { ...configOf(plan.manifest, node, [], options.community), metering: null, dev, lab: null }
     : readNodeConfig({ path, env: {}, settings: [] }).config;
 
   const changed: string[] = [];
@@ -183,7 +189,7 @@ async function writeFolders(
 ): Promise<Written> {
   const { dataDir, community, metersUrl = null } = options;
   const { manifest, places } = plan;
-  const genesis = genesisFileText(buildGenesis(manifest), { development: false });
+  const genesis = genesisFileText(buildGenesis(manifest), { development: isDevelopment(manifest) });
   for (const folder of folders) requireSameNode(options, { ...folder, manifest, genesis });
 
   const isNew = !existsSync(dataFolder(folders[0]!.root).genesis);

@@ -9,6 +9,16 @@ const FIRST_PORT = 20_000;
 const LAST_PORT = 31_999;
 const ATTEMPTS = 64;
 
+/**
+ * A node's ports are unbound while it starts or is down. So that no other launcher takes them then, free ranges are whole
+ * blocks, and a launcher claims each block by listening on a guard port above `LAST_PORT`.
+ */
+const BLOCK_PORTS = 20;
+const BLOCKS = (LAST_PORT + 1 - FIRST_PORT) / BLOCK_PORTS;
+/** A process keeps its latest claims until it exits. */
+const KEPT_CLAIMS = 24;
+const claims: PortRange[] = [];
+
 export interface PortRange {
   base: number;
   /** Releases some ports just before a node binds them. */
@@ -78,9 +88,32 @@ export async function holdPorts(ports: readonly number[]): Promise<PortRange> {
   return rangeOf(ports[0]!, held);
 }
 
+function listPorts(first: number, count: number): number[] {
+  return Array.from({ length: count }, (_, i) => first + i);
+}
+
+/** Claims and reserves a random range, or returns the busy port. */
+async function claimRange(count: number): Promise<PortRange | number> {
+  const blocks = Math.ceil(count / BLOCK_PORTS);
+  const block = randomInt(BLOCKS - blocks + 1);
+  const guards = await hold(listPorts(LAST_PORT + 1 + block, blocks));
+  if (typeof guards === 'number') return guards;
+
+  const first = FIRST_PORT + block * BLOCK_PORTS;
+  const claim = rangeOf(first, guards);
+  const held = await hold(listPorts(first, count));
+  if (typeof held === 'number') {
+    await claim.releaseAll();
+    return held;
+  }
+
+  claims.push(claim);
+  if (claims.length > KEPT_CLAIMS) await claims.shift()!.releaseAll();
+  return rangeOf(first, held);
+}
+
 /** Reserves `count` contiguous ports, from `base` where it is given; throws PORT_BUSY, PORT_RANGE. */
 export async function reservePorts(count: number, base?: number): Promise<PortRange> {
-  const range = (first: number) => Array.from({ length: count }, (_, i) => first + i);
   if (base !== undefined) {
     if (!Number.isInteger(base) || base < 1 || base + count - 1 > 65_535) {
       throw new WattmeshError({
@@ -90,16 +123,15 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
         details: { base, count },
       });
     }
-    const held = await hold(range(base));
+    const held = await hold(listPorts(base, count));
     if (typeof held !== 'number') return rangeOf(base, held);
     throw busy(held, 'choose another --port-base, or omit it to select a free range');
   }
   let taken = 0;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const first = randomInt(FIRST_PORT, LAST_PORT - count + 2);
-    const held = await hold(range(first));
-    if (typeof held !== 'number') return rangeOf(first, held);
-    taken = held;
+    const range = await claimRange(count);
+    if (typeof range !== 'number') return range;
+    taken = range;
   }
   throw busy(taken, `free some ports between ${FIRST_PORT} and ${LAST_PORT}, or set --port-base`);
 }

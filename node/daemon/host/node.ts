@@ -267,9 +267,13 @@ function startClocks(
 }
 
 /** Returns null if this node has no account to sign for. */
-async function takeAccount({ keys, stack }: Assembly, core: OpenChain['core']): Promise<Signer | null> {
+async function takeAccount(
+  { config, folder, keys, stack }: Assembly,
+  core: OpenChain['core'],
+): Promise<Signer | null> {
   const next = signerFromHex(keys.nextAccount ?? null);
-  const { account, release } = await lockAccountKey(core, signerFromHex(keys.account), next);
+  const copyIdPath = config.dev ? folder.copyId : null;
+  const { account, release } = await lockAccountKey(core, signerFromHex(keys.account), next, copyIdPath);
   stack.push({ name: 'account key', stop: release });
   return account;
 }

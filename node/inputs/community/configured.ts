@@ -71,6 +71,7 @@ export function readConfig(path: string | undefined): string | null {
 interface ConfigOverrides {
   readonly prices?: string | undefined;
   readonly prosumers?: number | undefined;
+  readonly miners?: number | undefined;
   readonly steps?: number | undefined;
   readonly startHour?: number | undefined;
   readonly policy?: string | undefined;
@@ -93,6 +94,7 @@ export function configWarnings(config: string | null, options: ConfigOverrides =
     hours: options.steps !== undefined && '--steps replaces it',
     start_hour: options.startHour !== undefined && '--start-hour replaces it',
     'community.num_prosumers': options.prosumers !== undefined && '--prosumers replaces it',
+    'blockchain.number_of_miners': options.miners !== undefined && '--miners replaces it',
     'community.pv_losses': 'the PV model has its own',
     'regulator.p2p_bonus_policy': noPolicy,
     'regulator.grid_penalty_policy': noPolicy,
@@ -154,8 +156,10 @@ export function presetOf(given: {
   startHour?: number | undefined;
   /** Those of a manifest with more members than the preset holds. */
   quotas?: Quotas | undefined;
+  /** Overrides the number of miners. */
+  miners?: number | undefined;
 }): Preset {
-  const { preset, config, protocol, community, objective, quotas } = given;
+  const { preset, config, protocol, community, objective, quotas, miners } = given;
   if (quotas !== undefined) {
     const base = presetOf({ ...given, quotas: undefined });
     return { ...base, params: { ...base.params, ...quotas } };
@@ -164,15 +168,19 @@ export function presetOf(given: {
     const base = presetOf({ ...given, objective: undefined });
     return { ...base, policy: { ...base.policy, objective: objectiveOf(objective) } };
   }
-  if (community) return plannedPreset(community, requirePreset(preset, protocol));
+  if (community) return plannedPreset(community, withMiners(requirePreset(preset, protocol), miners));
   // A configuration file implies the rules of the Prosumers project, which are protocol version 5.
   const named = requirePreset(preset, protocol ?? (config === null ? undefined : BASE_VERSION));
   const priced = given.prices ? onWholesalePrices(named) : named;
-  if (config === null) return startAt(priced, given.startHour);
+  if (config === null) return startAt(withMiners(priced, miners), given.startHour);
 
   const settings = parseSeedConfig(config);
-  const applied = applyDifficulty(configured(priced, settings), settings.difficulty);
+  const applied = applyDifficulty(withMiners(configured(priced, settings), miners), settings.difficulty);
   return startAt(applied, given.startHour ?? settings.startHour);
+}
+
+function withMiners(preset: Preset, miners: number | undefined): Preset {
+  return miners === undefined ? preset : { ...preset, community: { ...preset.community, miners } };
 }
 
 /** Moves step 0 to a local hour of the same day. */

@@ -1,6 +1,7 @@
 /** A testnet's manifest: its nodes and all inputs from which their genesis and data folders are derived. */
 
 import * as z from 'zod';
+import { MIN_MINERS } from '../../chain/protocol/authorities.ts';
 import { hasHousehold } from '../../chain/protocol/households.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
 import { BASE_VERSION } from '../../chain/protocol/versions.ts';
@@ -15,6 +16,9 @@ import { equipHomes, hasDevices } from './preset-devices.ts';
 import { LAST_HOUR, MAX_WARM_UP_DAYS, type RunStart } from './run-start.ts';
 import { drawSeedLoad } from './seed-load.ts';
 import { fitQuotas, Quotas } from './size.ts';
+
+/** A sole miner competes with nobody, so it gets the least mean power that `drawHashPowers` allows. */
+const SOLE_HASH_POWER = 0.4;
 
 const port = z.int().min(1).max(65_535);
 const count = z.int().min(0);
@@ -64,6 +68,10 @@ export const Manifest = z.strictObject({
   /** See `RunStart`. The warm-up's result is in each node's home model. */
   warmUpDays: count.max(MAX_WARM_UP_DAYS).optional(),
   startHour: count.max(LAST_HOUR).optional(),
+  /** Number of miners in the genesis; absent: that of the preset or configuration. */
+  miners: z.int().min(1).optional(),
+  /** False: the homes report readings, but place no orders or contracts of their own. */
+  agents: z.boolean().optional(),
   /** Absent: the members fit the preset's quotas. */
   quotas: Quotas.optional(),
   /** Determines keys, homes, weather and hash powers. */
@@ -85,7 +93,12 @@ export const Manifest = z.strictObject({
 });
 export type Manifest = z.infer<typeof Manifest>;
 
-export interface ManifestOptions extends PolicyChoice, RunStart {
+/** Whether the genesis has too few miners for a real community. */
+export function isDevelopment({ miners = MIN_MINERS }: Pick<Manifest, 'miners'>): boolean {
+  return miners < MIN_MINERS;
+}
+
+export interface ManifestOptions extends PolicyChoice, RunStart, Pick<Manifest, 'miners' | 'agents'> {
   preset: string;
   /** Protocol version of the genesis; default: the preset's newest. */
   protocol?: number | undefined;
@@ -184,19 +197,19 @@ export function createManifest(options: ManifestOptions): Manifest {
   const { light = lightOf({ preset, config }) } = options;
   const seed = BigInt(options.seed);
   const prosumers = light?.prosumers ?? options.members ?? community.prosumers;
-  const size = prosumers + (light ? community.miners : 0);
+  const size = light ? prosumers + community.miners : Math.max(prosumers, options.miners ?? 0);
   const quotas = options.community ? undefined : fitQuotas(preset.params, size);
   const drawn = options.community
     ? withMinerOnly(options.community.homes, community.miners)
     : drawHomes({ ...community, prosumers: size }, seed);
   const members = addHomeModels(drawn, preset, options);
   const protectMembers = chooseProtection(options);
-  const powers = drawHashPowers(community.miners, seed);
+  const powers = community.miners === 1 ? [SOLE_HASH_POWER] : drawHashPowers(community.miners, seed);
   const total = drawn.length;
   // Oracles, the regulator and the network operator need the whole chain.
   const full = light ? community.miners : total;
   // The feeder's meter reports to a household's broker.
-  const feederNode = Math.min(full - 2, drawn.findLastIndex(hasHousehold));
+  const feederNode = Math.min(Math.max(0, full - 2), drawn.findLastIndex(hasHousehold));
   const nodes = members.map(({ home, ...devices }, i): ManifestNode => {
     const oracle = oracleAt(i, full, community.oracles);
     const roles: ManifestNode['roles'] = hasHousehold(home) ? ['prosumer'] : [];
@@ -229,6 +242,8 @@ export function createManifest(options: ManifestOptions): Manifest {
     ...(protectMembers !== undefined && { protectMembers }),
     ...(options.warmUpDays ? { warmUpDays: options.warmUpDays } : {}),
     ...(options.startHour !== undefined && { startHour: options.startHour }),
+    ...(options.miners !== undefined && { miners: options.miners }),
+    ...(options.agents === false && { agents: false }),
     ...(quotas && { quotas }),
     seed: options.seed,
     timeMs: options.timeMs,

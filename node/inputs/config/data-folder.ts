@@ -61,6 +61,8 @@ export interface DataFolder {
   readonly billingCache: string;
   /** Path of the latest backup and checksums of the files in it. */
   readonly lastBackup: string;
+  /** Marks a node of a testnet that was copied to other ports, and may sign beside its original. */
+  readonly copyId: string;
 }
 
 export function dataFolder(root: string): DataFolder {
@@ -94,6 +96,7 @@ export function dataFolder(root: string): DataFolder {
     billing: join(root, 'billing'),
     billingCache: join(root, 'billing-cache'),
     register: join(root, 'register.csv'),
+    copyId: join(root, 'copy-id'),
     lastBackup: join(root, 'last-backup.json'),
   };
 }

@@ -232,6 +232,9 @@ export const NodeConfig = z.strictObject({
   household: z
     .strictObject({
       seed: seed.meta({ description: 'Seed of the simulated household.' }),
+      trading: z.boolean().optional().meta({
+        description: 'false: report readings, but leave all orders to the user; absent: true.',
+      }),
       pricing: z.enum(['zero-intelligence', 'truthful', 'seed']).default('zero-intelligence').meta({
         description: 'Pricing strategy: between the tariffs, at true value, or as in the Prosumers project.',
       }),

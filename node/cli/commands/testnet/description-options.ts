@@ -15,6 +15,7 @@ export interface DescriptionArguments extends PriceReadArguments, RunStart {
   community?: string | undefined;
   seed: string | undefined;
   'nodes-per-process'?: number | undefined;
+  miners?: number | undefined;
   prosumers?: number | undefined;
   policy?: string | undefined;
   protectMembers?: boolean | undefined;
@@ -24,7 +25,7 @@ export interface DescriptionArguments extends PriceReadArguments, RunStart {
 }
 
 const GROUPS = {
-  Community: ['preset', 'config', 'community', 'prosumers', 'seed', ...Object.keys(START_OPTIONS)],
+  Community: ['preset', 'config', 'community', 'miners', 'prosumers', 'seed', ...Object.keys(START_OPTIONS)],
   Processes: ['nodes-per-process'],
 };
 
@@ -51,6 +52,11 @@ export function withDescriptionOptions<T>(y: Argv<T>): Argv<T & DescriptionArgum
     .option('nodes-per-process', {
       type: 'number',
       describe: 'Run households as light nodes, this many per process (default: from the preset)',
+    })
+    .option('miners', {
+      type: 'number',
+      requiresArg: true,
+      describe: 'Number of miners; fewer than 10 are for development (default: from the preset)',
     })
     .option('prosumers', {
       type: 'number',

@@ -1,5 +1,5 @@
 /** Reads a testnet's description from the command line; loaded on demand. */
-import type { TestnetDescription } from '../../../../testnet/setup/description.ts';
+import { describeDevelopment, type TestnetDescription } from '../../../../testnet/setup/description.ts';
 import { configWarnings, presetOf, readConfig } from '../../../inputs/community/configured.ts';
 import type { Manifest } from '../../../inputs/community/manifest.ts';
 import { darknessWarnings } from '../../../inputs/community/run-start.ts';
@@ -25,6 +25,7 @@ export async function readDescription(args: DescriptionArguments): Promise<Testn
     seed: args.seed,
     nodesPerProcess: checkCount(args['nodes-per-process'], '--nodes-per-process'),
     prosumers: checkCount(args.prosumers, '--prosumers', 0),
+    miners: args.miners,
     prices: args.prices,
     priceOptions: priceReadOptions(args),
     date: args.date,
@@ -46,7 +47,8 @@ export function connectStudy(description: TestnetDescription, signal: AbortSigna
 
   return {
     async prepareHomes(manifest: Manifest) {
-      for (const line of describeQuotas(manifest.quotas)) printNote(line);
+      for (const line of [...describeDevelopment(manifest), ...describeQuotas(manifest.quotas)])
+        printNote(line);
       const warnings = manifest.community ? [] : darknessWarnings(presetOf(manifest), description.steps);
       for (const warning of warnings) printNote(`warning: ${warning}`);
       return manifest.warmUpDays ? (await open(manifest)).models : [];

@@ -312,7 +312,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     trading: household.batteryTrading ? { reserveWh: household.batteryReserveWh } : undefined,
     homes: () => homesOf(state()),
     sizing: household.sizing,
-    steps: options.steps,
+    steps: household.trading === false ? 0 : options.steps,
     usual: PRIORS,
     forecastPrices: options.forecastPrices,
     past: household.knowsPast
@@ -322,7 +322,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
         )
       : [],
     negotiation:
-      household.negotiation === 'off'
+      household.negotiation === 'off' || household.trading === false
         ? null
         : {
             strategy: options.strategy ?? NEGOTIATION_STRATEGIES[household.negotiation],

@@ -1,6 +1,6 @@
 /** Selects a node's signing key and locks it against other local processes on the same chain. */
 import { createHash } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -89,8 +89,13 @@ export async function lockAccountKey(
   { chain }: Core,
   current: Signer | null,
   next: Signer | null,
+  copyIdPath: string | null = null,
 ): Promise<{ account: Signer | null; release: () => Promise<void> }> {
   const account = keyInForce(chain.execution(chain.tip()).state, current, next);
   if (account === null) return { account, release: async () => {} };
-  return { account, release: await lockKey(account.publicKey, chain.rules.genesisRoot) };
+
+  // A copied testnet has the keys and genesis of its original, but is a network of its own.
+  const copyId = copyIdPath !== null && existsSync(copyIdPath) ? [readFileSync(copyIdPath)] : [];
+  const network = Buffer.concat([chain.rules.genesisRoot, ...copyId]);
+  return { account, release: await lockKey(account.publicKey, network) };
 }

@@ -1,11 +1,12 @@
 /** Builds the homes, clock and saved state of a meter simulation. */
 
+import { dirname, resolve } from 'node:path';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { type SimulatedMeter, simulatedMeters } from './homes.ts';
 import type { ConnectedHome, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
 import { homesKey, loadMetersState, type MetersState, saveMetersState } from './state.ts';
 import { createStepNotes } from './steps.ts';
-import { type HomeBroker, type NodeHomes, nodeHome, testnetHomes } from './testnet.ts';
+import { GENESIS_KEY_PREFIX, type HomeBroker, type NodeHomes, nodeHome, testnetHomes } from './testnet.ts';
 
 const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -52,18 +53,26 @@ function restoreAll(meters: readonly SimulatedMeter[], saved: MetersState | null
   }
 }
 
+/** Version 0.3 and earlier keyed the state by the path of `dir`. State inside `dir` has moved along with it. */
+function isEarlierKey(key: string, dir: string, stateFolder: string): boolean {
+  if (key.startsWith(GENESIS_KEY_PREFIX)) return false;
+  return key === homesKey([dir]) || dirname(resolve(stateFolder)) === resolve(dir);
+}
+
 /** Prepares the nodes' homes on their chain's calendar: a restart resumes at the current calendar time. */
 function prepareNodes(
   dir: string,
-  { homes: meters, feeder, anchor, speed, stepMs }: NodeHomes,
+  { key: homes, homes: meters, feeder, anchor, speed, stepMs }: NodeHomes,
   args: SimulateMetersArguments,
   ports: SimulateMetersPorts,
 ) {
   const clock = createClock(anchor, speed);
   const intervalMs = Math.max(1, Math.round(durationMs('interval', args.interval) * speed));
   const { state: folder } = args;
-  const homes = homesKey([dir]);
-  const saved = folder === undefined ? null : loadMetersState(folder, homes);
+  const saved =
+    folder === undefined
+      ? null
+      : loadMetersState(folder, (key) => key === homes || isEarlierKey(key, dir, folder));
   restoreAll(meters, saved);
   const originMs = anchor.simulatedMs;
   const readMs = Math.max(
@@ -111,7 +120,7 @@ export function prepare(args: SimulateMetersArguments, ports: SimulateMetersPort
   if (!(speed >= 0 && Number.isFinite(speed)))
     throw usageError(`invalid --speed ${speed}`, 'give 1, 120, or 0');
   const homes = homesKey([preset, config ?? null, seed, cars]);
-  const saved = folder === undefined ? null : loadMetersState(folder, homes);
+  const saved = folder === undefined ? null : loadMetersState(folder, (key) => key === homes);
   const wallMs = ports.nowMs();
   const fromMs = args.from === undefined ? wallMs : instantMs(args.from);
   const originMs = saved?.originMs ?? fromMs;

@@ -39,7 +39,7 @@ function refuse(path: string, problem: string, cause?: unknown): never {
 const isTime = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
 /** Null if the folder has no state. Throws METERS_STATE for a damaged file or different homes. */
-export function loadMetersState(folder: string, homes: string): MetersState | null {
+export function loadMetersState(folder: string, isOwnKey: (homes: string) => boolean): MetersState | null {
   const path = join(folder, FILE);
   if (!existsSync(path)) return null;
   let state: MetersState | null;
@@ -54,7 +54,7 @@ export function loadMetersState(folder: string, homes: string): MetersState | nu
     typeof state.snapshots === 'object' &&
     state.snapshots !== null;
   if (!isWhole) refuse(path, 'it contains no meter state');
-  if (state!.homes !== homes) refuse(path, 'it belongs to other homes');
+  if (!isOwnKey(state!.homes)) refuse(path, 'it belongs to other homes');
   return state;
 }
 

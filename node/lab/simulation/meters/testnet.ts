@@ -1,5 +1,6 @@
 /** The homes of nodes: each meter with the broker of its own node, its key, and the calendar of the chain. */
 
+import { genesisRoot } from '../../../chain/consensus/genesis.ts';
 import { stepsPerDay } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localClock, localeOf } from '../../../chain/protocol/locale.ts';
@@ -24,7 +25,7 @@ import { NodeConfig, NodeKeys } from '../../../inputs/config/node-config.ts';
 import { createClearness } from '../../../inputs/feeds/clearness.ts';
 import { createClimate } from '../../../inputs/feeds/climate.ts';
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
-import { fromHex } from '../../../platform/util/bytes.ts';
+import { fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { listenerUrl } from '../../../platform/util/hosts.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -43,6 +44,8 @@ export interface NodeHome extends SimulatedMeter {
 }
 
 export interface NodeHomes {
+  /** Identifies the homes by their genesis, wherever their folder is. */
+  readonly key: string;
   readonly homes: readonly NodeHome[];
   /** Broker of the homes' feeder meter; null if that meter is not read. */
   readonly feeder: HomeBroker | null;
@@ -125,6 +128,10 @@ function calendarOf({ timeMs, params }: Genesis): Pick<NodeHomes, 'anchor' | 'sp
   };
 }
 
+export const GENESIS_KEY_PREFIX = 'genesis:';
+
+const deriveKey = (genesis: Genesis): string => GENESIS_KEY_PREFIX + toHex(genesisRoot(genesis));
+
 /** The home of one node. Readings go to `url`, because its broker may listen on any free port. Throws USAGE. */
 export function nodeHome(dataDir: string, url: string): NodeHomes {
   const { genesis } = readGenesis(dataFolder(dataDir).genesis, { development: true });
@@ -135,7 +142,12 @@ export function nodeHome(dataDir: string, url: string): NodeHomes {
       'set member, household and metering in its node.json',
     );
   }
-  return { homes: [{ ...home, broker: { ...home.broker, url } }], feeder: null, ...calendarOf(genesis) };
+  return {
+    key: `${deriveKey(genesis)}:${home.meterId}`,
+    homes: [{ ...home, broker: { ...home.broker, url } }],
+    feeder: null,
+    ...calendarOf(genesis),
+  };
 }
 
 /** Throws TESTNET_MISSING. */
@@ -157,6 +169,7 @@ export function testnetHomes(dir: string): NodeHomes {
   // A simulated feeder cannot include the energy of a real meter and would flag every step.
   const hasFeeder = simulated.length === manifest.nodes.length;
   return {
+    key: deriveKey(genesis),
     homes: roots.flatMap((root) => openHome(root, genesis) ?? []),
     feeder: hasFeeder ? (roots.flatMap((root) => openFeeder(root) ?? [])[0] ?? null) : null,
     ...calendarOf(genesis),

@@ -7,7 +7,12 @@ import type { Genesis } from '../../../chain/protocol/types.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { buildGenesis } from '../../../inputs/community/genesis.ts';
-import { createManifest, type LightOptions, type Manifest } from '../../../inputs/community/manifest.ts';
+import {
+  createManifest,
+  isDevelopment,
+  type LightOptions,
+  type Manifest,
+} from '../../../inputs/community/manifest.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import type { RunStart } from '../../../inputs/community/run-start.ts';
@@ -25,6 +30,8 @@ export interface CommunityOptions extends PolicyChoice, RunStart {
   readonly light?: LightOptions | null | undefined;
   /** Number of members, miners included, where all are full nodes. Default: the preset's. */
   readonly members?: number | undefined;
+  /** Default: the preset's. */
+  readonly miners?: number | undefined;
   /** Leaves out miner-only members, for runs without consensus. */
   readonly householdsOnly?: boolean;
   /** See `ManifestOptions`. */
@@ -47,6 +54,7 @@ export function drawCommunity(
     objective,
     light = null,
     members: size,
+    miners,
     startHour,
     protectMembers,
     keepsLoadModel,
@@ -54,7 +62,7 @@ export function drawCommunity(
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const prices = replay?.source ?? null;
   const community = loaded?.plan;
-  const terms = { preset: presetName, config, protocol, prices, community, objective, startHour };
+  const terms = { preset: presetName, config, protocol, prices, community, objective, startHour, miners };
   const timeMs = presetOf(terms).params.calendarStartMs;
   const manifest = createManifest({
     ...terms,
@@ -68,7 +76,7 @@ export function drawCommunity(
   });
   const preset = presetOf({ ...terms, quotas: manifest.quotas });
   const genesis = buildGenesis(manifest);
-  requireGenesis(genesis, { development: false });
+  requireGenesis(genesis, { development: isDevelopment(manifest) });
   if (!householdsOnly) return { preset, manifest, genesis };
   const members = genesis.members.filter(hasHousehold);
   return {

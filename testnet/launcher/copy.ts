@@ -1,0 +1,119 @@
+/** Copies a stopped testnet to free ports, so that the copy and the original never meet. */
+import { randomUUID } from 'node:crypto';
+import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
+import type { Manifest, ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { readJsonFile } from '../../node/inputs/config/json-file.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { addressesKey } from '../../node/platform/storage/layout.ts';
+import { openLevelStore } from '../../node/platform/storage/level-store.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { shellWord } from '../../node/platform/util/shell-word.ts';
+import { seedAddresses } from '../setup/folders.ts';
+import { reservePorts } from '../setup/ports.ts';
+import { runningMeters } from './meters.ts';
+import { faultsPath, findTestnet, runningNodes, type Testnet } from './state.ts';
+
+/** Files that describe the original's processes. */
+const PROCESS_STATE = /^(?:(?:testnet|process|running)\.json|process-.*\.lock|token|start-requests)$/;
+
+function requireStopped({ dir, manifest }: Testnet): void {
+  if (runningNodes(dir, manifest).size === 0 && runningMeters(dir) === null) return;
+
+  throw new WattmeshError({
+    code: 'NODE_RUNNING',
+    message: `the testnet in ${dir} is still running`,
+    remedy: `stop it first: wattmesh testnet down --dir ${shellWord(dir)}`,
+    details: { dir },
+  });
+}
+
+function createEmptyFolder(dir: string): void {
+  mkdirSync(dir, { recursive: true, mode: 0o700 });
+  if (readdirSync(dir).length === 0) return;
+
+  throw new WattmeshError({
+    code: 'TESTNET_EXISTS',
+    message: `${dir} is not empty`,
+    remedy: 'choose a new or empty directory for the copy',
+    details: { dir },
+  });
+}
+
+async function moveToFreePorts(manifest: Manifest): Promise<Manifest> {
+  const total = manifest.nodes.length;
+  const { base, releaseAll } = await reservePorts(3 * total);
+  await releaseAll();
+
+  const nodes = manifest.nodes.map((node, i) => ({
+    ...node,
+    rpcPort: base + i,
+    p2pPort: base + total + i,
+    mqttPort: node.mqttPort === null ? null : base + 2 * total + i,
+  }));
+  return { ...manifest, nodes };
+}
+
+function damaged({ name }: ManifestNode): WattmeshError {
+  return new WattmeshError({
+    code: 'STORE_RECORD_DAMAGED',
+    message: `the database of node ${name} is damaged`,
+    remedy: 'start the original testnet once, so that the node repairs it: wattmesh testnet up --dir DIR',
+    details: { node: name },
+  });
+}
+
+/** Gives a node the manifest's ports and seeds, and deletes the peer addresses that it has stored. */
+async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Promise<void> {
+  const folder = dataFolder(nodeFolder(dir, node.name));
+  const config = readJsonFile(folder.config, NodeConfig);
+  config.rpc.port = node.rpcPort;
+  config.p2p.port = node.p2pPort;
+  config.p2p.seeds = await seedAddresses(manifest, node);
+  if (config.metering !== null && node.mqttPort !== null) config.metering.port = node.mqttPort;
+  writeFileAtomic(folder.config, `${JSON.stringify(config, null, 2)}\n`);
+  writeFileAtomic(folder.copyId, randomUUID());
+
+  for (const path of [folder.chain, folder.headers].filter(existsSync)) {
+    const store = await openLevelStore(path, { log: { info: () => {}, warn: () => {} } });
+    try {
+      // Opening a store drops its damaged records, which the node could then no longer notice.
+      if (store.losses.length > 0) throw damaged(node);
+      await store.write([{ type: 'del', key: addressesKey() }], { sync: false });
+    } finally {
+      await store.close();
+    }
+  }
+}
+
+/**
+ * Leaves `from` unchanged. With `only`, the copy has the data folder of that node alone. Throws TESTNET_MISSING,
+ * NODE_RUNNING, TESTNET_EXISTS, PORT_BUSY.
+ */
+export async function copyTestnet(from: string, to: string, only?: string): Promise<Testnet> {
+  const original = findTestnet(from);
+  requireStopped(original);
+
+  const source = realpathSync(original.dir);
+  const dir = resolve(to);
+  const isWanted = (name: string): boolean => only === undefined || name === only;
+  const isCopied = (path: string): boolean => {
+    if (dirname(path) === join(source, 'nodes')) return isWanted(basename(path));
+    return (
+      !PROCESS_STATE.test(basename(path)) && path !== faultsPath(source) && path !== manifestPath(source)
+    );
+  };
+  createEmptyFolder(dir);
+  cpSync(source, dir, { recursive: true, dereference: true, filter: isCopied });
+
+  const copy = { dir, manifest: await moveToFreePorts(original.manifest) };
+  for (const node of copy.manifest.nodes) if (isWanted(node.name)) await readdressNode(copy, node);
+
+  // The manifest comes last, so that it means "complete".
+  writeManifest(dir, copy.manifest);
+  return copy;
+}
