@@ -14,3 +14,22 @@ export async function askYesNo(question: string): Promise<boolean> {
     prompt.close();
   }
 }
+
+/** Keeps one reader open, so that answers which are typed ahead or pasted are not lost. Ctrl+C and Ctrl+D abort. */
+export async function askSeveral<T>(
+  run: (ask: (question: string) => Promise<string>) => Promise<T>,
+): Promise<T> {
+  const prompt = createInterface({ input: process.stdin, output: process.stdout });
+  const lines = prompt[Symbol.asyncIterator]();
+  try {
+    return await run(async (question) => {
+      prompt.setPrompt(`${question}: `);
+      prompt.prompt();
+      const { done, value } = await lines.next();
+      if (done) throw new DOMException('interrupted', 'AbortError');
+      return value.trim();
+    });
+  } finally {
+    prompt.close();
+  }
+}

@@ -13,8 +13,8 @@ const SEPARATORS: Readonly<Record<string, string>> = {
 const SAMPLE_LINES = 100;
 const SAMPLE_CELLS = 50;
 
-/** The separator that isolates a date in most lines; in a tie, the one that most lines contain. */
-function detectSeparator(text: string): string {
+/** The separator that isolates most known headings or, without any, a date in most lines; then the one that most lines contain. */
+function detectSeparator(text: string, isHeading?: (cell: string) => boolean): string {
   const lines = text.trimStart().split('\n', SAMPLE_LINES);
   const scores = Object.keys(SEPARATORS).map((separator) => {
     const split = lines
@@ -25,6 +25,11 @@ function detectSeparator(text: string): string {
           .split(separator, SAMPLE_CELLS),
       )
       .filter((cells) => cells.length > 1);
+    if (isHeading) {
+      const counts = split.map((cells) => cells.map(cleanText).filter(isHeading).length);
+      return { separator, score: Math.max(0, ...counts) };
+    }
+
     const dated = split.filter((cells) => cells.some((cell) => isDated(cleanText(cell).replaceAll('"', ''))));
     return { separator, score: 2 * dated.length + split.length };
   });
@@ -48,15 +53,16 @@ function splitQuotedLines(text: string, separator: string): string[][] | null {
 }
 
 /** Accepts any mix of line endings. Throws TableError. */
-export function csvGrid(source: string, encoding: string): Grid {
+export function csvGrid(source: string, encoding: string, isHeading?: (cell: string) => boolean): Grid {
   checkGridSize(Math.max(countOf(source, '\n'), countOf(source, '\r')), 0);
   const text = source.replace(/\r{1,2}\n|\r/g, '\n').replace(/^"?sep=."?(?=\n)/i, '');
-  const separator = detectSeparator(text);
+  const separator = detectSeparator(text, isHeading);
   checkGridSize(0, countOf(text, separator) + countOf(text, '\n'));
   const rows: Row[] = [];
   const addRow = (line: number, cells: string[]): null => {
     const row = rowOf(line, cells);
-    if (row !== null) rows.push({ line, cells: row.cells, fields: cells.length });
+    if (row?.multiline) rows.push({ ...row, fields: cells.length });
+    else if (row !== null) rows.push({ line, cells: row.cells, fields: cells.length });
     return null;
   };
   const grid = { rows, separator, description: `CSV, ${encoding}, ${SEPARATORS[separator]}-separated` };

@@ -80,7 +80,7 @@ function readContent(path: string, options: ReadOptions): Grid | { readonly xml:
     if (options.parseEdifact === undefined) throw new TableError(0, 'this is EDIFACT, not a table', CONVERT);
     return options.parseEdifact(content);
   }
-  return content.startsWith('<') ? { xml: content } : csvGrid(text, encoding);
+  return content.startsWith('<') ? { xml: content } : csvGrid(text, encoding, options.isHeading);
 }
 
 /** The cells of a table, or the text of an XML document. Throws TableError and `options.missing`. */

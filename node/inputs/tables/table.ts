@@ -10,6 +10,8 @@ export interface Row {
   readonly cells: readonly Cell[];
   /** In a CSV file, the number of fields including empty ones. */
   readonly fields?: number;
+  /** The cells as they were written, if one has a line break. */
+  readonly multiline?: readonly (Cell | undefined)[];
 }
 
 /** The non-empty rows of a CSV file or a sheet. */
@@ -92,8 +94,15 @@ export function cleanText(text: string): string {
 export function rowOf(line: number, raw: readonly (Cell | undefined)[]): Row | null {
   const cells = [...raw].map((cell = '') => (typeof cell === 'string' ? cleanText(cell) : cell));
   while (cells.at(-1) === '') cells.pop();
-  return cells.length === 0 ? null : { line, cells };
+  if (cells.length === 0) return null;
+
+  const isMultiline = raw.some((cell) => typeof cell === 'string' && cell.includes('\n'));
+  return isMultiline ? { line, cells, multiline: raw } : { line, cells };
 }
+
+/** As a spreadsheet names a column: 0 is A, and 26 is AA. */
+export const columnLetters = (index: number): string =>
+  (index < 26 ? '' : columnLetters(Math.floor(index / 26) - 1)) + String.fromCharCode(65 + (index % 26));
 
 /** Lower-case words without accents, for matching names: `SpotPrice_€/MWh` gives `spot price eur mwh`. */
 export function wordsOf(name: string): string {

@@ -24,6 +24,8 @@ export interface SheetChoice {
   readonly sheet?: string | undefined;
   /** Used if it exists; otherwise the first visible sheet with dated rows is. */
   readonly defaultSheet?: string;
+  /** For a table that need not have dates: its headings show the sheet, or the separator of a CSV file. */
+  readonly isHeading?: (cell: Cell) => boolean;
 }
 
 interface Element {
@@ -155,6 +157,24 @@ function sheetGrid(book: Workbook, sheet: Workbook['sheets'][number]): Grid {
   return { rows, description: `workbook, sheet "${sheet.name}"${among}` };
 }
 
+const HEADING_ROWS = 50;
+
+function findByHeadings(
+  book: Workbook,
+  sheets: Workbook['sheets'],
+  { isHeading, defaultSheet }: SheetChoice,
+): Grid {
+  const grids = sheets.map((sheet) => sheetGrid(book, sheet));
+  const counts = grids.map(({ rows }) =>
+    Math.max(0, ...rows.slice(0, HEADING_ROWS).map(({ cells }) => cells.filter(isHeading!).length)),
+  );
+
+  const most = Math.max(...counts);
+  const rivals = sheets.filter((_, i) => counts[i] === most).map(({ name }) => name);
+  if (rivals.length === 1 || most === 0) return grids[counts.indexOf(most)]!;
+  throw new TableError(0, `the sheets ${listOf(rivals)} are alike`, `name the right one "${defaultSheet}"`);
+}
+
 export function workbookGrid(zip: Zip, choice: SheetChoice): Grid {
   const book = openWorkbook(zip);
   const wanted = (choice.sheet ?? choice.defaultSheet)?.toLowerCase();
@@ -163,7 +183,11 @@ export function workbookGrid(zip: Zip, choice: SheetChoice): Grid {
   const remedy = `choose among ${listOf(book.sheets.map(({ name }) => name))}`;
   if (choice.sheet !== undefined)
     throw new TableError(0, `there is no sheet "${choice.sheet}"`, remedy, 'sheet');
-  for (const sheet of book.sheets.filter(({ isVisible }) => isVisible)) {
+
+  const visible = book.sheets.filter(({ isVisible }) => isVisible);
+  if (choice.isHeading && visible.length > 0) return findByHeadings(book, visible, choice);
+
+  for (const sheet of visible) {
     const grid = sheetGrid(book, sheet);
     if (book.sheets.length === 1 || hasDatedRows(grid)) return grid;
   }

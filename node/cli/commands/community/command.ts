@@ -10,6 +10,18 @@ import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { DIRECTION_OPTION, withProfileReadOptions } from '../../profile-options.ts';
+import { INVOICE_OPTIONS, INVOICE_QUESTIONS } from './init-questions.ts';
+
+function withInvoiceOptions<T>(y: Argv<T>) {
+  for (const [option, [, describe]] of Object.entries(INVOICE_QUESTIONS))
+    y.option(option, { type: 'string', requiresArg: true, describe });
+
+  return y.option('members', {
+    type: 'string',
+    requiresArg: true,
+    describe: 'Keep the members in this spreadsheet (.xlsx or .csv), which is drafted unless it exists',
+  });
+}
 
 function initCommand(y: Argv): Argv {
   return y.command(
@@ -17,7 +29,9 @@ function initCommand(y: Argv): Argv {
     'Write a community file from meter exports or yearly bills (offline)',
     (options) =>
       withProfileReadOptions(
-        withDetailGroups(options, { 'File format': METER_FORMAT_FLAGS })
+        withInvoiceOptions(
+          withDetailGroups(options, { 'File format': METER_FORMAT_FLAGS, Invoices: INVOICE_OPTIONS }),
+        )
           .option('from', { type: 'string', describe: 'Folder of meter exports' })
           .option('yearly-kwh', {
             type: 'string',
@@ -61,10 +75,7 @@ function initCommand(y: Argv): Argv {
           '$0 community init --yearly-kwh A=2400 --yearly-kwh B=4100 --time-zone Europe/Berlin --location 53.55,9.99',
           'Start from yearly bills',
         ),
-    async (args) => {
-      const { initCommunity } = await import('./init.ts');
-      initCommunity(args);
-    },
+    async (args) => (await import('./init.ts')).initWithQuestions(args),
   );
 }
 

@@ -1,4 +1,5 @@
 /** The text of a new community file. */
+import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
 import { PLACEHOLDER_COMMENT } from '../../../inputs/community/file/placeholder.ts';
 import type { FileChoice } from '../../../inputs/meter-exports/choices.ts';
 import type { FoundMeter, LeftOutFile } from '../../../inputs/meter-exports/folder.ts';
@@ -19,6 +20,9 @@ interface Draft extends Terms {
   readonly members: readonly DraftMember[];
   readonly choices: readonly FileChoice[];
   readonly leftOut: readonly LeftOutFile[];
+  readonly billing: BillingSection;
+  /** The keys that replace the list of members. */
+  readonly sheet: { members: string; readings?: string } | undefined;
   /** The path of an export as the community file must give it. */
   pathOf(file: string): string;
 }
@@ -91,8 +95,23 @@ const locationText = ({ location }: Draft): string =>
     ? `location: { ${keysText(location).join(', ')} },`
     : '// location: { latitude: 45.07, longitude: 7.68 },';
 
-function membersText({ members, bills, pathOf }: Draft): string {
+function billingText({ billing }: Draft): string {
+  const lines = Object.entries(billing).map(
+    ([key, value]) =>
+      `${key}: ${typeof value === 'object' ? `{ ${keysText(value).join(', ')} }` : literal(value)}`,
+  );
+  return lines.length === 1 ? `{ ${lines[0]} }` : `{\n${lines.map((line) => `    ${line},\n`).join('')}  }`;
+}
+
+function membersText({ members, bills, pathOf, sheet }: Draft): string {
+  if (sheet)
+    return keysText(sheet)
+      .map((line) => `  ${line},`)
+      .join('\n');
+
   return [
+    '  // One member per meter. To try a battery, add to a member: battery: { kwh: 10, kw: 5 },',
+    '  members: [',
     ...members.map((member) => memberText(member, pathOf)),
     ...(bills.length > 0
       ? ['    // If a bill includes heating, add to its home: heating: "heat_pump" or "electric"']
@@ -100,6 +119,7 @@ function membersText({ members, bills, pathOf }: Draft): string {
     ...bills.map(
       ({ name, home }) => `    { name: ${literal(name)}, home: { kwhPerYear: ${home.kwhPerYear} } },`,
     ),
+    '  ],',
   ].join('\n');
 }
 
@@ -119,11 +139,8 @@ export const communityText = (
   // No rewards or penalties.
   policy: "none",
   // For invoices: members keep their suppliers. Use "community" if the community buys and bills all their energy.
-  billing: { model: "own-suppliers" },
-${filesText(draft)}  // One member per meter. To try a battery, add to a member: battery: { kwh: 10, kw: 5 },
-  members: [
-${membersText(draft)}
-  ],
+  billing: ${billingText(draft)},
+${filesText(draft)}${membersText(draft)}
   // Options for "community plan", such as a new roof:
   // variants: [{
   //   name: "Roof", changeMembers: [{ name: ${oneLine(literal([...draft.members, ...draft.bills][0]!.name))}, pv: { addKwp: 10 } }],

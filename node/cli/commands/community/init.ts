@@ -12,17 +12,23 @@ import { listOf } from '../../../inputs/tables/table.ts';
 import { currencySchema, timeZoneSchema } from '../../../inputs/tariffs/schema.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { askSeveral, canAsk } from '../../ask.ts';
 import { printNote, printResult } from '../../output.ts';
 import { type ProfileReadOptions, profileFlag, profileReadOptions } from '../../profile-options.ts';
+import { askInvoiceTerms, parseBilling } from './init-billing.ts';
 import { checkChoicesMatch, mergeChoices, parseChoices, savedChoices } from './init-choices.ts';
 import { membersOf, planSteps } from './init-plan.ts';
+import type { InvoiceAnswers } from './init-questions.ts';
+import { checkSheetPath, draftRows, writeSheet } from './init-sheet.ts';
 import { communityText, flowText } from './init-template.ts';
 import { listQuestions, parseTerms, type TermsArguments } from './init-terms.ts';
 
-interface InitArguments extends ProfileReadOptions, TermsArguments {
+interface InitArguments extends ProfileReadOptions, TermsArguments, InvoiceAnswers {
+  readonly members?: string | undefined;
   readonly from?: string | undefined;
   readonly timeZone: string;
   readonly choose?: string | string[] | undefined;
@@ -112,11 +118,14 @@ function printNotices(readNotices: readonly string[], planNotices: readonly stri
 
 const count = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
-/** Reads every export before it writes. Throws USAGE, PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
-export function initCommunity(args: InitArguments): void {
+/** Checks the options and reads every export, before anything is asked or written. */
+function readInputs(args: InitArguments) {
   checkArguments(args);
+  if (args.members !== undefined) checkSheetPath(args.members, args.from);
+  parseBilling(args);
   const terms = parseTerms(args);
-  const { from = '.', out, timeZone, currency } = args;
+
+  const { from = '.', out, timeZone } = args;
   const given = parseChoices([args.choose ?? []].flat());
   const choices = mergeChoices([...savedChoices(out), ...given]);
   const { meters, files, leftOut, notices: readNotices } = readFolder(args, choices);
@@ -138,14 +147,60 @@ export function initCommunity(args: InitArguments): void {
     })),
     timeZone,
   );
-  const pathOf = (file: string) => relative(dirname(out), join(from, file)).replaceAll(sep, '/');
-  const name = basename(resolve(from)).slice(0, 60) || 'community';
+  return {
+    choices,
+    meters,
+    files,
+    leftOut,
+    members,
+    stepMinutes,
+    period,
+    findings,
+    readNotices,
+    planNotices,
+  };
+}
+
+/** Returns whether a spreadsheet was drafted. */
+function writeFiles(args: InitArguments, inputs: ReturnType<typeof readInputs>): boolean {
+  const { from = '.', out, timeZone, currency } = args;
+  const [terms, billing] = [parseTerms(args), parseBilling(args)];
+  const relate = (path: string) => relative(dirname(out), path).replaceAll(sep, '/') || '.';
+  const pathOf = (file: string) => relate(join(from, file));
+  const name = args.issuer || basename(resolve(from)).slice(0, 60) || 'community';
+
+  // A spreadsheet names no files, so options for all of them become a saved choice.
+  const sheet = args.members
+    ? { members: relate(args.members), ...(args.from && { readings: relate(from) }) }
+    : undefined;
+  const options = profileReadOptions(args);
+  const choices = mergeChoices([
+    ...inputs.choices,
+    ...(sheet && Object.keys(options).length > 0 ? [{ files: '*', ...options }] : []),
+  ]);
+
+  const isDrafted =
+    args.members !== undefined &&
+    writeSheet(args.members, draftRows(inputs.members, inputs.meters, terms.bills));
   mkdirSync(dirname(out), { recursive: true });
-  const draft = { name, timeZone, currency, stepMinutes, members, choices, leftOut, pathOf, ...terms };
+  const draft = { ...inputs, ...terms, name, timeZone, currency, billing, sheet, choices, pathOf };
   writeFileAtomic(out, communityText(draft), { exclusive: !args.force });
+  return isDrafted;
+}
+
+/** Throws USAGE, PROFILE_FILE_MISSING, PROFILE_FILE_INVALID. */
+export function initCommunity(args: InitArguments, inputs = readInputs(args)): void {
+  const { files, leftOut, members, stepMinutes, period, findings, readNotices, planNotices } = inputs;
+  const { out, members: sheet } = args;
+  const terms = parseTerms(args);
+  const sheetLine = writeFiles(args, inputs)
+    ? `Wrote ${sheet}: fill in the members' names, addresses and bank details there.`
+    : `Kept ${sheet}, which exists: check that it lists these meters.`;
+
   if (!args.json) printNotices(readNotices, planNotices);
   const result = {
     file: resolve(out),
+    ...(sheet && { membersFile: resolve(sheet) }),
     members: [
       ...members.map((member) => ({ name: member.name, meter: member.id, layout: member.layout })),
       ...terms.bills.map((bill) => ({ name: bill.name, meter: '', layout: 'yearly bill' })),
@@ -174,9 +229,30 @@ export function initCommunity(args: InitArguments): void {
     ...(leftOut.length > 0
       ? [`${count(leftOut.length, 'file')} left out. To try again, repeat the command with --force.`]
       : []),
+    ...(sheet ? [sheetLine] : []),
     ...listQuestions(terms),
     'Then run:',
     `  wattmesh community plan ${shellWord(out)} --out plan`,
-    `  wattmesh simulate run --community ${shellWord(out)} --market-only --out results`,
+    sheet && period
+      ? `  wattmesh billing preview --community ${shellWord(out)} --month ${localDateAt(period.startMs, args.timeZone).slice(0, 7)}`
+      : `  wattmesh simulate run --community ${shellWord(out)} --market-only --out results`,
   ]);
+}
+
+/** As `initCommunity`, but a terminal first asks for the terms of invoices. Only measured energy can be billed. */
+export async function initWithQuestions(args: InitArguments): Promise<void> {
+  const inputs = readInputs(args);
+  if (!canAsk(args.json) || args.from === undefined) return initCommunity(args, inputs);
+
+  const answered = await askSeveral(async (ask) => {
+    const isWanted =
+      args.members !== undefined ||
+      /^y(?:es)?$/i.test(await ask('Set up invoices, with the members in a spreadsheet? [y/N]'));
+    if (!isWanted) return args;
+
+    const { members = join(dirname(args.out), 'members.xlsx') } = args;
+    checkSheetPath(members, args.from);
+    return askInvoiceTerms({ ...args, members }, ask);
+  });
+  initCommunity(answered, inputs);
 }

@@ -15,6 +15,7 @@ import { type ClimateCaveat, findClimate } from '../climate/normals.ts';
 import { findZoneCity } from '../climate/zone-cities.ts';
 import { climateShiftMs } from '../fitted-climate.ts';
 import { warnOfMeasuredAssets } from './added-assets.ts';
+import { attachDownloads } from './downloads.ts';
 import { labelHabits } from './habits.ts';
 import { placeOf, statedLocation, zonesOf } from './homes.ts';
 import { checkMeasurements, createMeasurementReader, type Measurement, type Warn } from './measurements.ts';
@@ -180,8 +181,9 @@ export interface OpenCommunity {
 
 /** Throws as `loadCommunity`. */
 export function openCommunity(path: string, run: RunOptions = {}): OpenCommunity {
-  const today = assumeLocation(readCommunityFile(path));
-  const notices = new Set<string>();
+  const written = readCommunityFile(path);
+  const notices = new Set(written.warnings);
+  const today = assumeLocation(attachDownloads(written, (notice) => void notices.add(notice)));
   const read = createMeasurementReader(today, true);
   const measured = read(today, (notice) => void notices.add(notice));
   const { grid, site } = siteOf(today, measured, run, (notice) => void notices.add(notice));

@@ -1,11 +1,13 @@
-/** Reads and validates a community file, without the data files that it names. */
+/** Reads and validates a community file and its members' spreadsheet, without the data files that it names. */
+import { dirname, isAbsolute, join } from 'node:path';
 import type * as z from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { JsonTextError, readJsonText } from '../../config/json-text.ts';
+import { isObject, JsonTextError, readJsonText } from '../../config/json-text.ts';
 import { offChainKeyOf } from '../../tariffs/schema.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
-import { CommunityFile } from './schema.ts';
+import { readMemberSheet } from './member-sheet.ts';
+import { type CommunityFile, WrittenFile } from './schema.ts';
 
 interface CheckedFile<T> {
   readonly path: string;
@@ -17,6 +19,11 @@ interface CheckedFile<T> {
 export type CommunitySource = CheckedFile<CommunityFile> & {
   /** The city whose location stands in for a missing one. */
   readonly assumedCity?: string | undefined;
+  /** The members' spreadsheet. */
+  readonly membersPath?: string | undefined;
+  /** The folder of meter downloads. */
+  readonly readings?: string | undefined;
+  readonly warnings?: readonly string[] | undefined;
 };
 type SchemaOf<T> = (value: unknown) => z.ZodType<T>;
 
@@ -43,8 +50,8 @@ function parseJson(text: string, path: string) {
   }
 }
 
-function parseChecked<T>(text: string, path: string, schemaOf: SchemaOf<T>): CheckedFile<T> {
-  const { value, lines } = parseJson(text, path);
+function parseFile(path: string): CheckedFile<unknown> {
+  const { value, lines } = parseJson(readText(path), path);
   const fail: CommunitySource['fail'] = (keyPath, problem, remedy) => {
     const key = keyPath.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
     return invalid(
@@ -54,6 +61,13 @@ function parseChecked<T>(text: string, path: string, schemaOf: SchemaOf<T>): Che
       remedy,
     );
   };
+  return { path, file: value, fail };
+}
+
+function checkFile<T>(
+  { path, file: value, fail }: CheckedFile<unknown>,
+  schemaOf: SchemaOf<T>,
+): CheckedFile<T> {
   const schema = schemaOf(value);
   const result = schema.safeParse(value, { reportInput: true });
   if (result.success) return { path, file: result.data, fail };
@@ -62,11 +76,9 @@ function parseChecked<T>(text: string, path: string, schemaOf: SchemaOf<T>): Che
   throw fail(...explainIssue(schema, issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!));
 }
 
-/** Reads a hand-written JSON5 file. Throws CONFIG_INVALID. */
-export function readCheckedFile<T>(path: string, schemaOf: SchemaOf<T>): CheckedFile<T> {
-  let text: string;
+function readText(path: string): string {
   try {
-    text = readTextFile(path, MAX_BYTES.settings);
+    return readTextFile(path, MAX_BYTES.settings);
   } catch (cause) {
     rethrowTooLarge(cause, 'CONFIG_INVALID');
     throw new WattmeshError({
@@ -77,11 +89,43 @@ export function readCheckedFile<T>(path: string, schemaOf: SchemaOf<T>): Checked
       cause,
     });
   }
-  return parseChecked(text, path, schemaOf);
 }
 
-export const readCommunityFile = (path: string): CommunitySource =>
-  readCheckedFile(path, () => CommunityFile);
+/** Reads a hand-written JSON5 file. Throws CONFIG_INVALID. */
+export const readCheckedFile = <T>(path: string, schemaOf: SchemaOf<T>): CheckedFile<T> =>
+  checkFile(parseFile(path), schemaOf);
+
+const locate = (path: string, name: string): string => (isAbsolute(name) ? name : join(dirname(path), name));
+
+/** Replaces the name of a spreadsheet with its members, whose errors then name a row and a column. */
+function expandMembers(parsed: CheckedFile<unknown>): Omit<CommunitySource, 'file'> & CheckedFile<unknown> {
+  const { path, file } = parsed;
+  if (!isObject(file) || typeof file.members !== 'string') return parsed;
+
+  const membersPath = locate(path, file.members);
+  const sheet = readMemberSheet(membersPath, (cause) =>
+    parsed.fail(
+      ['members'],
+      `cannot open ${membersPath} (${(cause as NodeJS.ErrnoException).code})`,
+      'name an .xlsx or CSV file, relative to the community file',
+    ),
+  );
+
+  const fail: CommunitySource['fail'] = (keyPath, ...text) => {
+    const [section, index, ...rest] = keyPath;
+    return section === 'members' && typeof index === 'number'
+      ? sheet.fail(index, rest, ...text)
+      : parsed.fail(keyPath, ...text);
+  };
+  return { path, file: { ...file, members: sheet.members }, fail, membersPath, warnings: sheet.warnings };
+}
+
+/** Throws CONFIG_INVALID. */
+export function readCommunityFile(path: string): CommunitySource {
+  const source = expandMembers(parseFile(path));
+  const { readings, ...file } = checkFile(source, () => WrittenFile).file;
+  return { ...source, file, readings: readings && locate(path, readings) };
+}
 
 /** For founding. Throws CONFIG_INVALID also for a tariff that a chain cannot hold. */
 export function readChainCommunityFile(path: string): CommunitySource {

@@ -13,7 +13,7 @@ import { MemberSection } from './member-schema.ts';
 import { PricesSection } from './prices.ts';
 import { PlanningSection, VariantsSection } from './variant-schema.ts';
 
-const MAX_LISTED_MEMBERS = 2000;
+export const MAX_LISTED_MEMBERS = 2000;
 
 const Period = z
   .strictObject({
@@ -145,4 +145,13 @@ export const CommunityFile = z
   .meta({ title: 'Wattmesh community file' });
 export type CommunityFile = z.infer<typeof CommunityFile>;
 
-export const communityJsonSchema = () => z.toJSONSchema(CommunityFile, { io: 'input' });
+/** With the key that only the file on disk has. */
+export const WrittenFile = CommunityFile.safeExtend({
+  readings: z.string().min(1).optional().describe('Folder of meter downloads, such as "downloads".'),
+});
+
+export function communityJsonSchema() {
+  const sheet = z.string().min(1).describe('A spreadsheet with a row per member, such as "members.xlsx".');
+  const file = z.strictObject({ ...WrittenFile.shape, members: z.union([WrittenFile.shape.members, sheet]) });
+  return z.toJSONSchema(file.meta(CommunityFile.meta()!), { io: 'input' });
+}

@@ -1,6 +1,7 @@
 /** Finds each member's meter data: in the files that the community file names, or in a folder of downloads. */
-import { basename } from 'node:path';
+
 import { type MeterDates, meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import { type KeyedMeter, keyMeters, matchMeters } from '../../../inputs/community/file/downloads.ts';
 import { readerOf, readMeasurements, type Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
@@ -137,17 +138,6 @@ export function namedFlows(
   return { byMember, errors: [] };
 }
 
-/** A download that states no id is known by its file or folder name, or by an id within the file name. */
-function keysOf({ id, name, flows }: FoundMeter): Set<string> {
-  if (id !== '') return new Set([meterKey(id)]);
-  const words = flows
-    .flatMap(({ source }) => [source.file].flat())
-    .flatMap((file) => basename(file).split(/[^\p{L}\d]+/u));
-  return new Set([name, ...words.filter((word) => word.length >= 6)].map(meterKey));
-}
-
-type KeyedMeter = FoundMeter & { readonly keys: ReadonlySet<string>; readonly isClaimed: boolean };
-
 /** The files of one meter's versions that cover the same times. */
 function listRivalFiles(reader: ProfileReader, versions: readonly FoundMeter[]): string[] {
   const files = versions.flatMap(({ flows }, version) =>
@@ -173,13 +163,7 @@ function findMeter(
   member: MemberSection,
   id: string | undefined,
 ): KeyedMeter | undefined {
-  const key = id && meterKey(id);
-  const exact = meters.filter(({ name, keys }) => (key === undefined ? name === member.name : keys.has(key)));
-
-  // "flat-2026-11.csv" is a download of "flat" too, unless its full name is that of a member's meter.
-  const stem = `/${id ?? member.name}`.toLowerCase();
-  const dated = meters.filter((meter) => meter.id === '' && !meter.isClaimed && meter.fileKey.endsWith(stem));
-  const found = [...new Set([...exact, ...dated])];
+  const found = matchMeters(meters, member.name, id);
   if (found.length <= 1) return found[0];
   throw new WattmeshError({
     code: 'BILLING_METER',
@@ -201,11 +185,7 @@ export function folderFlows(
   for (const notice of notices) if (!leftOut.some(({ message }) => notice.includes(message))) warn(notice);
 
   const listed = source.file.members.flatMap(({ meter, name }) => meter ?? name);
-  const claimed = new Set([...listed, ...billed.flatMap(({ kept }) => kept?.meters ?? [])].map(meterKey));
-  const meters = inFolder.map((meter) => {
-    const keys = keysOf(meter);
-    return { ...meter, keys, isClaimed: [...keys].some((key) => claimed.has(key)) };
-  });
+  const meters = keyMeters(inFolder, [...listed, ...billed.flatMap(({ kept }) => kept?.meters ?? [])]);
   const unused = new Set<KeyedMeter>(meters);
   const flowsOf = (member: MemberSection, id: string | undefined, span: Period): Flow[] => {
     const meter = findMeter(reader, meters, member, id);

@@ -70,7 +70,7 @@ function calculateMonth(
   const terms = resolveTerms(request, month);
   const { timeZone } = terms;
   const period = resolveBilledPeriod(request, month, timeZone, options.from);
-  const warnings = new Set<string>();
+  const warnings = new Set(source.warnings);
   const warn = (warning: string) => void warnings.add(warning);
 
   const billed = selectMembers(request, { month, period, timeZone }, warn);
@@ -196,9 +196,10 @@ function checkUnnamedFiles(request: IssueRequest, data: MonthData, options: File
  * Reads the meter files and settles the month. Without `estimate`, missing data count as zero and are listed as
  * obstacles. Throws the errors of every reader.
  */
-export function monthFromFiles(request: IssueRequest, month: string, options: FileOptions): MonthData {
+export function monthFromFiles(request: IssueRequest, month: string, given: FileOptions): MonthData {
   checkAccounts(request, month);
 
+  const options = { ...given, readings: given.readings ?? request.source.readings };
   const calculation = selectCalculation(request, month);
   const data = checkUnnamedFiles(request, calculateMonth(request, month, options, calculation), options);
   if (calculation === PRESENT_CALCULATION) return data;

@@ -1,0 +1,105 @@
+/** Finds members' meters in a folder of downloads. */
+import { basename, dirname, join, relative } from 'node:path';
+import { type FoundMeter, findFolderMeters } from '../../meter-exports/folder.ts';
+import { CHANNELS } from '../../meter-exports/series.ts';
+import { meterKey, metersIn } from './billing-schema.ts';
+import { readAt, readerOf, type Warn } from './measurements.ts';
+import type { MemberSection } from './member-schema.ts';
+import type { CommunitySource } from './read.ts';
+
+export type KeyedMeter = FoundMeter & { readonly keys: ReadonlySet<string>; readonly isClaimed: boolean };
+
+/** A download that states no id is known by its file or folder name, or by an id within the file name. */
+function listKeys({ id, name, flows }: FoundMeter): Set<string> {
+  if (id !== '') return new Set([meterKey(id)]);
+  const words = flows
+    .flatMap(({ source }) => [source.file].flat())
+    .flatMap((file) => basename(file).split(/[^\p{L}\d]+/u));
+  return new Set([name, ...words.filter((word) => word.length >= 6)].map(meterKey));
+}
+
+/** `listed` are the ids and names by which members look for their meters. */
+export function keyMeters(meters: readonly FoundMeter[], listed: readonly string[]): KeyedMeter[] {
+  const claimed = new Set(listed.map(meterKey));
+  return meters.map((meter) => {
+    const keys = listKeys(meter);
+    return { ...meter, keys, isClaimed: [...keys].some((key) => claimed.has(key)) };
+  });
+}
+
+/** The downloads of a meter or, without an id, of a member's name. Several contradict each other. */
+export function matchMeters(
+  meters: readonly KeyedMeter[],
+  member: string,
+  id: string | undefined,
+): KeyedMeter[] {
+  const key = id && meterKey(id);
+  const exact = meters.filter(({ name, keys }) => (key === undefined ? name === member : keys.has(key)));
+
+  // "flat-2026-11.csv" is a download of "flat" too, unless its full name is that of a member's meter.
+  const stem = `/${id ?? member}`.toLowerCase();
+  const dated = meters.filter((meter) => meter.id === '' && !meter.isClaimed && meter.fileKey.endsWith(stem));
+  return [...new Set([...exact, ...dated])];
+}
+
+/** A study has no moves, so a home would count once for each of its tenants. */
+function dropPredecessors(source: CommunitySource, warn: Warn): CommunitySource {
+  const all = source.file.members;
+  const listIds = ({ meter = [] }: MemberSection) => [meter].flat().map(meterKey);
+  const members = all.filter((member) => {
+    const { name, left } = member;
+    const next =
+      left &&
+      all.find(
+        (other) => left < (other.joined ?? '') && listIds(other).some((id) => listIds(member).includes(id)),
+      );
+    if (next) warn(`"${name}" is left out, because "${next.name}" has taken over its meter`);
+    return !next;
+  });
+
+  const fail: CommunitySource['fail'] = (keyPath, ...text) => {
+    const [section, index, ...rest] = keyPath;
+    const isOfMember = section === 'members' && typeof index === 'number';
+    return source.fail(isOfMember ? [section, all.indexOf(members[index]!), ...rest] : keyPath, ...text);
+  };
+  return { ...source, file: { ...source.file, members }, fail };
+}
+
+/** For studies: members that name no files get those of their meters in `readings`. Throws PROFILE_FILE_*. */
+export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySource {
+  const folder = given.readings;
+  if (folder === undefined) return given;
+
+  const source = dropPredecessors(given, warn);
+  const found = readAt(source, ['readings'], () => findFolderMeters(folder, readerOf(source, folder)));
+  for (const { message, remedy } of found.leftOut) warn(`left out: ${message}; ${remedy}`);
+  const meters = keyMeters(
+    found.meters,
+    source.file.members.flatMap(({ meter, name }) => meter ?? name),
+  );
+
+  const members = source.file.members.map((entry) => {
+    const { name, meter, home } = entry;
+    if (CHANNELS.some((channel) => entry[channel]?.file !== undefined)) return entry;
+
+    const flows = (meter === undefined ? [undefined] : metersIn(entry, '9999-12')).flatMap((id) => {
+      const own = matchMeters(meters, name, id);
+      if (own.length === 0 && (id !== undefined || home === undefined))
+        warn(`${folder} has no download of "${id ?? name}"; without any, "${name}" is a synthetic home`);
+      return own.flatMap((download) => download.flows);
+    });
+
+    const member = { ...entry };
+    const isAtGrid = (channel: string) => channel === 'import' || channel === 'export';
+    for (const { channel, source: data } of flows) {
+      const file = [data.file].flat().map((own) => relative(dirname(source.path), join(folder, own)));
+      if (member[channel]?.file || (channel === 'load' && flows.some((flow) => isAtGrid(flow.channel))))
+        warn(
+          `${file[0]} is left out: a study takes one meter per direction of "${name}"; list the other as a member`,
+        );
+      else member[channel] = { ...entry[channel], ...data, file };
+    }
+    return member;
+  });
+  return { ...source, file: { ...source.file, members } };
+}

@@ -1,0 +1,184 @@
+/** The columns of a members' spreadsheet, and how their cells are read. */
+import { JsonTextError, readJsonText } from '../../config/json-text.ts';
+import { parseNumber } from '../../tables/numbers.ts';
+import { type Cell, TableError, wordsOf } from '../../tables/table.ts';
+
+export interface MemberColumn {
+  /** The member's key that it gives, such as `mandate.id`, or a part of the name or address. */
+  readonly key: string;
+  readonly title: string;
+  /** Other headings, in lower case and without spaces or accents. */
+  readonly aliases: RegExp;
+  readonly kind: keyof typeof CELL_READERS | 'date';
+}
+
+const column = (key: string, title: string, kind: MemberColumn['kind'], aliases: string): MemberColumn => ({
+  key,
+  title,
+  kind,
+  aliases: new RegExp(`^(?:${aliases})$`),
+});
+
+export const MEMBER_COLUMNS: readonly MemberColumn[] = [
+  column('number', 'Member no.', 'text', 'membernumber|mitglieds?(?:nr|nummer)|numerosocio'),
+  column('name', 'Name', 'text', 'member(?:name)?|fullname|mitglied|nome|nominativo|socio'),
+  column('firstName', 'First name', 'text', 'vorname'),
+  column('lastName', 'Last name', 'text', 'surname|nachname|familienname|cognome'),
+  column(
+    'meter',
+    'Meters',
+    'ids',
+    '(?:meter(?:ingpoint)?|zae?hl(?:er|punkte?)|pod|ean|contator[ei])(?:id|no|nr|num[bm]er)?[sn]?\\d?',
+  ),
+  column(
+    'address',
+    'Address',
+    'lines',
+    '(?:(?:postal)?address(?:line)?|adresse|anschrift|indirizzo)\\d?|street|stra(?:ss|ß)e|via',
+  ),
+  column('postCode', 'Postcode', 'text', 'postalcode|zip(?:code)?|plz|postleitzahl|cap'),
+  column('town', 'Town', 'text', 'city|ort|citta|comune'),
+  column('email', 'E-mail', 'text', 'e?mail(?:add?resse?)?'),
+  column('iban', 'IBAN', 'text', 'bankaccount'),
+  column('bic', 'BIC', 'upperCase', 'swift'),
+  column('accountHolder', 'Account holder', 'text', 'kontoinhaber|intestatario'),
+  column('mandate.id', 'Mandate', 'id', '(?:sepa)?mandat[eos]?(?:ref(?:erence|erenz)?|no|nr|num[bm]er)?'),
+  column(
+    'mandate.signed',
+    'Mandate signed',
+    'date',
+    '(?:mandate)?signed(?:on)?|mandatedate|mandatsdatum|datamandato',
+  ),
+  column(
+    'joined',
+    'Joined',
+    'date',
+    'joinedon|movedin|membersince|(?:beitritt|eintritt|einzug)(?:sdatum)?|(?:data)?(?:ingresso|adesione)',
+  ),
+  column(
+    'left',
+    'Left',
+    'date',
+    'lefton|movedout|(?:austritt|auszug)(?:sdatum)?|(?:data)?(?:uscita|recesso)',
+  ),
+  column('vatPercent', 'VAT %', 'percent', 'vatrate|(?:ust|mwst)(?:satz)?|umsatzsteuer|(?:aliquota)?iva'),
+  column('vatId', 'VAT id', 'id', 'vat(?:no|number)|(?:uid|ustid)(?:nr|nummer)?|p(?:artita)?iva'),
+  column(
+    'openingBalance',
+    'Opening balance',
+    'number',
+    '(?:openingbalance|(?:anfangs|eroffnungs)saldo|saldoiniziale)(?:eur|chf|gbp)?',
+  ),
+  column('language', 'Language', 'lowerCase', 'sprache|lingua'),
+  column('account', 'Account', 'account', 'formername'),
+  column('home.kwhPerYear', 'Yearly kWh', 'number', 'kwhperyear|jahresverbrauch|consumoannuo'),
+  column('pv.kwp', 'PV kWp', 'number', 'kwp'),
+  column('battery.kwh', 'Battery kWh', 'number', 'speicherkwh|batteriakwh'),
+  column('other', 'Other keys', 'keys', 'keys'),
+];
+
+const compact = (text: string): string => wordsOf(text).replaceAll(' ', '');
+
+const BY_NAME = new Map(
+  MEMBER_COLUMNS.flatMap((own) =>
+    [own.title, ...(['number', 'other'].includes(own.key) ? [] : [own.key])].map((name) => [
+      compact(name),
+      own,
+    ]),
+  ),
+);
+
+/** Letter case, punctuation and a remark in brackets do not count. */
+export function findMemberColumn(heading: Cell): MemberColumn | undefined {
+  if (String(heading).startsWith('#')) return undefined;
+
+  const name = compact(String(heading).replace(/\(.*\)|\[.*\]/, ''));
+  return BY_NAME.get(name) ?? MEMBER_COLUMNS.find(({ aliases }) => aliases.test(name));
+}
+
+/** The GS1 check of an 18-digit metering point. */
+const hasCheckDigit = (id: string): boolean =>
+  id.length === 18 && [...id].reduce((sum, digit, i) => sum + Number(digit) * (i % 2 ? 1 : 3), 0) % 10 === 0;
+
+/** A spreadsheet keeps 15 digits of a number, and writes the rest as zeros or as an exponent. */
+function readId(cell: Cell): string {
+  const isRounded =
+    typeof cell === 'number'
+      ? cell >= 1e15
+      : /^\d(?:[.,]\d+E\+?|E\+)\d+$/i.test(cell) || (/^[1-9]\d{14}0{3,}$/.test(cell) && !hasCheckDigit(cell));
+  if (!isRounded) return String(cell);
+
+  throw new TableError(
+    0,
+    `the spreadsheet has rounded this number to ${cell}`,
+    'format the column as text, then enter the whole number again',
+  );
+}
+
+/** An id that contains a separator stands in quotes. */
+function readIds(cell: Cell, lines: readonly string[]): string[] {
+  readId(cell);
+
+  // A space may also group the digits of one number.
+  const splitAtSpaces = (text: string) =>
+    /^(?:(?=\w*\d)\w{10,}(?: |$))+$/.test(text) ? text.split(' ') : text;
+  return lines
+    .flatMap((line) => line.replace(/ [/+] (?![^"]*")/g, ';').match(/ ?"[^"]*"|[^,;|]+/g) ?? [])
+    .flatMap((text) => splitAtSpaces(text.replaceAll('"', '').trim()))
+    .filter(Boolean)
+    .map(readId);
+}
+
+function readNumber(cell: Cell): number {
+  // A formula's result has a floating-point error.
+  if (typeof cell === 'number') return Number(cell.toFixed(8));
+
+  const [value, other] = new Set(
+    [parseNumber(cell, 'point'), parseNumber(cell, 'comma')].filter(Number.isFinite),
+  );
+  if (value !== undefined && other === undefined) return value;
+
+  const problem = value === undefined ? 'is not a number' : `can mean ${value} or ${other}`;
+  throw new TableError(0, `"${cell}" ${problem}`, 'write it like 1250 or 12.50, or leave the cell empty');
+}
+
+/** A workbook stores 20 % as 0.2, and no VAT is below 1 %. */
+const readPercent = (cell: Cell): number =>
+  readNumber(typeof cell === 'string' ? cell.replace(/ ?%$/, '') : cell * (cell < 1 ? 100 : 1));
+
+function readAccount(cell: Cell): string {
+  if (!/^[A-Z]{2}\d\d(?: ?\w){11,}$/.test(String(cell))) return String(cell);
+  throw new TableError(
+    0,
+    "this column is the member's key in the books, not its bank account",
+    'rename it to "IBAN"',
+  );
+}
+
+function readKeys(cell: Cell): unknown {
+  try {
+    return readJsonText(`{${String(cell).replace(/[“”„]/g, '"')}}`).value;
+  } catch (error) {
+    if (!(error instanceof JsonTextError)) throw error;
+    throw new TableError(
+      0,
+      error.message,
+      'write up to 500 characters as in a community file: connectionKw: 6, load: null',
+    );
+  }
+}
+
+/** Each gets a filled cell and its lines. They throw TableError without a line. */
+export const CELL_READERS = {
+  text: (cell: Cell) => String(cell),
+  upperCase: (cell: Cell) => String(cell).toUpperCase(),
+  lowerCase: (cell: Cell) => String(cell).toLowerCase(),
+  lines: (_: Cell, lines: readonly string[]) =>
+    lines.flatMap((line) => line.split(/ ?[;|] ?/)).filter(Boolean),
+  id: readId,
+  ids: readIds,
+  number: readNumber,
+  percent: readPercent,
+  account: readAccount,
+  keys: readKeys,
+};

@@ -1,0 +1,105 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { scratchFile } from '../../../platform/files/testing/scratch.ts';
+import { workbook } from '../../tables/testing/workbook.ts';
+import { readCommunityFile } from './read.ts';
+
+function read(sheet: string | Uint8Array) {
+  const { dir } = scratchFile();
+  writeFileSync(join(dir, 'members'), sheet);
+  writeFileSync(
+    join(dir, 'c.json5'),
+    '{name: "C", timeZone: "UTC", tariff: {buyPerKwh: 0.3}, members: "members"}',
+  );
+  return readCommunityFile(join(dir, 'c.json5'));
+}
+
+const HEADINGS = 'Name,Meters,Address,Mandate,Mandate signed,Joined,VAT %,Opening balance';
+const MEMBERS = [
+  {
+    name: 'Roof',
+    meter: ['A1', 'A2'],
+    address: ['1 Lane', '4020 Linz'],
+    vatPercent: 13,
+    openingBalance: -1250.5,
+  },
+  { name: 'Café', meter: '17', mandate: { id: 'M-1', signed: '2026-01-15' }, joined: '2026-05-01' },
+];
+
+describe("a members' spreadsheet", () => {
+  it.each([
+    [
+      'as drafted',
+      `${HEADINGS}\nRoof,A1; A2,1 Lane; 4020 Linz,,,,13,-1250.50\nCafé,17,,M-1,2026-01-15,2026-05-01,,`,
+    ],
+    [
+      'with a title, capitals and a total',
+      `Members, 1 May 2026\n\n${HEADINGS.toUpperCase().replaceAll(',', ';')}\nRoof;A1, A2;"1 Lane\n4020 Linz";-;;;13 %;-1.250,50 €\nCafé;17;;M-1;15 Jan 2026;1.5.26\nTotal;;;;;;;-1.250,50`,
+    ],
+    [
+      'in German, with American dates',
+      'Mitglied\tZählpunkt 1\tZählpunkt 2\tStraße\tPLZ\tOrt\tMandatsreferenz\tMandatsdatum\tBeitritt\tUSt\tAnfangssaldo\tNotiz\nRoof\tA1\tA2\t1 Lane\t4020\tLinz\t\t\t\t13\t-1250,5\tx\nCafé\t17\t\t\t\t\tM-1\t1/15/2026\t5/1/2026',
+    ],
+    [
+      'as a workbook with a cover',
+      workbook([
+        ['Cover', [['Name', 'Lane']]],
+        [
+          'List',
+          [
+            HEADINGS.split(','),
+            ['Roof', 'A1\nA2', '1 Lane\n4020 Linz', '', '', '', 0.13, -1250.5],
+            ['Café', 17, '', 'M-1', '15/01/2026', '01/05/2026'],
+          ],
+        ],
+      ]),
+    ],
+  ])('is read %s', (_, sheet) => {
+    const { file, warnings } = read(sheet);
+    expect([file.members, warnings]).toEqual([MEMBERS, []]);
+  });
+
+  it.each([
+    ['Name,Meter\nA,5.41449E+17', 'row 2, column B ("Meter"): the spreadsheet has rounded'],
+    ['Name;Meter\nA;5,41449E+17', 'has rounded'],
+    ['Name,Meter\nA,541448800000123000', 'has rounded'],
+    [
+      workbook([
+        [
+          'S',
+          [
+            ['Name', 'Meter'],
+            ['A', 1234567890123450],
+          ],
+        ],
+      ]),
+      'has rounded',
+    ],
+    ['Name,Address,Left\nA,"x\ny",\nB,,31.02.2026', 'row 3, column C ("Left"): "31.02.2026" is not a date'],
+    ['Name,Joined\nA,01/04/2026\nB,01/05/2026', 'can mean 2026-04-01 or 2026-01-04'],
+    ['Name,Joined,Left\nA,2026-05-02,2026-05-01', 'row 2, column C ("Left"): is before joined'],
+    ['Name,Opening balance\nA,1.250', 'can mean 1.25 or 1250'],
+    ['Name,Opening balance\nA,#N/A', 'its formula gives #N/A'],
+    ['Name,Opening balance\nA,12,50', 'row 2: the row has more cells'],
+    ['Name,Mandate\nA,M-1', 'row 2, column "Mandate signed": is missing'],
+    ['Name,Meter\nA,1\n,2', 'row 3, column A ("Name"): is missing'],
+    ['Name\nA\nA', 'row 3, column A ("Name"): duplicate'],
+    ['Member no.,Name\n1,A\n1,B', 'another member has this number'],
+    ['Name,IBAN,iban\nA', 'row 1, column C'],
+    ['Who,Meter\nA,1', 'no column has the heading "Name"'],
+  ])('names the place of fault %#', (sheet, message) => expect(() => read(sheet)).toThrow(message));
+
+  it('follows member numbers, a stated date order and other keys', () => {
+    const { members } = read(
+      'Member no.;Name;Left (DD/MM/YYYY);Other keys\n;C\n10;B;;load: null\n9;A;01/05/2026',
+    ).file;
+    expect(members).toEqual([{ name: 'A', left: '2026-05-01' }, { name: 'B', load: null }, { name: 'C' }]);
+  });
+
+  it('warns of a column that it does not read', () => {
+    expect(read('Name,Lefft,# Floor\nA,2026-05-01,2').warnings).toEqual([
+      expect.stringContaining('not read: "Lefft";'),
+    ]);
+  });
+});
