@@ -3,6 +3,11 @@ import { findMonth } from './calendar-names.ts';
 import { type Grid, type Row, TableError, textAt } from './table.ts';
 import { isDated, parseTimeCell } from './timestamps.ts';
 
+export interface RewrittenRow extends Row {
+  /** The file's own cells. */
+  readonly original?: Row['cells'];
+}
+
 type Field = 'year' | 'month' | 'day' | 'hour' | 'minute' | 'second' | 'half' | 'offset' | 'unix';
 type Fields = Partial<Record<Field, string>>;
 
@@ -131,7 +136,7 @@ export function applyTimeFormat(grid: Grid, format: string): Grid {
     throw new TableError(0, `no cell has the time format "${format}"`, EXAMPLE, 'timeFormat');
 
   const first = grid.rows.findIndex((row) => toIso(joinCells(row, spans[0]!)));
-  const rewrite = (row: Row, index: number): Row => {
+  const rewrite = (row: Row, index: number): RewrittenRow => {
     const cells = [...row.cells];
     for (const span of spans) {
       const iso = toIso(joinCells(row, span));
@@ -142,7 +147,7 @@ export function applyTimeFormat(grid: Grid, format: string): Grid {
         throw new TableError(row.line, problem, 'write it as in the other rows');
       }
     }
-    return { ...row, cells };
+    return { ...row, cells, original: row.cells };
   };
   return { ...grid, rows: grid.rows.map(rewrite) };
 }

@@ -16,8 +16,11 @@ export interface BooksOptions {
   json: boolean;
 }
 
-/** The books default to `billing` beside the community file. Throws CONFIG_INVALID, BILLING_FILE, BILLING_MISMATCH. */
-export function openBooks({ community, out, books = out }: BooksOptions): IssueRequest {
+/**
+ * The books default to `billing` beside the community file. `closing` is the month that the command closes or previews.
+ * Throws CONFIG_INVALID, BILLING_FILE, BILLING_MISMATCH.
+ */
+export function openBooks({ community, out, books = out }: BooksOptions, closing?: string): IssueRequest {
   if ((out ?? books) !== books)
     throw usageError('--out and --books both name the folder of the books', 'give one of them');
   const source = readCommunityFile(community);
@@ -30,7 +33,7 @@ export function openBooks({ community, out, books = out }: BooksOptions): IssueR
     nowMs: Date.now(),
   };
   checkOwner(request);
-  checkBookmark(request.books);
+  printWarnings(checkBookmark(request.books, closing));
   return request;
 }
 

@@ -1,4 +1,5 @@
 /** `wattmesh billing preview|close --community FILE` at a node: invoices from the chain's final settlement. */
+
 import { join } from 'node:path';
 import { MAX_POSTINGS_AT_ONCE } from '../../../chain/accounting/corrections.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
@@ -14,6 +15,7 @@ import {
 import { readLedgerPostings } from '../../../outputs/billing/final/ledger-postings.ts';
 import { findLatestInvoices } from '../../../outputs/billing/invoices/issue.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { writeText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';
@@ -82,7 +84,7 @@ async function clearLedger(
     writeText(path, `${decree.transaction}\n`);
     if (entries.some(isCorrection)) printWarnings(upgradeWarnings(read));
     printNote(`To clear ${month} from the ledger, send ${path} to the next regulator, who signs with:`);
-    printNote(`wattmesh billing cosign FILE --community ${args.community}`);
+    printNote(`wattmesh billing cosign FILE --community ${shellWord(args.community)}`);
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
     printNote(

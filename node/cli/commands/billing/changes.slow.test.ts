@@ -150,7 +150,7 @@ describe('a revision', () => {
 
     const revised = await revise();
     expect(totals(revised)).toEqual({ Flat: 0 });
-    expect(revised.err).toContain(`--update "${name}"`);
+    expect(revised.err).toContain(`--update ${name}`);
     expect(totals(await revise('--update', name))).toEqual(expected);
     expect(totals(await revise())).toEqual({});
   });

@@ -1,4 +1,5 @@
 /** `wattmesh billing remind|write-off`. */
+
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
@@ -6,6 +7,7 @@ import { balanceCents, sumCents } from '../../../outputs/billing/books/account.t
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { deriveHandle, ensureAccount, listSuspense } from '../../../outputs/billing/books/ledger.ts';
 import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
+import { listScriptWarnings } from '../../../outputs/billing/invoices/documents.ts';
 import { type Mail, statusOf } from '../../../outputs/billing/mail.ts';
 import { findAccount } from '../../../outputs/billing/payments/decisions.ts';
 import { buildJournalEntry, type Draft, openDraft } from '../../../outputs/billing/payments/draft.ts';
@@ -108,7 +110,8 @@ export async function remind(
   const isRepeat = args.again === true;
   const mails: ReminderMail[] = [];
   for (const reminder of reminders) mails.push(await writeReminder(draft, reminder, isRepeat));
-  await runMailing(args, { source: draft.source, mails, isRepeat, table, describe });
+  printWarnings(listScriptWarnings(mails.map(({ view }) => view)));
+  await runMailing(args, { source: draft.source, books: draft.books, mails, isRepeat, table, describe });
 }
 
 export async function bookWriteOff(

@@ -5,7 +5,13 @@ import { isInSuspense } from '../../../outputs/billing/books/ledger.ts';
 import { centsText } from '../../../outputs/billing/cents.ts';
 import { changedYearWarnings, rememberExport } from '../../../outputs/billing/export/exported-years.ts';
 import { hledgerJournal } from '../../../outputs/billing/export/hledger.ts';
-import { balancesCsv, documentsCsv, paymentsCsv, vatCsv } from '../../../outputs/billing/export/tables.ts';
+import {
+  balancesCsv,
+  documentsCsv,
+  paymentsCsv,
+  vatCsv,
+  writeOffsCsv,
+} from '../../../outputs/billing/export/tables.ts';
 import { collectYear, sumAmounts, type Year } from '../../../outputs/billing/export/year.ts';
 import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
 import { sumOf } from '../../../outputs/billing/model/invoice.ts';
@@ -22,6 +28,7 @@ const WRITERS = {
   'balances.csv': balancesCsv,
   'vat.csv': vatCsv,
   'books.journal': hledgerJournal,
+  'write-offs.csv': writeOffsCsv,
 };
 
 function writeFiles({ books, source, nowMs }: IssueRequest, folder: string, year: Year): void {
@@ -82,6 +89,8 @@ export function exportYear({ out, ...args }: BooksOptions & { year: string; out:
     unassigned,
     outputVatCents: sumAmounts(amounts, 'sale', 'vatCents'),
     inputVatCents: sumAmounts(amounts, 'purchase', 'vatCents'),
+    writtenOffCents: sumOf(year.writtenOff, ({ cents }) => cents),
+    writtenOffVatCents: sumOf(year.writtenOff, ({ vatCents }) => vatCents),
     receivableCents: sumOf(members, ({ closingCents }) => Math.max(0, closingCents)),
     payableCents: sumOf(members, ({ closingCents }) => Math.max(0, -closingCents)),
   };
@@ -89,6 +98,11 @@ export function exportYear({ out, ...args }: BooksOptions & { year: string; out:
   printResult(args.json, result, () => [
     `${year.community}, ${args.year}, from the books in ${request.books.dir}: ${documents.length} document(s), ${payments.length} payment(s)`,
     `VAT on sales ${money(result.outputVatCents)}, on purchases ${money(result.inputVatCents)}`,
+    ...(year.writtenOff.length > 0
+      ? [
+          `Written off: ${money(result.writtenOffCents)}, including VAT of ${money(result.writtenOffVatCents)} that is not deducted above`,
+        ]
+      : []),
     `Closing balances: members owe ${money(result.receivableCents)} and are owed ${money(result.payableCents)}`,
     `Wrote ${result.files.join(', ')} to ${out}`,
   ]);

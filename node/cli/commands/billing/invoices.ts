@@ -1,7 +1,13 @@
 /** `wattmesh billing preview|close --community FILE`. */
 
 import { checkMonth } from '../../../inputs/tariffs/periods.ts';
-import { appendEntry, type Books, listIssues } from '../../../outputs/billing/books/journal.ts';
+import {
+  appendEntry,
+  type Books,
+  type Entry,
+  listIssues,
+  readBooks,
+} from '../../../outputs/billing/books/journal.ts';
 import { buildLedger } from '../../../outputs/billing/books/ledger.ts';
 import { centsText } from '../../../outputs/billing/cents.ts';
 import { checkIssue, requireNoStops } from '../../../outputs/billing/checks/check-issue.ts';
@@ -128,13 +134,14 @@ async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: Mo
   const unflagged = isAsked ? 'ask' : 'keep';
   const choice = await chooseReplacement(given, first.issue, args.replaceOrders ? 'replace' : unflagged);
   const { withdrawn } = choice;
-  const [withdrawal, request] = withdrawn.length === 0 ? [null, given] : withdrawOrders(given, withdrawn);
+  const [withdrawal, request] =
+    withdrawn.length === 0 ? [null, given] : withdrawOrders(given, totals.month, withdrawn);
   const { issue, warnings } = withdrawal === null ? first : prepareIssue(request, totals);
 
   printWarnings([
     ...choice.warnings,
     ...warnings,
-    ...listScriptWarnings(issue),
+    ...listScriptWarnings(issue.invoices.map((invoice) => viewOf(issue, invoice))),
     ...listMoneyWarnings(request.books, issue, request.source.file.billing),
   ]);
   suspenseLines(describeSuspense(args, buildLedger(request.books))).forEach(printNote);
@@ -143,7 +150,7 @@ async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: Mo
 
 function openRequest(args: InvoiceOptions): IssueRequest {
   const { reprice = false, recalculate = false, update = [], rebuild = false } = args;
-  return { ...openBooks(args), reprice, recalculate, update, rebuild };
+  return { ...openBooks(args, args.month), reprice, recalculate, update, rebuild };
 }
 
 function monthOf({ month }: InvoiceOptions, books: Books): string {
@@ -242,6 +249,24 @@ function closedLines({ dir, entries }: Books, issue: Issue): string[] {
   ];
 }
 
+/** A withdrawn order leaves its file before its replacement is booked, so no interruption leaves both. */
+async function commit(request: IssueRequest, issue: Issue, withdrawal: Entry | null) {
+  const books = withdrawal === null ? request.books : await appendEntry(request.books, withdrawal);
+
+  try {
+    const changedFiles = updateBankFiles(books);
+    return { after: await commitIssue({ ...request, books }, issue), changedFiles };
+  } catch (error) {
+    if (listIssues(readBooks(books.dir)).at(-1)?.invoices[0]?.number === issue.invoices[0]?.number)
+      printWarnings([
+        `the invoices of ${issue.month} are booked, but their files may be missing: repeat the command`,
+      ]);
+    else if (withdrawal !== null)
+      printWarnings(['the wrong orders are withdrawn, but the revision is not booked: repeat the command']);
+    throw error;
+  }
+}
+
 /** Returns the updated books. */
 export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader): Promise<Books> {
   const change = (['reprice', 'recalculate', 'update'] as const).find((flag) => args[flag]);
@@ -253,17 +278,12 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
   const { books } = request;
   const month = monthOf(args, books);
   const last = listIssues(books, month).at(-1);
-  const restored = (await restoreDocuments(books, month)).map(
-    (folder) =>
-      `Wrote the missing ${folder} from the journal. Upload any SEPA file in it that your bank does not have yet.`,
-  );
+  const restored = await restoreDocuments(books, month);
   if (last === undefined && args.revise)
     throw usageError(`${month} is not closed, so it cannot be revised`, 'omit --revise');
   if (last !== undefined && !args.revise) {
-    const updated = updateBankFiles(books);
     printClosed(args.json, books, last, true, () => [
       ...restored,
-      ...updated,
       `${month} is already closed; nothing changed. The invoices are in ${issueFolder(books.dir, last)}`,
       ...listIssues(books, month).flatMap((issue) => uploadLines(args, request, issue)),
       'For revised data, add --revise.',
@@ -277,12 +297,8 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
   checkComplete(data);
 
   const { issue, withdrawal, withdrawn } = await prepare(args, request, data, true);
-  const before = withdrawal === null ? books : await appendEntry(books, withdrawal);
-  const after = await commitIssue({ ...request, books: before }, issue);
-  const updated = [
-    ...withdrawn.map((order) => `Withdrew ${describeOrder(order)}.`),
-    ...updateBankFiles(after),
-  ];
+  const { after, changedFiles } = await commit(request, issue, withdrawal);
+  const updated = [...withdrawn.map((order) => `Withdrew ${describeOrder(order)}.`), ...changedFiles];
   if (issue.invoices.length === 0) {
     printClosed(args.json, books, { ...(last ?? issue), invoices: [] }, true, () => [
       ...restored,

@@ -1,6 +1,7 @@
 /** The steps that `billing send` and `billing remind` share: a dry run, a confirmation, and the result. */
 
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import { type Books, markBooks } from '../../../outputs/billing/books/journal.ts';
 import { type Mail, mailSettings, sendMails } from '../../../outputs/billing/mail.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
@@ -22,6 +23,7 @@ export const statusText = ({ status, error }: Mail): string =>
 
 interface Mailing<T extends Mail> {
   readonly source: CommunitySource;
+  readonly books: Books;
   readonly mails: readonly T[];
   readonly isRepeat: boolean;
   readonly table: (mails: readonly T[]) => string[];
@@ -37,7 +39,7 @@ const count = (mails: readonly Mail[], ...statuses: Mail['status'][]): number =>
 /** Throws CONFIG_INVALID, BILLING_MAIL. */
 export async function runMailing<T extends Mail>(
   { json, confirm }: { json: boolean; confirm: boolean },
-  { source, mails, isRepeat, table, describe, prepare }: Mailing<T>,
+  { source, books, mails, isRepeat, table, describe, prepare }: Mailing<T>,
 ): Promise<void> {
   const print = (dryRun: boolean, shown: readonly T[], verdict: string) =>
     printResult(json, { dryRun, mails: shown.map(describe) }, () => [...table(shown), verdict]);
@@ -57,6 +59,8 @@ export async function runMailing<T extends Mail>(
 
   await prepare?.();
   const results = await sendMails(source, mails, { password: process.env.WATTMESH_SMTP_PASSWORD, isRepeat });
+  // A month that was mailed is no trial.
+  markBooks(books);
   print(false, results, `Sent ${count(results, 'sent')} mail(s).`);
 
   const left = count(results, 'ready', 'failed', 'unknown', 'bad-address');

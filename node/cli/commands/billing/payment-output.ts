@@ -11,6 +11,7 @@ import {
   listBookings,
   listSuspense,
 } from '../../../outputs/billing/books/ledger.ts';
+import { listOpenItems } from '../../../outputs/billing/books/open-items.ts';
 import type { Booking } from '../../../outputs/billing/books/records.ts';
 import { centsText } from '../../../outputs/billing/cents.ts';
 import { issueFolder, SEPA_FILES } from '../../../outputs/billing/invoices/documents.ts';
@@ -18,7 +19,6 @@ import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
 import { lastNoticeDay, listUploads } from '../../../outputs/billing/invoices/notices.ts';
 import type { Issue } from '../../../outputs/billing/model/invoice.ts';
 import type { Draft } from '../../../outputs/billing/payments/draft.ts';
-import { listOpenItems } from '../../../outputs/billing/payments/open-items.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
@@ -86,7 +86,8 @@ function bookingLines(title: string, bookings: readonly ReturnType<typeof descri
     const { shortId, date, account, cents, number, source, order, returnReason, feeCents } = booking;
     const notes = [
       source === 'hand' && 'booked by hand',
-      source === 'write-off' && `written off: ${booking.reference}`,
+      source === 'write-off' &&
+        `${'reverses' in booking ? 'write-off reversed' : 'written off'}: ${booking.reference}`,
       source === 'chain' && 'on the chain',
       order && `order ${order.state.replace('-', ' ')}`,
       returnReason && returnText(returnReason),

@@ -167,7 +167,7 @@ it('names the orders in a written file that a later decision outdates', async ()
     '(2027-00003) is now 5.00 too high',
   );
   expect((await pay(`--ignore ${id}`)).err).toBe('');
-  expect((await pay('--not-executed 2027-00002')).err).toContain('still in its SEPA file');
+  expect((await pay('--not-executed 2027-00002')).err).toContain('cancel the order at your bank');
 });
 
 it('exports a payment by hand in the year of its bank entry', async () => {
@@ -357,7 +357,7 @@ describe('books of format 1', () => {
   it('tell a later format from damage', async () => {
     const { pay, write } = openStored();
     const [[name, bytes]] = files;
-    write(`billing/${name}`, Buffer.from(bytes).toString().replace('"version":1', '"version":4'));
+    write(`billing/${name}`, Buffer.from(bytes).toString().replace('"version":1', '"version":5'));
     expect((await pay('--list')).err).toContain('upgrade wattmesh');
   });
 });

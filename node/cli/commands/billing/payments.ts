@@ -3,10 +3,14 @@
 import { type BankOptions, bankChoiceSchema } from '../../../inputs/community/file/bank-choices.ts';
 import { readPaymentFile } from '../../../outputs/billing/bank/read.ts';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
-import type { EntryState } from '../../../outputs/billing/books/ledger.ts';
+import { buildLedger, type EntryState } from '../../../outputs/billing/books/ledger.ts';
 import { centsOf } from '../../../outputs/billing/cents.ts';
 import { changedYearWarnings } from '../../../outputs/billing/export/exported-years.ts';
-import { listOutdatedOrderWarnings } from '../../../outputs/billing/invoices/notices.ts';
+import { updateBankFiles } from '../../../outputs/billing/invoices/bank-files.ts';
+import {
+  listOutdatedOrderWarnings,
+  listReversalWarnings,
+} from '../../../outputs/billing/invoices/notices.ts';
 import { bookByHand } from '../../../outputs/billing/payments/by-hand.ts';
 import {
   assignToBooking,
@@ -105,7 +109,12 @@ export async function pay(args: PaymentOptions): Promise<void> {
   const after = isBooked ? await appendEntry(books, buildJournalEntry(draft)) : books;
 
   const changedYears = changedYearWarnings({ source: draft.source, books: after });
-  printWarnings([...draft.warnings, ...listOutdatedOrderWarnings(draft), ...changedYears]);
-  if (!args.dryRun) lifted.forEach(printNote);
+  printWarnings([
+    ...draft.warnings,
+    ...listReversalWarnings(buildLedger(books), draft.ledger),
+    ...listOutdatedOrderWarnings(draft),
+    ...changedYears,
+  ]);
+  if (!args.dryRun) [...lifted, ...updateBankFiles(after)].forEach(printNote);
   printBooked(args, draft, read);
 }

@@ -1,5 +1,7 @@
 /** `wattmesh billing send`. */
+
 import { centsText } from '../../../outputs/billing/cents.ts';
+import { updateBankFiles } from '../../../outputs/billing/invoices/bank-files.ts';
 import { restoreDocuments } from '../../../outputs/billing/invoices/close.ts';
 import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
 import { listLateNoticeWarnings } from '../../../outputs/billing/invoices/notices.ts';
@@ -8,6 +10,7 @@ import { type InvoiceMail, mailsOf } from '../../../outputs/billing/mail.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { printNote } from '../../output.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 import { runMailing, statusText } from './mailing.ts';
 import { noteFiles } from './source.ts';
@@ -82,6 +85,7 @@ export async function send(args: Options): Promise<void> {
 
   printWarnings(wrongNoticeWarnings(request, notices, localDateAt(nowMs, timeZone)));
 
-  const prepare = () => restoreDocuments(books, month);
-  await runMailing(args, { source, mails, isRepeat: again !== undefined, table, describe, prepare });
+  updateBankFiles(books).forEach(printNote);
+  const prepare = async () => (await restoreDocuments(books, month)).forEach(printNote);
+  await runMailing(args, { source, books, mails, isRepeat: again !== undefined, table, describe, prepare });
 }

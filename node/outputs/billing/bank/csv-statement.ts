@@ -13,7 +13,7 @@ import { type Columns, currencyInHeading } from './csv-headings.ts';
 import { type BankTable, findBankTable } from './csv-table.ts';
 import { validIban } from './identifiers.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
-import type { BankStatement, BankTransaction } from './transaction.ts';
+import { type BankStatement, type BankTransaction, hashRow } from './transaction.ts';
 
 const NOT_BOOKED =
   /^(?:pending|reverted|declined|(?:umsatz )?vorgemerkt|non contabilizzato|da contabilizzare)$/i;
@@ -158,12 +158,13 @@ function listTransactions(
 
   return entries.flatMap(({ row, ...read }) => {
     const unit = read.currency ?? usualCurrency;
-    const entry = { ...read, ...describe(row, used) };
+    const entry = { ...read, ...describe(row, used), row: hashRow(row) };
 
     const parts = partRows.get(row)!.map((part) => ({
       ...entry,
       cents: Math.sign(entry.cents) * Math.abs(centsIn(part, textAt(part, columns.partAmount), unit)),
       ...describe(part, [columns.partAmount]),
+      row: hashRow(row, part),
     }));
     if (parts.length > 0 && parts.reduce((sum, { cents }) => sum + cents, 0) === entry.cents) return parts;
     return { ...entry, ...readReturn(row, columns, entry, unit) };

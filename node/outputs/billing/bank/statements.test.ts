@@ -14,7 +14,7 @@ const [OWN, OTHER] = ['AT479999900000000100', 'AT749999900000000002'];
 const csv = (...lines: string[]) => parseCsvStatement(csvGrid(lines.join('\n'), 'UTF-8'), 'EUR');
 const amounts = ({ transactions }: BankStatement) => transactions.map(({ cents }) => cents);
 const returns = ({ transactions }: BankStatement) =>
-  transactions.map(({ date: _d, cents: _c, currency: _u, text: _t, ibans: _i, ...details }) => details);
+  transactions.map(({ date: _d, cents: _c, currency: _u, text: _t, ibans: _i, row, ...details }) => details);
 const FEE = { originalCents: -3000, feeCents: 300 };
 
 describe('layouts', () => {

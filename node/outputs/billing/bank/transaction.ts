@@ -1,5 +1,8 @@
 /** Result types of the bank statement readers. */
 
+import { createHash } from 'node:crypto';
+import type { RewrittenRow } from '../../../inputs/tables/time-format.ts';
+
 export interface BankTransaction {
   /** Booking day, YYYY-MM-DD. */
   readonly date: string;
@@ -11,6 +14,8 @@ export interface BankTransaction {
   readonly text: string;
   /** Accounts that the entry mentions. */
   readonly ibans: readonly string[];
+  /** Identifies a table's row, whichever options it is read with. */
+  readonly row?: string;
   /** The bank marks the entry as a returned debit or transfer. Not every format does. */
   readonly isReturn?: boolean;
   /** ISO 20022 code of a return, such as AC04 (account closed) or MD01 (no mandate). */
@@ -32,3 +37,9 @@ export interface BankStatement {
   /** What the reader had to assume. */
   readonly warning?: string;
 }
+
+export const hashRow = (...rows: RewrittenRow[]): string =>
+  createHash('sha256')
+    .update(JSON.stringify(rows.map(({ original, cells }) => original ?? cells)))
+    .digest('hex')
+    .slice(0, 16);

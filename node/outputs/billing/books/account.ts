@@ -18,6 +18,11 @@ export interface Order extends IssuedDocument {
   }[];
 }
 
+export interface WriteOff extends Booking {
+  /** In a reversal, which is derived and has the opposite sign: the id of the write-off. */
+  readonly reverses?: string;
+}
+
 export interface Account {
   /** Owed before the first document, by a chain or the community file. */
   openingCents: number;
@@ -26,7 +31,9 @@ export interface Account {
   /** The payments booked since the last document. */
   unprinted: Booking[];
   readonly orders: Order[];
-  readonly writeOffs: Booking[];
+  readonly writeOffs: WriteOff[];
+  /** By id of a write-off: what it cleared of the opening balance (null) and of each document before it. */
+  readonly writtenOffItems: Map<string, { readonly number: string | null; readonly cents: number }[]>;
 }
 
 export const emptyAccount = (): Account => ({
@@ -36,6 +43,7 @@ export const emptyAccount = (): Account => ({
   unprinted: [],
   orders: [],
   writeOffs: [],
+  writtenOffItems: new Map(),
 });
 
 export const sumCents = (rows: readonly { readonly cents: number }[]): number =>

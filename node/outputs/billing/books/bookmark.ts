@@ -6,8 +6,19 @@ import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 
+const Mark = z.object({
+  entries: z.int(),
+  lastNumber: z.string().optional(),
+  /** The entries after this many only close `month`, and nothing of it was mailed or paid. */
+  trial: z.object({ month: z.string(), after: z.int() }).optional(),
+});
+
 /** By the folder of the books, relative to the file. */
-const Bookmarks = z.record(z.string(), z.object({ entries: z.int(), lastNumber: z.string().optional() }));
+const Bookmarks = z.record(z.string(), Mark);
+
+/** The books cannot know of a bank file that was uploaded, or of invoices that were handed out. */
+export const TRIAL_ADVICE =
+  'That counts as a trial. If your bank or the members have its files, do not give them the new ones too';
 
 interface Marked {
   readonly dir: string;
@@ -36,10 +47,13 @@ export const listMarkedFolders = (path: string): string[] =>
   Object.keys(readBookmarks(path)).map((key) => resolve(dirname(path), key));
 
 /** The entry is already in the journal, so a failure here must not fail the command. */
-export function writeBookmark({ dir, entries, bookmarkPath: path }: Marked, lastNumber?: string): void {
+export function writeBookmark(
+  { dir, entries, bookmarkPath: path }: Marked,
+  mark: Omit<z.infer<typeof Mark>, 'entries'>,
+): void {
   if (path === undefined) return;
 
-  const marks = { ...readBookmarks(path), [folderKey(path, dir)]: { entries: entries.length, lastNumber } };
+  const marks = { ...readBookmarks(path), [folderKey(path, dir)]: { entries: entries.length, ...mark } };
   try {
     writeFileAtomic(path, `${JSON.stringify(marks, null, 2)}\n`);
   } catch (error) {
@@ -49,10 +63,19 @@ export function writeBookmark({ dir, entries, bookmarkPath: path }: Marked, last
   }
 }
 
-/** Refuses books that once had more entries. Throws BILLING_MISMATCH. */
-export function checkBookmark({ dir, entries, bookmarkPath: path }: Required<Marked>): void {
+/** Refuses books that once had more entries, but only warns of a trial close of `month`. Throws BILLING_MISMATCH. */
+export function checkBookmark(
+  { dir, entries, bookmarkPath: path }: Required<Marked>,
+  month?: string,
+): string[] {
   const mark = readBookmarks(path)[folderKey(path, dir)];
-  if (mark === undefined || mark.entries <= entries.length) return;
+  if (mark === undefined || mark.entries <= entries.length) return [];
+
+  const { trial } = mark;
+  if (trial && trial.month === month && trial.after <= entries.length)
+    return [
+      `${dir} no longer holds an earlier close of ${month}, of which nothing was mailed or paid. ${TRIAL_ADVICE}`,
+    ];
 
   const state = entries.length === 0 ? 'missing' : 'out of date';
   throw new WattmeshError({

@@ -19,7 +19,13 @@ import type { BookedPayment, MoneyRecord } from './records.ts';
  */
 export type Entry =
   | Issue
-  | { readonly kind: 'money'; readonly date: string; readonly records: readonly MoneyRecord[] }
+  | {
+      readonly kind: 'money';
+      readonly date: string;
+      readonly records: readonly MoneyRecord[];
+      /** The month whose revision withdraws these orders, and is the next entry unless it was interrupted. */
+      readonly revises?: string;
+    }
   | { readonly kind: 'payments'; readonly payments: readonly BookedPayment[] };
 
 export interface Books {
@@ -29,7 +35,7 @@ export interface Books {
   readonly bookmarkPath?: string;
 }
 
-const FORMAT_VERSION = 3;
+const FORMAT_VERSION = 4;
 
 const Stored = z.object({
   format: z.literal('wattmesh-books'),
@@ -118,7 +124,7 @@ export async function appendEntry(books: Books, entry: Entry): Promise<Books> {
 
   syncDirectory(dir);
   const grown = { ...books, entries: [...entries, entry] };
-  writeBookmark(grown, findLastNumber(grown));
+  markBooks(grown);
   return grown;
 }
 
@@ -129,3 +135,27 @@ export const findLastNumber = (books: Books): string | undefined =>
   listIssues(books)
     .flatMap(({ invoices }) => invoices)
     .at(-1)?.number;
+
+/** Whether an entry only closes or revises the month, and none of its invoices or reminders of them was mailed. */
+export function isTrialEntry({ dir }: Books, entry: Entry, month: string): boolean {
+  if (entry.kind !== 'issue') return entry.kind === 'money' && entry.revises === month;
+
+  const sent = existsSync(join(dir, 'sent')) ? readdirSync(join(dir, 'sent')) : [];
+  const isReminded = sent.some((name) => name.startsWith('reminder-') && name > `reminder-${entry.dueDate}`);
+  return (
+    entry.month === month &&
+    !isReminded &&
+    !entry.invoices.some(({ number }) => sent.includes(`${number}.txt`))
+  );
+}
+
+/** Records in the bookmark how far the books reach, and whether their end may be a trial. */
+export function markBooks(books: Books): void {
+  const month = listIssues(books).at(-1)?.month ?? '';
+  const after = books.entries.findLastIndex((entry) => !isTrialEntry(books, entry, month)) + 1;
+
+  writeBookmark(books, {
+    lastNumber: findLastNumber(books),
+    trial: after < books.entries.length ? { month, after } : undefined,
+  });
+}

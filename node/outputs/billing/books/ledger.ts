@@ -1,13 +1,22 @@
 /** Accounts, orders and bank entries, derived from the journal. An undone decision is treated as never made. */
+
 import { createHash } from 'node:crypto';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { batchId, ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
 import type { Invoice, Issue } from '../model/invoice.ts';
 import type { Payment } from '../model/totals.ts';
-import { type Account, emptyAccount, fileOpeningCents, type IssuedDocument, type Order } from './account.ts';
+import {
+  type Account,
+  emptyAccount,
+  fileOpeningCents,
+  type IssuedDocument,
+  type Order,
+  type WriteOff,
+} from './account.ts';
 import { upgradePayment } from './format-1.ts';
 import type { Books } from './journal.ts';
 import type { BankEntry, Booking, Doubt, MoneyRecord, OrderEvent } from './records.ts';
+import { addWriteOff, findExcess, reverseWriteOffs } from './write-offs.ts';
 
 /** The parts of a bank entry, which add up to it. A repeated part is money that another entry already states. */
 type EntryParts = Record<`${'assigned' | 'fee' | 'ignored' | 'repeated' | 'suspense'}Cents`, number>;
@@ -39,9 +48,9 @@ export interface Ledger {
 
 export const shortId = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
 
-/** The id by which the operator names a booking. */
-export const deriveHandle = ({ source, entry, id }: Booking): string =>
-  source === 'bank' ? entry! : shortId(id);
+/** The id by which the operator names a booking. A reversal has that of its write-off. */
+export const deriveHandle = ({ source, entry, id, reverses }: WriteOff): string =>
+  source === 'bank' ? entry! : shortId(reverses ?? id);
 
 export const ensureAccount = ({ accounts }: Ledger, key: string): Account =>
   getOrInsert(accounts, key, emptyAccount);
@@ -83,10 +92,11 @@ function applyBooking(ledger: Ledger, booking: Booking): void {
 
   const account = ensureAccount(ledger, booking.account);
   if (booking.source === 'write-off') {
-    account.writeOffs.push(booking);
+    addWriteOff(account, booking);
     return;
   }
 
+  if (booking.followsWriteOff) reverseWriteOffs(account, findExcess(account, booking), booking);
   account.payments.push(booking);
   account.unprinted.push(booking);
   ledger.payments.set(booking.id, booking);
@@ -173,6 +183,7 @@ function applyIssue(ledger: Ledger, issue: Issue): void {
 
     adoptPayments(ledger, invoice.account, invoice.payments);
     listChainRepeats(ledger, invoice);
+    reverseWriteOffs(account, invoice.reversedCents ?? 0, { id: invoice.number, date: issue.issueDate });
     account.unprinted = [];
     account.documents.push({ issue, invoice });
     ledger.documents.set(invoice.number, { issue, invoice });
@@ -194,6 +205,10 @@ export function buildLedger({ entries }: Pick<Books, 'entries'>): Ledger {
       .flatMap((entry) => (entry.kind === 'money' ? entry.records : []))
       .flatMap(({ type, id }) => (type === 'undo' ? id : [])),
   );
+  // Undoing a misread bank entry undoes the remarks on it.
+  const isUndone = (record: MoneyRecord) =>
+    undone.has(record.id) || ('entry' in record && undone.has(record.entry ?? ''));
+
   const ledger: Ledger = {
     accounts: new Map(),
     documents: new Map(),
@@ -210,7 +225,7 @@ export function buildLedger({ entries }: Pick<Books, 'entries'>): Ledger {
       for (const payment of entry.payments) adoptPayments(ledger, payment.account, [payment]);
     } else {
       for (const record of entry.records)
-        if (record.type !== 'undo' && !undone.has(record.id)) applyRecord(ledger, record);
+        if (record.type !== 'undo' && !isUndone(record)) applyRecord(ledger, record);
     }
   }
 

@@ -32,6 +32,8 @@ export interface Booking extends BookedPayment {
   readonly order: OrderEvent | null;
   /** Of a booking by hand, or the reason for a write-off. */
   readonly reference?: string;
+  /** Of a payment that can reverse a write-off. Format 3 lacks it, and so keeps its balances. */
+  readonly followsWriteOff?: true;
 }
 
 /** Why an entry was not assigned, and the option of `billing pay --assign` that probably fits. */

@@ -1,9 +1,18 @@
 /** Checks that the books are the community's only ones, and up to date. */
+
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { listMarkedFolders } from '../books/bookmark.ts';
-import { type Books, findLastNumber, listIssues, readBooks } from '../books/journal.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
+import { listMarkedFolders, TRIAL_ADVICE } from '../books/bookmark.ts';
+import {
+  type Books,
+  type Entry,
+  findLastNumber,
+  isTrialEntry,
+  listIssues,
+  readBooks,
+} from '../books/journal.ts';
 import { buildLedger, type EntryState, isInSuspense } from '../books/ledger.ts';
 import { isOwner } from '../invoices/close.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
@@ -39,23 +48,42 @@ function listOtherBooks({ source, books }: IssueRequest): Books[] {
   });
 }
 
+/** Equal for the entries that one command writes to two sets of books, whenever it runs. */
+function identifyEntry(entry: Entry): string {
+  if (entry.kind === 'issue') return `${entry.month} ${entry.revision}`;
+  return (entry.kind === 'money' ? entry.records : entry.payments).map(({ id }) => id).join();
+}
+
+function compareBooks(books: Books, other: Books, month: string): Finding[] {
+  const own = new Set(books.entries.map(identifyEntry));
+  const added = other.entries.filter((entry) => !own.has(identifyEntry(entry)));
+  const isClosed = listIssues(other, month).length > 0;
+
+  if (isClosed && added.every((entry) => isTrialEntry(other, entry, month))) {
+    const message = `${month} is also closed in ${other.dir}, where nothing was mailed or paid. ${TRIAL_ADVICE}`;
+    return [{ level: 'warning', message, remedy: 'delete the folder that you do not need' }];
+  }
+
+  const remedy = `use --books ${shellWord(other.dir)} (--out names the books too). If those were only a trial, delete or move them`;
+  if (books.entries.length === 0) {
+    const message = `${books.dir} would start second books beside ${other.dir}, which reach invoice ${findLastNumber(other)}`;
+    return [{ level: 'stop', message, remedy }];
+  }
+  if (isClosed) {
+    const message = `${month} is already closed in ${other.dir}, a second set of books beside ${books.dir}`;
+    return [{ level: 'stop', message, remedy }];
+  }
+
+  // These books may be a trial that was left behind.
+  if (!added.some((entry) => entry.kind === 'money' && entry.revises === undefined)) return [];
+  return [{ level: 'doubt', message: `${other.dir} holds payments that ${books.dir} lacks`, remedy }];
+}
+
 /** A month must not be closed in two places, and new books would reuse numbers and drop the open balances. */
 export function checkSecondBooks(request: IssueRequest, { month, revision }: Issue): Finding[] {
-  const { books } = request;
-  const isNew = books.entries.length === 0;
-  const other =
-    revision === 1 && listOtherBooks(request).find((own) => isNew || listIssues(own, month).length > 0);
-  if (!other) return [];
-
-  return [
-    {
-      level: 'stop',
-      message: isNew
-        ? `${books.dir} would start second books beside ${other.dir}, which reach invoice ${findLastNumber(other)}`
-        : `${month} is already closed in ${other.dir}, a second set of books beside ${books.dir}`,
-      remedy: `use --books ${other.dir} (--out names the books too). If those were only a trial, delete or move them`,
-    },
-  ];
+  return revision > 1
+    ? []
+    : listOtherBooks(request).flatMap((other) => compareBooks(request.books, other, month));
 }
 
 /** A bank entry that quotes a document before its issue shows that the books are an old copy. */

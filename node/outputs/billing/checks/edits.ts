@@ -1,6 +1,8 @@
 /** Warns where the community file gives a closed month other terms than the books hold. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { listIssues } from '../books/journal.ts';
 import { findLatestInvoices, findUpdatedMembers, type IssueRequest } from '../invoices/issue.ts';
@@ -77,8 +79,7 @@ export function editWarnings(request: IssueRequest, issue: Issue): string[] {
     ...members
       .filter((member) => !updated.includes(member))
       .map(
-        ({ name }) =>
-          `"${name}" keeps its VAT of ${month}; --update ${JSON.stringify(name)} applies the file's`,
+        ({ name }) => `"${name}" keeps its VAT of ${month}; --update ${shellWord(name)} applies the file's`,
       ),
   ];
 }

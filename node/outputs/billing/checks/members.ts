@@ -199,7 +199,7 @@ export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
       level: 'warning',
       message,
       remedy: month
-        ? `correct the file, or run "billing close --month ${month} --revise --update ${shellWord(name)}"`
+        ? `correct the file, or run "billing close" with --month ${month} --revise --update ${shellWord(name)}`
         : otherwise,
     });
 

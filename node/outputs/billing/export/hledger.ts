@@ -49,9 +49,9 @@ function listTransactions({ year, currency, members, documents, payments, entrie
     ]),
   }));
   const writtenOff = members.flatMap((member) =>
-    member.writeOffs.map(({ date, cents, reference }) => ({
+    member.writeOffs.map(({ date, cents, reference, reverses }) => ({
       date,
-      text: `Write-off for ${member.name}, ${reference}`,
+      text: `Write-off ${reverses ? 'reversed ' : ''}for ${member.name}, ${reference}`,
       postings: balanceWith('expenses:written-off', [[memberAccount(member), -cents]]),
     })),
   );

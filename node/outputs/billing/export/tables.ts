@@ -55,6 +55,21 @@ export const balancesCsv = ({ members, currency }: Year): string =>
     writtenOff: ({ writeOffs }) => centsText(sumCents(writeOffs)),
   });
 
+export const writeOffsCsv = ({ writtenOff, currency }: Year): string =>
+  writeTable(writtenOff, {
+    date: ({ date }) => date,
+    member: ({ member }) => member.id,
+    name: ({ member }) => member.name,
+    kind: ({ reverses }) => (reverses ? 'reversal' : 'write-off'),
+    invoice: ({ number }) => number,
+    vatPercent: ({ vatBps }) => vatBps && vatBps / 100,
+    currency: () => currency,
+    net: ({ cents, vatCents }) => centsText(cents - vatCents),
+    vat: ({ vatCents }) => centsText(vatCents),
+    amount: ({ cents }) => centsText(cents),
+    reason: ({ reference = null }) => reference,
+  });
+
 /** Has both the month of issue and that of supply, because countries differ in which of them counts. */
 export function vatCsv({ documents, currency }: Year): string {
   const groups = new Map<string, (Amount & { issued: string; month: string })[]>();

@@ -1,4 +1,5 @@
 /** A year of the books: documents by their day of issue, and money by the day on which it moved. */
+
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { type Account, type IssuedDocument, sumCents } from '../books/account.ts';
 import { assignMemberIds } from '../books/identity.ts';
@@ -7,6 +8,7 @@ import type { Booking } from '../books/records.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
 import { type InvoiceLine, sumOf } from '../model/invoice.ts';
 import { isSaleLine } from '../model/vat.ts';
+import { listWriteOffParts } from './write-offs.ts';
 
 /** Money that the community passes on, and sells or buys nothing for. */
 const PASSED_ON: readonly InvoiceLine['kind'][] = [
@@ -123,6 +125,17 @@ export function collectYear(request: Pick<IssueRequest, 'source' | 'books'>, yea
         ...payment,
         member: byAccount.get(payment.account)!,
       }),
+    ),
+    writtenOff: within(
+      members.flatMap((member) =>
+        member.writeOffs.flatMap((booking) =>
+          listWriteOffParts(ledger.accounts.get(member.account)!, booking).map((part) => ({
+            ...booking,
+            ...part,
+            member,
+          })),
+        ),
+      ),
     ),
     entries: within(ledger.entries.values()).filter((entry) => !isFromChain(entry)),
     /** Documents for this year's months that a later year issued. */

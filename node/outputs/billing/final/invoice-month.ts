@@ -1,8 +1,10 @@
 /** Reads a chain month for its invoices, and guards against billing it twice or before it is booked. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { listIssues, readBooks } from '../books/journal.ts';
 import { findLatestInvoices, type IssueRequest } from '../invoices/issue.ts';
@@ -33,7 +35,7 @@ function findRecordsDir({ books }: IssueRequest, own: string | null, month: stri
 function checkBooks({ books, source }: IssueRequest, own: string | null, period: Period): void {
   const { month } = period;
   if (own !== null && books.entries.length === 0 && readBooks(own).entries.length > 0)
-    throw mismatch(`${books.dir} holds no invoices, but ${own} does`, `add --books ${own}`);
+    throw mismatch(`${books.dir} holds no invoices, but ${own} does`, `add --books ${shellWord(own)}`);
   const statements = [books.dir, own ?? books.dir]
     .map((dir) => join(dir, month))
     .find((folder) => existsSync(join(folder, RECORD_FILE)));

@@ -1,4 +1,5 @@
 /** Who is billed in a month, for which days and with which meters. */
+
 import { isDeepStrictEqual } from 'node:util';
 import {
   accountKey,
@@ -11,6 +12,7 @@ import type { Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import type { Period } from '../../../inputs/meter-exports/series.ts';
 import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { assignMemberIds } from '../books/identity.ts';
 import { listIssues } from '../books/journal.ts';
@@ -113,7 +115,7 @@ export function selectMembers(
     const key = accountKey(entry);
     const isFrozen = closed.size > 0 && !updated.includes(entry);
     const kept = isFrozen ? closed.get(key) : undefined;
-    const update = `--update ${JSON.stringify(name)}`;
+    const update = `--update ${shellWord(name)}`;
     const isMember = joined !== undefined || left?.startsWith(month) || earlier.has(key);
     if (isFrozen && !kept && !isMember) {
       warn(`"${name}" has no invoice for ${month} and is left out; set "joined", or bill it with ${update}`);

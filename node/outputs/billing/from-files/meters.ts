@@ -10,6 +10,7 @@ import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports
 import type { BillingRules, ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import { type Channel, type Period, periodOf, type Series } from '../../../inputs/meter-exports/series.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { clipToDays, isEmpty, type MonthMember } from './members.ts';
 
 export interface Flow {
@@ -125,7 +126,7 @@ export function namedFlows(
       throw source.fail(
         ['members', index],
         `names other meters than ${kept!.number} billed (${kept!.meters.join(', ')})`,
-        `give their downloads with --readings FOLDER, or accept the change with --update ${JSON.stringify(entry.name)}`,
+        `give their downloads with --readings FOLDER, or accept the change with --update ${shellWord(entry.name)}`,
       );
 
     // One pair of files cannot hold both a former and a new meter.

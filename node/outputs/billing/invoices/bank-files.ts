@@ -1,11 +1,11 @@
-/** Keeps withdrawn orders out of the SEPA files that wait for their upload. */
+/** The SEPA files, which are derived from the orders that stand. */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { batchId, ORDER_KINDS, sepaFile } from '../bank/sepa.ts';
 import { type Order, orderState } from '../books/account.ts';
 import { type Books, listIssues } from '../books/journal.ts';
-import { buildLedger } from '../books/ledger.ts';
+import { buildLedger, type Ledger } from '../books/ledger.ts';
 import type { Issue } from '../model/invoice.ts';
 import { issueFolder, SEPA_FILES } from './documents.ts';
 
@@ -17,44 +17,63 @@ const keepOrders = (issue: Issue, orders: readonly Order[]): Issue => ({
   ),
 });
 
-/** Returns whether the file changed. Null deletes it. */
-function replaceFile(path: string, text: string | null): boolean {
-  if (text === (existsSync(path) ? readFileSync(path, 'utf8') : null)) return false;
+/** An issue's two files. Each keeps its id when an order is withdrawn; its `text` is null if none stands. */
+export function deriveBankFiles({ batches }: Ledger, issue: Issue) {
+  // The bank already has the orders of a rebuilt month.
+  if (issue.isRebuilt || issue.invoices.length === 0) return [];
 
-  if (text === null) rmSync(path);
-  else writeFileAtomic(path, text, { mode: 0o600 });
-  return true;
+  return ORDER_KINDS.map((kind) => {
+    const id = batchId(issue, kind);
+    const orders = batches.get(id) ?? [];
+    const standing = orders.filter((order) => orderState(order) !== 'not-executed');
+
+    return {
+      kind,
+      id,
+      name: SEPA_FILES[kind],
+      standing,
+      hasWithdrawn: standing.length < orders.length,
+      hasReachedBank: standing.some((order) => orderState(order) !== 'ordered'),
+      get text() {
+        return sepaFile(keepOrders(issue, standing), kind);
+      },
+    };
+  });
 }
 
 /**
- * A file keeps its id and its other orders; the original goes to `DIR/withdrawn/`. One that a statement shows to have
- * reached the bank stays as it is. Returns a sentence for each change.
+ * Updates the files of the existing folders, and returns a sentence for each change. The original goes to
+ * `DIR/withdrawn/`. A file that a statement shows to have reached the bank stays as it is.
  */
 export function updateBankFiles(books: Books): string[] {
-  const { batches } = buildLedger(books);
-  const issues = listIssues(books).filter(
-    (issue) => issue.invoices.length > 0 && !issue.isRebuilt && existsSync(issueFolder(books.dir, issue)),
+  const ledger = buildLedger(books);
+  const locateOriginal = (id: string) => join(books.dir, 'withdrawn', `${id}.txt`);
+  const touched = listIssues(books)
+    .filter((issue) => existsSync(issueFolder(books.dir, issue)))
+    .flatMap((issue) =>
+      deriveBankFiles(ledger, issue)
+        .filter(
+          ({ id, hasWithdrawn, hasReachedBank }) =>
+            !hasReachedBank && (hasWithdrawn || existsSync(locateOriginal(id))),
+        )
+        .map((file) => ({ ...file, issue, path: join(issueFolder(books.dir, issue), file.name) })),
+    );
+
+  // Deleting comes first, because it works on a full disk.
+  const outdated = touched.filter(
+    ({ path, text }) => text !== (existsSync(path) ? readFileSync(path, 'utf8') : null),
   );
+  for (const { path } of outdated) rmSync(path, { force: true });
 
-  return issues.flatMap((issue) =>
-    ORDER_KINDS.flatMap((kind) => {
-      const id = batchId(issue, kind);
-      const orders = batches.get(id) ?? [];
-      const standing = orders.filter((order) => orderState(order) !== 'not-executed');
-      const original = join(books.dir, 'withdrawn', `${id}.txt`);
+  for (const { id, issue, kind } of touched.filter((file) => !existsSync(locateOriginal(file.id)))) {
+    mkdirSync(dirname(locateOriginal(id)), { recursive: true });
+    writeFileAtomic(locateOriginal(id), sepaFile(issue, kind)!, { mode: 0o600 });
+  }
 
-      const isUntouched = standing.length === orders.length && !existsSync(original);
-      if (isUntouched || standing.some((order) => orderState(order) !== 'ordered')) return [];
+  return outdated.map(({ path, text, standing }) => {
+    if (text === null) return `Removed ${path}: its orders are withdrawn.`;
 
-      mkdirSync(dirname(original), { recursive: true });
-      replaceFile(original, sepaFile(issue, kind));
-
-      const path = join(issueFolder(books.dir, issue), SEPA_FILES[kind]);
-      const text = sepaFile(keepOrders(issue, standing), kind);
-      if (!replaceFile(path, text)) return [];
-      return text === null
-        ? `Removed ${path}: its orders are withdrawn.`
-        : `${path} now holds the ${standing.length} order(s) that stand.`;
-    }),
-  );
+    writeFileAtomic(path, text, { mode: 0o600 });
+    return `${path} now holds the ${standing.length} order(s) that stand. Upload it only if your bank never got it.`;
+  });
 }

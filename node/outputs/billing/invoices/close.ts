@@ -7,8 +7,10 @@ import { localDateAt } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { appendEntry, type Books, listIssues, readBooks } from '../books/journal.ts';
+import { buildLedger } from '../books/ledger.ts';
 import type { Issue } from '../model/invoice.ts';
 import type { MonthData } from '../model/totals.ts';
+import { deriveBankFiles, updateBankFiles } from './bank-files.ts';
 import { issueFolder, writeDocuments } from './documents.ts';
 import type { IssueRequest } from './issue.ts';
 
@@ -67,16 +69,24 @@ export function checkOrder({ books, source, nowMs }: IssueRequest, month: string
   throw createRefusal(
     'BILLING_ORDER',
     `the books in ${books.dir} begin with ${months[0]}`,
-    'an earlier month cannot be added to them',
+    `an earlier month cannot be added. If nothing was mailed or uploaded, delete ${books.dir} and ${books.bookmarkPath}, and close ${month} first. Otherwise bill its amounts as one-off "charges" of the next month`,
   );
 }
 
-/** Writes the folders of a month that a crash or a deletion left missing. Returns those written. */
+/** Updates the bank files, then writes the folders of a month that a crash or a deletion left missing. Says what changed. */
 export async function restoreDocuments(books: Books, month: string): Promise<string[]> {
-  const written: string[] = [];
-  for (const issue of listIssues(books, month))
-    if (await writeDocuments(books.dir, issue)) written.push(issueFolder(books.dir, issue));
-  return written;
+  const changes = updateBankFiles(books);
+
+  const ledger = buildLedger(books);
+  for (const issue of listIssues(books, month)) {
+    if (await writeDocuments(books.dir, issue, deriveBankFiles(ledger, issue)))
+      changes.push(
+        `Wrote the missing ${issueFolder(books.dir, issue)} from the journal. Upload any SEPA file in it that your bank does not have yet.`,
+      );
+  }
+
+  // A restored folder may lack withdrawn orders, whose originals are then kept too.
+  return [...changes, ...updateBankFiles(books)];
 }
 
 /**
@@ -98,7 +108,7 @@ export async function commitIssue(request: IssueRequest, issue: Issue): Promise<
   }
 
   const books = await appendEntry(request.books, issue);
-  await writeDocuments(dir, issue);
+  await writeDocuments(dir, issue, deriveBankFiles(buildLedger(books), issue));
   return books;
 }
 

@@ -3,13 +3,12 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { ORDER_KINDS, sepaFile } from '../bank/sepa.ts';
 import { createFolder } from '../books/journal.ts';
 import type { Issue } from '../model/invoice.ts';
 import { printable } from '../print/fonts.ts';
 import { invoiceHtml } from '../print/html.ts';
 import { invoicePdf } from '../print/pdf.ts';
-import { viewOf } from '../print/view.ts';
+import { type InvoiceView, viewOf } from '../print/view.ts';
 import { formatSummaryCsv } from './summary.ts';
 
 export const SEPA_FILES = { debit: 'direct-debits.xml', payout: 'credit-transfers.xml' } as const;
@@ -27,19 +26,22 @@ async function writeFiles(folder: string, issue: Issue, isDraft: boolean): Promi
     write(`${invoice.number}.pdf`, await invoicePdf(view, issue.issuedAtMs));
   }
   write('invoices.csv', formatSummaryCsv(issue));
-
-  // A preview orders nothing, and the bank already has the orders of a rebuilt month.
-  if (isDraft || issue.isRebuilt) return;
-  for (const kind of ORDER_KINDS) {
-    const text = sepaFile(issue, kind);
-    if (text !== null) write(SEPA_FILES[kind], text);
-  }
 }
 
 /** Writes an issue's folder, unless it exists. Returns whether it was written. */
-export async function writeDocuments(dir: string, issue: Issue): Promise<boolean> {
+export async function writeDocuments(
+  dir: string,
+  issue: Issue,
+  bankFiles: readonly { name: string; text: string | null }[],
+): Promise<boolean> {
   const folder = issueFolder(dir, issue);
-  return !existsSync(folder) && createFolder(folder, (staging) => writeFiles(staging, issue, false));
+  if (existsSync(folder)) return false;
+
+  return createFolder(folder, async (staging) => {
+    await writeFiles(staging, issue, false);
+    for (const { name, text } of bankFiles)
+      if (text !== null) writeFileAtomic(join(staging, name), text, { mode: 0o600 });
+  });
 }
 
 const draftFolder = (dir: string, { month }: Issue): string => join(dir, `${month}-preview`);
@@ -70,17 +72,19 @@ export async function writeDraftDocuments(dir: string, issue: Issue): Promise<st
   return folder;
 }
 
-/** Names the texts that a PDF cannot show. */
-export function listScriptWarnings({ issuer, note, invoices }: Issue): string[] {
-  const texts = [issuer, ...invoices.map(({ recipient }) => recipient)].flatMap(({ name, address }) => [
-    name,
-    ...address,
-  ]);
+function listTexts(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(listTexts) : [];
+}
 
-  return [...texts, note]
+/** Names the texts that the PDFs cannot show. */
+export function listScriptWarnings(views: readonly InvoiceView[]): string[] {
+  const texts = views.flatMap(({ speaker: _, ...printed }) => listTexts(printed));
+
+  return [...new Set(texts)]
     .filter((text) => printable(text).includes('\uFFFD'))
     .map(
       (text) =>
-        `the PDF shows "${text}" as "${printable(text)}": its font has European scripts only. The HTML page is complete; for the PDF, spell it in Latin letters`,
+        `the PDF shows "${text}" as "${printable(text)}": its font has European scripts only. Other formats keep it; for the PDF, spell it in Latin letters`,
     );
 }

@@ -52,7 +52,7 @@ function openBooks(billing = {}) {
     let own = request(day, flags);
     if (replace) {
       const { replaceable } = findWrongOrders(own, prepareIssue(own, totalsOf(month)).issue);
-      const [withdrawal, next] = withdrawOrders(own, replaceable);
+      const [withdrawal, next] = withdrawOrders(own, month, replaceable);
       entries.push(withdrawal);
       own = next;
     }

@@ -49,8 +49,6 @@ export interface IssueRequest {
   readonly update?: readonly string[];
   /** A revision uses the present version of the calculation instead of the month's own. */
   readonly recalculate?: boolean;
-  /** The accounts that a revision gives a document in any case, because their orders were withdrawn. */
-  readonly reorder?: readonly string[];
   /** The month was closed before, in books that are lost. */
   readonly rebuild?: boolean;
   /** For a co-signer, who has no books: the month's own terms. */
@@ -205,13 +203,21 @@ function findOpening({ updated }: Run, account: Account, member: MemberSection):
   return isRead && cents !== fileOpeningCents(account) ? cents : undefined;
 }
 
+/** Whether a revision of the month has withdrawn an order of the account, and no issue has followed. */
+function awaitsReplacement({ entries }: Books, month: string, account: string): boolean {
+  return entries
+    .slice(entries.findLastIndex(({ kind }) => kind === 'issue') + 1)
+    .flatMap((entry) => (entry.kind === 'money' && entry.revises === month ? entry.records : []))
+    .some((record) => record.type === 'booking' && record.account === account);
+}
+
 /** Whether a document is issued again although its month and recipient are unchanged. */
 function isReissued({ request, issue, ledger }: Run, { account, number }: Invoice): boolean {
   const earlier = ledger.documents.get(number)!;
   const issuerEdits = request.reprice
     ? listIssuerChanges(earlier.issue.issuer, issue.issuer)
     : listIssuerAdditions(earlier, issue.issuer);
-  return issuerEdits.length > 0 || (request.reorder ?? []).includes(account);
+  return issuerEdits.length > 0 || awaitsReplacement(request.books, issue.month, account);
 }
 
 /** Undefined if the member gets no document. */
@@ -231,7 +237,8 @@ function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
 
   // `settleAccount` takes the opening balance of a first document from `recorded`.
   const recorded = { ...totals, openingCents: (totals?.openingCents ?? 0) + (openingCents ?? 0) };
-  if (openingCents !== undefined) account.openingCents += openingCents - fileOpeningCents(account);
+  const openingChangeCents = openingCents === undefined ? 0 : openingCents - fileOpeningCents(account);
+  account.openingCents += openingChangeCents;
 
   const { billing = {} } = request.source.file;
 
@@ -240,7 +247,7 @@ function buildInvoice(run: Run, part: Part, nextNumber: () => string) {
   const totalCents = grossCents([...content.lines, ...deductions]);
 
   const document = { account: key, member, billing, head: issue, lines: content.lines, totalCents };
-  const { problem, ...money } = settleAccount(ledger, { ...document, recorded });
+  const { problem, ...money } = settleAccount(ledger, { ...document, recorded, openingChangeCents });
 
   const invoice = stateDemand(account, {
     number: nextNumber(),

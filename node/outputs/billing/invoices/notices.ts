@@ -1,8 +1,9 @@
 /** What the operator must know about the money of an issue before its files go to the bank. */
+
 import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
 import { lastUploadDay } from '../bank/calendar.ts';
 import { sepaArea } from '../bank/identifiers.ts';
-import { batchId, ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
+import { ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
 import {
   balanceCents,
   listUnconfirmedOrders,
@@ -11,13 +12,14 @@ import {
   uncoveredCents,
 } from '../books/account.ts';
 import type { Books } from '../books/journal.ts';
-import { buildLedger, ensureAccount, type Ledger } from '../books/ledger.ts';
+import { buildLedger, ensureAccount, type Ledger, listBookings } from '../books/ledger.ts';
+import { listOpenItems } from '../books/open-items.ts';
 import { centsText } from '../cents.ts';
 import type { Issue } from '../model/invoice.ts';
 import { findPossibleRepeats } from '../payments/chain-repeats.ts';
 import type { Draft } from '../payments/draft.ts';
-import { listOpenItems } from '../payments/open-items.ts';
 import { addDays } from '../period.ts';
+import { deriveBankFiles } from './bank-files.ts';
 import { describeOrder } from './wrong-orders.ts';
 
 /** SEPA's period of advance notice, unless the mandate agrees another. */
@@ -97,7 +99,7 @@ export function listOutdatedOrderWarnings({ books, ledger, today }: Draft): stri
 
     const name = describeOrder(order);
     if (orderState(order) === 'not-executed')
-      return `${name} is still in its SEPA file. Do not upload that file, or cancel the order at your bank`;
+      return `${name} is withdrawn. If you have uploaded its SEPA file, cancel the order at your bank`;
 
     const excessIn = (state: Ledger) =>
       -Math.sign(cents) * uncoveredCents(ensureAccount(state, invoice.account));
@@ -105,6 +107,18 @@ export function listOutdatedOrderWarnings({ books, ledger, today }: Draft): stri
 
     const excess = centsText(Math.min(excessIn(ledger), Math.abs(cents)));
     return `${name} is now ${excess} too high. Cancel it at your bank before ${issue.dueDate} and run "billing pay" with --not-executed ${number}, or leave the difference to the next invoice`;
+  });
+}
+
+/** Names the write-offs that a payment or document has reversed between two states of the books. */
+export function listReversalWarnings(before: Ledger, after: Ledger): string[] {
+  const known = new Set(listBookings(before).map(({ id }) => id));
+
+  return [...after.accounts].flatMap(([key, { writeOffs }]) => {
+    const reversals = writeOffs.filter(({ id, reverses }) => reverses && !known.has(id));
+    if (reversals.length === 0) return [];
+
+    return `${centsText(-sumCents(reversals))} of the write-off of "${key}" is reversed by a later payment or document; ${centsText(sumCents(writeOffs))} stays written off`;
   });
 }
 
@@ -117,6 +131,7 @@ export function listMoneyWarnings(
   const ledger = buildLedger({ entries: [...entries, issue] });
   const warnings = [
     ...warnOfOverpayments(ledger, issue),
+    ...listReversalWarnings(buildLedger({ entries }), ledger),
     ...warnOfMissingBics(issue),
     ...warnOfChainRepeats(issue),
     ...warnOfPossibleRepeats(ledger, issue),
@@ -141,20 +156,13 @@ export function listMoneyWarnings(
 }
 
 /** The SEPA files of an issue of which the books know no outcome, without their withdrawn orders. */
-export function listUploads({ batches }: Ledger, issue: Issue) {
-  return ORDER_KINDS.flatMap((kind) => {
-    const id = batchId(issue, kind);
-    const orders = (batches.get(id) ?? []).filter((order) => orderState(order) !== 'not-executed');
-
-    if (issue.isRebuilt || orders.length === 0 || orders.some((order) => orderState(order) !== 'ordered'))
-      return [];
-
-    return {
+export const listUploads = (ledger: Ledger, issue: Issue) =>
+  deriveBankFiles(ledger, issue)
+    .filter(({ standing, hasReachedBank }) => standing.length > 0 && !hasReachedBank)
+    .map(({ kind, id, standing }) => ({
       kind,
       id,
-      count: orders.length,
-      cents: Math.abs(sumCents(orders)),
+      count: standing.length,
+      cents: Math.abs(sumCents(standing)),
       lastDay: lastUploadDay(issue.dueDate),
-    };
-  });
-}
+    }));

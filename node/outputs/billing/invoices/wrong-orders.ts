@@ -55,11 +55,15 @@ export const describeOrder = ({ cents, number, invoice }: Order): string =>
   `the ${cents > 0 ? 'direct debit' : 'payout'} of ${centsText(Math.abs(cents))} for "${invoice.recipient.name}" (${number})`;
 
 /** The journal entry that withdraws the orders, and the request for a revision that follows it. */
-export function withdrawOrders(request: IssueRequest, orders: readonly Order[]): [Entry, IssueRequest] {
+export function withdrawOrders(
+  request: IssueRequest,
+  month: string,
+  orders: readonly Order[],
+): [Entry, IssueRequest] {
   const draft = openDraft(request);
   for (const { number } of orders) markNotExecuted(draft, number, draft.today);
 
-  const entry = buildJournalEntry(draft);
+  const entry = { ...buildJournalEntry(draft), revises: month };
   const books = { ...request.books, entries: [...request.books.entries, entry] };
-  return [entry, { ...request, books, reorder: orders.map(({ invoice }) => invoice.account) }];
+  return [entry, { ...request, books }];
 }

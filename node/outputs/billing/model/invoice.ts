@@ -84,7 +84,12 @@ export interface Invoice extends Energy {
   readonly totalCents: number;
   /** The balance after the member's previous document, less what was written off since. */
   readonly previousCents: number;
+  /** Less what was reversed. */
   readonly writtenOffCents?: number;
+  /** `writtenOffCents` takes back what an earlier document showed as written off. */
+  readonly showsReversal?: true;
+  /** How much of the member's write-offs this document reverses. */
+  readonly reversedCents?: number;
   /** The community file's opening balance, in the documents that bring it into the books or correct it. */
   readonly openingCents?: number;
   readonly payments: readonly Payment[];

@@ -3,6 +3,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { balanceCents, listUnconfirmedOrders } from '../books/account.ts';
 import { deriveHandle, ensureAccount, listSuspense } from '../books/ledger.ts';
+import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import { type Booking, BY_HAND_DAYS, type OrderEvent } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { daysBetween } from '../period.ts';
@@ -10,7 +11,6 @@ import { isOfAnotherMember, readClues } from './clues.ts';
 import { findAccount, isExecution, isForeign, showsAmount, tieEntry } from './decisions.ts';
 import { addRecord, addRemark, type Draft, findUnusedId } from './draft.ts';
 import { canReturn } from './evidence.ts';
-import { listOpenItems, openDemandCents } from './open-items.ts';
 
 interface HandPayment {
   readonly kind: 'payment' | 'payout' | 'deposit';

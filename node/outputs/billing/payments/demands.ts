@@ -106,13 +106,14 @@ function listWithdrawn({ documents, orders }: Account): Demand[] {
 export function stateDemand(account: Account, settled: Invoice): Invoice {
   const invoice = awaitPayout(account, settled);
   const withdrawn = listWithdrawn(account);
-  const writtenOffCents =
-    sumCents(account.writeOffs) - sumOf(account.documents, (earlier) => earlier.invoice.writtenOffCents ?? 0);
+  const shownCents = sumOf(account.documents, (earlier) => earlier.invoice.writtenOffCents ?? 0);
+  const writtenOffCents = sumCents(account.writeOffs) - (invoice.reversedCents ?? 0) - shownCents;
 
   return {
     ...invoice,
     ...relateDemands(account, invoice, writtenOffCents),
     ...(withdrawn.length > 0 && { withdrawn }),
     ...(writtenOffCents !== 0 && { writtenOffCents }),
+    ...(writtenOffCents * shownCents < 0 && { showsReversal: true }),
   };
 }

@@ -5,7 +5,7 @@ import { localDateAt } from '../../../platform/time/local-time.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { validIban } from '../bank/identifiers.ts';
 import type { Books, Entry } from '../books/journal.ts';
-import { applyRecord, buildLedger, type EntryState, type Ledger } from '../books/ledger.ts';
+import { applyRecord, buildLedger, type EntryState, ensureAccount, type Ledger } from '../books/ledger.ts';
 import { readIssuer } from '../books/parties.ts';
 import type { Booking, MoneyRecord, Remark } from '../books/records.ts';
 
@@ -68,8 +68,12 @@ export function findUnusedId({ ledger }: Draft, stem: string): string {
 }
 
 export function addRecord(draft: Draft, record: Exclude<MoneyRecord, { type: 'undo' }>): void {
-  draft.records.push(record);
-  applyRecord(draft.ledger, record);
+  const isPayment = record.type === 'booking' && record.source !== 'write-off';
+  const followsWriteOff = isPayment && ensureAccount(draft.ledger, record.account).writeOffs.length > 0;
+  const stored = followsWriteOff ? { ...record, followsWriteOff } : record;
+
+  draft.records.push(stored);
+  applyRecord(draft.ledger, stored);
 }
 
 export function addRemark(draft: Draft, { id }: EntryState, remark: Remark): void {

@@ -12,11 +12,11 @@ import {
   uncoveredCents,
 } from '../books/account.ts';
 import { type EntryState, ensureAccount } from '../books/ledger.ts';
+import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import type { Doubt } from '../books/records.ts';
 import { centsText } from '../cents.ts';
 import { type Clues, isOfAnotherMember, listCandidates, quotes } from './clues.ts';
 import type { Draft, Share } from './draft.ts';
-import { listOpenItems, openDemandCents } from './open-items.ts';
 
 export const buildOrderShare = (
   { invoice, number, cents }: Order,

@@ -1,4 +1,5 @@
 /** The balance on a new document, and how it is settled. */
+
 import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import { sepaArea, validIban } from '../bank/identifiers.ts';
@@ -13,6 +14,7 @@ import {
 } from '../books/account.ts';
 import { adoptPayments, ensureAccount, type Ledger } from '../books/ledger.ts';
 import { readRecipient } from '../books/parties.ts';
+import { findReversal } from '../books/write-offs.ts';
 import { type BankDetails, grossCents, type Invoice, type Issue, sumOf } from '../model/invoice.ts';
 import type { MemberTotals } from '../model/totals.ts';
 import { findChainRepeats } from './chain-repeats.ts';
@@ -21,6 +23,7 @@ import { findStop } from './stops.ts';
 interface NewDocument extends Pick<Invoice, 'account' | 'totalCents' | 'lines'> {
   readonly member: MemberSection;
   readonly billing: BillingSection;
+  readonly openingChangeCents: number;
   readonly head: Pick<Issue, 'month' | 'issuer' | 'issueDate' | 'terms' | 'incentive'>;
   /** What a chain has recorded for the member. */
   readonly recorded: Pick<MemberTotals, 'openingCents' | 'payments'> | undefined;
@@ -157,10 +160,13 @@ export function settleAccount(ledger: Ledger, document: NewDocument) {
   const certain = recorded.filter(({ id }) => !listedPayments.some((listed) => listed.id === id));
   adoptPayments(ledger, document.account, certain);
 
+  const reversedCents = findReversal(account, { ...document, month: document.head.month });
+
   // An unconfirmed order counts as settled, or a late statement would collect it twice.
-  const dueCents = uncoveredCents(account) + document.totalCents;
+  const dueCents = uncoveredCents(account) + document.totalCents + reversedCents;
   return {
-    previousCents: balanceCents(account) + sumCents(account.unprinted),
+    previousCents: balanceCents(account) + sumCents(account.unprinted) + reversedCents,
+    ...(reversedCents !== 0 && { reversedCents }),
     payments: account.unprinted.map(({ id, date, cents }) => ({ id, date, cents })),
     ...(listedPayments.length > 0 && { listedPayments }),
     pending: listUnconfirmedOrders(account).map(({ number, cents }) => ({ number, cents })),

@@ -4,13 +4,13 @@ import type { BankStatement } from '../bank/transaction.ts';
 import { findConfirmation, findEvent, isUnconfirmed, type Order } from '../books/account.ts';
 import { findLastNumber } from '../books/journal.ts';
 import { deriveHandle, type EntryState, ensureAccount, isFromChain, isInSuspense } from '../books/ledger.ts';
+import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import { type Booking, BY_HAND_DAYS, type Doubt } from '../books/records.ts';
 import { daysBetween } from '../period.ts';
 import { type Clues, findNumbers, isOfAnotherMember, listCandidates, quotes, readClues } from './clues.ts';
 import { isForeign, showsAmount, tieEntry } from './decisions.ts';
 import { addFee, addRemark, addShare, type Draft } from './draft.ts';
 import { buildOrderShare, findCollective, judgeEntry } from './evidence.ts';
-import { listOpenItems, openDemandCents } from './open-items.ts';
 import { storeEntries } from './store-entries.ts';
 
 /** An entry that is new to the books. */
@@ -94,6 +94,20 @@ function hasSettled({ draft, clues, collective }: NewEntry, { account, date, cen
   );
 }
 
+/**
+ * Whether other options may have given a table's row another day, where the row's hash cannot tell: day and month are
+ * exchanged, or an earlier release read another date column, which changes the text.
+ */
+function mayBeReread(stored: EntryState, read: EntryState): boolean {
+  if (read.row === undefined) return false;
+
+  const [year, month, day] = read.date.split('-');
+  if (day !== month && stored.date === `${year}-${day}-${month}`) return true;
+
+  const isNear = Math.abs(daysBetween(stored.date, read.date)) <= VALUE_DATE_DAYS;
+  return stored.row === undefined && isNear && stored.text !== read.text;
+}
+
 /** Whether the payment may be this entry's money under another date. */
 function mayBeSame(item: NewEntry, payment: Booking): boolean {
   const { draft, entry, clues, statement } = item;
@@ -102,8 +116,10 @@ function mayBeSame(item: NewEntry, payment: Booking): boolean {
   if (isInCollective(item, payment)) return true;
 
   const shown = findEntry(draft, payment);
-  // Only a statement of another format can give the same entry another day.
-  if (shown && (shown.layout === entry.layout || statement.has(shown))) return false;
+  if (shown && statement.has(shown)) return false;
+  if (shown && mayBeReread(shown, entry)) return true;
+  // Otherwise only a statement of another format can give the same entry another day.
+  if (shown?.layout === entry.layout) return false;
 
   const daysLater = daysBetween(entry.date, (shown ?? payment).date);
   if ((shown && !isFromChain(shown)) || payment.source === 'format-1')
@@ -228,7 +244,7 @@ export function bookStatement(draft: Draft, read: BankStatement, path: string): 
       `${read.pending} transaction(s) that the bank has not booked yet are left for a later statement`,
     );
 
-  const earlier = new Set(draft.ledger.payments.values());
+  const earlier = new Set(draft.ledger.payments.keys());
   // Only new entries are judged, so that reading a statement again never overrules the operator.
   const { known, added } = storeEntries(draft, read);
   const statement = new Set([...known, ...added]);
@@ -252,6 +268,6 @@ export function bookStatement(draft: Draft, read: BankStatement, path: string): 
   for (const [i, doubt] of doubts.entries()) if (doubt) listEntry(open[i]!, doubt);
 
   const shown = new Set([...statement].flatMap(({ payments }) => payments));
-  draft.alreadyBooked.push(...[...shown].filter((payment) => earlier.has(payment)));
+  draft.alreadyBooked.push(...[...shown].filter((payment) => earlier.has(payment.id)));
   return [...statement];
 }

@@ -1,9 +1,11 @@
 /** Stores each bank entry once, although statements overlap and their formats describe it differently. */
+
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { BankStatement, BankTransaction } from '../bank/transaction.ts';
 import { type EntryState, isFromChain, shortId } from '../books/ledger.ts';
+import { centsText } from '../cents.ts';
 import { quotes, readClues } from './clues.ts';
-import { addRecord, addRemark, type Draft } from './draft.ts';
+import { addRecord, addRemark, addUndo, type Draft } from './draft.ts';
 
 /** Compares the bank accounts and the invoice numbers of two entries, where both have some. */
 function compare(
@@ -23,12 +25,53 @@ function compare(
 }
 
 function storeEntry(draft: Draft, transaction: BankTransaction, layout: string): EntryState {
-  const { entries } = draft.ledger;
+  const { entries, bookedIds } = draft.ledger;
   let id = shortId(JSON.stringify([transaction.date, transaction.cents, transaction.text]));
-  while (entries.has(id)) id = shortId(id);
+  while (entries.has(id) || bookedIds.has(id)) id = shortId(id);
 
   addRecord(draft, { type: 'entry', id, layout, ...transaction });
   return entries.get(id)!;
+}
+
+const keyOf = ({ source }: Draft, { date, cents, currency }: BankTransaction): string =>
+  `${date} ${cents} ${currency ?? source.file.currency}`;
+
+/**
+ * Finds the rows that were stored with another day or amount, because other options read them. The new reading replaces
+ * an entry that nothing was decided about. Returns the ids of the other entries, by the transaction that repeats each.
+ */
+function resolveRereadRows(
+  draft: Draft,
+  transactions: readonly BankTransaction[],
+): Map<BankTransaction, string> {
+  const byRow = new Map<string | undefined, EntryState[]>();
+  for (const entry of draft.ledger.entries.values())
+    if (entry.row !== undefined) getOrInsert(byRow, entry.row, () => []).push(entry);
+
+  const kept = new Map<BankTransaction, string>();
+  const replaced: string[] = [];
+  for (const read of transactions) {
+    const stored = byRow.get(read.row)?.shift();
+    if (stored === undefined || keyOf(draft, stored) === keyOf(draft, read)) continue;
+
+    if (stored.decisions.length === 0) {
+      replaced.push(stored.id);
+      continue;
+    }
+
+    kept.set(read, stored.id);
+    draft.warnings.push(
+      `the row of ${centsText(read.cents)} on ${read.date} was read before as ${centsText(stored.cents)} on ${stored.date}, and stays so. To change that, run "billing pay" with --undo ${stored.id}, and book this file again`,
+    );
+  }
+
+  if (replaced.length > 0) {
+    addUndo(draft, replaced);
+    draft.warnings.push(
+      `this reading replaces ${replaced.length} listed row(s) that had another day or amount`,
+    );
+  }
+  return kept;
 }
 
 /**
@@ -40,15 +83,17 @@ export function storeEntries(
   statement: BankStatement,
 ): { known: EntryState[]; added: EntryState[] } {
   const layout = shortId(statement.layout);
-  const keyOf = ({ date, cents, currency }: BankTransaction) =>
-    `${date} ${cents} ${currency ?? draft.source.file.currency}`;
+  const reread = resolveRereadRows(draft, statement.transactions);
+  const known = [...reread.values()].map((id) => draft.ledger.entries.get(id)!);
 
   const unpaired = new Map<string, EntryState[]>();
   for (const entry of draft.ledger.entries.values())
-    if (!isFromChain(entry)) getOrInsert(unpaired, keyOf(entry), () => []).push(entry);
+    if (!isFromChain(entry) && !known.includes(entry))
+      getOrInsert(unpaired, keyOf(draft, entry), () => []).push(entry);
 
   // Banks' own references cannot pair entries: they differ between CAMT and CSV, and CSV often has none.
   const likenesses: ((stored: EntryState, read: BankTransaction) => boolean)[] = [
+    (stored, read) => read.row !== undefined && stored.row === read.row,
     (stored, read) => stored.text === read.text && stored.ibans.join() === read.ibans.join(),
     (stored, read) => compare(draft, stored, read) === 'agree',
     // The bare total of a file with one order has the amount of any equal order of that day.
@@ -59,13 +104,12 @@ export function storeEntries(
     (stored, read) => stored.layout !== layout && compare(draft, stored, read) === 'unknown',
   ];
 
-  const known: EntryState[] = [];
   let rest = statement.transactions.filter(
-    (read) => read.cents !== 0 || readClues(draft, read).quoted.length > 0,
+    (read) => !reread.has(read) && (read.cents !== 0 || readClues(draft, read).quoted.length > 0),
   );
   for (const isAlike of likenesses) {
     rest = rest.filter((read) => {
-      const stored = unpaired.get(keyOf(read)) ?? [];
+      const stored = unpaired.get(keyOf(draft, read)) ?? [];
       const index = stored.findIndex((entry) => isAlike(entry, read));
       if (index < 0) return true;
 

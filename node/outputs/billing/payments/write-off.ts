@@ -20,8 +20,11 @@ export function writeOff(draft: Draft, { member, cents: partCents, reason }: Wri
   const account = ensureAccount(draft.ledger, key);
 
   const repeated = account.writeOffs.find(
-    ({ date, reference, cents }) =>
-      date === draft.today && reference === reason && Math.abs(cents) === (partCents ?? Math.abs(cents)),
+    ({ date, reference, cents, reverses }) =>
+      !reverses &&
+      date === draft.today &&
+      reference === reason &&
+      Math.abs(cents) === (partCents ?? Math.abs(cents)),
   );
   if (repeated) return repeated;
 

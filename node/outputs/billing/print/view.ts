@@ -89,7 +89,8 @@ function rowsOf(context: Context): TableRow[] {
     ),
   ];
   const { previousCents, writtenOffCents = 0 } = invoice;
-  if (writtenOffCents !== 0) carried.push(amountRow(say('writtenOff'), -writtenOffCents));
+  if (writtenOffCents !== 0)
+    carried.push(amountRow(say(invoice.showsReversal ? 'writeOffReversed' : 'writtenOff'), -writtenOffCents));
 
   const hasHistory = carried.length > 0 || previousCents !== 0;
   return [

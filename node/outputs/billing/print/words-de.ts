@@ -61,6 +61,7 @@ export const DE: Words = {
   paymentOut: 'An Sie gezahlt oder zurückgebucht am {date}',
   pendingDebit: 'Bereits beauftragte Lastschrift für {number}',
   pendingPayout: 'Bereits beauftragte Überweisung an Sie für {number}',
+  writeOffReversed: 'Ausbuchung zurückgenommen',
   writtenOff: 'Ausgebucht',
   balance: 'Saldo',
   signs: 'Beträge mit Minuszeichen sind zu Ihren Gunsten. Jede Zeile ist einzeln gerundet.',

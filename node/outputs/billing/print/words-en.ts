@@ -59,6 +59,7 @@ export const EN = {
   paymentOut: 'Paid or returned to you on {date}',
   pendingDebit: 'Direct debit already ordered for {number}',
   pendingPayout: 'Transfer to you already ordered for {number}',
+  writeOffReversed: 'No longer written off',
   writtenOff: 'Written off',
   balance: 'Balance',
   signs: 'Amounts with a minus sign are in your favour. Each line is rounded separately.',

@@ -61,6 +61,7 @@ export const IT: Words = {
   paymentOut: 'Versato o stornato a lei il {date}',
   pendingDebit: 'Addebito già disposto per il n. {number}',
   pendingPayout: 'Bonifico a lei già disposto per il n. {number}',
+  writeOffReversed: 'Stralcio annullato',
   writtenOff: 'Importo stralciato',
   balance: 'Saldo',
   signs: 'Gli importi con il segno meno sono a suo favore. Ogni riga è arrotondata singolarmente.',

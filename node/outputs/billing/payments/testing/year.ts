@@ -6,6 +6,7 @@ import { ORDER_KINDS, sepaFile } from '../../bank/sepa.ts';
 import { balanceCents, isUnconfirmed, sumCents } from '../../books/account.ts';
 import type { Entry } from '../../books/journal.ts';
 import { buildLedger, type EntryState, isInSuspense, listSuspense } from '../../books/ledger.ts';
+import { listOpenItems } from '../../books/open-items.ts';
 import { prepareIssue } from '../../invoices/issue.ts';
 import { findWrongOrders, withdrawOrders } from '../../invoices/wrong-orders.ts';
 import { type Invoice, type Issue, requestedCents, sumOf } from '../../model/invoice.ts';
@@ -13,7 +14,6 @@ import { addDays } from '../../period.ts';
 import { bookByHand } from '../by-hand.ts';
 import { assignToMember, assignToOrder, ignoreEntry, markNotExecuted, undo } from '../decisions.ts';
 import { buildJournalEntry, type Draft, openDraft } from '../draft.ts';
-import { listOpenItems } from '../open-items.ts';
 import { bookStatement } from '../statement.ts';
 import { type BankOrder, findMovements, type Movement, readOrders, writeStatement } from './bank.ts';
 import { buildTotals, checkNextClose, isMemberIn, tryOldBooks, tryReusedName } from './slips.ts';
@@ -228,8 +228,9 @@ export class Year {
     this.append(prepareIssue(this.request(), buildTotals(this.source, month, wrong)).issue);
 
     const { issue } = prepareIssue(this.request(), buildTotals(this.source, month, amounts));
-    const [withdrawal, { reorder }] = withdrawOrders(
+    const [withdrawal] = withdrawOrders(
       this.request(),
+      month,
       findWrongOrders(this.request(), issue).replaceable,
     );
     this.append(withdrawal);
@@ -238,7 +239,7 @@ export class Year {
     );
     assert.equal(standing.length, 0, 'no order at the wrong price is justified');
 
-    return this.close(month, amounts, reorder);
+    return this.close(month, amounts);
   }
 
   /** Loft moved out some months ago. The operator revises the months that the check names, and no others. */
@@ -274,9 +275,9 @@ export class Year {
   }
 
   /** Closes or revises a month, and uploads most of its files. */
-  private close(month: string, amounts = this.drawAmounts(month), reorder: readonly string[] = []): Issue {
+  private close(month: string, amounts = this.drawAmounts(month)): Issue {
     const { members } = this.source.file;
-    const { issue } = prepareIssue({ ...this.request(), reorder }, buildTotals(this.source, month, amounts));
+    const { issue } = prepareIssue(this.request(), buildTotals(this.source, month, amounts));
     this.charged.set(month, amounts);
     this.append(issue);
 

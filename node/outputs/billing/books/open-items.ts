@@ -1,8 +1,8 @@
 /** The open amount of each document, and the money that no document explains. */
 
-import { type Account, sumCents } from '../books/account.ts';
-import type { BookedPayment } from '../books/records.ts';
 import { sumOf } from '../model/invoice.ts';
+import { type Account, sumCents } from './account.ts';
+import type { BookedPayment } from './records.ts';
 
 interface OpenItem {
   /** Null for the opening balance. */
