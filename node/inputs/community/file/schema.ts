@@ -77,6 +77,10 @@ export const CommunityFile = z
     tariff: tariffSchema,
     billing: BillingSection.optional().describe('Terms and details of invoices: {model: "own-suppliers"}.'),
     prices: PricesSection.optional().describe('Prices for a wholesale-indexed tariff: {file: "prices.csv"}.'),
+    mainMeter: z
+      .boolean()
+      .optional()
+      .describe('The members share one grid connection, whose meter their batteries follow; default false.'),
     policy: z
       .enum(OBJECTIVE_RULES.map(({ name }) => name))
       .default('none')
