@@ -1,6 +1,7 @@
 /** Reads ISO 20022 bank statements: CAMT.053, and the reports and notifications of CAMT.052 and 054. */
 import { cleanText, TableError } from '../../../inputs/tables/table.ts';
 import { readXmlTree } from '../../../inputs/tables/xml.ts';
+import { MIB } from '../../../platform/files/read-file.ts';
 import { sumOf } from '../model/invoice.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
 import type { BankStatement, BankTransaction } from './transaction.ts';
@@ -203,7 +204,8 @@ function readEntry(entry: Node): Omit<CamtEntry, 'account' | 'rank'> {
 
 /** Throws TableError. */
 export function parseCamtFile(xml: string): CamtFile {
-  const document = parse(xml);
+  // Parsing a large file of another kind would take seconds.
+  const document = xml.length > MIB && !xml.includes('BkToCstmr') ? '' : parse(xml);
   const statements = CONTAINERS.flatMap((path, rank) =>
     all(document, `Document/${path}`).map((node) => ({
       node,

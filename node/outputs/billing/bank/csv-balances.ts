@@ -17,14 +17,14 @@ export interface ReadRow {
 /** Labels as `wordsOf` gives them, without a date after them. */
 const LABELS = {
   opening:
-    /^(?:anfangs(?:saldo|bestand)|(?:start|begin)saldo|alter (?:saldo|kontostand)|(?:opening|previous|starting) balance|saldo (?:contabile )?(?:iniziale|inicial|anterior)|solde (?:initial|precedent)|ancien solde)$/,
+    /^(?:anfangs(?:saldo|bestand)|(?:start|begin)saldo|(?:alter|letzter) (?:saldo|kontostand)|(?:opening|previous|starting) balance|saldo (?:contabile )?(?:iniziale|inicial|anterior)|solde (?:initial|precedent)|ancien solde)$/,
   closing:
     /^(?:(?:end|eind|schluss)(?:saldo|bestand)|neuer (?:saldo|kontostand)|(?:closing|ending) balance|saldo (?:contabile )?finale?|solde final|nouveau solde)$/,
   other: /^(?:(?:tages|zwischen)?saldo|kontostand|balance|solde)$/,
 };
 const TRAILING_DATE = /(?: (?:am|per|vom|al|au|on|at|op))? \d[\d ]*$/;
 const INVOICE_NUMBER = /(?<!\d)2\d{3}[-_/. ]{0,3}\d{5}(?!\d)/;
-const ACCEPT = 'If it is filtered on purpose, add --no-check-balance';
+const SUSPICION = 'Unless the download is filtered, rows may be missing or changed';
 
 const findLabel = ({ cells }: Row, pattern: RegExp): number =>
   cells.findIndex((cell) => pattern.test(wordsOf(String(cell)).replace(TRAILING_DATE, '')));
@@ -65,28 +65,68 @@ function findBalance(table: BankTable, rows: readonly Row[], label: RegExp, sign
   return { line: row.line, cents: isBelow && column === debit ? -Math.abs(cents) : sign * cents };
 }
 
+const sumCents = (entries: readonly ReadRow[]): number => entries.reduce((sum, { cents }) => sum + cents, 0);
+
+const isOtherUnit = (cents: number, change: number): boolean =>
+  cents === 100 * change || change === 100 * cents;
+
+/** Another reading under which the entries lead from one balance to the other, as a clause. */
+function findOtherReading(entries: readonly ReadRow[], opening: number, closing: number): string | undefined {
+  const [sum, change] = [sumCents(entries), closing - opening];
+  if (sum === -change) return 'with the opposite signs';
+  if (isOtherUnit(sum, change)) return 'in another unit';
+
+  const excess = sum - change;
+  const balance = entries.find(({ cents }) => cents === opening || cents === closing);
+  if (balance && [balance.cents, opening + closing].includes(excess))
+    return `if line ${balance.row.line} is a balance`;
+
+  const reversed = entries.find(({ cents }) => 2 * cents === excess);
+  if (reversed) return `with the opposite sign on line ${reversed.row.line}`;
+
+  const byWord = new Map<string, number>();
+  for (const { row, cents } of entries)
+    for (const word of new Set(row.cells.map(String).filter((text) => /^\D+$/.test(text))))
+      byWord.set(word, (byWord.get(word) ?? 0) + cents);
+  const [mark] = [...byWord].find(([, cents]) => 2 * cents === excess) ?? [];
+  return mark && `if "${mark}" reverses the sign`;
+}
+
 /**
- * Whether the table has an opening and a closing balance. `others` are its rows that are no entries. Throws TableError
- * if the entries do not lead from one to the other.
+ * Whether an opening and a closing balance confirm the entries. `others` are the rows that are no entries. Throws
+ * TableError if only another reading fits; any other difference may come from a filter, and gives a warning.
  */
 export function checkTotal(
   table: BankTable,
   entries: readonly ReadRow[],
   others: readonly Row[],
   signOf: (row: Row) => number,
+  warnings: string[],
 ): boolean {
-  const [opening, closing] = [LABELS.opening, LABELS.closing].map((label) =>
-    findBalance(table, others, label, signOf),
+  // A last line "Balance" is the closing one. Like the lines above the header, it does not follow the columns.
+  const footer = others.filter(
+    (row) => row === table.below.at(-1) && findLabel(row, LABELS.other) === table.columns.date,
   );
+  const opening = findBalance(table, others, LABELS.opening, signOf);
+  const closing =
+    findBalance(table, others, LABELS.closing, signOf) ??
+    findBalance({ ...table, above: footer }, [], LABELS.other, signOf);
   if (!opening || !closing || new Set(entries.map(({ currency }) => currency)).size > 1) return false;
 
-  const sum = entries.reduce((total, { cents }) => total + cents, 0);
+  const sum = sumCents(entries);
   if (opening.cents + sum === closing.cents) return true;
-  throw new TableError(
-    closing.line,
-    `the balance goes from ${centsText(opening.cents)} to ${centsText(closing.cents)}, but the entries add up to ${centsText(sum)}`,
-    `download the whole statement again, or correct the reading with --direction-column, --credit-sign or --skip-rows. ${ACCEPT}`,
-  );
+
+  const problem = `the balance goes from ${centsText(opening.cents)} to ${centsText(closing.cents)}, but the entries add up to ${centsText(sum)}`;
+  const other = findOtherReading(entries, opening.cents, closing.cents);
+  if (other !== undefined)
+    throw new TableError(
+      closing.line,
+      `${problem}; they fit ${other}`,
+      'correct the reading with --direction-column, --credit-sign, --amount-column or --skip-rows. If it is right, add --no-check-balance',
+    );
+
+  warnings.push(`${problem}. ${SUSPICION}`);
+  return false;
 }
 
 /** The entries from one stated balance to the next. */
@@ -124,9 +164,21 @@ function listSteps({ columns }: BankTable, entries: readonly ReadRow[]): Step[] 
   return steps;
 }
 
+/** The orders in which the bank may have booked the rows, which the user may have sorted by any column. */
+function listOrders(entries: readonly ReadRow[]): (readonly ReadRow[])[] {
+  const given = [entries, entries.toReversed()];
+  const byDate = given.filter((rows) => rows.every(({ date }, i) => i === 0 || rows[i - 1]!.date <= date));
+  if (byDate.length > 0) return byDate;
+
+  return [
+    ...given.map((rows) => rows.toSorted((a, b) => a.date.localeCompare(b.date))),
+    ...given.filter((rows) => rows[0]!.date <= rows.at(-1)!.date),
+  ];
+}
+
 /**
- * Whether a running balance confirms the amounts. Throws TableError if it shows a wrong direction, or breaks in a few
- * places. One that breaks in most is that of a filtered download, and gives a warning.
+ * Whether a running balance confirms the amounts. Throws TableError if it shows a wrong direction or unit. Any other
+ * break may come from a filter, and gives a warning.
  */
 export function checkRunningBalance(
   table: BankTable,
@@ -138,8 +190,9 @@ export function checkRunningBalance(
   const countFits = (steps: readonly Step[]) => steps.filter(({ fits }) => fits).length;
   const steps = [...new Set(entries.map(({ currency }) => currency))].flatMap((currency) => {
     const own = entries.filter((entry) => entry.currency === currency);
-    const orders = [own, own.toReversed()].filter((rows) => rows[0]!.date <= rows.at(-1)!.date);
-    return orders.map((rows) => listSteps(table, rows)).sort((a, b) => countFits(b) - countFits(a))[0]!;
+    return listOrders(own)
+      .map((rows) => listSteps(table, rows))
+      .sort((a, b) => countFits(b) - countFits(a))[0]!;
   });
 
   const broken = steps.filter(({ fits }) => !fits);
@@ -154,15 +207,13 @@ export function checkRunningBalance(
       problem,
       'give the directions with --direction-column, or with --credit-sign negative. If they are right, add --balance-column none',
     );
-  if (2 * broken.length < steps.length || (broken.length === 1 && steps.length > 1))
+  if (steps.length > 1 && steps.every(({ before, after, cents }) => isOtherUnit(cents, after - before)))
     throw new TableError(
       first.line,
-      problem,
-      `download the whole statement again: a row is missing or changed. ${ACCEPT}`,
+      `${problem}, which is another unit`,
+      'download CAMT.053. If the amounts are right, add --balance-column none',
     );
 
-  warnings.push(
-    `line ${first.line}: ${problem}. Many balances do not follow from the amounts, so rows may be missing`,
-  );
+  warnings.push(`line ${first.line}: ${problem}. ${SUSPICION}`);
   return false;
 }

@@ -1,6 +1,7 @@
 /** Decides whether the unsigned amounts of a bank's table came in or went out. */
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
 import { listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { isCurrency } from './csv-headings.ts';
 import { type BankTable, listPositions, nameColumn } from './csv-table.ts';
 
@@ -8,12 +9,15 @@ const IS_DEBIT = /^(?:s|soll|d|dr|d[eé]bito?|debet|dbit|dare|af|belastung|ausga
 const IS_CREDIT = /^(?:h|haben|c|cr|cr[eé]dito?|crdt|a|avere|bij|gutschrift|eingang|accredito|entrata)$/i;
 /** Money out for the payer, but money in for the community that collects it. */
 const IS_UNCLEAR = /^lastschrift$/i;
+/** Signs, initials and words that seem to mean money out, but not surely enough to book it so. */
+const SEEMS_DEBIT =
+  /^(?:\p{L}|[+-]|db|wn|out(?:going|flow)?|u[dt]|uit\p{L}*|sent|withdrawal|expense|d[eé]b\p{L}*|aus(?:gabe|gehend|zahlung)?|abbuchung|uscite|cargo|gasto|sa[ií]da|salida|sortie|retrait|d[eé]pense|obciążenie|wypłata|utta[gk]|hævning|otto|terhelés|výdaj|odchozí|isplata|breme|χρέωση|дебит)\.?$/iu;
 
 /** Headings as `wordsOf` gives them. */
 const DIRECTION_HEADING =
   /^(?:[dc] ?[dck]|s ?h|soll haben|af bij|in out|deb\w+ credit\w*(?: indicator)?|credit debit(?: indicator)?|sign|segno|sens|direction|richtung)$/;
 const KIND_HEADING = /^$|\b(?:typ\w?|tipo|art|kind|soort)\b/;
-const TEXT_HEADING =
+export const TEXT_HEADING =
   /name|naam|nome|text|purpose|reference|descri|zweck|empfanger|auftraggeber|pay(?:er|ee)|party|mitglied|zahl(?:er|ungspflicht)|inhaber|wohnung|socio|ordinante|\bstat(?:us|o|e)\b/;
 
 export const hasSign = (text: string): boolean => /[-−–(]/.test(text);
@@ -47,7 +51,7 @@ function askForMarks(
   return new TableError(
     unknown[0]!.line,
     `"${name}" does not say whether this amount came in or went out: it has ${listOf(listValues(unknown, column).map((text) => text || 'empty'))}`,
-    `give --direction-column "${name}" with --debit-marks and --credit-marks. If all of it is money in, give --credit-sign positive`,
+    `give --direction-column ${shellWord(name)} with --debit-marks and --credit-marks. If all of it is money in, give --credit-sign positive`,
   );
 }
 
@@ -73,24 +77,34 @@ export function findDirectionColumn(table: BankTable, all: readonly Row[], optio
 }
 
 /**
- * For amounts without a sign or a known mark, which are read as money in. Throws TableError if a column looks like
- * marks in another language: its heading says so, or it switches between two words.
+ * For amounts without a sign or a known mark, which are read as money in. Throws TableError if a column's heading or
+ * words name a direction. Two other words may as well be two kinds of payment, and give a warning.
  */
-export function checkUnmarked(table: BankTable, rows: readonly Row[], options: BankOptions): void {
+export function checkUnmarked(
+  table: BankTable,
+  rows: readonly Row[],
+  options: BankOptions,
+  warnings: string[],
+): void {
   const columns = listPositions(rows);
   const isMarked = (column: number) => rows.every((row) => readMark(textAt(row, column), options) > 0);
   if (columns.some(isMarked)) return;
 
-  const suspect = columns.find((column) => {
+  for (const column of columns) {
     const heading = table.header.line > 0 ? wordsOf(textAt(table.header, column)) : '';
     const values = listValues(rows, column);
-    if (DIRECTION_HEADING.test(heading) || values.toSorted().join() === ',CR') return true;
+    const isStated = DIRECTION_HEADING.test(heading) || values.toSorted().join() === ',CR';
 
     const areMarks =
       values.length === 2 && values.every((text) => /^(?:\p{L}+\.?|[+-])$/u.test(text) && !isCurrency(text));
     const areLikely =
       KIND_HEADING.test(heading) || rows.length > 3 || values.every(({ length }) => length <= 3);
-    return areMarks && areLikely && !TEXT_HEADING.test(heading);
-  });
-  if (suspect !== undefined) throw askForMarks(table, rows, suspect, options);
+    if (!isStated && !(areMarks && areLikely && !TEXT_HEADING.test(heading))) continue;
+    if (isStated || values.some((text) => SEEMS_DEBIT.test(text.normalize())))
+      throw askForMarks(table, rows, column, options);
+
+    warnings.push(
+      `${listOf(values)} are both read as money in. Confirm that with --credit-sign positive, or give --direction-column ${column + 1} with --debit-marks and --credit-marks`,
+    );
+  }
 }

@@ -10,13 +10,12 @@ import { checkUnmarked, findDirectionColumn, hasSign, isListed, readMark } from 
 import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';
 import { type Columns, currencyInHeading } from './csv-headings.ts';
+import { selectBooked } from './csv-status.ts';
 import { type BankTable, findBankTable } from './csv-table.ts';
 import { validIban } from './identifiers.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
 import { type BankStatement, type BankTransaction, hashRow } from './transaction.ts';
 
-const NOT_BOOKED =
-  /^(?:pending|reverted|declined|(?:umsatz )?vorgemerkt|non contabilizzato|da contabilizzare)$/i;
 const IBAN = /\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}){2,7}(?: ?[A-Z\d]{1,3})?\b/g;
 const ACCOUNT_LABEL = /^(?:iban|(?:giro)?konto(?:nummer)?|account(?: number)?|conto(?: corrente)?|compte)$/;
 
@@ -188,7 +187,7 @@ function checkReading(
 
   const isChecked = options.checkBalance !== false;
   const hasTotal =
-    isChecked && checkTotal(table, entries, others, (row) => signOf(row, table.columns, options));
+    isChecked && checkTotal(table, entries, others, (row) => signOf(row, table.columns, options), warnings);
   const isProven = (isChecked && checkRunningBalance(table, entries, warnings)) || hasTotal;
   if (!hasTotal)
     warnOf(
@@ -203,7 +202,7 @@ function checkReading(
   const isSigned = rows.some((row) => hasSign(textAt(row, amount)));
   const isAssumed =
     amount >= 0 && direction < 0 && !isSigned && !isProven && options.creditSign === undefined;
-  if (isAssumed) checkUnmarked(table, rows, options);
+  if (isAssumed) checkUnmarked(table, rows, options, warnings);
 
   const notes = [
     isProven ? "The statement's balances confirm the amounts." : 'No balances confirm the amounts.',
@@ -219,9 +218,9 @@ export function parseCsvStatement(
   options: BankOptions = {},
 ): BankStatement & { readonly reading: TableReading } {
   const found = findBankTable(grid, options);
-  const booked = found.below.filter(({ cells }) => !cells.some((cell) => NOT_BOOKED.test(String(cell))));
   const isSkipped = (row: Row) =>
     isBalanceRow(row) || row.cells.some((cell) => isListed(options.skipRows, String(cell)));
+  const { booked, pending, warnings: ofStatus } = selectBooked(found, isSkipped);
   const rows = new Set(booked.filter((row) => !isSkipped(row) && isBooking(row, found.columns)));
 
   const direction = findDirectionColumn(found, [...rows], options);
@@ -235,12 +234,12 @@ export function parseCsvStatement(
     ...(dateOrder && { dateOrder }),
     ...(isSigned && direction < 0 && { creditSign: 'positive' }),
   };
-  const warning = [table.warning ?? [], warnings].flat().join('; ');
+  const warning = [table.warning ?? [], ofStatus, warnings].flat().join('; ');
   return {
     layout: table.layout,
     accounts: findOwnAccounts(table),
     transactions: listTransactions(table, entries, usualCurrency),
-    pending: table.below.length - booked.length,
+    pending,
     ...(warning && { warning }),
     reading: { ...reading, options: { ...shown, ...options, ...reading.options } },
   };

@@ -2,7 +2,9 @@
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
 import { BANK_ROLES } from '../../../inputs/community/file/bank-columns.ts';
 import { findHeadingRow, listExamples } from '../../../inputs/tables/layout-name.ts';
+import { isMissing, isNumeric } from '../../../inputs/tables/numbers.ts';
 import { type Grid, listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
+import { isBalanceRow } from './csv-balances.ts';
 import { findKnownLayout, isDate, nameByPositions, recogniseLayout } from './csv-headerless.ts';
 import { type Columns, findColumns, findHeader, HEADING_SETS, hasEntries } from './csv-headings.ts';
 
@@ -64,6 +66,54 @@ function applyChoices(header: Row, found: Columns, options: BankOptions): Column
   return Object.fromEntries([...rest, ...chosen]);
 }
 
+const listDated = (rows: readonly Row[]): Row[] =>
+  rows.filter(({ cells }) => cells.some((cell) => isDate(String(cell))));
+
+const countFilled = (rows: readonly Row[], ...columns: number[]): number =>
+  rows.filter((row) => columns.some((column) => /[1-9]/.test(textAt(row, column)))).length;
+
+/** Replaces a date or amount column that is empty where another one is filled. */
+function preferFilled(header: Row, columns: Columns, below: readonly Row[]): Columns {
+  const rows = listDated(below).filter((row) => !isBalanceRow(row));
+  const cells = header.cells.map((cell, i) => ([columns.date, columns.amount].includes(i) ? '' : cell));
+  let best = columns;
+
+  for (const known of HEADING_SETS) {
+    const { date, amount, credit, debit } = findColumns({ ...header, cells }, known);
+    if (countFilled(rows, best.date) === 0 && countFilled(rows, date) > 0) best = { ...best, date };
+    if (best.amount < 0) continue;
+
+    const filled = countFilled(rows, best.amount);
+    if (credit >= 0 && debit >= 0 && countFilled(rows, credit, debit) > filled)
+      best = { ...best, amount: -1, credit, debit };
+    else if (filled === 0 && countFilled(rows, amount) > 0) best = { ...best, amount };
+  }
+  return best;
+}
+
+/** Every row would be read as zero, although the amounts seem to stand elsewhere. */
+function checkFilled({ header, columns, below }: BankTable): void {
+  const { amount, credit, debit, balance } = columns;
+  const rows = listDated(below).filter((row) => !isBalanceRow(row));
+  const used = amount < 0 ? [credit, debit] : [amount];
+  if (rows.some((row) => used.some((column) => !isMissing(textAt(row, column))))) return;
+
+  const isAmount = (text: string) => isNumeric(text) && /[.,]\d/.test(text);
+  const others = listPositions(rows).filter(
+    (column) => column !== balance && rows.some((row) => isAmount(textAt(row, column))),
+  );
+  if (others.length === 0) return;
+
+  const [empty, filled] = [used, others].map((some) =>
+    listOf(some.map((column) => nameColumn(header, column))),
+  );
+  throw new TableError(
+    header.line,
+    `there are no amounts under ${empty}, but numbers under ${filled}`,
+    'choose with --amount-column, or with --credit-column and --debit-column',
+  );
+}
+
 function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null {
   const likely = findHeader(rows) ?? findHeadingRow(rows);
   const isNamed = BANK_ROLES.some((role) => locate(NO_HEADER, options[`${role}Column`] ?? '1') === undefined);
@@ -76,7 +126,14 @@ function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null 
 
     const position = rows.indexOf(header);
     const layout = header.cells.map((cell) => wordsOf(String(cell))).join('|');
-    return { layout, header, columns, above: rows.slice(0, position), below: rows.slice(position + 1) };
+    const [above, below] = [rows.slice(0, position), rows.slice(position + 1)];
+    return {
+      layout,
+      header,
+      columns: applyChoices(header, preferFilled(header, columns, below), options)!,
+      above,
+      below,
+    };
   }
   return null;
 }
@@ -101,7 +158,7 @@ function findWithoutHeader({ rows }: Grid, options: BankOptions): BankTable | nu
 function askForColumns({ rows }: Grid, options: BankOptions): TableError {
   const header = findHeader(rows) ?? findHeadingRow(rows) ?? NO_HEADER;
   const below = rows.slice(rows.indexOf(header) + 1);
-  const dated = below.filter(({ cells }) => cells.some((cell) => isDate(String(cell))));
+  const dated = listDated(below);
   const listed = listPositions([header, ...below])
     .map(
       (column) =>
@@ -154,6 +211,9 @@ export function findBankTable(grid: Grid, options: BankOptions): BankTable {
   const width = listPositions(grid.rows).length;
   const { date, amount, direction } = table.columns;
   const absent = [date, amount, direction].find((column) => column >= width);
-  if (absent === undefined) return table;
-  throw new TableError(0, `there is no column ${absent + 1}`, `give a number from 1 to ${width}`);
+  if (absent !== undefined)
+    throw new TableError(0, `there is no column ${absent + 1}`, `give a number from 1 to ${width}`);
+
+  checkFilled(table);
+  return table;
 }

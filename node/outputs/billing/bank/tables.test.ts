@@ -1,6 +1,7 @@
 /** Column roles, marks and balances of bank tables. All statements are invented. */
 import { describe, expect, it } from 'vitest';
 import { tempFiles } from '../../../inputs/tables/testing/temp-files.ts';
+import { zip } from '../../../inputs/tables/testing/workbook.ts';
 import { readPaymentFile } from './read.ts';
 
 const write = tempFiles();
@@ -72,7 +73,7 @@ describe('without options', () => {
 
   it('does not take unknown marks for money in', () => {
     expect(() => read(POLISH, POLISH_ROLES)).toThrow(
-      refusal(/"Uznanie", "Obciążenie"/, /--direction-column "Typ"/),
+      refusal(/"Uznanie", "Obciążenie"/, /--direction-column Typ/),
     );
   });
 
@@ -97,14 +98,15 @@ describe('without options', () => {
 describe('balances', () => {
   const running = (...rows) => ['Date,Amount,Balance', ...rows.map((row) => `2025-04-0${row}`)].join('\n');
 
-  it.each([BALANCES('26,41'), ITALIAN('927,00')])('stop a statement that does not add up', (text) => {
-    expect(() => read(text)).toThrow('but the entries add up to');
+  it.each([BALANCES('26,41'), ITALIAN('927,00')])('warn of a statement that does not add up', (text) => {
+    expect(read(text).warning).toContain('but the entries add up to');
     expect(read(text, { checkBalance: false }).cents).toHaveLength(2);
   });
 
   it.each([
     ['oldest first', ['1,5,105', '2,-2,103', '3,4,107']],
     ['newest first', ['3,4,107', '2,-2,103', '1,5,105']],
+    ['sorted by amount', ['3,-2,108', '4,4,112', '2,5,110', '1,5,105', '5,9,121']],
     ['once a day', ['1,5,105', '2,-2,', '2,4,107']],
     ['repeated within a day', ['1,5,105', '2,-2,107', '2,4,107']],
     ['in another order within a day', ['1,-2,103', '1,5,105', '2,4,107']],
@@ -112,15 +114,21 @@ describe('balances', () => {
     expect(read(running(...rows)).guess.notes).toContain("The statement's balances confirm the amounts.");
   });
 
-  it('stop a debit without a sign, and a changed amount', () => {
+  it('stop a debit without a sign, and amounts in cents', () => {
     expect(() => read(running('1,5,105', '2,2,103'))).toThrow(refusal('line 3', '--direction-column'));
-    expect(() => read(running('1,5,105', '2,-20,103', '3,4,107'))).toThrow(
-      refusal('line 3', 'missing or changed'),
-    );
+    expect(() => read(running('1,500,105', '2,-200,103', '3,400,107'))).toThrow('another unit');
+  });
+
+  it.each([
+    ['872,50', 'the opposite signs'],
+    ['932,50', 'the opposite sign on line 4'],
+  ])('stop a statement that fits another reading', (closing, reading) => {
+    expect(() => read(ITALIAN(closing))).toThrow(reading);
   });
 
   it('only warn of a filtered download', () => {
     expect(read(running('1,5,105', '2,3,90', '3,4,70')).warning).toContain('rows may be missing');
+    expect(read(running('1,5,505', '2,7,512', '3,30,542', '4,11,548.80')).warning).toContain('line 5');
   });
 });
 
@@ -178,4 +186,61 @@ describe('options and saved layouts', () => {
     const saved = [read('Date,Amount\n04/14/2025,-5').guess.choice];
     expect(read('Date,Amount\n05/06/2025,-5', {}, saved).transactions[0].date).toBe('2025-05-06');
   });
+});
+
+describe('values beside headings', () => {
+  const EMPTY_AMOUNT = `Letzter Kontostand;;;;100,00;EUR
+Buchungstag;Wert;Verwendungszweck;Betrag;Soll;Haben;Währung
+20.05.2026;20.05.2026;Rechnung 2026-00002;;;30,00;EUR
+21.05.2026;21.05.2026;Entgelt;;-4,00;;EUR
+Kontostand;31.05.2026;;;126,00;EUR`;
+
+  it('never choose an empty column', () => {
+    const { cents, guess } = read(EMPTY_AMOUNT);
+    expect([cents, guess.notes[1]]).toEqual([[3000, -400], "The statement's balances confirm the amounts."]);
+    expect(read(EMPTY_AMOUNT, {}, [guess.choice]).cents).toEqual(cents);
+    expect(read('Booking date,Value date,Amount,Amount EUR\n,2026-05-20,,-5').cents).toEqual([-500]);
+    expect(() => read(EMPTY_AMOUNT, { amountColumn: 'Betrag' })).toThrow('numbers under "Soll", "Haben"');
+  });
+
+  it.each([
+    ['Status', 'CANCELLED', [-300], 'cancelled or failed'],
+    ['Info', 'Storniert', [-300], 'cancelled or failed'],
+    ['Status', 'Under review', [3000, -300], '"Under review" are read as booked'],
+    ['Status', 'Scheduled', [-300], /^$/],
+    ['Text', 'Cancelled', [3000, -300], /^$/],
+  ])('read the %s %s', (heading, status, expected, text) => {
+    const { cents, warning = '' } = read(
+      `Date,Amount,${heading}\n2026-05-20,30,${status}\n2026-05-21,-3,COMPLETED`,
+    );
+    expect([cents, warning]).toEqual([expected, expect.stringMatching(text)]);
+  });
+
+  it('allow a pending row that the balance includes', () => {
+    const rows = ['5,5,505,gebucht', '6,30,535,gebucht', '7,9,544,vorgemerkt', '8,-4,540,gebucht'];
+    expect(read(['Date,Amount,Balance,Status', ...rows].join('\n2026-05-0'))).toMatchObject({
+      cents: [500, 3000, -400],
+      pending: 1,
+    });
+  });
+
+  it.each([
+    ['Überweisung', 'Dauerauftrag'],
+    ['Transfer', 'Cash'],
+  ])('take %s and %s for money in, with a warning', (one, other) => {
+    const { cents, warning } = read(`Date,Type,Amount\n2026-05-07,${one},30\n2026-05-08,${other},9`);
+    expect([cents, warning]).toEqual([[3000, 900], expect.stringContaining('both read as money in')]);
+  });
+});
+
+it('refuses an archive of blank XML files before it parses them', () => {
+  const xml = `<Document><BkToCstmrStmt>${' '.repeat(2 ** 20)}</BkToCstmrStmt></Document>`;
+  expect(() =>
+    read(
+      zip([
+        ['a.xml', xml],
+        ['b.xml', xml],
+      ]),
+    ),
+  ).toThrow('limit of 1 MiB');
 });
