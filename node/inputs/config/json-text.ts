@@ -19,6 +19,28 @@ const TOKENS =
 /** Far more than any of our files needs. Checking deeper values would overflow the stack. */
 const MAX_DEPTH = 64;
 
+/** A longer string would overflow the stack in `TOKENS`, and take JSON5's parser hundreds of megabytes. */
+const MAX_STRING_LENGTH = 1024 * 1024;
+
+export const LONG_STRING = 'a text in quotes exceeds the limit of 1 MiB';
+
+/** The line of the first string that is too long to parse. */
+export function findLongString(text: string): number | undefined {
+  if (text.length <= MAX_STRING_LENGTH) return undefined;
+
+  const starts = /\/\/.*|\/\*[\s\S]*?(?:\*\/|$)|(["'])/g;
+  for (let match = starts.exec(text); match !== null; match = starts.exec(text)) {
+    const { 1: quote, index } = match;
+    if (quote === undefined) continue;
+
+    let end = index + 1;
+    while (end < text.length && text[end] !== quote) end += text[end] === '\\' ? 2 : 1;
+    if (end - index - 1 > MAX_STRING_LENGTH) return text.slice(0, index).split('\n').length;
+    starts.lastIndex = end + 1;
+  }
+  return undefined;
+}
+
 const keyOf = (token: string): string => (/^["']/.test(token) ? (JSON5.parse(token) as string) : token);
 
 /** Line of every key by its path, such as `p2p.port`. Calls `onDuplicate` for a repeated key. Throws JsonTextError beyond `maxDepth`. */
@@ -64,6 +86,9 @@ function parseJson5(text: string): unknown {
 
 /** The value of a text, and the line of every key by its path. Throws JsonTextError. */
 export function readJsonText(text: string): { value: unknown; lines: ReadonlyMap<string, number> } {
+  const longLine = findLongString(text);
+  if (longLine !== undefined) throw new JsonTextError(LONG_STRING, longLine);
+
   let value: unknown;
   try {
     value = parseJson5(text);

@@ -61,6 +61,10 @@ describe('JSON5', () => {
 
     const nest = (depth: number) => `${'['.repeat(depth)}1${']'.repeat(depth)}`;
     expect(readJsonText(nest(64)).value).toHaveLength(1);
+    expect(() => readJsonText(`// it's\n{a: "${'x'.repeat(2 ** 20 + 1)}"}`)).toThrow(
+      expect.objectContaining({ line: 2, message: expect.stringContaining('limit of 1 MiB') }),
+    );
+    expect(readJsonText(`"${'x'.repeat(2 ** 20)}"`).value).toHaveLength(2 ** 20);
     expect(() => readJsonText(nest(65))).toThrow('nested more than 64 deep');
   });
 

@@ -7,7 +7,7 @@ import { localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { editDistance } from '../../platform/util/edit-distance.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { COMMUNITY_TIME_ZONE, HOUR_MS } from '../../platform/util/time.ts';
-import { isObject, linesOfKeys } from './json-text.ts';
+import { findLongString, isObject, LONG_STRING, linesOfKeys } from './json-text.ts';
 import { MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
@@ -106,6 +106,9 @@ function parseJson(json: string): unknown {
 }
 
 function sourceOf(text: string): Source {
+  const longLine = findLongString(text);
+  if (longLine !== undefined) fail(`line ${longLine}`, LONG_STRING);
+
   const json = withoutComments(text.replace(/^\uFEFF/, ''));
   const root = parseJson(json);
   if (!isObject(root)) return fail('file', 'expected an object of keys');
