@@ -1,7 +1,7 @@
 /** Interprets column headings and register names. Patterns match the output of `wordsOf`. */
 import { wordsOf } from '../tables/table.ts';
 import type { Channel } from './series.ts';
-import { namesRate } from './units.ts';
+import { namesRate, unitNamedIn } from './units.ts';
 
 /** `consumption` is the load beside PV, and import otherwise. `other` is not used unless it is selected. */
 export type Role = Channel | 'consumption' | 'unnamed' | 'other';
@@ -34,6 +34,13 @@ const OTHER_QUANTITIES: readonly (readonly [string, RegExp])[] = [
     ),
   ],
 ];
+/** Beside a unit of energy, these can also mean a quantity or be a name. */
+const MONEY = anyOf(
+  '\\w*(?:kosten|betrag|entgelt|vergutung|erlose?|gebuhr(?:en)?|bedrag|prijs|vergoeding)|gutschrift|ersparnis',
+  'import[eo]|costi|spesa|montant|couts?|custo|kostnad|pris|hinta|cena|koszt|kwota|earnings|savings|spend|charges',
+  'euros?|cents?|pence|dollars?|sek|nok|dkk|pln|czk|huf|aud|nzd|cad',
+);
+const CURRENCY_UNIT = /\p{Sc}|[[(](?:ct|kr|kč|zł|ft|rp|fr|lei|ron)\.?[\])]/iu;
 const CALENDAR = /^(?:year|month|week|weekday|day of \w+|minutes?|step|row|nr|no|interval length)$/;
 const DIRECTIONS: RoleRules = [
   [
@@ -99,6 +106,8 @@ export function otherQuantityIn(heading: string): string | undefined {
   if (from !== undefined) return from === 'grid' || to === 'grid' ? undefined : 'a share of another flow';
   if (/[RQ]/.test(SIGNED.exec(heading)?.[0] ?? '')) return 'reactive or apparent energy';
   const named = OTHER_QUANTITIES.find(([, pattern]) => pattern.test(words))?.[0];
+  if (unitNamedIn(heading) === undefined && (MONEY.test(words) || CURRENCY_UNIT.test(heading)))
+    return 'money';
   // `(A)` beside a unit of energy is a phase.
   const hasOtherUnit =
     /[%°³$£]/.test(heading) || (/[[(][AV][\])]/.test(heading) && !/\b[km]?wh?\b/.test(words));
@@ -147,6 +156,13 @@ export const namesTariff = names(TARIFF);
 export const namesPart = names(new RegExp([TARIFF, PHASE, ROUTE].map(({ source }) => source).join('|')));
 export const namesRegister = names(REGISTER);
 export const namesSubflow = names(SUBFLOW);
+/** What is left of a flow after sharing. */
+export const namesRest = names(
+  anyOf(
+    'rest ?\\w*(?:verbrauch|bezug|bedarf|strom|einspeisung|lieferung|ue?berschuss|verbruik|afname|injectie)',
+    'residu(?:[ao]|al|el|elle)|remaining|verbleibend\\w*|after sharing|alloprodu\\w+',
+  ),
+);
 export const namesTotal = names(/total|\bsum\b|summe|gesamt/);
 export const namesSolar = names(anyOf('pv|solar|[fp]h?otovolta\\w+|yield|ertrag'));
 export const namesGrid = names(anyOf('grid|net|netz'));

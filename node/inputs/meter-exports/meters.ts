@@ -15,7 +15,7 @@ import {
   withoutRepetitions,
 } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
-import { namesPart, namesPlace, namesSubflow, namesTotal } from './headings.ts';
+import { namesPart, namesPlace, namesRest, namesSubflow, namesTotal } from './headings.ts';
 import { isZero } from './relations.ts';
 import { CHANNELS, type Channel } from './series.ts';
 import type { ProfileSource } from './source.ts';
@@ -214,6 +214,22 @@ function selectMeter(
   );
 }
 
+/** Sharing the rest once more would bill a small part of the shared energy. */
+function checkWhole(file: ProfileFile, channels: ChannelColumns): void {
+  for (const channel of ['import', 'export'] as const) {
+    const [column, second] = channels[channel];
+    if (!column || second || !namesRest(column.name) || column.reason === CHOSEN) continue;
+    if (file.layout.roles || column.reason.startsWith('its OBIS code')) continue;
+
+    throw new ChoiceError(
+      file.headerLine,
+      `"${column.name}" seems to be only the ${channel} that is left after sharing`,
+      (nameOf) =>
+        `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
+    );
+  }
+}
+
 /** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
 export function findMeters(file: ProfileFile, selection: Selection, wanted?: Channel) {
   const isChosen = CHANNELS.some((channel) => selection[`${channel}Column`] !== undefined);
@@ -225,6 +241,7 @@ export function findMeters(file: ProfileFile, selection: Selection, wanted?: Cha
     const owners = stated === '' && !isChosen ? byOwner(inquiry, columns) : undefined;
     for (const [id, group] of owners ?? [[stated, columns]]) {
       const channels = channelsOf(inquiry, group);
+      if (selection.column === undefined) checkWhole(file, channels);
       const [owner, ...others] = new Set(
         Object.values(channels).flatMap((used) => used.map((column) => column.owner)),
       );

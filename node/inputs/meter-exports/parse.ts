@@ -1,15 +1,17 @@
 /** Parses a meter export into compact columns. The text of the file is not retained. */
 
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
 import { dayRowsToTimes } from '../tables/day-rows.ts';
 import { findTable, type Table } from '../tables/layout.ts';
 import { listExamples, nameEnergyLayout } from '../tables/layout-name.ts';
-import { isMissing, readNumbers } from '../tables/numbers.ts';
+import { currencyBeside, isMissing, readNumbers } from '../tables/numbers.ts';
 import { readDataFile } from '../tables/read.ts';
 import { type Grid, listOf, TableError, textAt } from '../tables/table.ts';
 import { findStatedZone } from '../tables/time-axis.ts';
 import type { TimeColumns } from '../tables/time-columns.ts';
 import { applyTimeFormat } from '../tables/time-format.ts';
+import { ChoiceError } from './choices.ts';
 import { describeColumn } from './describe.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
 import { carryDays, joinBlocks } from './layouts/blocks.ts';
@@ -110,7 +112,12 @@ function readColumns(
       if (read.values instanceof Float64Array && read.values.every(Number.isNaN)) return [];
       const withUnit =
         unitColumn < 0 ? undefined : group.rows.find((row) => !isMissing(textAt(row, unitColumn)));
-      const unitText = content.units?.get(index) ?? (withUnit ? textAt(withUnit, unitColumn) : '');
+      const currency = currencyBeside(
+        String(group.rows.find((row) => /[1-9]/.test(textAt(row, index)))?.cells[index]),
+      );
+      const unitText =
+        currency.replace(/^ct$/i, 'cent') ||
+        (content.units?.get(index) ?? (withUnit ? textAt(withUnit, unitColumn) : ''));
       const isStated = content.units?.has(index) || namesUnit(table.names[unitColumn] ?? '');
       const found: Column = {
         index,
@@ -159,9 +166,9 @@ export const readLayoutName = (path: string, sheet: string | undefined): string 
 
 function readContent(
   path: string,
-  { sheet, timeFormat, keepsUnreliable, knownIds }: ParseOptions & QualityRule,
+  cells: ReturnType<typeof readCells>,
+  { timeFormat, keepsUnreliable, knownIds }: ParseOptions & QualityRule,
 ): Content {
-  const cells = readCells(path, sheet);
   const data = 'xml' in cells || timeFormat === undefined ? cells : applyTimeFormat(cells, timeFormat);
   const { layout, grid: raw } =
     'xml' in data ? xmlGrid(data.xml) : { layout: detectLayout(data), grid: data };
@@ -225,14 +232,48 @@ function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[
     : [];
 }
 
+/** Names the other sheets with readings. Throws TableError if day or month totals would stand in for finer ones. */
+function checkSheets({ sheets, rows }: Grid, { startMs, endMs }: Timeline): string[] {
+  const others = sheets?.listOthers() ?? [];
+  if (sheets === undefined || others.length === 0) return [];
+
+  const finer = others.filter((other) => other.rows > 2 * rows.length).map(({ name }) => name);
+  if (finer.length > 0 && startMs.every((ms, i) => endMs[i]! - ms > HOUR_MS))
+    throw new TableError(
+      0,
+      `sheet "${sheets.name}" has intervals longer than an hour, and there are more readings in ${listOf(finer)}`,
+      'choose the finest',
+      'sheet',
+    );
+
+  return [
+    `sheet "${sheets.name}" is read, but not ${listOf(others.map(({ name }) => name))}; the option "sheet" chooses one`,
+  ];
+}
+
 /** The usual zone applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
 export function parseProfile(
   path: string,
   options: ParseOptions & QualityRule,
   usual: UsualZone,
 ): ProfileFile {
-  const content = readContent(path, options);
-  const { table, layout, times } = content;
+  const cells = readCells(path, options.sheet);
+  try {
+    return buildProfile(readContent(path, cells, options), options, usual);
+  } catch (error) {
+    if (!(error instanceof TableError) || error instanceof ChoiceError || error.option || 'xml' in cells)
+      throw error;
+
+    // The first sheet is often a summary.
+    const others = cells.sheets?.listOthers().map(({ name }) => name) ?? [];
+    if (others.length === 0) throw error;
+    const problem = `in sheet "${cells.sheets!.name}", ${error.message}; there are also readings in ${listOf(others)}`;
+    throw new TableError(error.line, problem, `${error.remedy}, or choose a sheet`, 'sheet');
+  }
+}
+
+function buildProfile(content: Content, options: ParseOptions & QualityRule, usual: UsualZone): ProfileFile {
+  const { path, table, layout, times } = content;
   const isForeign =
     usual.isCommunityZone && layout.timeZone !== undefined && usual.timeZone !== layout.otherZone;
   const timeZone = isForeign ? layout.timeZone : usual.timeZone;
@@ -262,7 +303,7 @@ export function parseProfile(
     headings: table.names,
     columns,
     ignored: content.rows.ignored,
-    notices: [...noticesOf(table, columns), ...content.notices],
+    notices: [...checkSheets(content.raw, timeline), ...noticesOf(table, columns), ...content.notices],
   };
   const stamp = stated ?? inferStamp(file, heading);
   const isMisplaced = stamp.marks === 'end' && columns.some((column) => column.timeline.marks === 'start');

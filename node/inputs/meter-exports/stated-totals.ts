@@ -73,8 +73,16 @@ function listDayTotals(raw: Grid, table: Table, { timeline }: Column, values: Fl
   );
 }
 
-/** A total may be in another unit than its values, and each value may be rounded. A block with gaps fits any total. */
-function isSum(total: number, block: readonly number[], hours: number): boolean {
+/** The unit of the totals' last digit. Zeros at the end of every one of several totals are padding. */
+function findPrecision(totals: readonly StatedTotal[]): number {
+  const fraction = totals.length > 2 ? /[.,](\d*?)0*\D*$/ : /[.,](\d+)\D*$/;
+  return (
+    10 ** -totals.reduce((most, { cell }) => Math.max(most, fraction.exec(String(cell))?.[1]?.length ?? 0), 0)
+  );
+}
+
+/** A total may be in another unit, and rounded or cut off, and each value may be rounded. A block with gaps fits any total. */
+function isSum(total: number, block: readonly number[], hours: number, precision: number): boolean {
   const sum = Math.abs(block.reduce((sofar, value) => sofar + value, 0));
   const isRoundedTo = (step: number) =>
     block.every((value) => Math.abs(value / step - Math.round(value / step)) < 1e-6);
@@ -82,7 +90,8 @@ function isSum(total: number, block: readonly number[], hours: number): boolean 
 
   const factors = [1, 1e-3, 1e3].flatMap((scale) => [scale, scale * hours]);
   const fits = (factor: number) =>
-    Math.abs(sum * factor - total) <= rounding * factor + 0.005 * total + 0.005;
+    Math.abs(sum * factor - total) <=
+    rounding * factor + 0.005 * total + Math.max(0.005, sum * factor > total ? precision : precision / 2);
   return block.length > 0 && (Number.isNaN(sum) || factors.some(fits));
 }
 
@@ -97,15 +106,18 @@ export function findWrongTotal(
   if (!(values instanceof Float64Array)) return undefined;
 
   const hours = (timeline.endMs[0]! - timeline.startMs[0]!) / HOUR_MS;
-  const wrong = [
+  const stated = [
     ...listPeriodTotals(table, column, values, position),
     ...listRowTotals(grid, table, column, values, position),
     ...(isOnlyColumn ? listDayTotals(raw, table, column, values) : []),
-  ].find(({ cell, blocks }) => {
+  ];
+
+  const precision = findPrecision(stated);
+  const wrong = stated.find(({ cell, blocks }) => {
     const totals = [parseNumber(cell, 'point'), parseNumber(cell, 'comma')].filter(Number.isFinite);
     return (
       totals.length > 0 &&
-      !totals.some((total) => blocks.some((block) => isSum(Math.abs(total), block, hours)))
+      !totals.some((total) => blocks.some((block) => isSum(Math.abs(total), block, hours, precision)))
     );
   });
   return wrong && `the total ${wrong.cell} on line ${wrong.line} is not the sum of "${column.name}"`;

@@ -20,6 +20,8 @@ export interface Grid {
   /** Container, encoding and separator in words. */
   readonly description: string;
   readonly separator?: string;
+  /** In a workbook whose sheet was not chosen: its name, and the later ones with dated rows, which are read on demand. */
+  readonly sheets?: { readonly name: string; listOthers(): { name: string; rows: number }[] };
 }
 
 export const MAX_ROWS = 1_048_576;

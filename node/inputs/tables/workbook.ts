@@ -1,4 +1,4 @@
-/** Reads the cell values of one sheet of an .xlsx workbook (ECMA-376). Other sheets are not decompressed. */
+/** Reads the cell values of one sheet of an .xlsx workbook (ECMA-376). Other sheets are decompressed only on demand. */
 /// <reference path="./saxen.d.ts" />
 import { posix } from 'node:path';
 import { Parser } from 'saxen';
@@ -157,6 +157,17 @@ function sheetGrid(book: Workbook, sheet: Workbook['sheets'][number]): Grid {
   return { rows, description: `workbook, sheet "${sheet.name}"${among}` };
 }
 
+/** A sheet that is too large or damaged may hold readings too. It is listed with no rows, and fails if it is chosen. */
+function countDatedRows(book: Workbook, sheet: Workbook['sheets'][number]): { name: string; rows: number }[] {
+  try {
+    const grid = sheetGrid(book, sheet);
+    return hasDatedRows(grid) ? [{ name: sheet.name, rows: grid.rows.length }] : [];
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error;
+    return [{ name: sheet.name, rows: 0 }];
+  }
+}
+
 const HEADING_ROWS = 50;
 
 function findByHeadings(
@@ -187,9 +198,11 @@ export function workbookGrid(zip: Zip, choice: SheetChoice): Grid {
   const visible = book.sheets.filter(({ isVisible }) => isVisible);
   if (choice.isHeading && visible.length > 0) return findByHeadings(book, visible, choice);
 
-  for (const sheet of visible) {
+  for (const [i, sheet] of visible.entries()) {
     const grid = sheetGrid(book, sheet);
-    if (book.sheets.length === 1 || hasDatedRows(grid)) return grid;
+    const listOthers = () => visible.slice(i + 1).flatMap((other) => countDatedRows(book, other));
+    if (book.sheets.length === 1 || hasDatedRows(grid))
+      return { ...grid, sheets: { name: sheet.name, listOthers } };
   }
   throw new TableError(0, 'no sheet has rows of dates and numbers', remedy, 'sheet');
 }
