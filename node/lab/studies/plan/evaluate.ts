@@ -88,9 +88,7 @@ function createAlone(period: PlanPeriod, curtails: boolean, signal: AbortSignal)
 
 async function optimumOf(
   period: PlanPeriod,
-  { plan }: LoadedCommunity,
-  members: readonly AloneMember[],
-  netted: Operation,
+  { community: { plan }, members, netted, sharedWh }: ReturnType<typeof evaluateNetted>,
   curtails: boolean,
 ) {
   const common = period.pricesOf(supplierOf(plan.file));
@@ -116,7 +114,9 @@ async function optimumOf(
   };
   const solved = await solve();
   // A single home cannot gain from sharing, so discard the few cents that the idealised programme saves.
-  const plain = members.length === 1 ? { ...solved, cost: members[0]!.controlledAloneCost + fees } : solved;
+  const alone = { ...solved, cost: total(members.map(({ controlledAloneCost }) => controlledAloneCost)) };
+  const avoidsFees = sharedWh === 0 && fees > 0 && alone.cost < solved.cost;
+  const plain = members.length === 1 || avoidsFees ? alone : solved;
   const { incentive } = plan.file.tariff;
   const best = incentive && isEligible(members.length) ? await solve(incentive) : plain;
   return { optimum: cheaper(cheaper(best, plain), netted), optimumCost: Math.min(plain.cost, nettedCost) };
@@ -134,14 +134,14 @@ export function evaluateNetted(
   const paid = file.tariff.incentive && incentiveOn(period, file.tariff.incentive, meters);
 
   const terms = findInvoiceTerms(file);
+  // Homes that share nothing need no community, so a first roof brings the fee with it.
+  const fee = settled.sharedWh > 0 ? computeFee(terms, period) : 0;
   const addedBy = (side: 'buy' | 'sell', wh: number, nanoEur: bigint) =>
     wh === 0 ? 0 : (wh / 1000) * computeMarkups(terms, units(nanoEur) / (wh / 1000))[side];
   const members = homes.map((home, m) => {
     const { receivedWh, receivedNanoEur, suppliedWh, suppliedNanoEur } = settled.shares[m]!;
     const invoiced =
-      addedBy('buy', receivedWh, receivedNanoEur) -
-      addedBy('sell', suppliedWh, suppliedNanoEur) +
-      computeFee(terms, period);
+      addedBy('buy', receivedWh, receivedNanoEur) - addedBy('sell', suppliedWh, suppliedNanoEur) + fee;
     return {
       ...home,
       nettedCost: units(settled.costsNanoEur[m]! + home.flows.monthlyNanoEur) + invoiced,
@@ -170,7 +170,7 @@ export function createEvaluator(period: PlanPeriod, today: LoadedCommunity, sign
     alone,
     async evaluate(community) {
       const shared = evaluateNetted(period, community, await alone(community));
-      return { ...shared, ...(await optimumOf(period, community, shared.members, shared.netted, curtails)) };
+      return { ...shared, ...(await optimumOf(period, shared, curtails)) };
     },
   };
 }

@@ -144,3 +144,28 @@ describe('a roof that one of six neighbours pays for', () => {
     });
   });
 });
+
+it.each([{}, { battery: { kwh: 5 } }])(
+  'charges the fee to a first roof, beside a home with %j',
+  async (devices) => {
+    const members = [
+      { name: 'Farm', ...devices },
+      { name: 'Flat', home: { kwhPerYear: 600 } },
+    ];
+    const planWith = (feePerMonth: number) =>
+      planFor(members, {
+        ...HAMBURG,
+        billing: { model: 'own-suppliers', buyPerKwh: 0.2, sellPerKwh: 0.1, feePerMonth, vatPercent: 20 },
+        variants: [{ name: 'Roof', changeMembers: [{ name: 'Farm', pv: { addKwp: 12 } }] }],
+      });
+    const [[, free], [today, { comparison }]] = [await planWith(0), await planWith(2)];
+
+    // Twelve fees of 2.00 with VAT are 28.80.
+    expect(today.saving).toEqual({ netted: 0, optimum: 0 });
+    expect(
+      free.comparison.members[1].yearlyGain.netted - comparison.members[1].yearlyGain.netted,
+    ).toBeCloseTo(28.8, 1);
+    expect(free.comparison.optimum.yearlyGain - comparison.optimum.yearlyGain).toBeCloseTo(57.6, 1);
+    expect(comparison.losers).toEqual(['Flat']);
+  },
+);
