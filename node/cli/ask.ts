@@ -1,5 +1,6 @@
 /** Questions to a user at a terminal. */
 import { createInterface } from 'node:readline/promises';
+import { escapeControls } from '../platform/util/terminal-text.ts';
 
 /** False in a script, and when the output is JSON. */
 export const canAsk = (json: boolean): boolean =>
@@ -9,7 +10,7 @@ export const canAsk = (json: boolean): boolean =>
 export async function askYesNo(question: string): Promise<boolean> {
   const prompt = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    return /^y(?:es)?$/i.test((await prompt.question(`${question} [y/N] `)).trim());
+    return /^y(?:es)?$/i.test((await prompt.question(`${escapeControls(question)} [y/N] `)).trim());
   } finally {
     prompt.close();
   }

@@ -6,6 +6,7 @@ import { writeFileAtomic } from '../platform/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../platform/files/read-file.ts';
 import { fromHex } from '../platform/util/bytes.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
+import { escapeControls } from '../platform/util/terminal-text.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 
 /** The text of a file. Throws FILE_NOT_FOUND, FILE_UNREADABLE. */
@@ -27,7 +28,7 @@ export function readText(path: string, maxBytes = MAX_BYTES.records): string {
 /** Writes text to a file, or to stdout if no path is given. Throws FILE_UNWRITABLE. */
 export function writeText(path: string | undefined, text: string): void {
   if (path === undefined) {
-    process.stdout.write(text);
+    process.stdout.write(process.stdout.isTTY ? escapeControls(text) : text);
     return;
   }
   try {

@@ -1,18 +1,18 @@
 /** Command output: results on stdout, everything else on stderr. */
 
-import { colorsOf } from '../outputs/reports/terminal/colors.ts';
+import { colorsOf, toPrintable } from '../outputs/reports/terminal/colors.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
 
 export function printLine(text: string): void {
-  process.stdout.write(`${text}\n`);
+  process.stdout.write(toPrintable(`${text}\n`));
 }
 
 export function printNote(text: string): void {
-  process.stderr.write(`${text}\n`);
+  process.stderr.write(toPrintable(`${text}\n`));
 }
 
 export function printJson(value: unknown): void {
-  process.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
+  printLine(JSON.stringify(value, null, 2));
 }
 
 /** Prints a result as JSON or as human-readable text. */

@@ -2,6 +2,7 @@
 import type pc from 'picocolors';
 import { currencyOf } from '../../node/chain/protocol/locale.ts';
 import { kwhText, priceText } from '../../node/outputs/reports/format.ts';
+import { toPrintable } from '../../node/outputs/reports/terminal/colors.ts';
 import type { CommunityView, NodeView, TestnetView } from './observe.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
@@ -190,7 +191,9 @@ export function createScreen(out: { write(text: string): unknown; columns?: numb
   return {
     draw(lines) {
       const rows = Math.max(1, (out.rows ?? 50) - 1);
-      const visible = lines.slice(0, rows).map((line) => fitLine(line, (out.columns ?? 100) - 1));
+      const visible = lines
+        .slice(0, rows)
+        .map((line) => fitLine(toPrintable(line), (out.columns ?? 100) - 1));
       const up = drawn > 0 ? `\x1b[${drawn}A` : '';
       out.write(`${up}${visible.map((line) => `\r\x1b[2K${line}\n`).join('')}\x1b[0J`);
       drawn = visible.length;

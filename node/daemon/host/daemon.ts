@@ -9,18 +9,21 @@ import { asPathError } from '../../platform/files/path-errors.ts';
 import { isEndedLink } from '../../platform/p2p/stream-errors.ts';
 import { followLauncher } from '../../platform/time/launcher-link.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { escapeControls } from '../../platform/util/terminal-text.ts';
 import { type RunningNode, startNode } from './node.ts';
 
 /** Exit codes of the daemon; the command line documents them. */
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
 
+const printNote = (text: string): void => void process.stderr.write(escapeControls(text));
+
 function report(thrown: unknown): void {
   const error = asPathError(thrown);
   if (error instanceof WattmeshError) {
-    process.stderr.write(`error: ${error.message}\n  ${error.remedy}\n  code ${error.code}\n`);
+    printNote(`error: ${error.message}\n  ${error.remedy}\n  code ${error.code}\n`);
   } else {
     const { message } = error as Error;
-    process.stderr.write(`error: ${message}\n  this is a bug in wattmesh: please report it with node.log\n`);
+    printNote(`error: ${message}\n  this is a bug in wattmesh: please report it with node.log\n`);
     if (process.env.WATTMESH_DEBUG) console.error(error);
   }
 }
@@ -38,9 +41,7 @@ export async function main(): Promise<void> {
   });
   const dataDirs = values['data-dir'] ?? [];
   if (positionals[0] !== 'start' || dataDirs.length === 0) {
-    process.stderr.write(
-      'usage: start --data-dir DIR... [--strategy FILE] [--set NAME=VALUE] [--die-with-parent]\n',
-    );
+    printNote('usage: start --data-dir DIR... [--strategy FILE] [--set NAME=VALUE] [--die-with-parent]\n');
     process.exitCode = EXIT.usage;
     return;
   }
@@ -66,7 +67,7 @@ export async function main(): Promise<void> {
     if (nodes.size === 0) await stop(code);
   };
   const uncaught = (error: unknown): void => {
-    if (isEndedLink(error)) process.stderr.write(`connection closed: ${(error as Error).message}\n`);
+    if (isEndedLink(error)) printNote(`connection closed: ${(error as Error).message}\n`);
     else fatal(error);
   };
   process.on('SIGTERM', () => void stop(EXIT.ok));
@@ -93,7 +94,7 @@ export async function main(): Promise<void> {
           report(error);
           void end(dataDir, EXIT.failed);
         },
-        onWaiting: (message) => process.stderr.write(`${message}\n`),
+        onWaiting: (message) => printNote(`${message}\n`),
         onShutdown: () => void end(dataDir, EXIT.ok),
       });
       nodes.set(dataDir, node);

@@ -2,11 +2,13 @@
  * Runs a user's plug-in or policy file in a worker thread. The caller blocks until the answer; a thread that takes too
  * long is replaced. This guards against mistakes only: the file runs with the rights of the node.
  */
+
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Rng } from '../../../platform/util/rng.ts';
+import { escapeControls } from '../../../platform/util/terminal-text.ts';
 import type { PluginAnswer, PluginCall, PluginKind, PluginThreadData } from './messages.ts';
 
 const LOAD_MS = 10_000;
@@ -44,7 +46,9 @@ interface Thread {
 function startThread(url: string, workerUrl: URL, kind: PluginOptions): Thread {
   const { methods, optionalMethods, scriptSeed, label } = kind;
   const print = (text: string) =>
-    process.stderr.write(label === undefined ? text : text.replace(/^(?=.)/gm, `[${label}] `));
+    process.stderr.write(
+      escapeControls(label === undefined ? text : text.replace(/^(?=.)/gm, `[${label}] `)),
+    );
 
   const { port1: port, port2: theirs } = new MessageChannel();
   const answers = new SharedArrayBuffer(4);

@@ -1,5 +1,11 @@
 /** Colours output on a terminal unless NO_COLOR is set; FORCE_COLOR overrides both. */
 import pc from 'picocolors';
+import { escapeControls } from '../../../platform/util/terminal-text.ts';
+
+type Colors = ReturnType<typeof pc.createColors>;
+
+/** Tells our colours from sequences in a user's text. Terminals ignore an unknown number. */
+const MARK = String(1e8 + Math.floor(Math.random() * 1e8));
 
 /** Whether to colour a stream, following no-color.org. A CI log is not a terminal. */
 export function wantsColor(
@@ -14,6 +20,22 @@ export function wantsColor(
   return stream.isTTY === true && TERM !== 'dumb';
 }
 
-export function colorsOf(stream: { isTTY?: boolean }): ReturnType<typeof pc.createColors> {
-  return pc.createColors(wantsColor(stream, process.env, process.argv));
+function markStyle(style: Colors['red']): Colors['red'] {
+  const [open = '', close = ''] = style(' ').replaceAll('[', `[${MARK};`).split(' ');
+  return (text) => open + String(text).replaceAll(close, close + open) + close;
 }
+
+/** Text in these colours is written through `toPrintable`. */
+export function colorsOf(stream: { isTTY?: boolean }): Colors {
+  const colors = pc.createColors(wantsColor(stream, process.env, process.argv));
+  const { isColorSupported, ...styles } = colors;
+  if (!isColorSupported) return colors;
+
+  return {
+    ...colors,
+    ...Object.fromEntries(Object.entries(styles).map(([name, style]) => [name, markStyle(style)])),
+  };
+}
+
+/** Escapes every control character but those of `colorsOf`. */
+export const toPrintable = (text: string): string => escapeControls(text, MARK);
