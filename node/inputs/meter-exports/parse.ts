@@ -261,14 +261,23 @@ export function parseProfile(
   try {
     return buildProfile(readContent(path, cells, options), options, usual);
   } catch (error) {
-    if (!(error instanceof TableError) || error instanceof ChoiceError || error.option || 'xml' in cells)
+    if (
+      !(error instanceof TableError) ||
+      error instanceof ChoiceError ||
+      error.option === 'sheet' ||
+      'xml' in cells
+    )
       throw error;
 
     // The first sheet is often a summary.
     const others = cells.sheets?.listOthers().map(({ name }) => name) ?? [];
     if (others.length === 0) throw error;
     const problem = `in sheet "${cells.sheets!.name}", ${error.message}; there are also readings in ${listOf(others)}`;
-    throw new TableError(error.line, problem, `${error.remedy}, or choose a sheet`, 'sheet');
+    const { line, remedy, option } = error;
+    throw new ChoiceError(line, problem, (nameOf) => {
+      const named = option ? ` with ${nameOf(option === 'series' ? 'meter' : option)}` : '';
+      return `choose a sheet with ${nameOf('sheet')}, or ${remedy}${named}`;
+    });
   }
 }
 

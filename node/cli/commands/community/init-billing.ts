@@ -54,6 +54,12 @@ export function parseBilling(answers: Answers): BillingSection {
   for (const option of INVOICE_OPTIONS.filter((own) => answers[own])) {
     const [key = '', inner] = INVOICE_QUESTIONS[option][0].split('.');
     const value = readAnswer(option, answers[option]!);
+    if (Number.isNaN(value))
+      throw usageError(
+        `--${option} "${answers[option]}" is not a number`,
+        'write it like 0.14, without a unit',
+      );
+
     billing[key] = inner === undefined ? value : { ...(billing[key] as object), [inner]: value };
   }
 

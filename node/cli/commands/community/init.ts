@@ -116,6 +116,9 @@ function printNotices(readNotices: readonly string[], planNotices: readonly stri
   for (const notice of shown) printNote(`notice: ${notice}`);
 }
 
+const formatFirstMonth = (day: string): string =>
+  `--month ${day.slice(0, 7)}${day.endsWith('-01') ? '' : ` --from ${day}`}`;
+
 const count = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
 /** Checks the options and reads every export, before anything is asked or written. */
@@ -234,7 +237,7 @@ export function initCommunity(args: InitArguments, inputs = readInputs(args)): v
     'Then run:',
     `  wattmesh community plan ${shellWord(out)} --out plan`,
     sheet && period
-      ? `  wattmesh billing preview --community ${shellWord(out)} --month ${localDateAt(period.startMs, args.timeZone).slice(0, 7)}`
+      ? `  wattmesh billing preview --community ${shellWord(out)} ${formatFirstMonth(localDateAt(period.startMs, args.timeZone))}`
       : `  wattmesh simulate run --community ${shellWord(out)} --market-only --out results`,
   ]);
 }

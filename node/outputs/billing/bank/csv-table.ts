@@ -4,7 +4,7 @@ import { BANK_ROLES } from '../../../inputs/community/file/bank-columns.ts';
 import { findHeadingRow, listExamples } from '../../../inputs/tables/layout-name.ts';
 import { isMissing, isNumeric } from '../../../inputs/tables/numbers.ts';
 import { type Grid, listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
-import { isBalanceRow } from './csv-balances.ts';
+import { isBalanceRow } from './csv-balance-rows.ts';
 import { findKnownLayout, isDate, nameByPositions, recogniseLayout } from './csv-headerless.ts';
 import { type Columns, findColumns, findHeader, HEADING_SETS, hasEntries } from './csv-headings.ts';
 
