@@ -49,3 +49,40 @@ export const communityTarget: Target = {
   mustReach: ['read', 'refused'],
   open,
 };
+
+const SHEET = `Member no.;Name;Meters;Address;Mandate;Mandate signed;Left;VAT %;Opening balance;Other keys
+2;Roof;A1, A2;"1 Lane\nLinz";;;;13 %;-12,50;load: null
+1;Flat;17;;M-1;15.01.2026;2026-05-31`;
+
+function openSheet(): OpenTarget {
+  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-fuzz-'));
+  const path = join(folder, 'community.json5');
+  writeFileSync(path, "{name: 'c', timeZone: 'UTC', tariff: {buyPerKwh: 0.3}, members: 'members.csv'}");
+
+  return {
+    seeds: bytesOfTexts([SHEET]),
+    words: bytesOfTexts([';', '"', '\n', '5.4E+17', '1/2/26', '#N/A', 'Total', '__proto__: 1']),
+    run(input) {
+      writeFileSync(join(folder, 'members.csv'), input);
+      try {
+        readCommunityFile(path);
+        return 'read';
+      } catch (error) {
+        if (!(error instanceof WattmeshError) || error.code !== 'CONFIG_INVALID') throw error;
+        invariant(
+          error.message.includes('members.csv') && error.remedy !== '',
+          'the error has no file or remedy',
+        );
+        return 'refused';
+      }
+    },
+    close: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}
+
+export const memberSheetTarget: Target = {
+  ...communityTarget,
+  name: 'table-members',
+  about: "members' spreadsheets: valid members, or CONFIG_INVALID with a remedy",
+  open: openSheet,
+};
