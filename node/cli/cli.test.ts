@@ -171,7 +171,7 @@ describe('the command line', () => {
     [['testnet', 'corrupt', 'n03', '--seed', 'abc'], 'invalid seed "abc"'],
     [['testnet', 'corrupt', 'n03', '--bytes', '0'], '--bytes must be an integer from 1'],
     [['testnet', 'corrupt', 'n03', '--bytes', '1001'], '--bytes must be an integer from 1'],
-    [['testnet', 'up', '--date', '2024-08-15'], '--date needs --prices'],
+    [['testnet', 'up', '--zone', 'NORD'], '--zone needs --prices'],
     [['testnet', 'run', '--steps', '0'], 'invalid --steps 0'],
     [['testnet', 'run', '--speed', '0'], 'invalid --speed 0'],
     [['testnet', 'run', '--speed', '2', '--keep'], '--speed cannot be used with --keep'],

@@ -31,15 +31,12 @@ export function withPriceReadOptions<T>(y: Argv<T>, shared: Options = {}): Argv<
   return y as Argv<T & PriceReadArguments>;
 }
 
-/** Adds `--prices`, `--date` and the read options, for commands that replay real prices. */
+/** Adds `--prices` and the read options, for commands that replay real prices. */
 export function withPriceReplayOptions<T>(y: Argv<T>) {
-  const withFile = withDetailGroups(y, { 'Price file': ['prices', 'date', ...PRICE_FORMAT_FLAGS] })
-    .option('prices', { type: 'string', describe: 'Wholesale price file (see docs/guides/prices.md)' })
-    .option('date', {
-      type: 'string',
-      implies: 'prices',
-      describe: 'Start date in the price file, YYYY-MM-DD (default: from --config)',
-    });
+  const withFile = withDetailGroups(y, { 'Price file': ['prices', ...PRICE_FORMAT_FLAGS] }).option('prices', {
+    type: 'string',
+    describe: 'Wholesale price file (see docs/guides/prices.md)',
+  });
   return withPriceReadOptions(withFile, { implies: 'prices' });
 }
 

@@ -1,6 +1,12 @@
 /** The options that set how a simulation or testnet begins, and what it prints at its end. */
 
 export const START_OPTIONS = {
+  date: {
+    type: 'string',
+    requiresArg: true,
+    describe:
+      'First day, YYYY-MM-DD: sets the sun, weather, weekday and the day in a price file (default: 2025-08-15, or from the config)',
+  },
   'warm-up-days': {
     type: 'number',
     requiresArg: true,

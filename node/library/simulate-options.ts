@@ -16,6 +16,8 @@ export interface SimulateOptions {
   steps?: number | undefined;
   /** Days that a preset's homes run before step 0, up to 7. Default: 1; polito-2025: 0. */
   warmUpDays?: number | undefined;
+  /** A preset's first day, YYYY-MM-DD, which sets its sun, weather and weekday. Default: 2025-08-15. */
+  date?: string | undefined;
   /** Local hour of a preset's step 0. Default: the preset's. */
   startHour?: number | undefined;
   /** A non-negative integer; default 42. */

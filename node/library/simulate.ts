@@ -12,6 +12,7 @@ const Options = z
     marketOnly: z.boolean(),
     steps: z.int().min(1),
     warmUpDays: z.int().min(0),
+    date: z.string(),
     startHour: z.int().min(0),
     seed: z.union([z.int().min(0), z.string().regex(/^\d{1,18}$/)]),
     optimum: z.boolean(),

@@ -27,7 +27,6 @@ export interface TestnetDescription extends PolicyChoice, RunStart {
   seed: string | undefined;
   prices?: string | undefined;
   priceOptions?: PriceReadOptions;
-  date?: string | undefined;
   steps?: number | undefined;
   /** Light nodes per process; defaults to the preset's value. */
   nodesPerProcess?: number | undefined;
@@ -66,10 +65,17 @@ export function describeDevelopment(manifest: Manifest): string[] {
   return notes;
 }
 
+interface ChainOrigin {
+  timeMs: number;
+  protocol?: number | undefined;
+  /** The date selects only the day in the price file, as it did up to release 0.3.0. */
+  keepsCalendar?: boolean;
+}
+
 /** Checks a description and plans its testnet, with ports from 1 up. Throws the codes of `presetOf` and of price files. */
 export async function planTestnet(
   description: TestnetDescription,
-  { timeMs, protocol }: { timeMs: number; protocol?: number | undefined },
+  { timeMs, protocol, keepsCalendar = false }: ChainOrigin,
 ): Promise<Manifest> {
   const { config = null, objective, protectMembers, policyFile } = description;
   const chain = {
@@ -79,8 +85,9 @@ export async function planTestnet(
     protocol,
     miners: checkMiners(description.miners),
   };
-  const { warmUpDays, startHour } = chooseStart(description, chain);
-  const preset = presetOf({ ...chain, startHour });
+  const { warmUpDays, startHour, date: givenDate } = chooseStart(description, chain);
+  const date = keepsCalendar ? undefined : givenDate;
+  const preset = presetOf({ ...chain, date, startHour });
   requirePolicySupport(description, preset);
 
   return createManifest({
@@ -90,6 +97,7 @@ export async function planTestnet(
     protectMembers,
     policyFile: policyFile && resolve(policyFile),
     warmUpDays: description.prepareHomes && warmUpDays,
+    date,
     startHour,
     seed: description.seed ?? DEFAULT_SEED,
     timeMs,
@@ -116,7 +124,7 @@ export function listSettings(manifest: Manifest) {
     '--warm-up-days': manifest.warmUpDays ?? 0,
     '--start-hour': manifest.startHour,
     '--prices': prices && JSON.stringify(Object.entries({ ...prices, date: 0, fromMs: 0 }).sort()),
-    '--date': prices?.date,
+    '--date': manifest.date ?? prices?.date,
   };
 }
 type Settings = ReturnType<typeof listSettings>;
@@ -143,7 +151,7 @@ export async function listGivenSettings(
     '--warm-up-days': description.warmUpDays,
     '--start-hour': description.startHour,
     '--prices': asked['--prices'],
-    '--date': asked['--date'],
+    '--date': description.date ?? prices?.source.date,
   } satisfies Record<keyof Settings, unknown>;
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value != null));
 }

@@ -280,6 +280,31 @@ describe('the data folder of a machine', () => {
     expect(readManifest(options.dataDir)?.protectMembers).toBe(true);
   });
 
+  it('starts on the given date, and refuses another one later', async () => {
+    const options = optionsOf('0', { date: '2025-01-15' });
+    await writeMachineFolder(options);
+
+    const genesis = readFileSync(dataFolder(options.dataDir).genesis, 'utf8');
+    expect(genesis).toContain(String(Date.parse('2025-01-15T09:00+01:00')));
+    await expect(writeMachineFolder({ ...options, date: '2025-01-16' })).rejects.toThrow(
+      '--date (2025-01-15, not 2025-01-16)',
+    );
+  });
+
+  it('keeps the August calendar of an earlier folder, whose date selected only its prices', async () => {
+    const prices = join(dir, 'prices.csv');
+    writeFileSync(prices, 'time,price (EUR/MWh)\n2025-01-15T08:00Z,100\n2025-01-15T09:00Z,110\n');
+    const options = optionsOf('0', { prices, date: '2025-01-15', steps: 1 });
+    await writeMachineFolder(options);
+    const { date: _, ...earlier } = readManifest(options.dataDir)!;
+    const genesis = genesisFileText(buildGenesis(earlier), { development: false });
+    writeFileSync(join(options.dataDir, 'manifest.json'), JSON.stringify(earlier));
+    writeFileSync(dataFolder(options.dataDir).genesis, genesis);
+
+    expect(await writeMachineFolder(options)).toMatchObject({ isNew: false });
+    expect(genesis).toContain(String(Date.parse('2025-08-15T09:00+02:00')));
+  });
+
   it('looks up nodes by name and position', async () => {
     expect((await writeMachineFolder(optionsOf('11'))).node).toBe('n12');
     for (const node of ['12', 'n13', '']) {

@@ -112,7 +112,11 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   const protocol = options.protocol ?? Math.min(newest, held?.protocol ?? newest);
   const warmUpDays = options.warmUpDays ?? (held ? (held.warmUpDays ?? 0) : undefined);
   const protectMembers = options.protectMembers ?? (held ? (held.protectMembers ?? true) : undefined);
-  const manifest = await planTestnet({ ...options, warmUpDays, protectMembers }, { timeMs, protocol });
+  const keepsCalendar = held?.prices != null && held.date === undefined;
+  const manifest = await planTestnet(
+    { ...options, warmUpDays, protectMembers },
+    { timeMs, protocol, keepsCalendar },
+  );
   const places = placeNodes(manifest, options);
   if (held === null) return { manifest, places };
 

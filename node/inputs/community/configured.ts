@@ -6,9 +6,9 @@ import { findPreset, PRESETS } from '../../chain/protocol/presets/presets.ts';
 import { BASE_VERSION } from '../../chain/protocol/versions.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
 import { localDateAt, localDayStartUtcMs } from '../../platform/time/local-time.ts';
-import { firstInstantAt } from '../../platform/time/time-zone.ts';
+import { firstInstantAt, offsetMsAt } from '../../platform/time/time-zone.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { HOUR_MS } from '../../platform/util/time.ts';
+import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { listGivenKeys, parseSeedConfig, type SeedConfig } from '../config/seed-config.ts';
 import { FLOOR_HEX_ZEROS } from '../config/seed-config-keys.ts';
 import { applyDifficulty, clampDifficulty } from './difficulty.ts';
@@ -73,6 +73,7 @@ interface ConfigOverrides {
   readonly prosumers?: number | undefined;
   readonly miners?: number | undefined;
   readonly steps?: number | undefined;
+  readonly date?: string | undefined;
   readonly startHour?: number | undefined;
   readonly policy?: string | undefined;
 }
@@ -92,6 +93,7 @@ export function configWarnings(config: string | null, options: ConfigOverrides =
   const noPolicy = options.policy === 'none' && '--policy is none';
   const reasons: Record<string, string | false> = {
     hours: options.steps !== undefined && '--steps replaces it',
+    date: options.date !== undefined && '--date replaces it',
     start_hour: options.startHour !== undefined && '--start-hour replaces it',
     'community.num_prosumers': options.prosumers !== undefined && '--prosumers replaces it',
     'blockchain.number_of_miners': options.miners !== undefined && '--miners replaces it',
@@ -152,7 +154,8 @@ export function presetOf(given: {
   community?: CommunityPlan | undefined;
   /** Name of a built-in policy that overrides all of these. */
   objective?: string | undefined;
-  /** Local hour of step 0; overrides that of the preset or configuration. */
+  /** Local date and hour of step 0; they override those of the preset or configuration. */
+  date?: string | undefined;
   startHour?: number | undefined;
   /** Those of a manifest with more members than the preset holds. */
   quotas?: Quotas | undefined;
@@ -172,24 +175,27 @@ export function presetOf(given: {
   // A configuration file implies the rules of the Prosumers project, which are protocol version 5.
   const named = requirePreset(preset, protocol ?? (config === null ? undefined : BASE_VERSION));
   const priced = given.prices ? onWholesalePrices(named) : named;
-  if (config === null) return startAt(withMiners(priced, miners), given.startHour);
+  if (config === null) return startAt(withMiners(priced, miners), given.date, given.startHour);
 
   const settings = parseSeedConfig(config);
   const applied = applyDifficulty(withMiners(configured(priced, settings), miners), settings.difficulty);
-  return startAt(applied, given.startHour ?? settings.startHour);
+  return startAt(applied, given.date, given.startHour ?? settings.startHour);
 }
 
 function withMiners(preset: Preset, miners: number | undefined): Preset {
   return miners === undefined ? preset : { ...preset, community: { ...preset.community, miners } };
 }
 
-/** Moves step 0 to a local hour of the same day. */
-function startAt(preset: Preset, hour: number | undefined): Preset {
-  if (hour === undefined) return preset;
+/** Moves step 0 to a local date and hour; what is not given stays. */
+function startAt(preset: Preset, date: string | undefined, hour: number | undefined): Preset {
+  if (date === undefined && hour === undefined) return preset;
 
   const { timeZone } = localeOf(preset.policy);
-  const date = localDateAt(preset.params.calendarStartMs, timeZone);
-  const calendarStartMs = firstInstantAt(localDayStartUtcMs(date, 'UTC') + hour * HOUR_MS, timeZone);
+  const usualMs = preset.params.calendarStartMs;
+  const dayMs = localDayStartUtcMs(date ?? localDateAt(usualMs, timeZone), 'UTC');
+  const timeOfDayMs =
+    hour === undefined ? (usualMs + offsetMsAt(usualMs, timeZone)) % DAY_MS : hour * HOUR_MS;
+  const calendarStartMs = firstInstantAt(dayMs + timeOfDayMs, timeZone);
   return { ...preset, params: { ...preset.params, calendarStartMs } };
 }
 

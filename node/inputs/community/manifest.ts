@@ -67,6 +67,7 @@ export const Manifest = z.strictObject({
   protectMembers: z.boolean().optional(),
   /** See `RunStart`. The warm-up's result is in each node's home model. */
   warmUpDays: count.max(MAX_WARM_UP_DAYS).optional(),
+  date: z.iso.date().optional(),
   startHour: count.max(LAST_HOUR).optional(),
   /** Number of miners in the genesis; absent: that of the preset or configuration. */
   miners: z.int().min(1).optional(),
@@ -241,6 +242,7 @@ export function createManifest(options: ManifestOptions): Manifest {
     ...(options.policyFile && { policyFile: options.policyFile }),
     ...(protectMembers !== undefined && { protectMembers }),
     ...(options.warmUpDays ? { warmUpDays: options.warmUpDays } : {}),
+    ...(options.date !== undefined && { date: options.date }),
     ...(options.startHour !== undefined && { startHour: options.startHour }),
     ...(options.miners !== undefined && { miners: options.miners }),
     ...(options.agents === false && { agents: false }),

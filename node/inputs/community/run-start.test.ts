@@ -39,6 +39,26 @@ it.each([
   expect(configure(settings, startHour).params.calendarStartMs).toBe(Date.parse(expected));
 });
 
+it.each([
+  [{ ...DEMO, date: '2025-01-15' }, '2025-01-15T09:00+01:00'],
+  [{ ...DEMO, date: '2025-03-30' }, '2025-03-30T09:00+02:00'],
+  [{ ...DEMO, date: '2024-02-29', startHour: 0 }, '2024-02-29T00:00+01:00'],
+  [{ ...DEMO, date: '2025-01-15', config: '{"date":"2024-06-01","start_hour":7}' }, '2025-01-15T07:00+01:00'],
+])('moves the calendar of %o to %s', (run, expected) => {
+  expect(presetOf(run).params.calendarStartMs).toBe(Date.parse(expected));
+});
+
+it.each(['2025-02-29', '15/01/2025', '', '1995-12-31', '2100-01-01'])('refuses the date "%s"', (date) => {
+  expect(() => chooseStart({ date }, DEMO)).toThrow(/date/);
+});
+
+it('takes a date beside a community file only as the day in a price file', () => {
+  const run = { ...DEMO, community: {} };
+
+  expect(() => chooseStart({ date: '2025-01-15' }, run)).toThrow('does not move a community file');
+  expect(chooseStart({ date: '2025-01-15', prices: 'prices.csv' }, run).date).toBeUndefined();
+});
+
 it('warns of a run without sun', () => {
   const twoHours = { hours: 2, step_minutes: 5 };
 

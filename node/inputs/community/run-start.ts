@@ -1,14 +1,18 @@
-/** How a simulation or testnet begins: its local hour, and the days that its homes have lived before. */
+/** How a simulation or testnet begins: its local date and hour, and the days that its homes have lived before. */
 
 import { calendarMs } from '../../chain/market/windows.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
 import { solarPosition } from '../../home/forecast/solar.ts';
+import { localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { usageError } from '../../platform/util/usage-error.ts';
+import { FIRST_YEAR } from '../config/seed-config.ts';
 import { CONFIGURED_PRESET } from './configured.ts';
 
 export interface RunStart {
   /** Days that the homes run, market-only, before step 0. Absent: none, so batteries start empty. */
   readonly warmUpDays?: number | undefined;
+  /** Local date of step 0, YYYY-MM-DD. Absent: that of the preset or configuration. */
+  readonly date?: string | undefined;
   /** Local hour of step 0. Absent: that of the preset or configuration. */
   readonly startHour?: number | undefined;
 }
@@ -16,20 +20,36 @@ export interface RunStart {
 /** The warm-up takes its days from the week of history that simulated homes have. */
 export const MAX_WARM_UP_DAYS = 7;
 export const LAST_HOUR = 23;
+const LAST_YEAR = 2099;
 
 function checkRange(value: number | undefined, option: string, most: number): void {
   if (value === undefined || (Number.isInteger(value) && value >= 0 && value <= most)) return;
   throw usageError(`invalid ${option} ${value}`, `use a whole number from 0 to ${most}`);
 }
 
+/** Throws DATE_INVALID, USAGE. */
+function checkDate(date: string): void {
+  const year = new Date(localDayStartUtcMs(date, 'UTC')).getUTCFullYear();
+  if (year >= FIRST_YEAR && year <= LAST_YEAR) return;
+  throw usageError(`invalid --date ${date}`, `use a year from ${FIRST_YEAR} to ${LAST_YEAR}`);
+}
+
 /** Validates the user's choice. By default presets warm up for a day, except under the Prosumers project's rules. */
 export function chooseStart(
-  { warmUpDays, startHour }: RunStart,
+  { warmUpDays, date, startHour, prices }: RunStart & { readonly prices?: string | undefined },
   run: { preset: string; config: string | null; community?: object | null | undefined },
 ): RunStart {
   checkRange(warmUpDays, '--warm-up-days', MAX_WARM_UP_DAYS);
   checkRange(startHour, '--start-hour', LAST_HOUR);
+  if (date !== undefined) checkDate(date);
 
+  // Beside a community file, the date only selects the day in a price file.
+  if (run.community && date !== undefined && prices === undefined) {
+    throw usageError(
+      '--date does not move a community file, which starts where its data start',
+      'omit it, and set period.from in the file',
+    );
+  }
   if (run.community && (warmUpDays || startHour !== undefined)) {
     throw usageError(
       `${warmUpDays ? '--warm-up-days' : '--start-hour'} does not apply to a community file, which starts where its data start`,
@@ -38,7 +58,11 @@ export function chooseStart(
   }
 
   const startsEmpty = run.community || run.config !== null || run.preset === CONFIGURED_PRESET;
-  return { warmUpDays: warmUpDays ?? (startsEmpty ? 0 : 1), startHour };
+  return {
+    warmUpDays: warmUpDays ?? (startsEmpty ? 0 : 1),
+    date: run.community ? undefined : date,
+    startHour,
+  };
 }
 
 /** Below this elevation, roofs produce next to nothing. */

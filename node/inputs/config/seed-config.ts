@@ -14,7 +14,7 @@ const MAX_UINT32 = 2 ** 32 - 1;
 const MAX_UINT16 = 65_535;
 const STEP_MINUTES = [5, 15, 60];
 /** Italy's current daylight saving rules date from 1996. */
-const FIRST_YEAR = 1996;
+export const FIRST_YEAR = 1996;
 const MAX_STEPS = 1_000_000;
 
 /** A parsed Prosumers configuration; omitted keys take that project's defaults. */

@@ -39,8 +39,6 @@ export interface SimulateArguments extends PriceReadArguments, RunStart {
   seed: string;
   /** Path of a wholesale price file. Default: synthetic prices. */
   prices?: string | undefined;
-  /** First day to take from the price file. Default: the configuration's date. */
-  date?: string | undefined;
   /** Language of the report's first page. */
   language?: Language | undefined;
   out: string;

@@ -55,6 +55,7 @@ export function drawCommunity(
     light = null,
     members: size,
     miners,
+    date,
     startHour,
     protectMembers,
     keepsLoadModel,
@@ -62,7 +63,17 @@ export function drawCommunity(
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const prices = replay?.source ?? null;
   const community = loaded?.plan;
-  const terms = { preset: presetName, config, protocol, prices, community, objective, startHour, miners };
+  const terms = {
+    preset: presetName,
+    config,
+    protocol,
+    prices,
+    community,
+    objective,
+    date,
+    startHour,
+    miners,
+  };
   const timeMs = presetOf(terms).params.calendarStartMs;
   const manifest = createManifest({
     ...terms,

@@ -25,7 +25,7 @@ community:
   # The name of a built-in policy.
   policy: ""
   protectMembers: null
-  # First day in the price file, YYYY-MM-DD.
+  # First day, YYYY-MM-DD: sets the sun, weather, weekday and the day in a price file.
   date: ""
 
   # Contents of text files, up to 1 MB in all: --set-file community.policyFile=./policy.mjs
