@@ -8,7 +8,8 @@ import { defaultDataDir } from './paths.ts';
 /** Null if the options select an ordinary node. Results have the RPC methods' fields, without chain data. */
 export async function findApplicant(options: NodeOptions) {
   const folder = dataFolder(resolve(options['data-dir'] ?? defaultDataDir()));
-  const selectsOther = options.rpc || process.env.WATTMESH_RPC || options.node || options.dir;
+  const selectsOther =
+    options.rpc || (process.env.WATTMESH_RPC && !options['data-dir']) || options.node || options.dir;
   if (selectsOther || !awaitsAdmission(folder)) return null;
   const { readNodeConfig } = await import('../inputs/config/layers.ts');
   const { publicKeyHex, readNodeKeys } = await import('../daemon/setup/keys/keys-file.ts');

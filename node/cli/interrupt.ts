@@ -1,17 +1,35 @@
+/** Interrupts long commands: on a termination signal, and when nobody reads their output any more. */
+import { EXIT } from '../platform/util/error-codes/categories.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
 
-/** Runs `work` with a signal that aborts on a termination signal. `work` does its own cleanup. */
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/** One Ctrl-C may arrive twice within this time: from the terminal, and forwarded by npm. */
+const ECHO_MS = 250;
+
+const active = new Set<AbortController>();
+
+/** Aborts the work of every `withInterrupt` in progress. */
+export function interrupt(cause: string): void {
+  const error = new WattmeshError({ code: 'INTERRUPTED', message: `interrupted by ${cause}`, remedy: '' });
+  for (const controller of active) controller.abort(error);
+}
+
+/** Runs `work` with a signal that aborts on an interrupt. `work` does its own cleanup, which a second Ctrl-C cuts short. */
 export async function withInterrupt<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
+  let firstMs: number | undefined;
   const onSignal = (name: NodeJS.Signals): void => {
-    const message = `interrupted by ${name}`;
-    controller.abort(new WattmeshError({ code: 'INTERRUPTED', message, remedy: '' }));
+    firstMs ??= performance.now();
+    if (name === 'SIGINT' && performance.now() - firstMs > ECHO_MS) process.exit(EXIT.interrupted);
+    interrupt(name);
   };
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-  for (const signal of signals) process.on(signal, onSignal);
+
+  active.add(controller);
+  for (const signal of SIGNALS) process.on(signal, onSignal);
   try {
     return await work(controller.signal);
   } finally {
-    for (const signal of signals) process.off(signal, onSignal);
+    active.delete(controller);
+    for (const signal of SIGNALS) process.off(signal, onSignal);
   }
 }

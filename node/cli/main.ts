@@ -4,12 +4,23 @@ import { asPathError } from '../platform/files/path-errors.ts';
 import { completeShortWrites } from '../platform/files/redirected-output.ts';
 import { nextCommand } from './error-hints.ts';
 import { EXIT, exitCodeOf } from './exit-codes.ts';
+import { interrupt } from './interrupt.ts';
+import { endWithNpm } from './npm-parent.ts';
 import { printError, printNote } from './output.ts';
 import { runCommandLine } from './parser.ts';
 
+/** Once its reader is gone, a long command is interrupted. Any other finishes unheard, so that its exit code is true. */
+function onOutputClosed(): void {
+  interrupt('closed output');
+}
+
 function onOutputError(error: NodeJS.ErrnoException): void {
-  // The reader has closed the pipe, so exit silently.
-  if (error.code === 'EPIPE') process.exit(0);
+  const hasHungUp = error.code === 'EIO' && process.stdout.isTTY;
+  if (error.code === 'EPIPE' || hasHungUp) {
+    onOutputClosed();
+    return;
+  }
+
   printError(asPathError(Object.assign(error, { path: 'standard output' })));
   process.exit(EXIT.failure);
 }
@@ -17,7 +28,9 @@ function onOutputError(error: NodeJS.ErrnoException): void {
 /** Runs `wattmesh` with the arguments after the program's name; sets the process's exit code and never throws. */
 export async function main(argv: readonly string[]): Promise<void> {
   process.stdout.off('error', onOutputError).on('error', onOutputError);
+  process.stderr.off('error', onOutputClosed).on('error', onOutputClosed);
   try {
+    endWithNpm();
     completeShortWrites(process.stdout);
     await runCommandLine(argv);
   } catch (thrown) {

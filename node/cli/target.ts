@@ -1,7 +1,14 @@
 /** Finds the node that a command targets. */
+
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
-import { locateTestnet, requireNode } from '../../testnet/launcher/locate.ts';
+import {
+  listTestnetFolders,
+  locateTestnet,
+  openedFolder,
+  requireNode,
+} from '../../testnet/launcher/locate.ts';
 import type { RpcClient } from '../daemon/rpc/client.ts';
 import { clientOf } from '../daemon/rpc/client-pool.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
@@ -11,6 +18,7 @@ import { WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
+import { printNote } from './output.ts';
 import { defaultDataDir } from './paths.ts';
 
 /** A node that may or may not be reachable. */
@@ -50,11 +58,17 @@ function inFolder(dataDir: string): Candidate {
   );
 }
 
+/** The node's data folder, or its copy while `testnet open` serves that. */
+function findNodeFolder(dir: string, name: string): string {
+  const copy = nodeFolder(openedFolder(dir), name);
+  return readRunningFile(copy) === null ? nodeFolder(dir, name) : copy;
+}
+
 /** The testnet's nodes that have recorded an RPC URL, in manifest order. */
 function inTestnet(dir: string | undefined): Candidate[] {
   const testnet = locateTestnet(NodeNames, dir);
   return testnet.manifest.nodes.flatMap(({ name }) => {
-    const dataDir = nodeFolder(testnet.dir, name);
+    const dataDir = findNodeFolder(testnet.dir, name);
     const running = readRunningFile(dataDir);
     return running === null ? [] : [{ url: running.url, dataDir }];
   });
@@ -90,32 +104,60 @@ function inOptionalTestnet(dir: string | undefined): Candidate[] {
   }
 }
 
-async function firstThatAnswers(candidates: readonly Candidate[]): Promise<Candidate | null> {
-  for (const candidate of candidates) {
-    try {
-      await clientOf({ url: candidate.url, timeoutMs: PROBE_MS }).call('node_info');
-      return candidate;
-    } catch (error) {
-      if (!(error instanceof WattmeshError)) throw error;
-    }
+/** Null if no node answers. */
+async function probe(url: string): Promise<{ peerId: string } | null> {
+  try {
+    return await clientOf({ url, timeoutMs: PROBE_MS }).call('node_info');
+  } catch (error) {
+    if (error instanceof WattmeshError) return null;
+    throw error;
   }
-  return null;
+}
+
+/** Whether `url` is an address of the node in `dataDir`, such as a container's published port. */
+async function leadsToFolder(url: string, dataDir: string): Promise<boolean> {
+  const running = readRunningFile(dataDir);
+  // A folder without a node only supplies the token.
+  if (running === null) return !existsSync(dataFolder(dataDir).config);
+
+  return running.url === url || (await probe(url))?.peerId === running.peerId;
+}
+
+/** The node of WATTMESH_RPC, unless an option selects another. */
+async function fromEnvironment(options: NodeOptions): Promise<Candidate | null> {
+  const text = process.env.WATTMESH_RPC;
+  if (!text || options.rpc !== undefined || options.node !== undefined) return null;
+
+  const candidate = byUrl(text, options);
+  if (candidate.dataDir === null) return options.dir === undefined ? candidate : null;
+  return (await leadsToFolder(candidate.url, candidate.dataDir)) ? candidate : null;
+}
+
+/** The nodes to try when none is named. The environment outranks the most recent testnet. */
+function listDefaults(): Candidate[] {
+  const running = readRunningFile(defaultDataDir());
+  const own = running === null ? [] : [{ url: running.url, dataDir: defaultDataDir() }];
+  const recent = inOptionalTestnet(undefined);
+  const opened = listTestnetFolders().map(openedFolder).filter(existsSync).flatMap(inOptionalTestnet);
+
+  return process.env.WATTMESH_DATA_DIR ? [...own, ...recent, ...opened] : [...recent, ...own, ...opened];
 }
 
 async function choose(options: NodeOptions): Promise<Candidate> {
-  const rpc = options.rpc ?? process.env.WATTMESH_RPC;
-  if (rpc !== undefined && rpc !== '') return byUrl(rpc, options);
+  if (options.node !== undefined && (options.rpc || options['data-dir'] !== undefined)) {
+    printNote(`warning: --node is ignored, because ${options.rpc ? '--rpc' : '--data-dir'} selects the node`);
+  }
+  const addressed = options.rpc ? byUrl(options.rpc, options) : await fromEnvironment(options);
+  if (addressed !== null) return addressed;
+
   if (options['data-dir'] !== undefined) return inFolder(resolve(options['data-dir']));
   if (options.node !== undefined) {
     const testnet = locateTestnet(NodeNames, options.dir);
-    return inFolder(nodeFolder(testnet.dir, requireNode(testnet, options.node).name));
+    return inFolder(findNodeFolder(testnet.dir, requireNode(testnet, options.node).name));
   }
-  const inDefault = readRunningFile(defaultDataDir());
-  const own = inDefault === null ? [] : [{ url: inDefault.url, dataDir: defaultDataDir() }];
-  const candidates =
-    options.dir === undefined ? [...inOptionalTestnet(undefined), ...own] : inTestnet(options.dir);
-  const found = await firstThatAnswers(candidates);
-  if (found !== null) return found;
+
+  const candidates = options.dir === undefined ? listDefaults() : inTestnet(options.dir);
+  for (const candidate of candidates) if ((await probe(candidate.url)) !== null) return candidate;
   throw noNode(
     'no node is reachable',
     'run "wattmesh testnet up", or specify a node with --rpc or --data-dir',
@@ -123,7 +165,7 @@ async function choose(options: NodeOptions): Promise<Candidate> {
 }
 
 /**
- * Uses `--rpc` or WATTMESH_RPC, `--data-dir`, `--node`, or else the first responding testnet node. Throws NODE_NONE.
+ * Uses `--rpc`, `--data-dir`, `--node`, `--dir`, WATTMESH_RPC, or else the first responding testnet node. Throws NODE_NONE.
  */
 export async function findNode(options: NodeOptions): Promise<Target> {
   const candidate = await choose(options);

@@ -10,9 +10,8 @@ import { readRunningFile, readToken } from '../../node/inputs/config/running-fil
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
 import { type StartOptions, startNode } from './launcher.ts';
-import { stopLegacyNodes } from './legacy-stop.ts';
 import { requireNode } from './locate.ts';
-import { runningMeters, startMeters } from './meters.ts';
+import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import {
   isRunning,
   type ProcessRecord,
@@ -33,6 +32,7 @@ import {
   type Testnet,
 } from './state.ts';
 import { stopNodes } from './stop-nodes.ts';
+import { stopUnverifiedNodes } from './unverified-stop.ts';
 
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
@@ -135,9 +135,17 @@ export async function startDownNode(testnet: Testnet, name: string, options: Sta
 
 /** Restarts the meter simulator; returns its output folder. */
 async function startDownMeters(testnet: Testnet, options: StartOptions): Promise<string> {
-  if (!options.bound && livingSupervisor(testnet.dir) !== null) requestStart(testnet.dir, METERS);
-  else await startMeters(testnet, options);
-  return processFolder(testnet.dir, METERS);
+  const { dir, manifest } = testnet;
+  if (!options.bound && livingSupervisor(dir) !== null) {
+    requestStart(dir, METERS);
+    return processFolder(dir, METERS);
+  }
+
+  const meters = await startMeters(testnet, options);
+  // All meters can connect only while every node's broker runs.
+  const canConnect = runningNodes(dir, manifest).size === manifest.nodes.length;
+  if (meters !== null && canConnect && !options.bound) await waitForMeters(dir, meters, options);
+  return processFolder(dir, METERS);
 }
 
 export interface DownResult extends StopResult {
@@ -150,10 +158,11 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
   const { dir, manifest } = testnet;
   // The nodes share the CPU while they close their connections and stores.
   const graceMs = nodeGraceMs * Math.max(1, manifest.nodes.length / NODES_PER_GRACE);
-  // When a node is down, the meters wait about one grace period for it before they exit.
+  // When a node is slow, the meters wait about one grace period for it before they exit.
   const metersGraceMs = 2 * graceMs;
   const supervisor = livingSupervisor(dir);
-  if (supervisor !== null && supervisor.pid !== process.pid) {
+  const isSupervised = supervisor !== null && supervisor.pid !== process.pid;
+  if (isSupervised) {
     signalProcess(supervisor, 'SIGTERM');
     // It stops the meters and then the nodes, each with a grace period.
     const stubborn = await waitForExit([supervisor], metersGraceMs + graceMs + KILL_LIMIT_MS);
@@ -165,9 +174,10 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
   // The meters exit once their last readings are acknowledged, which needs the nodes' brokers.
   resumeProcesses(nodes.map(([, record]) => record));
   const stages = [
+    { stopped: isSupervised ? 1 : 0, killed: 0, left: [] },
     await stopProcesses(meters === null ? [] : [meters], metersGraceMs),
     await stopNodes(dir, nodes, graceMs),
-    await stopLegacyNodes(testnet, graceMs),
+    await stopUnverifiedNodes(testnet, graceMs),
   ];
   const result = stages.reduce((total, stage) => ({
     stopped: total.stopped + stage.stopped,

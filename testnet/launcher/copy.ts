@@ -1,6 +1,8 @@
 /** Copies a stopped testnet to free ports, so that the copy and the original never meet. */
+
 import { randomUUID } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest, ManifestNode } from '../../node/inputs/community/manifest.ts';
@@ -15,14 +17,15 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { shellWord } from '../../node/platform/util/shell-word.ts';
 import { seedAddresses } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
+import { inspectTestnet } from './inventory.ts';
 import { runningMeters } from './meters.ts';
-import { faultsPath, findTestnet, runningNodes, type Testnet } from './state.ts';
+import { faultsPath, findTestnet, type Testnet } from './state.ts';
 
 /** Files that describe the original's processes. */
 const PROCESS_STATE = /^(?:(?:testnet|process|running)\.json|process-.*\.lock|token|start-requests)$/;
 
-function requireStopped({ dir, manifest }: Testnet): void {
-  if (runningNodes(dir, manifest).size === 0 && runningMeters(dir) === null) return;
+function requireStopped({ dir }: Testnet): void {
+  if (inspectTestnet(dir).nodesRunning === 0 && runningMeters(dir) === null) return;
 
   throw new WattmeshError({
     code: 'NODE_RUNNING',
@@ -108,7 +111,7 @@ export async function copyTestnet(from: string, to: string, only?: string): Prom
     );
   };
   createEmptyFolder(dir);
-  cpSync(source, dir, { recursive: true, dereference: true, filter: isCopied });
+  await cp(source, dir, { recursive: true, dereference: true, filter: isCopied });
 
   const copy = { dir, manifest: await moveToFreePorts(original.manifest) };
   for (const node of copy.manifest.nodes) if (isWanted(node.name)) await readdressNode(copy, node);

@@ -125,7 +125,7 @@ async function startProcess(
   const folders = roots.flatMap((root) => ['--data-dir', root]);
   const isHeld = options.holdsMiners && nodes.some(({ roles }) => roles.includes('miner'));
   const settings = isHeld ? ['--set', 'mining.enabled=false'] : [];
-  const { record, child } = await spawnProcess({
+  const { record, child, release } = await spawnProcess({
     script: options.nodeScript,
     args: ['start', ...folders, ...settings, ...(options.bound ? ['--die-with-parent'] : [])],
     outputPath: outputPath(roots[0]!),
@@ -140,6 +140,8 @@ async function startProcess(
   for (const { name } of nodes) {
     writeNodeProcess(testnet.dir, name, { ...record, startedMs: Date.now() });
   }
+  release();
+
   const started: StartedNode[] = [];
   // The nodes start sequentially, each with its own timeout.
   for (const node of nodes) {

@@ -1,10 +1,11 @@
 /** Finds a testnet, by default the one started last, and its nodes. */
-import { mkdirSync, readFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { ZodType } from 'zod';
 import { findHome, type HomeNames } from '../../node/chain/protocol/home-names.ts';
-import { nodeFolder, readManifestAs } from '../../node/inputs/community/folder.ts';
+import { manifestPath, nodeFolder, readManifestAs } from '../../node/inputs/community/folder.ts';
 import { deriveNames } from '../../node/inputs/community/node-names.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
@@ -19,20 +20,69 @@ export function stateHome(env: NodeJS.ProcessEnv = process.env): string {
 
 const pointerPath = (env?: NodeJS.ProcessEnv): string => join(stateHome(env), 'current-testnet');
 
-/** Makes `dir` the default testnet of commands without `--dir`. */
-export function rememberTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
-  const path = pointerPath(env);
+/** Holds the testnets that were created without `--dir`. */
+export const defaultTestnetsFolder = (): string => join(stateHome(), 'testnets');
+/** Holds a pointer file for each testnet that was started. */
+const registerFolder = (env?: NodeJS.ProcessEnv): string => join(stateHome(env), 'known-testnets');
+
+export const resolveLinks = (dir: string): string => (existsSync(dir) ? realpathSync(dir) : resolve(dir));
+export const listFolder = (dir: string): string[] => (existsSync(dir) ? readdirSync(dir) : []);
+
+function hashPath(dir: string): string {
+  return createHash('sha256').update(resolveLinks(dir)).digest('hex').slice(0, 16);
+}
+
+/** Where `testnet open` keeps its temporary copy of the testnet in `dir`. */
+export const openedFolder = (dir: string): string => join(stateHome(), 'opened', hashPath(dir));
+
+function writePointer(path: string, dir: string): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileAtomic(path, `${dir}\n`);
 }
 
-export function currentTestnet(env?: NodeJS.ProcessEnv): string | null {
+function readPointer(path: string): string | null {
   try {
-    const dir = readFileSync(pointerPath(env), 'utf8').trim();
+    const dir = readFileSync(path, 'utf8').trim();
     return dir === '' ? null : dir;
   } catch {
     return null;
   }
+}
+
+/** Makes a testnet known to `testnet list` and `testnet down`. */
+export function registerTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
+  writePointer(join(registerFolder(env), hashPath(dir)), dir);
+}
+
+/** Makes `dir` the default testnet of commands without `--dir`. */
+export function rememberTestnet(dir: string, env?: NodeJS.ProcessEnv): void {
+  // The previous one may have been started by a release without the register.
+  registerTestnet(currentTestnet(env) ?? dir, env);
+  registerTestnet(dir, env);
+  writePointer(pointerPath(env), dir);
+}
+
+/** Call it before the testnet's folder is deleted. */
+export function forgetTestnet(dir: string): void {
+  const recent = currentTestnet();
+  if (recent !== null && resolveLinks(recent) === resolveLinks(dir)) rmSync(pointerPath(), { force: true });
+  rmSync(join(registerFolder(), hashPath(dir)), { force: true });
+  rmSync(openedFolder(dir), { recursive: true, force: true });
+}
+
+export function currentTestnet(env?: NodeJS.ProcessEnv): string | null {
+  return readPointer(pointerPath(env));
+}
+
+/** The real paths of the known testnets that still exist. */
+export function listTestnetFolders(): string[] {
+  const listPaths = (folder: string): string[] => listFolder(folder).map((name) => join(folder, name));
+  const named = [pointerPath(), ...listPaths(registerFolder())].flatMap((path) => readPointer(path) ?? []);
+
+  const existing = [...named, ...listPaths(defaultTestnetsFolder())].filter((dir) =>
+    existsSync(manifestPath(dir)),
+  );
+  return [...new Set(existing.map(resolveLinks))].sort();
 }
 
 /** The testnet in `dir`, or the one started last; throws TESTNET_NONE, TESTNET_MISSING, MANIFEST_DAMAGED. */

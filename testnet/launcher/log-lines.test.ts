@@ -84,3 +84,11 @@ describe('a growing file', () => {
     expect(tail[2]).toContain('boom');
   });
 });
+
+it.each([
+  ['n03: waiting for the chain to start', 'info'],
+  ['p-0001: the connection to the broker failed', 'warn'],
+  ['TypeError: waiting is not a function', 'error'],
+])('gives the plain line "%s" the level %s', (text, level) => {
+  expect(parseLogLine('n03', text).level).toBe(level);
+});

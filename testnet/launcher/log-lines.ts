@@ -28,7 +28,17 @@ function timeOf(value: unknown): number {
   return typeof ms === 'number' && Number.isFinite(ms) ? ms : 0;
 }
 
-/** Parses one line; text that is not a JSON object, such as crash output, gets level error. */
+/** What nodes and meters print in normal operation, and about a lost connection. */
+const PLAIN_INFO = /^(?:(?:[a-z]\d+: )?waiting |\d+ meters? from |\d+ readings, )/;
+const PLAIN_WARNING = /^(?:warning|connection closed|feeder|p-\d+): /;
+
+/** Unknown text, such as crash output, is an error. */
+function classifyText(text: string): LogLevel {
+  if (PLAIN_INFO.test(text)) return 'info';
+  return PLAIN_WARNING.test(text) ? 'warn' : 'error';
+}
+
+/** Parses one line: a JSON object, or plain text. */
 export function parseLogLine(node: string, text: string): LogLine {
   try {
     const record = JSON.parse(text) as Record<string, unknown>;
@@ -37,7 +47,7 @@ export function parseLogLine(node: string, text: string): LogLine {
     const message = typeof record.msg === 'string' ? record.msg : '';
     return { node, timeMs: timeOf(record.time), level: levelOf(record.level), message, fields };
   } catch {
-    return { node, timeMs: 0, level: 'error', message: text, fields: {} };
+    return { node, timeMs: 0, level: classifyText(text), message: text, fields: {} };
   }
 }
 

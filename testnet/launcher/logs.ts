@@ -1,7 +1,7 @@
 /** The logs of a testnet's nodes, merged by time. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { outputPath } from './launcher.ts';
 import {
@@ -17,7 +17,7 @@ import type { Testnet } from './state.ts';
 const FOLLOW_POLL_MS = 250;
 
 export interface LogsOptions {
-  /** Nodes to read; empty: all. */
+  /** Nodes to read, or the meters; empty: all. */
   names: readonly string[];
   filter: LogFilter;
   /** Number of existing lines to show. */
@@ -32,9 +32,10 @@ export async function readLogs(
   options: LogsOptions,
   print: (line: LogLine) => void,
 ): Promise<void> {
-  const names = options.names.length > 0 ? options.names : testnet.manifest.nodes.map(({ name }) => name);
+  const names =
+    options.names.length > 0 ? options.names : [...testnet.manifest.nodes.map(({ name }) => name), METERS];
   const readers = names.flatMap((name): { name: string; reader: LineReader; lastMs: number }[] => {
-    const root = nodeFolder(testnet.dir, name);
+    const root = processFolder(testnet.dir, name);
     return [dataFolder(root).log, outputPath(root)].map((path) => ({
       name,
       reader: createLineReader(path),

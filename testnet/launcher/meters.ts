@@ -1,14 +1,17 @@
 /** The process that simulates every home of a testnet: each meter publishes to the broker of its own node. */
+
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { StartOptions } from './launcher.ts';
+import { tailOf } from './log-lines.ts';
 import { isRunning, type ProcessRecord, spawnProcess } from './processes.ts';
 import { readNodeProcess, type Testnet, writeNodeProcess } from './state.ts';
 
 const POLL_MS = 50;
+const CRASH_LINES = 5;
 
 /** The process, if it runs. */
 export function runningMeters(dir: string): ProcessRecord | null {
@@ -16,19 +19,23 @@ export function runningMeters(dir: string): ProcessRecord | null {
   return record !== null && isRunning(record) ? record : null;
 }
 
-/** Starts it, unless it runs or no node of the testnet reads a meter. */
+export function hasMeters({ nodes }: Testnet['manifest']): boolean {
+  return nodes.some(({ mqttPort, meter }) => mqttPort !== null && meter === undefined);
+}
+
+/** Starts it, unless it runs or no node of the testnet reads a simulated meter. */
 export async function startMeters(
   { dir, manifest }: Testnet,
   options: Pick<StartOptions, 'nodeScript' | 'bound' | 'pacer'>,
 ): Promise<ProcessRecord | null> {
   const running = runningMeters(dir);
-  if (running !== null || manifest.nodes.every(({ mqttPort }) => mqttPort === null)) return running;
+  if (running !== null || !hasMeters(manifest)) return running;
   const folder = processFolder(dir, METERS);
   mkdirSync(folder, { recursive: true });
   rmSync(join(folder, METERS_CONNECTED_FILE), { force: true });
 
   const args = ['meters', 'simulate', '--testnet', dir, '--state', folder];
-  const { record } = await spawnProcess({
+  const { record, release } = await spawnProcess({
     script: join(dirname(options.nodeScript), 'cli.mjs'),
     args: options.bound ? [...args, '--die-with-parent'] : args,
     outputPath: join(folder, 'output.log'),
@@ -36,6 +43,7 @@ export async function startMeters(
     pacer: options.pacer,
   });
   writeNodeProcess(dir, METERS, { ...record, startedMs: Date.now() });
+  release();
   return record;
 }
 
@@ -58,7 +66,7 @@ export async function waitForMeters(
         code: 'TESTNET_NOT_READY',
         message: `the simulated meters ${problem}`,
         remedy: `read their log: ${join(folder, 'output.log')}`,
-        details: { laggards: [METERS] },
+        details: { laggards: [METERS], logLines: tailOf(METERS, [join(folder, 'output.log')], CRASH_LINES) },
       });
     }
     await delay(POLL_MS);

@@ -1,9 +1,11 @@
 /** Identifies processes by pid and birth, so that a reused pid is never mistaken for the original process. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { GATE_VARIABLE } from '../../node/platform/files/launch-gate.ts';
 import { PACED_VARIABLE } from '../../node/platform/time/launcher-link.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Pacer } from './pacer.ts';
@@ -150,12 +152,22 @@ export interface SpawnOptions {
 export interface SpawnedProcess {
   record: ProcessRecord;
   child: ChildProcess;
+  /** Call it once the record is stored: a process that is not bound waits for that. */
+  release(): void;
 }
 
 /** Many nodes share one machine: a smaller young heap each costs little time and saves tens of MB. */
 const YOUNG_HEAP_MB = 4;
 /** Likewise fewer V8 worker threads: with a dozen nodes they only compete for the CPU. */
 const V8_THREADS = 1;
+
+/** A testnet's ports outrank those that the environment sets for the user's own node. */
+const WITHOUT_PORTS = {
+  WATTMESH_RPC_PORT: undefined,
+  WATTMESH_P2P_PORT: undefined,
+  WATTMESH_P2P_SEEDS: undefined,
+  WATTMESH_METERING_PORT: undefined,
+};
 
 /** Starts a Node.js program in a session of its own, so that Ctrl-C in our terminal does not reach it. */
 export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
@@ -169,14 +181,13 @@ export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
   ];
   const child = spawn(process.execPath, [...flags, options.script, ...options.args], {
     detached: true,
-    stdio: [
-      options.bound ? 'pipe' : 'ignore',
-      output,
-      output,
-      ...(lock === null ? [] : [lock.fd]),
-      ...(pacer ? ['ipc' as const] : []),
-    ],
-    env: { ...process.env, [PACED_VARIABLE]: pacer && '1' },
+    stdio: ['pipe', output, output, ...(lock === null ? [] : [lock.fd]), ...(pacer ? ['ipc' as const] : [])],
+    env: {
+      ...process.env,
+      ...WITHOUT_PORTS,
+      [PACED_VARIABLE]: pacer && '1',
+      [GATE_VARIABLE]: options.bound ? undefined : '1',
+    },
     windowsHide: true,
   });
   pacer?.attach(child);
@@ -191,7 +202,10 @@ export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
       if (!options.bound) child.unref();
       const pid = child.pid!;
       const birth = lock === null ? (birthOf(pid) ?? 'ended at once') : LOCK_PREFIX + lock.path;
-      resolve({ child, record: { pid, birth } });
+      const release = (): void => {
+        if (!options.bound) child.stdin?.end('recorded', () => child.stdin?.destroy());
+      };
+      resolve({ child, record: { pid, birth }, release });
     });
   });
 }

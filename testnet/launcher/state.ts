@@ -1,18 +1,11 @@
 /** Stored state of a testnet's processes. */
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { processFolder } from '../../node/inputs/community/folder.ts';
 import { Manifest } from '../../node/inputs/community/manifest.ts';
+import { identifyFolder, isCopiedRecord } from '../../node/inputs/config/folder-identity.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { locateTestnet } from './locate.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
@@ -36,22 +29,11 @@ export type TestnetState = z.infer<typeof TestnetState>;
 const NodeProcess = z.object({ ...Process.shape, startedMs: z.int() });
 export type NodeProcess = z.infer<typeof NodeProcess>;
 
-/** The testnet folder that a record was written in. Records of version 0.3 and earlier have none. */
-const Owned = z.object({ folder: z.object({ path: z.string(), inode: z.string() }).optional() });
-
-/** A renamed folder keeps its inode. The path serves on file systems whose inodes change. */
-function identifyFolder(dir: string): { path: string; inode: string } {
-  const { dev, ino } = statSync(dir, { bigint: true });
-  return { path: realpathSync(dir), inode: `${dev}:${ino}` };
-}
-
 /** Null if the record is missing or invalid, or was copied from another testnet's folder. */
 function readRecord<T>(dir: string, path: string, schema: z.ZodType<T>): T | null {
   try {
     const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    const own = identifyFolder(dir);
-    const { folder = own } = Owned.parse(record);
-    return folder.inode === own.inode || folder.path === own.path ? schema.parse(record) : null;
+    return isCopiedRecord(record, dir) ? null : schema.parse(record);
   } catch {
     return null;
   }

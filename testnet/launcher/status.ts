@@ -6,8 +6,9 @@ import { describeFaults, findGroups } from '../../node/daemon/testnet-support/to
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { tableLines } from '../../node/outputs/reports/terminal/table.ts';
+import { hasMeters, runningMeters } from './meters.ts';
 import { type CommunityView, type NodeView, observe } from './observe.ts';
-import { livingSupervisor, runningNodes, type Testnet } from './state.ts';
+import { livingSupervisor, readState, runningNodes, type Testnet } from './state.ts';
 import { type Colors, noSummaryText } from './view.ts';
 
 export interface NodeStatus {
@@ -29,11 +30,30 @@ export interface TestnetStatus {
   seed: string;
   supervised: boolean;
   nodes: NodeStatus[];
+  /** The process of the simulated meters; null if the testnet has none. */
+  meters: { state: 'up' | 'paused' | 'down'; pid: number | null } | null;
   /** Nodes that reach each other; several during a split. */
   groups: string[][];
   /** Active faults in words. */
   faults: string[];
   community: CommunityView | null;
+}
+
+function inspectMeters(dir: string): TestnetStatus['meters'] {
+  const pid = runningMeters(dir)?.pid ?? null;
+  if (pid === null) return { state: 'down', pid };
+  return { state: readProcessState(pid) === 'paused' ? 'paused' : 'up', pid };
+}
+
+/** A supervisor completes its own start, and its meters end with the last step. */
+function describeUnattended(dir: string, meters: TestnetStatus['meters']): string[] {
+  if (livingSupervisor(dir) !== null) return [];
+
+  if (readState(dir)?.holdsMiners)
+    return ['the start is not complete, so nobody mines; to complete it: wattmesh testnet up'];
+  return meters?.state === 'down'
+    ? ['the meters are down; to start them: wattmesh testnet start meters']
+    : [];
 }
 
 export async function testnetStatus({ dir, manifest }: Testnet): Promise<TestnetStatus> {
@@ -72,14 +92,16 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
     height: node.view?.height ?? null,
     peers: views.get(node.name)?.peers ?? [],
   }));
+  const meters = hasMeters(manifest) ? inspectMeters(dir) : null;
   return {
     dir,
     preset: manifest.preset,
     seed: manifest.seed,
     supervised: livingSupervisor(dir) !== null,
     nodes,
+    meters,
     groups: findGroups(linked),
-    faults: describeFaults(linked, readFaults(dir)),
+    faults: [...describeFaults(linked, readFaults(dir)), ...describeUnattended(dir, meters)],
     community: view.community,
   };
 }
@@ -106,7 +128,7 @@ function rowOf({ name, roles, state, paused, pid, rpc, view }: NodeStatus): stri
 }
 
 export function statusLines(status: TestnetStatus, colors: Colors): string[] {
-  const { nodes, community } = status;
+  const { nodes, meters, community } = status;
   const up = nodes.filter((node) => node.state === 'up').length;
   const step =
     community === null
@@ -134,6 +156,9 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
     `${status.preset}  ${up}/${nodes.length} up  ${step}  seed ${status.seed}`,
     head!,
     ...nodes.map((node, i) => (node.state === 'up' ? rows[i]! : colors.red(rows[i]!))),
+    ...(meters === null
+      ? []
+      : [`meters ${meters.state === 'up' ? `up, pid ${meters.pid}` : meters.state.toUpperCase()}`]),
     colors.dim(`folder ${status.dir}${status.supervised ? '; managed by a running "testnet run"' : ''}`),
   ];
 }

@@ -21,7 +21,7 @@ import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
 import { chooseNodesPerProcess, measureSize, requireRoom } from '../setup/resources.ts';
 import { backdate, releaseMiners, scheduled, startFirstTime } from './first-start.ts';
 import { type StartOptions, startNodes, waitForPeers, waitUntilReady } from './launcher.ts';
-import { rememberTestnet, stateHome } from './locate.ts';
+import { defaultTestnetsFolder, rememberTestnet } from './locate.ts';
 import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { withOwnMeters } from './own-meters.ts';
 import { ownRecord, stopProcesses } from './processes.ts';
@@ -45,7 +45,7 @@ export interface UpOptions extends TestnetDescription {
 
 function freshDir(preset: string): string {
   const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
-  return join(stateHome(), 'testnets', `${preset}-${stamp}-${process.pid}`);
+  return join(defaultTestnetsFolder(), `${preset}-${stamp}-${process.pid}`);
 }
 
 function exists(dir: string, why: string): WattmeshError {

@@ -2,6 +2,8 @@
 
 import { rmSync } from 'node:fs';
 import type { dataFolder } from '../../inputs/config/data-folder.ts';
+import { identifyFolder } from '../../inputs/config/folder-identity.ts';
+import type { RunningFile } from '../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -69,6 +71,12 @@ function recordSolar({ access, folder, log }: ServeOptions): (() => void) | unde
   });
 }
 
+function writeRunningFile({ access, folder }: ServeOptions, running: RunningFile): void {
+  // Outside a local testnet the folder may be a container's volume, which looks like a copy from the host.
+  const identity = access.config.lab === null ? undefined : identifyFolder(folder.root);
+  writeFileAtomic(folder.running, `${JSON.stringify({ ...running, folder: identity })}\n`);
+}
+
 /** Errors: those of `RpcServer.start`. */
 export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { access, folder, log } = given;
@@ -123,7 +131,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const endReadings = access.metering?.onReading((reading) => server.emit('meter', meterEvent(reading)));
   const endSolar = recordSolar(given);
   const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
-  writeFileAtomic(folder.running, `${JSON.stringify(running)}\n`);
+  writeRunningFile(given, running);
   log.info({ url, p2p: running.p2p }, 'node is up');
   const totals = createTotalsUpdater(access, log);
   void totals.update();

@@ -84,6 +84,15 @@ describe('the branches of a testnet', () => {
     ]);
   });
 
+  it('name every node of a side that lost during a race', async () => {
+    const [winning, losing] = [grow(COMMON, 'a', 20), grow(COMMON, 'b', 8)];
+    follow('n1', grow(losing, 'b', 2));
+    follow('n2', grow(losing, 'r', 1));
+    for (const name of ['n1', 'n2']) follow(name, winning);
+
+    expect(await look([['n1', 'n2']])).toContain('dropped c40 b50 n1,n2');
+  });
+
   it.each([
     ['the node still has it', 30, true],
     ['finality has deleted its newest blocks', 60, true],

@@ -59,6 +59,22 @@ function findHeld(
   return [...new Set([...leading, ...held])];
 }
 
+/** By block, the nodes that left it or a block after it: a side's nodes may be on rival tips when it loses. */
+function findLeavers(
+  blocks: SeenBlocks,
+  left: readonly SeenBlock[],
+  followed: ReadonlySet<string>,
+): Map<string, string[]> {
+  const leavers = new Map<string, string[]>();
+  for (const tip of left) {
+    for (const { hash } of walkBack(blocks, tip.hash)) {
+      if (followed.has(hash)) break;
+      leavers.set(hash, [...new Set([...(leavers.get(hash) ?? []), ...tip.leftBy!])].sort());
+    }
+  }
+  return leavers;
+}
+
 /**
  * The branches that nodes follow, then the dropped ones, highest first. The first is the trunk; each other has only the
  * blocks that no earlier one has. `tips` gives each answering node's tip.
@@ -87,7 +103,7 @@ export function findBranches(
       fork: fork === undefined ? null : { height: fork.height, hash: fork.hash },
       dropped: followers === null,
       race: followers === null && isBrief,
-      nodes: followers ?? [...new Set(own.flatMap(({ leftBy = [] }) => [...leftBy]))].sort(),
+      nodes: followers ?? leavers.get(own.at(-1)!.hash)!,
       blocks: own.map(({ height, hash, author }) => ({ height, hash, author })),
     });
   };
@@ -95,6 +111,7 @@ export function findBranches(
   for (const { tip, nodes } of findHeld(blocks, groups, tips)) addBranch(tip, nodes);
 
   const left = [...blocks.values()].filter(({ leftBy }) => leftBy !== undefined);
+  const leavers = findLeavers(blocks, left, placed);
   for (const tip of left.sort((a, b) => b.height - a.height)) addBranch(tip, null);
   return branches;
 }

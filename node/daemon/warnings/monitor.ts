@@ -28,7 +28,7 @@ import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts
 import { trackNetwork } from './network.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
-import { explainSplit } from './split.ts';
+import { trackSplit } from './split.ts';
 import { storageWarnings } from './storage.ts';
 import { upgradeWarnings } from './upgrade.ts';
 
@@ -110,11 +110,7 @@ function currentReport(
     ...(isProven(state) ? priceWarnings(config, current, state) : priceWarnings(config, genesis, null)),
   ];
   return {
-    warnings: explainSplit(access.dev?.links() ?? [], warnings).map(({ code, message, remedy }) => ({
-      code,
-      message,
-      remedy,
-    })),
+    warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
     notices: [
       ...abandoned.notices,
       ...feeds.filter(isNotice),
@@ -161,6 +157,7 @@ export async function startWarningMonitor(
   const tracker =
     metering === undefined ? null : trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
   const network = trackNetwork(access);
+  const explainSplit = trackSplit(() => access.nowMs());
   const logTransitions = createTransitionLog(log);
   // Every report is logged, so that the log contains everything that a client was shown.
   const report = (): WarningReport => {
@@ -170,7 +167,7 @@ export async function startWarningMonitor(
       refusals?.warnings() ?? [],
       network.warnings(),
     );
-    current.warnings.push(...hostWarnings);
+    current.warnings = [...explainSplit(access.dev?.links() ?? [], current.warnings), ...hostWarnings];
     logTransitions(current);
     return current;
   };

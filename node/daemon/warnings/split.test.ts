@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explainSplit } from './split.ts';
+import { explainSplit, trackSplit } from './split.ts';
 
 const stale = {
   code: 'PRICE_STALE',
@@ -34,4 +34,18 @@ describe('warnings during a split', () => {
   it('are unchanged by slow links', () => {
     expect(explainSplit([{ drop: false, swallow: false, peers: ['*'] }], [stale])).toEqual([stale]);
   });
+});
+
+it('advises waiting for finality only shortly after a split has healed', () => {
+  let nowMs = 0;
+  const explain = trackSplit(() => nowMs);
+  const stalled = { code: 'FINALITY_STALLED', message: 'not final', remedy: 'start the miners' } as const;
+  expect(explain([], [stalled])).toEqual([stalled]);
+
+  explain([{ drop: true, peers: ['a'] }], []);
+  nowMs = 60_000;
+  expect(explain([], [stalled])[0]!.remedy).toContain('a split has just healed');
+
+  nowMs = 600_000;
+  expect(explain([], [stalled])).toEqual([stalled]);
 });

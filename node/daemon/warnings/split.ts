@@ -1,5 +1,7 @@
 /** A partition that was injected into this node's links, as the cause of other warnings. */
+
 import type { LinkRule } from '../../platform/p2p/link-rules.ts';
+import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
 const REMEDY = 'heal the split: wattmesh testnet heal';
@@ -31,4 +33,25 @@ export function explainSplit(rules: readonly LinkRule[], warnings: readonly Warn
   const others = cutOff.has('*') ? 'all nodes' : `${cutOff.size} ${cutOff.size === 1 ? 'node' : 'nodes'}`;
   const message = `the network is split: a partition cuts this node off from ${others}`;
   return [{ code: 'NETWORK_SPLIT', message, remedy: REMEDY }, ...warnings.map(blameSplit)];
+}
+
+/** The losing side's blocks are gone after healing, so its miners look absent until each has mined again. */
+const RECOVERY_MS = 5 * MINUTE_MS;
+const RECOVERY_REMEDY =
+  'wait: a split has just healed, and finality resumes once enough miners have mined on the common chain; wattmesh testnet status shows whether they run';
+
+/** Returns `explainSplit` with a memory, so that it also explains the stall that outlasts a split. */
+export function trackSplit(nowMs: () => number): typeof explainSplit {
+  let splitMs = Number.NEGATIVE_INFINITY;
+
+  return (rules, warnings) => {
+    const explained = explainSplit(rules, warnings);
+    const isSplit = explained[0]?.code === 'NETWORK_SPLIT';
+    if (isSplit) splitMs = nowMs();
+    if (isSplit || nowMs() - splitMs > RECOVERY_MS) return explained;
+
+    return explained.map((warning) =>
+      warning.code === 'FINALITY_STALLED' ? { ...warning, remedy: RECOVERY_REMEDY } : warning,
+    );
+  };
 }

@@ -1,7 +1,9 @@
 /** `running.json`: lets other processes find the node running in a data folder. */
+
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { dataFolder } from './data-folder.ts';
+import { isCopiedRecord } from './folder-identity.ts';
 
 const RunningFile = z.object({
   /** `http://127.0.0.1:PORT` */
@@ -14,10 +16,11 @@ const RunningFile = z.object({
 });
 export type RunningFile = z.infer<typeof RunningFile>;
 
-/** Null if the file is missing or invalid. A killed node leaves a stale file behind. */
+/** Null if the file is missing, invalid or copied from a testnet's node. A killed node leaves a stale file behind. */
 export function readRunningFile(root: string): RunningFile | null {
   try {
-    return RunningFile.parse(JSON.parse(readFileSync(dataFolder(root).running, 'utf8')));
+    const record: unknown = JSON.parse(readFileSync(dataFolder(root).running, 'utf8'));
+    return isCopiedRecord(record, root) ? null : RunningFile.parse(record);
   } catch {
     return null;
   }

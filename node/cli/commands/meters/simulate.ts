@@ -1,10 +1,12 @@
 /** Implements `meters simulate`; loaded on demand. */
+
 import type { Socket } from 'node:net';
 import type {
   SimulateMetersArguments,
   SimulateMetersPorts,
 } from '../../../lab/simulation/meters/interface.ts';
 import { type MetersSummary, runMeters } from '../../../lab/simulation/meters/run.ts';
+import { waitUntilRecorded } from '../../../platform/files/launch-gate.ts';
 import { followLauncher, pacedSteps } from '../../../platform/time/launcher-link.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress } from '../../options.ts';
@@ -29,6 +31,7 @@ export async function simulateMeters(
 ): Promise<MetersSummary> {
   checkAddress(args.broker, 'use --username and --password-file');
   if (args.listen !== undefined) await serveHomes(args.listen, args);
+  await waitUntilRecorded();
   await followLauncher();
 
   return runMeters({ ...args, steps: pacedSteps() }, ports, (loop) => {

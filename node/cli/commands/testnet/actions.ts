@@ -1,30 +1,23 @@
 /** Implements the `testnet` subcommands; loaded on demand. */
 
-import { resolve } from 'node:path';
 import { imposeFaults } from '../../../../testnet/chaos/faults.ts';
-import { killNode, startDownNode, stopTestnet } from '../../../../testnet/launcher/control.ts';
+import { killNode, startDownNode } from '../../../../testnet/launcher/control.ts';
+import { inspectTestnet } from '../../../../testnet/launcher/inventory.ts';
 import type { StartOptions } from '../../../../testnet/launcher/launcher.ts';
 import { currentTestnet, requireNode } from '../../../../testnet/launcher/locate.ts';
 import { formatLogLine, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
 import { readLogs } from '../../../../testnet/launcher/logs.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
-import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
+import { findTestnet, livingSupervisor, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { statusLines, testnetStatus } from '../../../../testnet/launcher/status.ts';
-import {
-  bringUp,
-  chooseFrontNode,
-  openTestnet,
-  STOP_GRACE_MS,
-  type UpOptions,
-} from '../../../../testnet/launcher/up.ts';
+import { bringUp, chooseFrontNode, openTestnet, type UpOptions } from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
 import { createScreen, createStepLines, renderFrame } from '../../../../testnet/launcher/view.ts';
-import { downLine, runTestnet } from '../../../../testnet/run/run.ts';
+import { runTestnet } from '../../../../testnet/run/run.ts';
 import type { RunOutput } from '../../../../testnet/run/watch.ts';
 import { readFaults } from '../../../daemon/testnet-support/faults-file.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -32,6 +25,7 @@ import { printJson, printLine, printNote } from '../../output.ts';
 import { nodeScriptPath } from '../../paths.ts';
 import { connectStudy, readDescription } from './description.ts';
 import type { DescriptionArguments } from './description-options.ts';
+import { describeOthers } from './inventory-actions.ts';
 
 /** About two minutes of wall time. */
 const MAX_DEFAULT_STEPS = 24;
@@ -137,17 +131,26 @@ export async function run(
   });
 }
 
+/** The most recent testnet, if it runs in the background and no option describes another. */
+function findResumable({ fresh, steps, priceOptions, ...described }: UpOptions): string | undefined {
+  const dir = currentTestnet();
+  if (dir === null || Object.values(described).some((value) => value != null)) return undefined;
+
+  return inspectTestnet(dir).state === 'running' && livingSupervisor(dir) === null ? dir : undefined;
+}
+
 export async function up(
   args: LaunchArguments & { json: boolean; meter?: string[] | undefined },
 ): Promise<void> {
   await withInterrupt(async (signal) => {
     const options = await upOptions(args, { fresh: false, meters: args.meter });
+    options.dir ??= findResumable(options);
     const opened = await openTestnet({ ...options, ...connectStudy(options, signal) });
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);
     const start = { ...startBase(signal), bound: false, onProgress: progressNotes(), onNote: printNote };
     const nodes = await bringUp(opened, start);
-    for (const line of ownMeterLines(opened.testnet)) printNote(line);
+    for (const line of [...ownMeterLines(opened.testnet), ...describeOthers(dir)]) printNote(line);
     if (args.json) return printJson({ nodes });
     for (const line of describeUp(opened.testnet.manifest, nodes, process.stdout.isTTY === true))
       printLine(line);
@@ -183,7 +186,7 @@ export async function logs(args: {
   json: boolean;
 }): Promise<void> {
   const testnet = findTestnet(args.dir);
-  const names = args.nodes.map((name) => requireNode(testnet, name).name);
+  const names = args.nodes.map((name) => (name === METERS ? name : requireNode(testnet, name).name));
   const filter = { level: args.level, grep: pattern(args.grep) };
   const print = (line: Parameters<typeof formatLogLine>[0]): void => {
     printLine(args.json ? JSON.stringify(line) : formatLogLine(line));
@@ -223,19 +226,4 @@ export async function start(args: NamedNode): Promise<void> {
   const { links, skewsMs } = readFaults(testnet.dir);
   if (links[name] !== undefined || skewsMs[name] !== undefined) await imposeFaults(testnet, name);
   printLine(`${name} is up at ${url}`);
-}
-
-export async function down(args: { dir: string | undefined }): Promise<void> {
-  if (args.dir === undefined && currentTestnet() === null) {
-    printLine('No testnet has been started yet; nothing left running.');
-    return;
-  }
-  const result = await stopTestnet(findTestnet(args.dir && resolve(args.dir)), STOP_GRACE_MS);
-  printLine(downLine(result));
-  if (result.left.length === 0 && result.busyPorts.length === 0) return;
-  throw new WattmeshError({
-    code: 'DOWN_INCOMPLETE',
-    message: 'testnet shutdown is incomplete',
-    remedy: 'stop the processes listed above, then run: wattmesh testnet down',
-  });
 }

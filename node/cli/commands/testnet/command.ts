@@ -1,4 +1,4 @@
-/** Declares `wattmesh testnet run|up|status|logs|kill|start|down`; implemented in actions.ts. See also faults.ts. */
+/** Declares `wattmesh testnet`, with the subcommands that start, show and stop testnets. */
 
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
@@ -59,6 +59,10 @@ function upCommand(y: Argv): Argv {
     'Start a testnet in the background, or restart its stopped nodes',
     (options) =>
       withLaunchOptions(options)
+        .describe(
+          'dir',
+          'Testnet directory (default: a new one; without options, the most recent if it runs)',
+        )
         .option('meter', {
           type: 'string',
           array: true,
@@ -66,7 +70,7 @@ function upCommand(y: Argv): Argv {
           describe: 'NODE=PAYLOAD[:DEVICE]: this node reads your own MQTT meter instead of a simulated home',
         })
         .option('json', { type: 'boolean', default: false, describe: 'Print the nodes as JSON' })
-        .example('$0 testnet up', 'Start the demo in a new directory')
+        .example('$0 testnet up', 'Start the demo, or the stopped nodes of a running testnet')
         .example('$0 testnet up --meter n03=tasmota:kitchen', 'n03 reads tele/kitchen/SENSOR')
         .example('$0 testnet up --preset demo --dir ./net --json', 'Print JSON for scripts'),
     async (args) => (await import('./actions.ts')).up(args),
@@ -91,7 +95,11 @@ function logsCommand(y: Argv): Argv {
     'Show node logs, merged by time',
     (options) =>
       withTestnetOptions(options)
-        .positional('nodes', { type: 'string', array: true, describe: 'Node names, such as n03 n05' })
+        .positional('nodes', {
+          type: 'string',
+          array: true,
+          describe: 'Node names, such as n03 n05, or meters',
+        })
         .option('level', { choices: LOG_LEVELS, default: 'info' as const, describe: 'Minimum log level' })
         .option('grep', { type: 'string', describe: 'Filter lines by regular expression' })
         .option('tail', { type: 'number', default: 100, describe: 'Number of existing lines to show' })
@@ -138,7 +146,29 @@ function downCommand(y: Argv): Argv {
     'Stop all nodes and check for leftover processes',
     (options) =>
       withTestnetOptions(options).example('$0 testnet down', 'Stop the most recently started testnet'),
-    async (args) => (await import('./actions.ts')).down(args),
+    async (args) => (await import('./inventory-actions.ts')).down(args),
+  );
+}
+
+function listCommand(y: Argv): Argv {
+  return y.command(
+    'list',
+    'List your testnets with their state and size',
+    (options) =>
+      options.option('json', JSON_OPTION).example('$0 testnet list', 'See which testnets still run'),
+    async (args) => (await import('./inventory-actions.ts')).list(args),
+  );
+}
+
+function cleanCommand(y: Argv): Argv {
+  return y.command(
+    'clean',
+    'Delete the stopped testnets in the default directory',
+    (options) =>
+      options
+        .option('yes', { type: 'boolean', default: false, describe: 'Delete without asking' })
+        .example('$0 testnet clean', 'Show them, and ask before deleting'),
+    async (args) => (await import('./inventory-actions.ts')).clean(args),
   );
 }
 
@@ -155,10 +185,12 @@ export function testnetCommand(y: Argv): Argv {
       folderCommand,
       reportCommand,
       downCommand,
+      listCommand,
+      cleanCommand,
     ];
     for (const register of verbs) register(group);
     const names =
       'run, up, status, logs, kill, start, pause, resume, partition, heal, slow, skew, corrupt, add, rm, folder';
-    return group.demandCommand(1, `expected a subcommand: ${names}, report, chaos, down`);
+    return group.demandCommand(1, `expected a subcommand: ${names}, report, chaos, down, list, clean`);
   });
 }

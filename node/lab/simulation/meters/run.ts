@@ -182,7 +182,12 @@ export async function runMeters(
   );
   try {
     const progress = await supervise((signal) => readMeters(fleet, ports, signal));
-    const settled = await Promise.all(all.map((port) => port.settled(SETTLE_MS)));
+    const isInterrupted = (progress.lastMs ?? firstMs) + intervalMs <= fleet.untilMs;
+
+    // A testnet that is being stopped does not wait for a node that is down; the readings stay in the spool.
+    const isAbandoned = (port: MeterPort): boolean =>
+      isInterrupted && args.testnet !== undefined && port.isUp?.() === false;
+    const settled = await Promise.all(all.map((port) => port.settled(isAbandoned(port) ? 0 : SETTLE_MS)));
     const summary = summaryOf(fleet, progress, settled.every(Boolean));
     ports.note(
       `${summary.readings} readings, ${summary.skipped} skipped${summary.settled ? '' : ', not all of them delivered'}; ` +

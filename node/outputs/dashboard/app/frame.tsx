@@ -53,8 +53,8 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
       <main id="content" tabIndex={-1}>
         <Warnings />
         <FaultBanner hasLink={page !== 'network'} />
-        {/* The Network page shows them below its pictures, which must stay on the screen during a fault. */}
-        {page !== 'network' && <NodeWarnings />}
+        {/* Network and Lab show them below their pictures, which must stay on the screen during a fault. */}
+        {page !== 'network' && page !== 'lab' && <NodeWarnings />}
         {children}
       </main>
       <BlockStrip />

@@ -1,8 +1,10 @@
 /** Fault injection on a testnet, with the same commands as `wattmesh testnet`, and its effects. */
+
 import { useState } from 'react';
 import type { ParamsInput, Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Failure, Panel } from '../../app/parts.tsx';
 import { TokenField } from '../../app/token-field.tsx';
+import { NodeWarnings } from '../../app/warnings.tsx';
 import { duration } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
@@ -42,6 +44,7 @@ export default function LabPage() {
           </div>
         )}
       </Await>
+      <NodeWarnings />
     </>
   );
 }
