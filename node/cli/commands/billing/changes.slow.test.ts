@@ -35,7 +35,7 @@ describe('dated terms', () => {
   it('are asked for when prices change without a date', async () => {
     const { close, edit } = await afterNovember();
     edit(terms(NEW_PRICES));
-    expect((await close('2026-12')).err).toMatch(/prices changed without a date.*billing\.changes/);
+    expect((await close('2026-12')).err).toMatch(/buyPerKwh changes from.*without a date.*billing\.changes/);
   });
 
   it('split only the lines that a change within the month affects', async () => {

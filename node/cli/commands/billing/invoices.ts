@@ -32,12 +32,13 @@ import { describeOrder, withdrawOrders } from '../../../outputs/billing/invoices
 import { type Invoice, type Issue, sumOf } from '../../../outputs/billing/model/invoice.ts';
 import type { MonthData } from '../../../outputs/billing/model/totals.ts';
 import { viewOf } from '../../../outputs/billing/print/view.ts';
+import { formatReviewLine, type Review, reviewIssue } from '../../../outputs/billing/review/review.ts';
 import { kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
-import { printNote, printResult } from '../../output.ts';
+import { printLine, printNote, printResult } from '../../output.ts';
 import { reduceInlining } from '../simulate/engine-flags.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
 import { describeSuspense, suspenseLines, uploadLines } from './payment-output.ts';
@@ -120,6 +121,14 @@ function invoiceLines(issue: Issue, invoice: Invoice): string[] {
   ];
 }
 
+function printReview({ json }: InvoiceOptions, { comparedWith, lines }: Review, { revision }: Issue): void {
+  const since = comparedWith === null ? '' : ` since ${comparedWith}${revision > 1 ? ' was closed' : ''}`;
+
+  if (lines.length > 0) printWarnings([`check what is new or unusual${since}:`]);
+  else if (!json && comparedWith !== null && revision === 1) printLine(`Nothing is new or unusual${since}.`);
+  for (const line of lines) printNote(`  ${formatReviewLine(line)}`);
+}
+
 /** Prepares and checks an issue, and prints its warnings. `withdrawal` must enter the journal before it. */
 async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: MonthData, isClosing: boolean) {
   const first = prepareIssue(given, totals);
@@ -128,9 +137,6 @@ async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: Mo
   printWarnings(verdict.warnings);
 
   const isAsked = isClosing && canAsk(args.json);
-  if (isAsked && verdict.hasDoubts && !(await askYesNo('Issue the invoices despite these warnings?')))
-    throw usageError('nothing was issued', `correct ${given.source.path}, and repeat the command`);
-
   const unflagged = isAsked ? 'ask' : 'keep';
   const choice = await chooseReplacement(given, first.issue, args.replaceOrders ? 'replace' : unflagged);
   const { withdrawn } = choice;
@@ -145,7 +151,18 @@ async function prepare(args: InvoiceOptions, given: IssueRequest, { totals }: Mo
     ...listMoneyWarnings(request.books, issue, request.source.file.billing),
   ]);
   suspenseLines(describeSuspense(args, buildLedger(request.books))).forEach(printNote);
-  return { issue, withdrawal, withdrawn, stops: verdict.stops.map(findingText) };
+
+  const review = reviewIssue(request, issue);
+  if (issue.invoices.length > 0) printReview(args, review, issue);
+
+  const isQuestioned = isAsked && issue.invoices.length > 0 && (verdict.hasDoubts || review.lines.length > 0);
+  if (isQuestioned && !(await askYesNo('Is all of this right? Yes issues the invoices.')))
+    throw usageError(
+      'nothing was issued',
+      'correct the members, prices or downloads, and repeat the command',
+    );
+
+  return { issue, review, withdrawal, withdrawn, stops: verdict.stops.map(findingText) };
 }
 
 function openRequest(args: InvoiceOptions): IssueRequest {
@@ -185,7 +202,7 @@ export async function previewInvoices(args: InvoiceOptions, readMonth: MonthRead
   const data = await readMonth(request, month);
   const { missing, errors } = data;
   printWarnings([...data.warnings, ...errors, ...missing]);
-  const { issue, stops } = await prepare(args, request, data, false);
+  const { issue, review, stops } = await prepare(args, request, data, false);
   const shown = issue.invoices.filter(({ member, recipient }) =>
     [undefined, member, recipient.name].includes(args.member),
   );
@@ -209,6 +226,7 @@ export async function previewInvoices(args: InvoiceOptions, readMonth: MonthRead
       errors: [...errors, ...stops],
       folder,
       bills,
+      review,
     },
     () => [
       ...(shown.length === 0
@@ -228,12 +246,15 @@ function printClosed(
   issue: Issue,
   alreadyClosed: boolean,
   lines: () => string[],
-  withdrawn: readonly string[] = [],
+  { withdrawn, review }: { withdrawn: readonly string[]; review: Review | null } = {
+    withdrawn: [],
+    review: null,
+  },
 ): void {
   const { month, revision, root, invoices } = issue;
   const bills = invoices.map((invoice) => summariseInvoice(issue, invoice));
   const folder = issueFolder(dir, issue);
-  printResult(json, { month, revision, root, folder, alreadyClosed, bills, withdrawn }, lines);
+  printResult(json, { month, revision, root, folder, alreadyClosed, bills, withdrawn, review }, lines);
 }
 
 function closedLines({ dir, entries }: Books, issue: Issue): string[] {
@@ -296,7 +317,7 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
   printWarnings(data.warnings);
   checkComplete(data);
 
-  const { issue, withdrawal, withdrawn } = await prepare(args, request, data, true);
+  const { issue, review, withdrawal, withdrawn } = await prepare(args, request, data, true);
   const { after, changedFiles } = await commit(request, issue, withdrawal);
   const updated = [...withdrawn.map((order) => `Withdrew ${describeOrder(order)}.`), ...changedFiles];
   if (issue.invoices.length === 0) {
@@ -316,13 +337,9 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
     ...updated,
     ...uploads.flatMap((own) => uploadLines(args, { ...request, books: after }, own)),
   ];
-  printClosed(
-    args.json,
-    books,
-    issue,
-    false,
-    lines,
-    withdrawn.map(({ number }) => number),
-  );
+  printClosed(args.json, books, issue, false, lines, {
+    withdrawn: withdrawn.map(({ number }) => number),
+    review,
+  });
   return after;
 }

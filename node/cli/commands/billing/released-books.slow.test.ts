@@ -60,4 +60,12 @@ it("keeps the balances of format 3 in which Loft's 15.00 were written off and th
   const { list, files } = readArchive('format-3-paid-late.zip');
   const lane = restoreLane(files);
   expect(await listBooks(lane)).toMatchObject(list);
+
+  // That release read the second date column, and stored no hash of the row.
+  const { payments, unmatched } = await lane.pay(
+    `--file ${lane.at('two.csv')} --amount-column 4 --date-column 1`,
+  );
+  expect([payments, unmatched.at(-1).reason]).toEqual([[], expect.stringContaining('may be that payment')]);
+
+  expect((await lane.issue('2026-12')).invoices[3]).toMatchObject({ reversedCents: 1500, dueCents: 1550 });
 });

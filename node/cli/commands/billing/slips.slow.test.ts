@@ -1,31 +1,14 @@
 /** A bookkeeper's ordinary mistakes, in the test lane. One day costs Flat 1.00, Shop 2.00 and Loft 0.50. */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { PLACEHOLDER_COMMENT } from '../../../inputs/community/file/placeholder.ts';
 import { checkSecondBooks } from '../../../outputs/billing/checks/books.ts';
-import { readOrders } from '../../../outputs/billing/payments/testing/bank.ts';
 import { openBooks } from './books.ts';
+import { amounts, close, ordered, run, setPrices } from './testing/lane-commands.ts';
 import { setDay, startLane, testLane } from './testing/test-lane.ts';
 
 const OTHER_BANK = { iban: 'AT209999900000000004', mandate: { id: 'M-9', signed: '2026-12-01' } };
-
-async function run({ billing }, ...argv: string[]) {
-  const result = await billing(...argv, '--json');
-  return { ...result, ...(result.out === '' ? {} : JSON.parse(result.out)) };
-}
-
-const close = (lane, month: string, ...flags: string[]) =>
-  run(lane, 'close', '--month', month, '--readings', lane.at('downloads'), ...flags);
-const amounts = ({ bills }, key = 'amountDue') =>
-  Object.fromEntries(bills.map((bill) => [bill.name, bill[key]]));
-const setPrices = ({ edit }, buyPerKwh: number, sellPerKwh: number) =>
-  edit(({ billing }) => Object.assign(billing, { buyPerKwh, sellPerKwh }));
-
-const ordered = ({ at }, folder: string) =>
-  ['direct-debits.xml', 'credit-transfers.xml']
-    .map((name) => at(`billing/${folder}/${name}`))
-    .flatMap((path) => (existsSync(path) ? readOrders(readFileSync(path, 'utf8')) : []))
-    .map(({ cents }) => cents);
 
 async function mailed(lane) {
   lane.edit(({ billing, members }) => {
@@ -104,7 +87,9 @@ describe('a wrong close', () => {
   it('is warned of at placeholder prices, and after a tenfold change', async () => {
     const lane = await startLane('paid');
     setPrices(lane, 0.25, 0.02);
-    expect((await lane.close('2026-12', 'preview')).err).toContain('billing.sellPerKwh is 0.02, after 0.2');
+    expect((await lane.close('2026-12', 'preview')).err).toContain(
+      'billing.sellPerKwh changes from 0.2 to 0.02',
+    );
 
     const file = {
       ...JSON.parse(readFileSync(lane.at('community.json5'), 'utf8')),

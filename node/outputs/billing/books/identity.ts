@@ -78,8 +78,8 @@ export function checkAccounts({ source, books }: Community, month: string): void
 
     const last = lastInvoices.get(key);
     const renamed = last && findRenamed(members, last, invoices);
-    const former = `{name: ${JSON.stringify(key)}, left: "${last?.to ?? 'YYYY-MM-DD'}"}`;
-    const rename = `account: ${JSON.stringify(key)}`;
+    const former = `"${key}", with "left" set to ${last?.to ?? 'its last day'}`;
+    const rename = `"${key}" as its "account"`;
 
     // A member of the latest month must not get a second account under its new name.
     if (renamed && last.to === invoices.at(-1)!.to)

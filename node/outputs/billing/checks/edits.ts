@@ -3,12 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
-import { addMonths } from '../../../platform/util/time.ts';
-import { listIssues } from '../books/journal.ts';
 import { findLatestInvoices, findUpdatedMembers, type IssueRequest } from '../invoices/issue.ts';
 import type { Issue } from '../model/invoice.ts';
 import {
-  lastDayOf,
   listRatePeriods,
   type Rates,
   ratesOn,
@@ -48,23 +45,9 @@ function findEdits(
   return { rates: [...new Set(rates.map(([, name]) => name))].join(' and '), members };
 }
 
-function undatedWarnings(request: IssueRequest, month: string): string[] {
-  const before = listIssues(request.books, addMonths(month, -1)).at(-1);
-  if (before === undefined) return [];
-
-  const { rates, members } = findEdits(request, before, [lastDayOf(before.month)]);
-  const warning = (what: string, key: string) =>
-    `the ${what} changed without a date since ${before.month} was closed, so all of ${month} has the new values. If they start later, restore the old ones and add ${key}: [{from: "${addMonths(month, 1)}-01", ...}]`;
-  return [
-    ...(rates === '' ? [] : [warning(rates, 'billing.changes')]),
-    ...members.map(({ name }) => warning(`VAT of "${name}"`, 'its changes')),
-  ];
-}
-
 export function editWarnings(request: IssueRequest, issue: Issue): string[] {
   const { month, terms, revision } = issue;
-  if (revision === 1) return undatedWarnings(request, month);
-  if (request.reprice) return [];
+  if (revision === 1 || request.reprice) return [];
 
   const periods = [terms, readBillingTerms(request.source.file, month)].flatMap((own) =>
     listRatePeriods(own, month),

@@ -55,12 +55,12 @@ export function checkSuccessors({ source, books }: IssueRequest, issue: Issue): 
     const isPassedOn = issue.revision === 1 ? openCents !== 0 : older.recipient.iban !== validIban(iban);
     if (!isPassedOn || account !== undefined) return [];
 
-    const own = `account: ${JSON.stringify(key)}`;
+    const own = `"account" to "${key}"`;
     return [
       {
         level: 'stop',
         message: `"${name}" joined on ${joined}, but its account has the earlier invoice ${older.number} and a balance of ${centsText(openCents)}`,
-        remedy: `if it is a successor, give it account: ${JSON.stringify(`${key} from ${joined}`)}, and keep the former member under another name with ${own} and left: "${addDays(joined, -1)}". If it is the same person, give it ${own}`,
+        remedy: `if it is a successor, set its "account" to "${key} from ${joined}". Keep the former member under another name, and set its ${own} and "left" to ${addDays(joined, -1)}. If it is the same person, set its ${own}`,
       },
     ];
   });
@@ -88,15 +88,14 @@ export function checkBankDetails({ source, books }: IssueRequest, issue: Issue):
       (other) => other !== member && (sharesMandate(other) || validIban(other.iban ?? '') === recipient.iban),
     );
     const isNew = ensureAccount(ledger, account).orders.length === 0;
-    const former = sharing.find((other) => isNew && isSuccessor(member, other));
-    const other = former ?? sharing.find((entry) => sharesMandate(entry) && holder(entry) !== holder(member));
+    const other = sharing.find((former) => isNew && isSuccessor(member, former));
     if (other === undefined) return [];
 
     const names = members.filter((entry) => entry === member || entry === other).map(({ name }) => name);
     const isStatedPayer = holder(other) === holder(member);
     return [
       {
-        level: former === undefined ? 'warning' : isStatedPayer ? 'doubt' : 'stop',
+        level: isStatedPayer ? 'doubt' : 'stop',
         message: `"${names.join('" and "')}" have the same ${sharesMandate(other) ? `mandate ${mandate!.id}` : 'iban'}`,
         remedy:
           'give each its own iban and mandate or, if one person pays for both, that name as accountHolder',

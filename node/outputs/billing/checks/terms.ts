@@ -10,17 +10,15 @@ import type { Issue } from '../model/invoice.ts';
 import { lastDayOf, listRatePeriods, type Rates, ratesOn } from '../model/terms.ts';
 import type { Finding } from './finding.ts';
 
-/** A slipped decimal point changes a value tenfold; real changes stay well below this factor. */
-const SLIP_FACTOR = 5;
+/** A slipped decimal point changes a value tenfold. */
+const SLIP_FACTOR = 10;
 /** Shared energy is rarely dearer than a supplier's. */
 const MAX_SUPPLIER_FACTOR = 1.5;
 
 /** In millionths of the currency; 0 if not set. */
-const listPrices = ({ prices, feeCents, tariff }: Rates) => ({
+const listPrices = ({ prices }: Rates) => ({
   'billing.buyPerKwh': prices?.buyMicroEurPerKwh ?? 0,
   'billing.sellPerKwh': prices?.sellMicroEurPerKwh ?? 0,
-  'billing.feePerMonth': feeCents * 10_000,
-  'tariff.buyPerKwh': toMicro(tariff.buyPerKwh),
 });
 
 /** The dearest purchase price before VAT; 0 if it follows the wholesale market. */
@@ -37,14 +35,12 @@ function describeImplausible(rates: Rates, before: Rates | undefined): string[] 
   return (Object.keys(prices) as (keyof typeof prices)[]).flatMap((key) => {
     const [price, old] = [prices[key], earlier?.[key] ?? 0];
     const lead = `${key} is ${price / 1e6}`;
-    const isShared = key === 'billing.buyPerKwh' || key === 'billing.sellPerKwh';
-    if (isShared && supplier > 0 && price > MAX_SUPPLIER_FACTOR * supplier)
+    if (supplier > 0 && price > MAX_SUPPLIER_FACTOR * supplier)
       return `${lead}, but a supplier charges ${supplier / 1e6}`;
 
     // The remaining signs can be intended, so they are shown only when a value is new.
     if (price === 0 || price === old) return [];
-    if (old > 0 && Math.max(price / old, old / price) >= SLIP_FACTOR) return `${lead}, after ${old / 1e6}`;
-    if (key === 'billing.buyPerKwh' && price * 2 * SLIP_FACTOR <= supplier)
+    if (key === 'billing.buyPerKwh' && price * SLIP_FACTOR <= supplier)
       return `${lead}, but a supplier charges ${supplier / 1e6}`;
     return key === 'billing.sellPerKwh' && price > buy && buy > 0
       ? `${lead}, more than the ${buy / 1e6} that buyers pay`
@@ -98,14 +94,6 @@ export function checkIssuer({ books, reprice }: IssueRequest, issue: Issue): Fin
       level: 'warning',
       message: `invoices of ${month} keep the issuer's former ${[...new Set(kept)].join(' and ')}`,
       remedy: 'if that was wrong, --reprice corrects them',
-    });
-
-  const formerIban = listIssues(books).at(-1)?.issuer.iban ?? issuer.iban;
-  if (formerIban !== issuer.iban)
-    findings.push({
-      level: 'doubt',
-      message: `billing.issuer.iban is no longer ${formerIban}`,
-      remedy: "check that the community's account has changed",
     });
   return findings;
 }

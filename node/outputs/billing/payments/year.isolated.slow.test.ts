@@ -1,10 +1,14 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { createRng } from '../../../platform/util/rng.ts';
+import * as writeOffs from '../books/write-offs.ts';
 import * as books from '../checks/books.ts';
 import * as members from '../checks/members.ts';
+import * as bankFiles from '../invoices/bank-files.ts';
 import * as wrongOrders from '../invoices/wrong-orders.ts';
 import * as demands from './demands.ts';
 import * as evidence from './evidence.ts';
@@ -14,12 +18,18 @@ import { Year } from './testing/year.ts';
 const source = readCommunityFile(join(import.meta.dirname, 'testing/community.json5'));
 const [{ judgeEntry }, { settleAccount }] = [evidence, nextOrder];
 
+function playYear(seed: bigint): void {
+  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-year-'));
+  try {
+    new Year(source, createRng(seed).below, dir).play();
+  } finally {
+    rmSync(dir, { recursive: true });
+  }
+}
+
 function playYears(): void {
   const seeds = fc.noBias(fc.bigInt(0n, 2n ** 32n));
-  fc.assert(
-    fc.property(seeds, (seed) => new Year(source, createRng(seed).below).play()),
-    { numRuns: 25, endOnFailure: true, includeErrorInReport: true },
-  );
+  fc.assert(fc.property(seeds, playYear), { numRuns: 25, endOnFailure: true, includeErrorInReport: true });
 }
 
 /** `fault` returns the verdict that replaces the right one, if any. */
@@ -56,6 +66,8 @@ const FAULTS = {
       const { carried, ...fields } = settleAccount(ledger, document);
       return carried ? { ...fields, settledBy: 'payout' } : fields;
     }),
+  'a write-off is paid out': () => vi.spyOn(writeOffs, 'findReversal').mockReturnValue(0),
+  'a withdrawn order stays in its file': () => vi.spyOn(bankFiles, 'updateBankFiles').mockReturnValue([]),
   'wrong orders stand': () =>
     vi.spyOn(wrongOrders, 'findWrongOrders').mockReturnValue({ replaceable: [], past: [] }),
   'each payment code asks for the whole debt': () =>

@@ -1,5 +1,7 @@
 /** A community's year, played on the books and on a model that only adds up invoices and the bank's movements. */
+
 import { strict as assert } from 'node:assert';
+import { rmSync } from 'node:fs';
 import type { CommunitySource } from '../../../../inputs/community/file/read.ts';
 import { addMonths } from '../../../../platform/util/time.ts';
 import { ORDER_KINDS, sepaFile } from '../../bank/sepa.ts';
@@ -7,6 +9,7 @@ import { balanceCents, isUnconfirmed, sumCents } from '../../books/account.ts';
 import type { Entry } from '../../books/journal.ts';
 import { buildLedger, type EntryState, isInSuspense, listSuspense } from '../../books/ledger.ts';
 import { listOpenItems } from '../../books/open-items.ts';
+import { issueFolder } from '../../invoices/documents.ts';
 import { prepareIssue } from '../../invoices/issue.ts';
 import { findWrongOrders, withdrawOrders } from '../../invoices/wrong-orders.ts';
 import { type Invoice, type Issue, requestedCents, sumOf } from '../../model/invoice.ts';
@@ -15,7 +18,9 @@ import { bookByHand } from '../by-hand.ts';
 import { assignToMember, assignToOrder, ignoreEntry, markNotExecuted, undo } from '../decisions.ts';
 import { buildJournalEntry, type Draft, openDraft } from '../draft.ts';
 import { bookStatement } from '../statement.ts';
+import { writeOff } from '../write-off.ts';
 import { type BankOrder, findMovements, type Movement, readOrders, writeStatement } from './bank.ts';
+import { checkBankFiles, writeBankFiles } from './bank-folder.ts';
 import { buildTotals, checkNextClose, isMemberIn, tryOldBooks, tryReusedName } from './slips.ts';
 
 const [UNLISTED_IBAN, STRANGER_IBAN] = ['AT209999900000000004', 'AT869999900000000077'];
@@ -31,11 +36,17 @@ export class Year {
   private readonly neverUploaded: BankOrder[] = [];
   /** Each month's amounts, by position of the member. */
   private readonly charged = new Map<string, number[]>();
+  /** The debts that the operator gave up, by member. */
+  private readonly writtenOff = new Map<string, number>();
+  /** The SEPA files that were never uploaded, but of which a member's own transfer seemed to confirm an order. */
+  private readonly seemUploaded = new Set<string>();
+  private readonly dir: string;
   private readonly source: CommunitySource;
   /** A whole number below the bound. */
   private readonly draw: (bound: number) => number;
 
-  constructor(source: CommunitySource, draw: (bound: number) => number) {
+  constructor(source: CommunitySource, draw: (bound: number) => number, dir: string) {
+    this.dir = dir;
     this.source = { ...source, file: structuredClone(source.file) };
     this.draw = draw;
   }
@@ -45,6 +56,7 @@ export class Year {
       if (this.draw(12) === 0) this.readStatement(addDays(this.today, -1 - this.draw(50)), this.draw(40));
       if (this.draw(25) === 0) this.clearSuspense();
       if (this.draw(25) === 0) this.makeMistake();
+      if (this.draw(20) === 0) this.giveUpDebt();
       if (this.draw(60) === 0 && this.charged.size > 0) this.close(this.pick([...this.charged.keys()]));
       if (this.today.endsWith('-07') && (this.draw(4) > 0 || this.today > '2028')) this.catchUp();
       if (this.charged.size < 2 || this.draw(40) > 0) continue;
@@ -61,7 +73,7 @@ export class Year {
 
     for (const { name } of this.source.file.members)
       assert.equal(
-        balanceCents(this.ledger.accounts.get(name)!),
+        balanceCents({ ...this.ledger.accounts.get(name)!, writeOffs: [] }),
         this.owed(name, this.movements),
         `balance of ${name}`,
       );
@@ -110,8 +122,13 @@ export class Year {
 
     for (const [name, account] of this.ledger.accounts) {
       const { items, unappliedCents } = listOpenItems(account);
+      const goneCents = sumCents(account.writeOffs);
+      assert.ok(
+        goneCents >= 0 && goneCents <= (this.writtenOff.get(name) ?? 0),
+        `written-off balance of ${name}`,
+      );
       assert.equal(
-        this.owed(name, []) - sumCents(account.payments),
+        this.owed(name, []) - sumCents(account.payments) - goneCents,
         sumCents(items) - unappliedCents,
         'open items',
       );
@@ -130,6 +147,33 @@ export class Year {
     const draft = openDraft(this.request());
     action(draft);
     this.append(buildJournalEntry(draft));
+    this.updateFiles();
+  }
+
+  private updateFiles(): void {
+    for (const { number, file } of this.neverUploaded)
+      if (!isUnconfirmed(this.ledger.orders.get(number)!)) this.seemUploaded.add(file);
+
+    writeBankFiles({ dir: this.dir, entries: this.journal });
+    checkBankFiles(this.dir, this.orders, this.seemUploaded);
+  }
+
+  /** Writes off all or half of a debt. Every second member pays it after all. */
+  private giveUpDebt(): void {
+    const { name: member, iban = UNLISTED_IBAN } = this.pick(this.source.file.members);
+    const account = this.ledger.accounts.get(member);
+    if (!account?.documents.length || account.orders.some(isUnconfirmed) || balanceCents(account) <= 0)
+      return;
+
+    const cents = Math.ceil(balanceCents(account) / this.pick([1, 2]));
+    this.writtenOff.set(member, (this.writtenOff.get(member) ?? 0) + cents);
+    this.pay((draft) => writeOff(draft, { member, cents, reason: 'unpaid' }));
+
+    const [date, purpose] = [
+      addDays(this.today, 1 + this.draw(60)),
+      account.documents.at(-1)!.invoice.number,
+    ];
+    if (this.draw(2) === 0) this.movements.push({ date, member, cents, iban, purpose });
   }
 
   private readStatement(from: string, days: number): void {
@@ -220,12 +264,14 @@ export class Year {
     assert.ok(asked <= owed, `the codes ask for ${asked}, but ${owed} is justified`);
   }
 
-  /** Closes at ten times the price, notices before the upload, and replaces the orders. */
+  /** Closes at ten times the price, notices before the upload, and replaces the orders, in one or two attempts. */
   private mistypePrice(month: string): Issue {
     const amounts = this.drawAmounts(month);
     const wrong = amounts.map((cents) => 10 * cents);
     this.charged.set(month, wrong);
-    this.append(prepareIssue(this.request(), buildTotals(this.source, month, wrong)).issue);
+    const closed = prepareIssue(this.request(), buildTotals(this.source, month, wrong)).issue;
+    this.append(closed);
+    writeBankFiles({ dir: this.dir, entries: this.journal });
 
     const { issue } = prepareIssue(this.request(), buildTotals(this.source, month, amounts));
     const [withdrawal] = withdrawOrders(
@@ -238,6 +284,10 @@ export class Year {
       (order) => order.issue.month === month && isUnconfirmed(order),
     );
     assert.equal(standing.length, 0, 'no order at the wrong price is justified');
+
+    // The revision is interrupted after its withdrawal, and another command runs first.
+    if (this.draw(3) === 0) rmSync(issueFolder(this.dir, closed), { recursive: true });
+    if (this.draw(2) === 0) this.readStatement(addDays(this.today, -10), 10);
 
     return this.close(month, amounts);
   }
@@ -292,6 +342,9 @@ export class Year {
       }
     }
     for (const invoice of issue.invoices) this.react(invoice);
+
+    // Or the command is interrupted before its files, and the next one writes them.
+    if (this.draw(4) > 0) this.updateFiles();
     return issue;
   }
 

@@ -1,0 +1,111 @@
+/** What a close of the test lane says before it numbers anything. */
+import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { afterEach, expect, it, vi } from 'vitest';
+import * as ask from '../../ask.ts';
+import { close, run, setPrices } from './testing/lane-commands.ts';
+import { setDay, startLane, testLane } from './testing/test-lane.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const set =
+  (changes: Record<number, object>) =>
+  ({ edit }) =>
+    edit(({ members }) => {
+      for (const [i, keys] of Object.entries(changes)) Object.assign(members[i], keys);
+    });
+const exchangeMeters = set({ 1: { meter: 'shop' }, 2: { meter: 'flat' } });
+const useShopIban = set({ 0: { iban: 'AT479999900000000003' } });
+const addCharge = (text: string, amount: number) =>
+  set({ 2: { charges: [{ month: '2026-12', text, amount }] } });
+
+function zeroShop({ at, write }) {
+  const text = readFileSync(at('downloads/shop.csv'), 'utf8');
+  write('downloads/shop.csv', text.replace(/^(2026-12-(?:1[6-9]|[23]\d).*),2$/gm, '$1,0'));
+}
+
+it.each([
+  ["another member's IBAN", useShopIban, ['Roof'], /"Roof": its IBAN changes.*has the IBAN of "Shop"/],
+  ['exchanged meters', exchangeMeters, ['Flat', 'Shop'], /"Flat": takes meter shop from "Shop"/],
+  [
+    "another member's download",
+    ({ at }) => cpSync(at('downloads/shop.csv'), at('downloads/flat.csv')),
+    ['Flat'],
+    /from 720 kWh to 1488 kWh/,
+  ],
+  ['zeros from the 16th', zeroShop, ['Shop'], /no consumption at all from 2026-12-16 to 2026-12-31/],
+  ['a charge in cents', addCharge('Key', 2500), ['Shop'], /one-off amount of 2500\.00/],
+  ['a deleted mandate', set({ 1: { mandate: undefined } }), ['Flat'], /no longer has a mandate/],
+  ['a mistyped last day', set({ 3: { left: '2026-11-30' } }), ['Loft'], /is no longer billed/],
+  [
+    "a producer's VAT",
+    set({ 0: { vatPercent: 13 } }),
+    ['Roof'],
+    /VAT changes from 0 to 13 %.*without a date/,
+  ],
+  ['a price', (lane) => setPrices(lane, 0.35, 0.2), [null], /buyPerKwh changes from 0.25 to 0.35/],
+  [
+    "the community's IBAN",
+    ({ edit }) => edit(({ billing }) => Object.assign(billing.issuer, { iban: 'AT209999900000000004' })),
+    [null],
+    /issuer.iban changes/,
+  ],
+])('names %s, and lets a script go on', async (_, slip, names, text) => {
+  const lane = await startLane('paid');
+  slip(lane);
+
+  const { code, err, review } = await close(lane, '2026-12');
+  expect([code, err]).toEqual([0, expect.stringMatching(text)]);
+  expect(review.lines.map(({ name }) => name)).toEqual(names);
+});
+
+it('names a shared IBAN in the first preview, unless one person pays for both', async () => {
+  const lane = testLane();
+  useShopIban(lane);
+  expect((await lane.close('2026-11', 'preview')).err).toContain('"Roof": has the IBAN of "Shop"');
+
+  set({ 0: { accountHolder: 'Shop' } })(lane);
+  expect((await lane.close('2026-11', 'preview')).err).toBe('');
+});
+
+it('asks a terminal once, and not in an ordinary month', async () => {
+  const lane = await startLane('paid');
+  vi.spyOn(ask, 'canAsk').mockReturnValue(true);
+  const question = vi.spyOn(ask, 'askYesNo').mockResolvedValue(false);
+  expect(await lane.close('2026-12')).toMatchObject({
+    code: 0,
+    err: '',
+    out: expect.stringContaining('Nothing is new or unusual since 2026-11.'),
+  });
+
+  setDay('2027-02-08');
+  exchangeMeters(lane);
+  setPrices(lane, 2.5, 2);
+  expect((await lane.close('2027-01')).err).toContain('nothing was issued');
+  expect(question).toHaveBeenCalledOnce();
+  expect(existsSync(lane.at('billing/journal/000004'))).toBe(false);
+});
+
+it("warns of any text that a PDF's font lacks", async () => {
+  const lane = await startLane('paid');
+  addCharge('入会金', 25)(lane);
+  expect((await close(lane, '2026-12')).err).toContain('the PDF shows "入会金"');
+
+  set({ 3: { address: '東京' } })(lane);
+  expect((await run(lane, 'remind')).err).toContain('the PDF shows "東京"');
+});
+
+it('quotes a name in a suggested command for the shell', async () => {
+  const lane = await startLane('paid');
+  set({
+    0: {
+      name: 'Roof $5 `x` & Co',
+      account: 'Roof',
+      vatPercent: 13,
+      openingBalance: 1,
+      meter: ['roof', 'shed'],
+    },
+  })(lane);
+
+  const { err } = await lane.close('2026-11', 'preview');
+  expect(err.match(/--update .{18}/g)).toEqual(Array(3).fill("--update 'Roof $5 `x` & Co'"));
+});

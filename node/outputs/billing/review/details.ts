@@ -1,0 +1,92 @@
+/** What is new in a member's entry: its membership, bank account, meters and own terms. */
+import { meterKey } from '../../../inputs/community/file/billing-schema.ts';
+import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import { listOf } from '../../../inputs/tables/table.ts';
+import { centsText } from '../cents.ts';
+import { grossCents, type Invoice, isCancellation } from '../model/invoice.ts';
+import { type Change, type Comparison, labelChanges } from './comparison.ts';
+
+const listNames = (some: readonly Comparison[]): string => listOf(some.map(({ member }) => member.name));
+
+export function reviewMembership({ invoice, last, history }: Comparison): Change[] {
+  const { from, to, isFinal, corrects, recipient, openingCents } = invoice;
+  if (isCancellation(invoice)) return labelChanges('membership', ['is no longer billed for this month']);
+
+  const formerName = history.at(-1)?.recipient.name ?? recipient.name;
+  return labelChanges('membership', [
+    last === undefined && `is new from ${from}`,
+    corrects === null
+      ? isFinal && `leaves on ${to}`
+      : last && (last.from !== from || last.to !== to) && `is now billed from ${from} to ${to}`,
+    formerName !== recipient.name && `was called "${formerName}"`,
+    openingCents !== undefined && `has an opening balance of ${centsText(openingCents)}`,
+  ]);
+}
+
+/** One person may pay for several members, as their `accountHolder`. */
+export function reviewAccount(
+  { member, invoice, history }: Comparison,
+  others: readonly Comparison[],
+): Change[] {
+  const holder = ({ accountHolder, name }: MemberSection) => accountHolder ?? name;
+  const strangers = others.filter((other) => holder(other.member) !== holder(member));
+
+  const [{ iban }, former] = [invoice.recipient, history.at(-1)?.recipient];
+  const isNewIban = iban !== former?.iban;
+  const owners = strangers.filter((other) =>
+    [other.invoice, other.history.at(-1)].some((own) => iban !== null && own?.recipient.iban === iban),
+  );
+
+  // Only a direct debit states its mandate.
+  const [mandate, formerMandate] = [invoice.mandate?.id, history.findLast((own) => own.mandate)?.mandate?.id];
+  const isNewMandate = mandate !== undefined && mandate !== formerMandate;
+  const signers = strangers.filter((other) => other.member.mandate?.id === mandate);
+  const lastDebt = history.findLast(({ settledBy }) => settledBy === 'debit' || settledBy === 'transfer');
+
+  return labelChanges('account', [
+    isNewIban && former && `its IBAN changes from ${former.iban ?? 'none'} to ${iban ?? 'none'}`,
+    isNewIban && owners.length > 0 && `has the IBAN of ${listNames(owners)}`,
+    isNewMandate && lastDebt && `is debited under the new mandate ${mandate}`,
+    isNewMandate && signers.length > 0 && `has the mandate of ${listNames(signers)}`,
+    invoice.settledBy === 'transfer' &&
+      lastDebt?.settledBy === 'debit' &&
+      !member.mandate &&
+      'no longer has a mandate',
+  ]);
+}
+
+const hasMeter = (invoice: Invoice | undefined, meter: string): boolean =>
+  invoice?.meters.some((own) => meterKey(own) === meterKey(meter)) ?? false;
+
+export function reviewMeters({ invoice, last }: Comparison, others: readonly Comparison[]): Change[] {
+  const gained = invoice.meters
+    .filter((meter) => !hasMeter(last, meter))
+    .map((meter) => {
+      const owners = others.filter((other) => hasMeter(other.last, meter));
+      return owners.length > 0
+        ? `takes meter ${meter} from ${listNames(owners)}`
+        : last && `has the new meter ${meter}`;
+    });
+
+  // A meter that ended within the month before is no news.
+  const hadEnded = (meter: string) =>
+    last!.meterDates?.some(
+      (own) => meterKey(own.meter) === meterKey(meter) && own.to !== undefined && own.to < invoice.from,
+    );
+  const lost = (last?.meters ?? []).filter((meter) => !hasMeter(invoice, meter) && !hadEnded(meter));
+
+  return labelChanges('meters', [...gained, ...lost.map((meter) => `no longer has meter ${meter}`)]);
+}
+
+const describeCharges = (invoice: Invoice | undefined): string[] =>
+  (invoice?.lines ?? [])
+    .filter(({ kind }) => kind === 'charge')
+    .map((line) => `has a one-off amount of ${centsText(grossCents([line]))} ("${line.text}")`);
+
+export const reviewCharges = ({ invoice, last }: Comparison): Change[] =>
+  labelChanges(
+    'amount',
+    describeCharges(invoice).filter(
+      (text) => invoice.corrects === null || !describeCharges(last).includes(text),
+    ),
+  );
