@@ -106,7 +106,7 @@ function metersService(testnet: ComposeTestnet): Yaml {
 
 function reportService(testnet: ComposeTestnet): Yaml {
   const { manifest, words } = testnet;
-  const options = ['steps', 'prices', ...(manifest.policyFile ? ['policy'] : [])];
+  const options = ['steps', 'community', 'prices', ...(manifest.policyFile ? ['policy'] : [])];
   const given = options.flatMap((option) => words.get(option) ?? []).join(' ');
   const url = `http://${manifest.nodes[0]!.name}:${RPC_PORT}`;
   return wattmeshService(testnet, 'report', {

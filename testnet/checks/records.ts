@@ -4,6 +4,7 @@ import { accountName } from '../../node/chain/protocol/accounts.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { HomeModel } from '../../node/home/household/model.ts';
+import { privateSupplierOf } from '../../node/inputs/community/file/suppliers.ts';
 import { combineHomeLines, type HomesLine, initialChargeWh } from '../../node/inputs/community/home-flows.ts';
 import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/inputs/community/manifest.ts';
 import { StoredModel } from '../../node/inputs/community/model-file.ts';
@@ -36,11 +37,27 @@ export interface RunRecords {
 /** Keeps a response within its size limit. */
 const HOME_STEPS_PER_CALL = 40_000;
 
+/** Fills in what a node withholds without its token. Nodes of 0.3.0 withhold nothing. */
+function completeModel(
+  { community }: Manifest,
+  { member }: ManifestNode,
+  { model, withheld = [] }: Result<'lab_getRecord'>,
+): HomeModel | undefined {
+  if (model === null) return undefined;
+
+  const served = StoredModel.parse(model);
+  // The report asks only whether a series is measured; its energies come from the meters.
+  for (const part of withheld) if (part !== 'supplier') served.series![part] = [];
+
+  if (!withheld.includes('supplier') || member === null || !community?.file.members[member]) return served;
+  return { ...served, supplier: privateSupplierOf(community.file, member) };
+}
+
 function parseRecord(manifest: Manifest, node: ManifestNode, answer: Result<'lab_getRecord'>): NodeRecord {
-  const { household, feedsSeed: seed, model, ...rest } = answer;
+  const { household, feedsSeed: seed, ...rest } = answer;
   const created = configOf(manifest, node, []);
   const config = NodeConfig.parse({ ...created, household, feeds: { ...created.feeds, seed } });
-  return { ...rest, node, config, model: model === null ? undefined : StoredModel.parse(model) };
+  return { ...rest, node, config, model: completeModel(manifest, node, answer) };
 }
 
 /** The history grows with the number of homes and is the same for all, so only one node is asked for it. */

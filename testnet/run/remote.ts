@@ -1,9 +1,12 @@
 /** `testnet report`: finds a running testnet through one of its nodes, and waits until its steps are final. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { readingWindow } from '../../node/chain/market/windows.ts';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
+import type { CommunityPlan } from '../../node/inputs/community/file/plan.ts';
+import { copyForPublic } from '../../node/inputs/community/file/testnet-copy.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { parseManifest } from '../../node/inputs/community/manifest-file.ts';
@@ -11,7 +14,9 @@ import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
+import { explainUnknownTariffs } from '../../node/outputs/reports/outcome.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
 import { listSome, mapNodes } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
 import { askPolicyComplete, ranOnly } from './policy.ts';
@@ -24,6 +29,8 @@ export interface RemoteOptions extends Pick<FinishedRun, 'output'> {
   steps: number | undefined;
   /** The local copy of the testnet's policy file, which `measureEffect` studies. */
   policyFile: string | undefined;
+  /** The local copy of the testnet's community file, for the names and own tariffs that the nodes withhold. */
+  community: CommunityPlan | undefined;
   measureEffect(manifest: Manifest, steps: number): Promise<PolicyEffect | null>;
   /** Receives the result files. */
   dir: string;
@@ -65,10 +72,22 @@ function ignoreSilence(error: unknown): null {
   throw error;
 }
 
-/** Throws NODE_UNREACHABLE, and LAB_DISABLED for a node outside a testnet. */
+/** Throws USAGE if the copy describes another community. */
+function addPrivateTerms(served: Manifest, { community, url }: RemoteOptions): Manifest {
+  if (community === undefined) return served;
+
+  const describe = (plan: CommunityPlan): string => JSON.stringify(copyForPublic(plan));
+  if (served.community && describe(served.community) === describe(community)) return { ...served, community };
+  throw usageError(
+    `the testnet at ${url} was not created from this community file`,
+    'give --community the file and data that it was created from, or omit the option',
+  );
+}
+
+/** Throws USAGE, NODE_UNREACHABLE, and LAB_DISABLED for a node outside a testnet. */
 async function findTestnet(
   options: RemoteOptions,
-): Promise<{ manifest: Manifest; addresses: NodeAddress[]; steps: number | null }> {
+): Promise<{ manifest: Manifest; addresses: NodeAddress[]; steps: number | null; unknownTariffs: number }> {
   const { url, waitMs = FIRST_NODE_LIMIT_MS } = options;
   const poll = async () => {
     const value = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
@@ -83,13 +102,16 @@ async function findTestnet(
     });
   }
 
-  const manifest = parseManifest(JSON.stringify(found.value.manifest), url);
+  const manifest = addPrivateTerms(parseManifest(JSON.stringify(found.value.manifest), url), options);
   const addresses = manifest.nodes.map(({ name, roles }, i) => ({
     name,
     url: found.value.urls[i]!,
     isLight: roles.includes('light'),
   }));
-  return { manifest, addresses, steps: found.value.steps };
+
+  const unknownTariffs = options.community ? 0 : found.value.withheldTariffs;
+  for (const line of explainUnknownTariffs({ unknownTariffs })) options.output.line(`warning: ${line}`);
+  return { manifest, addresses, steps: found.value.steps, unknownTariffs };
 }
 
 /** Searches back to `closeMs`, the end of the step's readings: a full block leaves the settlement to a later one. */
@@ -183,7 +205,7 @@ async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promi
 export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const { dir, output, signal, waitMs } = options;
   const beganMs = Date.now();
-  const { manifest, addresses, steps: described } = await findTestnet(options);
+  const { manifest, addresses, steps: described, unknownTariffs } = await findTestnet(options);
   const preset = presetOf(manifest);
   const steps = options.steps ?? described ?? preset.steps;
   output.line(`Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps; seed ${manifest.seed}`);
@@ -195,6 +217,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     steps,
     output,
     measureEffect: () => measureOwnEffect(run, options),
+    unknownTariffs,
     startOptions: { signal },
   };
   const untilMs =

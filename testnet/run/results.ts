@@ -60,6 +60,8 @@ import type { RunOutput, Watch } from './watch.ts';
 export interface FinishedRun
   extends Pick<Watch, 'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect'> {
   output: Pick<RunOutput, 'line' | 'isVerbose'>;
+  /** See `Outcome`. */
+  unknownTariffs?: number;
   startOptions: { signal: AbortSignal };
 }
 
@@ -263,7 +265,11 @@ async function findingsOf(
     customPolicy,
     kpis,
     // A testnet's agents do not know when it ends.
-    outcome: outcome && { ...outcome, postponedWh: postponedCharging(settled, models) },
+    outcome: outcome && {
+      ...outcome,
+      postponedWh: postponedCharging(settled, models),
+      ...(run.unknownTariffs && { unknownTariffs: run.unknownTariffs }),
+    },
     regulator: regulatorReportOf({
       genesis,
       customPolicy,

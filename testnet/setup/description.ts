@@ -5,7 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { MIN_MINERS } from '../../node/chain/protocol/authorities.ts';
 import { MAX_MINERS } from '../../node/chain/protocol/types.ts';
 import { impliedPreset, presetOf } from '../../node/inputs/community/configured.ts';
-import { CommunityPlan, type LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
+import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
+import { copyForTestnet } from '../../node/inputs/community/file/testnet-copy.ts';
 import {
   createManifest,
   isDevelopment,
@@ -81,7 +82,7 @@ export async function planTestnet(
   const chain = {
     preset: choosePreset(description),
     config,
-    community: description.community?.plan,
+    community: description.community ? copyForTestnet(description.community.plan) : undefined,
     protocol,
     miners: checkMiners(description.miners),
   };
@@ -114,7 +115,7 @@ export function listSettings(manifest: Manifest) {
   return {
     '--preset': manifest.preset,
     '--config': manifest.config,
-    '--community': community && JSON.stringify(CommunityPlan.parse(community)),
+    '--community': community && JSON.stringify(copyForTestnet(community)),
     '--seed': manifest.seed,
     '--prosumers': lightNodes,
     '--miners': presetOf(manifest).community.miners,

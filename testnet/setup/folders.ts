@@ -1,9 +1,11 @@
 /** Writes one data folder per testnet node, with its genesis, configuration and keys. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
-import { CommunityPlan, type LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
+import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
+import { copyForTestnet } from '../../node/inputs/community/file/testnet-copy.ts';
 import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { householdSeed, nodeModel, startsWarm } from '../../node/inputs/community/home-models.ts';
@@ -19,6 +21,7 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { pickReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { makePrivateFolder } from '../../node/platform/files/private-folder.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import { deriveSeed } from '../../node/platform/util/rng.ts';
@@ -133,7 +136,8 @@ export function isSameModel(path: string, model: object | undefined): boolean {
 /** Whether the testnet in `dir` was created from the same terms, members and data. */
 export function holdsCommunity(dir: string, manifest: Manifest, community: LoadedCommunity): boolean {
   return (
-    JSON.stringify(manifest.community) === JSON.stringify(CommunityPlan.parse(community.plan)) &&
+    manifest.community !== undefined &&
+    JSON.stringify(copyForTestnet(manifest.community)) === JSON.stringify(copyForTestnet(community.plan)) &&
     manifest.nodes
       .slice(0, community.models.length)
       .every((node) => isSameModel(modelPath(dir, node), nodeModel(node, community)))
@@ -150,6 +154,8 @@ export async function writeDataFolders(
   community?: LoadedCommunity | null,
   warmed: LoadedCommunity['models'] = [],
 ): Promise<void> {
+  makePrivateFolder(dir);
+
   const genesis = genesisFileText(buildGenesis(manifest), { development: isDevelopment(manifest) });
   for (const node of manifest.nodes) {
     writeNodeFolder(nodeFolder(dir, node.name), {
@@ -160,7 +166,10 @@ export async function writeDataFolders(
     const model = startsWarm(manifest, node) ? warmed[node.member!] : nodeModel(node, community);
     writeHomeModel(nodeFolder(dir, node.name), model);
   }
-  writeFileAtomic(manifestPath(dir), `${JSON.stringify(manifest, null, 2)}\n`, { exclusive: true });
+  writeFileAtomic(manifestPath(dir), `${JSON.stringify(manifest, null, 2)}\n`, {
+    exclusive: true,
+    mode: 0o600,
+  });
 }
 
 /** Replaces the manifest, and the genesis of every node, in a testnet that has no chain yet. */

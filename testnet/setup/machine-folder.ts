@@ -1,5 +1,6 @@
 /** Data folders for a testnet across machines: each node generates its own, and all derive the same chain. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
@@ -23,6 +24,7 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { readNodeConfig, withSettings } from '../../node/inputs/config/layers.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { makePrivateFolder } from '../../node/platform/files/private-folder.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
@@ -202,13 +204,13 @@ async function writeFolders(
   const warmed = isNew || needsWarmUp ? await options.prepareHomes?.(manifest) : undefined;
 
   // The manifest comes first: without it, an interrupted folder would pass for one of an earlier release.
-  mkdirSync(dataDir, { recursive: true });
+  makePrivateFolder(dataDir);
   writeManifest(dataDir, manifest);
 
   const urls = manifest.nodes.map(({ name }) => rpcUrlAt(places.get(name)!));
   const changed = folders.flatMap(({ node, root }) => {
     const folder = dataFolder(root);
-    mkdirSync(root, { recursive: true });
+    makePrivateFolder(root);
     if (!existsSync(folder.genesis)) writeFileAtomic(folder.genesis, genesis);
     if (!existsSync(folder.keys)) writeFileAtomic(folder.keys, json(keysOf(manifest, node)), { mode: 0o600 });
     if (lacksModel({ node, root })) {

@@ -77,6 +77,15 @@ function writeRunningFile({ access, folder }: ServeOptions, running: RunningFile
   writeFileAtomic(folder.running, `${JSON.stringify({ ...running, folder: identity })}\n`);
 }
 
+/** A supplier's tariff comes from the settings or, as in a testnet, from the home model. */
+async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAccess): Promise<boolean> {
+  if (household?.tariffFile !== undefined) return true;
+  if (feeds.homeModel === undefined) return false;
+
+  const { readHomeModel } = await import('../../inputs/community/model-file.ts');
+  return readHomeModel(dataDir, feeds)?.supplier !== undefined;
+}
+
 /** Errors: those of `RpcServer.start`. */
 export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { access, folder, log } = given;
@@ -97,7 +106,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
     metrics: async () => (await import('./metrics.ts')).renderMetrics(access, monitor.report()),
     health: () => healthOf(access),
-    hasPrivateRates: config.household?.tariffFile !== undefined,
+    hasPrivateRates: await hasOwnTariff(access),
     evccRates: (tariff) =>
       evccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), {
         tariff,

@@ -310,7 +310,7 @@ function refuseFastify({ limits, options }: Parts, reply: FastifyReply, error: u
 function privateRates(): WattmeshError {
   return new WattmeshError({
     code: 'RPC_UNAUTHORISED',
-    message: "these prices follow household.tariffFile, so they require the node's token",
+    message: "these prices follow the home's own tariff, so they require the node's token",
     remedy:
       'send "Authorization: Bearer TOKEN"; every start writes a new one to the file "token" in the data folder',
   });

@@ -1,6 +1,9 @@
 /** What a testnet's node records for the report of a run. It outlives restarts, and does not depend on the log level. */
-import { existsSync, readFileSync, truncateSync } from 'node:fs';
+
+import { closeSync, existsSync, openSync, readFileSync, readSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import * as z from 'zod';
 import type { TransactionKind } from '../../chain/protocol/types.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
@@ -22,6 +25,9 @@ export interface Journal {
 
 /** A testnet may be left running. A report of steps beyond this size fails its checks. */
 const MAX_BYTES = 32 * 1024 * 1024;
+const CHUNK_BYTES = 2 * 1024 * 1024;
+/** Keeps a response within its size limit. */
+export const MAX_TIPS = 20_000;
 
 const journalPath = (dataDir: string): string => join(dataDir, 'journal.jsonl');
 
@@ -52,10 +58,83 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
   return { startedMs, note };
 }
 
-export function readJournal(dataDir: string): JournalEntry[] {
-  const path = journalPath(dataDir);
-  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
-  return lines.map((line) => JSON.parse(line));
+/** The fields that readers rely on, by event. */
+function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
+  const ofStep = z.object({ step: z.int() });
+  return {
+    started: z.object({ atMs: z.number() }),
+    tip: z.object({ hash: z.string(), atMs: z.number(), blocksMined: z.int(), blocksStale: z.int() }),
+    expired: z.object({ transaction: ofStep }),
+    policy: z.object({ result: ofStep }),
+    delivered: z.object({ delivery: ofStep }),
+  };
+}
+
+/** Null for a damaged line. */
+function parseEntry(line: string, schemas: ReadonlyMap<string, z.ZodType>): JournalEntry | null {
+  try {
+    const entry = JSON.parse(line);
+    return schemas.get(entry?.event)?.safeParse(entry).success ? entry : null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+/** Reads up to `CHUNK_BYTES` from an offset. */
+function readChunk(path: string, offset: number): Buffer {
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  if (offset >= Math.min(size, MAX_BYTES)) return Buffer.alloc(0);
+
+  const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, size - offset));
+  const file = openSync(path, 'r');
+  try {
+    return chunk.subarray(0, readSync(file, chunk, 0, chunk.length, offset));
+  } finally {
+    closeSync(file);
+  }
+}
+
+export interface JournalContent {
+  /** Beyond `MAX_TIPS`, only the last tip of each start, for its counters. */
+  readonly entries: readonly JournalEntry[];
+  readonly damagedLines: number;
+}
+
+/** Returns a function that parses only the lines added since its last call, and lets the node work between chunks. */
+export function createJournalReader(dataDir: string): () => Promise<JournalContent> {
+  const schemas = new Map(Object.entries(createEntrySchemas()));
+  const entries: JournalEntry[] = [];
+  let damagedLines = 0;
+  let offset = 0;
+  let tips = 0;
+  let lastTipIndex: number | undefined;
+
+  const keep = (entry: JournalEntry): void => {
+    if (entry.event === 'started') lastTipIndex = undefined;
+    if (entry.event === 'tip' && ++tips > MAX_TIPS) {
+      lastTipIndex ??= entries.length;
+      entries[lastTipIndex] = entry;
+    } else entries.push(entry);
+  };
+
+  return async () => {
+    for (;;) {
+      const chunk = readChunk(journalPath(dataDir), offset);
+      const isLast = chunk.length < CHUNK_BYTES;
+      // A whole chunk without a line end is damage, which is counted where that line ends.
+      offset += chunk.lastIndexOf('\n') + 1 || (isLast ? 0 : chunk.length);
+
+      for (const line of chunk.toString().split('\n').slice(0, -1)) {
+        const entry = parseEntry(line, schemas);
+        if (entry === null) damagedLines++;
+        else keep(entry);
+      }
+
+      if (isLast) return { entries, damagedLines };
+      await setImmediate();
+    }
+  };
 }
 
 type Counters = Pick<Extract<JournalEntry, { event: 'tip' }>, 'blocksMined' | 'blocksStale'>;

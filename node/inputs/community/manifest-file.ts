@@ -16,5 +16,5 @@ export function readManifest(dir: string): Manifest | null {
 /** Atomically replaces the manifest of the testnet in `dir`. */
 export function writeManifest(dir: string, manifest: Manifest): void {
   const path = manifestPath(dir);
-  writeFileAtomic(path, `${JSON.stringify(manifest, null, 2)}\n`);
+  writeFileAtomic(path, `${JSON.stringify(manifest, null, 2)}\n`, { mode: 0o600 });
 }

@@ -96,5 +96,5 @@ export function readHomeModel(
 }
 
 export function writeHomeModel(dataDir: string, model: HomeModel | undefined): void {
-  if (model) writeFileAtomic(resolve(dataDir, HOME_MODEL_FILE), JSON.stringify(model));
+  if (model) writeFileAtomic(resolve(dataDir, HOME_MODEL_FILE), JSON.stringify(model), { mode: 0o600 });
 }

@@ -22,7 +22,7 @@ export const testnetFilePath = (dataDir: string): string => join(dataDir, 'testn
 /** A light node gets only a marker: a copy of the manifest for each would grow with the square of the size. */
 export function writeTestnetFile(dataDir: string, node: ManifestNode, testnet: TestnetDescription): void {
   const content = node.roles.includes('light') ? {} : testnet;
-  writeFileAtomic(testnetFilePath(dataDir), `${JSON.stringify(content)}\n`);
+  writeFileAtomic(testnetFilePath(dataDir), `${JSON.stringify(content)}\n`, { mode: 0o600 });
 }
 
 /** Never true in a founded community, whatever its folder holds: what its homes do behind the meter is private. */

@@ -29,6 +29,8 @@ export interface Outcome {
   fundChangeNanoEur: string;
   /** Final battery charge minus that of the stand-alone baseline. */
   storedDifferenceWh: number;
+  /** Members whose own tariff the report could not read, and replaced with the community's. */
+  unknownTariffs?: number;
   /** Only where a run can end in the middle of a car's stay; see `postponedCharging`. */
   postponedWh?: { community: number; standAlone: number };
   /** The same figures with the energy left in devices counted; see `withUnusedEnergy`. */
@@ -156,6 +158,7 @@ export function outcomeSentences(outcome: Outcome | null): string[] {
       : [`Members ${saved(savings)}: ${bills}.`, `Worse off than stand-alone: ${worseOff(outcome)}.`]),
     `Shared energy: ${kwhText(outcome.sharedWh)} kWh, as metered.`,
     basisSentence(outcome),
+    ...explainUnknownTariffs(outcome),
   ];
   if (own && amount(own) !== amount('0')) {
     sentences.push(
@@ -181,4 +184,12 @@ export function outcomeSentences(outcome: Outcome | null): string[] {
 
 export function outcomeLines(outcome: Outcome | null): string[] {
   return ['Outcome', ...outcomeSentences(outcome).map((sentence) => `  ${sentence}`)];
+}
+
+export function explainUnknownTariffs({ unknownTariffs = 0 }: Pick<Outcome, 'unknownTariffs'>): string[] {
+  if (unknownTariffs === 0) return [];
+
+  return [
+    `Costs and savings use the community's tariff for everyone, although ${unknownTariffs === 1 ? 'one member has its' : `${unknownTariffs} members have their`} own. For the true figures, run "testnet report" with --community FILE.`,
+  ];
 }

@@ -1,4 +1,5 @@
 /** Implements `testnet report`; loaded on demand. */
+
 import { resolve } from 'node:path';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
 import { reportTestnet } from '../../../../testnet/run/remote.ts';
@@ -13,6 +14,7 @@ import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { loadCommunityOption } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress, checkCount, checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
@@ -25,6 +27,7 @@ interface ReportArguments {
   steps: number | undefined;
   out: string | undefined;
   waitSeconds: number | undefined;
+  community: string | undefined;
   policy: string | undefined;
   prices: string | undefined;
   verbose: boolean;
@@ -35,6 +38,7 @@ interface ReportArguments {
 interface Target {
   url: string;
   out: string;
+  community?: Manifest['community'];
   policyFile: string | undefined;
   prices: string | undefined;
 }
@@ -54,8 +58,14 @@ function chooseTarget({ url, dir: given, out, policy, prices }: ReportArguments)
   const node = manifest.nodes.find(({ name, roles }) => running.has(name) && !roles.includes('light'));
   if (node === undefined)
     throw usageError(`no full node of ${dir} is running`, `start them: wattmesh testnet up --dir ${dir}`);
-  const { policyFile, prices: source } = manifest;
-  return { url: `http://127.0.0.1:${node.rpcPort}`, out: out ?? dir, policyFile, prices: source?.file };
+  const { community, policyFile, prices: source } = manifest;
+  return {
+    url: `http://127.0.0.1:${node.rpcPort}`,
+    out: out ?? dir,
+    community,
+    policyFile,
+    prices: source?.file,
+  };
 }
 
 /** Null, with a note, if an input of the study is not on this machine. */
@@ -64,8 +74,12 @@ async function measureEffect(
   { policyFile, prices: file, steps }: Target & { steps: number },
   signal: AbortSignal,
 ): Promise<PolicyEffect | null> {
+  if (manifest.community) {
+    printNote(`note: the policy's effect is not estimated; for a community file, "testnet run" does that`);
+    return null;
+  }
+
   const lacking = [
-    ...(manifest.community ? ["the community's data files"] : []),
     ...(manifest.policyFile && !policyFile ? ['--policy FILE'] : []),
     ...(manifest.prices && !file ? ['--prices FILE'] : []),
   ];
@@ -114,11 +128,13 @@ export async function report(args: ReportArguments): Promise<void> {
   const steps = checkSteps(args.steps);
   const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds', 0);
   const target = chooseTarget(args);
+  const copy = await loadCommunityOption({ community: args.community, prices: args.prices });
   const dir = makeOutFolder(target.out);
 
   const summary = await withInterrupt((signal) =>
     reportTestnet({
       url: target.url,
+      community: copy?.plan ?? target.community,
       steps,
       dir,
       waitMs: waitSeconds && 1000 * waitSeconds,

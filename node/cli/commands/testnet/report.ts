@@ -26,6 +26,12 @@ export function reportCommand(y: Argv): Argv {
           type: 'number',
           describe: "Stop waiting after this long (default: twice the run's length, and 3 minutes)",
         })
+        .option('community', {
+          type: 'string',
+          requiresArg: true,
+          implies: 'url',
+          describe: "A copy of the testnet's community file, for members' names and own tariffs",
+        })
         .option('policy', {
           type: 'string',
           implies: 'url',

@@ -101,3 +101,34 @@ it('tells whether one version of the policy file decided the reported steps', as
   expect(await check('abc', 3)).toBe(false);
   expect(await check('abd', 2)).toBe(false);
 });
+
+it('skips and counts damaged lines, and reads each line once', async () => {
+  const { dataDir, getRecord, handlers } = createNode();
+  const path = join(dataDir, 'journal.jsonl');
+  const journal = openJournal(dataDir, 100, log);
+  appendFileSync(path, `{"event":\nnull\n{"event":"policy"}\n${'\0'.repeat(3e6)}\n`);
+  journal.note({ event: 'started', atMs: 200 });
+  expect(await getRecord()).toMatchObject({ startsMs: [100, 200], damagedLines: 4 });
+
+  writeFileSync(path, 'already read', { flag: 'r+' });
+  journal.note({ event: 'started', atMs: 300 });
+  expect(await getRecord()).toMatchObject({ startsMs: [100, 200, 300], damagedLines: 4 });
+  expect(await handlers.lab_getPolicyResults({ steps: 2 }, context)).toMatchObject({ damagedLines: 4 });
+});
+
+it('counts the blocks beyond the tips that it lists, for concurrent callers', async () => {
+  const { dataDir, getRecord } = createNode();
+  const tips = Array.from({ length: 20_010 }, (_, i) => ({
+    event: 'tip',
+    hash: 'a'.repeat(64),
+    atMs: i,
+    blocksMined: i + 1,
+    blocksStale: 0,
+  }));
+  writeFileSync(join(dataDir, 'journal.jsonl'), tips.map((tip) => `${JSON.stringify(tip)}\n`).join(''));
+  openJournal(dataDir, 30_000, log);
+
+  for (const record of await Promise.all([getRecord(), getRecord()])) {
+    expect([record.tips.at(-1)!.atMs, record.blocksMined, record.damagedLines]).toEqual([19_999, 20_011, 0]);
+  }
+});

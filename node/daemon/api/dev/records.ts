@@ -1,5 +1,8 @@
-/** Handlers of the `lab_*` methods that a report reads. They serve no keys, and of the settings only the household's. */
+/** Handlers of the `lab_*` methods that a report reads. Names, own tariffs and measured series need the token. */
+
 import { resolve } from 'node:path';
+import type { HomeModel } from '../../../home/household/model.ts';
+import { copyForPublic, copyForTestnet } from '../../../inputs/community/file/testnet-copy.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
 import { parseHomeLines, readHomesText, type StepRange } from '../../../inputs/community/home-flows.ts';
 import { readHomeModel } from '../../../inputs/community/model-file.ts';
@@ -7,23 +10,55 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { readDescription } from '../../testnet-support/description.ts';
-import { countBlocks, readJournal } from '../../testnet-support/journal.ts';
+import {
+  countBlocks,
+  createJournalReader,
+  type JournalContent,
+  MAX_TIPS,
+} from '../../testnet-support/journal.ts';
 
 type RecordHandlers = Pick<
   RpcHandlers,
   'lab_getTestnet' | 'lab_getRecord' | 'lab_getPolicyResults' | 'lab_getHomes'
 >;
 
-/** Keeps a response within its size limit. */
-const MAX_TIPS = 20_000;
 const METERS_LIMIT_MS = 60_000;
+
+function withholdPrivate(model: HomeModel): {
+  model: HomeModel;
+  withheld: Result<'lab_getRecord'>['withheld'];
+} {
+  const { supplier, series, ...rest } = model;
+  const measured = (['loadWh', 'pvWh'] as const).filter((name) => series?.[name] !== undefined);
+
+  return {
+    model: { ...rest, ...(series && { series: { ...series, loadWh: undefined, pvWh: undefined } }) },
+    withheld: supplier ? ['supplier', ...measured] : measured,
+  };
+}
+
+/** Folders of earlier releases hold the whole community file, so it is filtered again here. */
+function describeTestnet({ dataDir, config }: NodeAccess, hasToken: boolean): Result<'lab_getTestnet'> {
+  const { manifest, urls, steps = null } = readDescription(dataDir, config.lab);
+  const plan = manifest.community;
+  const ownTariffs = plan?.file.members.filter(({ tariff }) => tariff !== undefined) ?? [];
+  const copy = hasToken ? copyForTestnet : copyForPublic;
+
+  return {
+    manifest: { ...manifest, ...(plan && { community: copy(plan) }) },
+    urls: [...urls],
+    steps,
+    withheldTariffs: hasToken ? 0 : ownTariffs.length,
+  };
+}
 
 function readRecord(
   { dataDir, config, core }: NodeAccess,
-  { steps, history }: Params<'lab_getRecord'>,
+  { entries, damagedLines }: JournalContent,
+  { steps, history, hasToken }: Params<'lab_getRecord'> & { hasToken: boolean },
 ): Result<'lab_getRecord'> {
-  const entries = readJournal(dataDir);
-  const model = readHomeModel(dataDir, config.feeds);
+  const stored = readHomeModel(dataDir, config.feeds);
+  const { model, withheld } = stored && !hasToken ? withholdPrivate(stored) : { model: stored, withheld: [] };
   const start = model?.start && { start: { ...model.start, ...(!history && { history: [] }) } };
 
   return {
@@ -31,6 +66,8 @@ function readRecord(
     household: config.household,
     feedsSeed: config.feeds.seed,
     model: model === undefined ? null : { ...model, ...start },
+    withheld,
+    damagedLines,
     ...countBlocks(entries, core.stats()),
     tips: entries
       .flatMap((entry) => (entry.event === 'tip' ? { hash: entry.hash, atMs: entry.atMs } : []))
@@ -70,16 +107,18 @@ async function fetchHomesText({ dataDir, config: { lab } }: NodeAccess, range: S
 }
 
 export function recordHandlers(access: NodeAccess): RecordHandlers {
+  const readJournal = createJournalReader(access.dataDir);
+
   return {
-    lab_getTestnet() {
-      const { manifest, urls, steps = null } = readDescription(access.dataDir, access.config.lab);
-      return { manifest, urls: [...urls], steps };
-    },
-    lab_getRecord: (params) => readRecord(access, params),
-    lab_getPolicyResults({ steps }) {
-      const decided = readJournal(access.dataDir).filter((entry) => entry.event === 'policy');
+    lab_getTestnet: (_params, caller) => describeTestnet(access, caller.access !== 'read'),
+    lab_getRecord: async (params, caller) =>
+      readRecord(access, await readJournal(), { ...params, hasToken: caller.access !== 'read' }),
+    async lab_getPolicyResults({ steps }) {
+      const { entries, damagedLines } = await readJournal();
+      const decided = entries.filter((entry) => entry.event === 'policy');
       const reported = decided.filter(({ result }) => result.step < steps);
       return {
+        damagedLines,
         fileHashes: [...new Set(reported.map(({ fileHash }) => fileHash))],
         policy: decided[0]?.policy ?? null,
         measure: decided[0]?.measure ?? null,

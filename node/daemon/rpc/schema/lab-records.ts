@@ -7,6 +7,7 @@ import { SAMPLE_HASH } from './samples.ts';
 /** The content of a file, in that file's format. */
 const document = () => z.record(z.string(), z.unknown());
 const steps = () => uint32().describe('leave out this step and later ones');
+const damagedLines = () => uint32().describe("lines of the node's journal that were skipped");
 const energies = () => ({ loadWh: uint(), pvWh: uint(), storedWh: uint() });
 
 function nodeRecord() {
@@ -15,6 +16,10 @@ function nodeRecord() {
     household: document().nullable().describe('the setting in node.json'),
     feedsSeed: text(20),
     model: document().nullable().describe('home-model.json'),
+    withheld: z
+      .array(z.enum(['supplier', 'loadWh', 'pvWh']))
+      .describe('parts of the model that are left out without the token'),
+    damagedLines: damagedLines(),
     blocksMined: uint32().describe('over all starts'),
     blocksStale: uint32(),
     tips: z
@@ -50,7 +55,8 @@ export const labRecordMethods = {
     params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
-        manifest: document().describe('manifest.json'),
+        manifest: document().describe('manifest.json; without the token, members have their ids as names'),
+        withheldTariffs: uint32().describe("members' own tariffs that are left out without the token"),
         urls: z.array(text(300)).describe("JSON-RPC addresses, in the order of the manifest's nodes"),
         steps: uint32().nullable().describe("what a report covers by default; null: the preset's steps"),
       }),
@@ -58,6 +64,7 @@ export const labRecordMethods = {
       params: {},
       result: {
         manifest: { preset: 'demo', nodes: [{ name: 'n01' }] },
+        withheldTariffs: 0,
         urls: ['http://n01:8645'],
         steps: 24,
       },
@@ -67,6 +74,7 @@ export const labRecordMethods = {
     summary: "Testnet only: get this node's starts, home, block arrivals and expired transactions",
     access: 'read',
     light: true,
+    callsPerMinute: 600,
     params: () =>
       z.strictObject({
         steps: steps(),
@@ -80,6 +88,8 @@ export const labRecordMethods = {
         household: null,
         feedsSeed: '42',
         model: null,
+        withheld: [],
+        damagedLines: 0,
         blocksMined: 5,
         blocksStale: 0,
         tips: [{ hash: SAMPLE_HASH, atMs: 1_723_712_484_000 }],
@@ -92,6 +102,7 @@ export const labRecordMethods = {
     summary: "Testnet only: get the final decisions of this node's policy file",
     access: 'read',
     light: false,
+    callsPerMinute: 600,
     params: () => z.strictObject({ steps: steps() }),
     result: () =>
       z.strictObject({
@@ -102,10 +113,18 @@ export const labRecordMethods = {
           .describe('SHA-256 of each version of the file that decided one of the steps'),
         isComplete: z.boolean().describe('the last of the steps, or a later one, is decided'),
         results: z.array(document()),
+        damagedLines: damagedLines(),
       }),
     example: () => ({
       params: { steps: 24 },
-      result: { policy: null, measure: null, fileHashes: [], isComplete: false, results: [] },
+      result: {
+        policy: null,
+        measure: null,
+        fileHashes: [],
+        isComplete: false,
+        results: [],
+        damagedLines: 0,
+      },
     }),
   }),
   lab_getHomes: method({

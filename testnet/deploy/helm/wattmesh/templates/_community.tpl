@@ -81,7 +81,6 @@ wattmesh testnet folder {{ with $c.preset }}--preset {{ . }} {{ end }}--seed {{ 
 {{- with $c.policy }} --policy {{ . }}{{ end }}
 {{- include "wattmesh.fileOptions" . }}
 {{- if $c.config }} --config /etc/wattmesh/config.json{{ end }}
-{{- if $c.file }} --community /etc/wattmesh/community.json5{{ end }}
 {{- with $c.date }} --date {{ . }}{{ end }}
 {{- range $option, $value := $c.priceOptions }} --{{ $option }}={{ toString $value | replace "'" "'\\''" | squote }}{{ end }}
 {{- with $c.genesisProtocol }} --protocol {{ . }}{{ end }}
@@ -92,6 +91,7 @@ wattmesh testnet folder {{ with $c.preset }}--preset {{ . }} {{ end }}--seed {{ 
 {{- define "wattmesh.fileOptions" -}}
 {{- if .Values.community.policyFile }} --policy /etc/wattmesh/policy.mjs{{ end }}
 {{- if .Values.community.prices }} --prices /etc/wattmesh/prices.csv{{ end }}
+{{- if .Values.community.file }} --community /etc/wattmesh/community.json5{{ end }}
 {{- end }}
 
 {{/* Helm reads a number in a values file as a float, which prints with an exponent. int64 would read "042" as octal. */}}

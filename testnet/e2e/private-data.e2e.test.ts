@@ -1,0 +1,101 @@
+/** A testnet's node, made from a community file whose private fields are marked. */
+import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { findMethod, METHOD_NAMES } from '../../node/daemon/rpc/schema/methods.ts';
+import { loadCommunity } from '../../node/inputs/community/file/load.ts';
+import {
+  SECRET_MARKS,
+  TOKEN_MARKS,
+  writeMarkedCommunity,
+} from '../../node/inputs/community/file/testing/marked.ts';
+import { startDaemon } from '../testing/daemon.ts';
+import { removeNetworkFolder } from '../testing/network-folder.ts';
+import { ask } from '../testing/testnet.ts';
+
+const PATHS = ['/home.json', '/evcc/grid', '/evcc/feedin', '/metrics', '/readyz'];
+
+async function expectNoMarkServed(url: string): Promise<void> {
+  const answers = new Map<string, string>();
+  for (const path of PATHS) answers.set(path, await (await fetch(url + path)).text());
+
+  // The API's description is the same for every node.
+  for (const method of METHOD_NAMES.filter((name) => name !== 'rpc.discover')) {
+    const body = JSON.stringify({
+      jsonrpc: '2.0',
+      id: 1,
+      method,
+      params: findMethod(method)!.example().params,
+    });
+    const response = await fetch(url, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body,
+    });
+    answers.set(method, await response.text());
+  }
+
+  expect(answers.get('lab_getTestnet')).toContain('"withheldTariffs":1');
+  expect(answers.get('lab_getRecord')).toContain('"withheld":["supplier","loadWh","pvWh"]');
+  expect(answers.get('/evcc/grid')).toContain('RPC_UNAUTHORISED');
+  for (const [name, text] of answers) {
+    for (const mark of [SECRET_MARKS, ...TOKEN_MARKS]) expect(text, name).not.toMatch(mark);
+  }
+}
+
+function expectNoSecretStored(dir: string): void {
+  expect(statSync(dir).mode & 0o777).toBe(0o700);
+  for (const name of readdirSync(dir, { recursive: true, encoding: 'utf8' })) {
+    const path = join(dir, name);
+    if (statSync(path).isFile()) expect(readFileSync(path, 'latin1'), name).not.toMatch(SECRET_MARKS);
+  }
+}
+
+it('neither stores nor serves private fields, also from a folder of an earlier release', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'wattmesh-private-'));
+  onTestFinished(() => removeNetworkFolder(root));
+  const community = writeMarkedCommunity(root);
+  const dir = join(root, 'n01');
+  const options = [
+    '--community',
+    community,
+    '--hosts',
+    '127.0.0.1',
+    '--genesis-time',
+    new Date().toISOString(),
+  ];
+  const writeFolder = () => ask('testnet', 'folder', ...options, '--node', 'n01', '--out', dir);
+
+  await writeFolder();
+  expectNoSecretStored(dir);
+
+  const node = await startDaemon(dir, {
+    settings: ['rpc.port=0', 'p2p.port=0', 'p2p.host=127.0.0.1', 'p2p.seeds=[]'],
+  });
+  onTestFinished(async () => void (await node.kill()));
+
+  // The node surveys its testnet's addresses, which must all be its own.
+  const path = join(dir, 'testnet.json');
+  const stored = JSON.parse(readFileSync(path, 'utf8'));
+  stored.urls.fill(node.url);
+  writeFileSync(path, JSON.stringify(stored));
+  await expectNoMarkServed(node.url);
+
+  // Release 0.3.0 stored the whole file.
+  stored.manifest.community = loadCommunity(community).plan;
+  writeFileSync(path, JSON.stringify(stored));
+  writeFileSync(join(dir, 'manifest.json'), JSON.stringify(stored.manifest));
+  await expectNoMarkServed(node.url);
+
+  const owned = JSON.stringify([
+    await node.call('lab_getTestnet'),
+    await node.call('lab_getRecord', { steps: 5 }),
+  ]);
+  expect(owned).not.toMatch(SECRET_MARKS);
+  for (const mark of TOKEN_MARKS) expect(owned).toMatch(mark);
+
+  await node.stop();
+  await writeFolder();
+  expectNoSecretStored(dir);
+});
