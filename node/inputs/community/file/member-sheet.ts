@@ -97,7 +97,7 @@ function findTable(path: string, grid: Grid): Table {
     TOTAL.test(wordsOf(String(row.cells.find(Boolean)))) &&
     !columns.some(({ key, index }) => key === 'meter' && row.cells[index]);
   const isFilled = (row: Row) =>
-    columns.some(({ key, index }) => key !== 'number' && textAt(row, index) !== '');
+    columns.some(({ key, index }) => key !== 'number' && wordsOf(textAt(row, index)) !== '');
   const rows = all
     .slice(all.indexOf(header) + 1)
     .filter((row) => isFilled(row) && !isTotal(row) && row.cells.join() !== header.cells.join());
