@@ -58,7 +58,7 @@ const MAY_IMPORT: Record<string, string> = {
   dashboard: 'accounting billing charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p setup',
   'testnet/launcher':
-    'community config feeds files market p2p reports rpc setup storage testnet-support testnet/setup time',
+    'community config feeds files market p2p reports rpc setup storage store testnet-support testnet/setup time',
   'testnet/checks': 'community config household market reports rpc simulation testnet/setup',
   'testnet/run':
     'analytics community config files market reports rpc studies testnet/checks testnet/launcher testnet/setup',

@@ -160,7 +160,7 @@ async function choose(options: NodeOptions): Promise<Candidate> {
   for (const candidate of candidates) if ((await probe(candidate.url)) !== null) return candidate;
   throw noNode(
     'no node is reachable',
-    'run "wattmesh testnet up", or specify a node with --rpc or --data-dir',
+    'run "wattmesh testnet up", or "wattmesh testnet open" for a finished run, or specify a node with --rpc or --data-dir',
   );
 }
 

@@ -1,7 +1,7 @@
 /** Small testnets under a user's mistakes: copies, closed pipes, half-done starts and forgotten processes. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
@@ -106,6 +106,29 @@ it('gets meter readings in a folder that has moved', async () => {
 
   await wattmesh('testnet', 'down');
   renameSync(moved, dir);
+});
+
+it('serves a stopped testnet without warnings, and leaves it unchanged', async () => {
+  const listFiles = () =>
+    readdirSync(dir, { recursive: true, encoding: 'utf8' }).map((name) => [
+      name,
+      statSync(join(dir, name)).mtimeMs,
+    ]);
+  const before = listFiles();
+  const { child, exit } = launchWattmesh('testnet', 'open', '--dir', dir);
+  await once(child.stdout!, 'data');
+
+  const { hash } = await ask<Result<'chain_getInfo'>>('rpc', 'chain_getInfo');
+  expect(await ask('rpc', 'node_health')).toMatchObject({ ready: true, warnings: [] });
+  expect((await wattmesh('chain', 'block', '1', '--dir', dir)).code).toBe(0);
+  expect((await wattmesh('market', 'order', 'buy', '--kwh', '1', '--max', '0.2')).err).toContain(
+    'TESTNET_ENDED',
+  );
+  expect(await ask('rpc', 'chain_getInfo')).toMatchObject({ hash });
+
+  child.kill('SIGINT');
+  expect(await exit).toBe(0);
+  expect(listFiles()).toEqual(before);
 });
 
 it.each(['SIGTERM', 'SIGKILL'] as const)('leaves no node when npm gets %s', async (signal) => {

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, realpathSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, relative, resolve, sep } from 'node:path';
 import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
 import type { Manifest, ManifestNode } from '../../node/inputs/community/manifest.ts';
 import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
@@ -94,7 +94,7 @@ async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Pr
 }
 
 /**
- * Leaves `from` unchanged. With `only`, the copy has the data folder of that node alone. Throws TESTNET_MISSING,
+ * Leaves `from` unchanged. With `only`, the other nodes keep just their JSON files, and cannot run. Throws TESTNET_MISSING,
  * NODE_RUNNING, TESTNET_EXISTS, PORT_BUSY.
  */
 export async function copyTestnet(from: string, to: string, only?: string): Promise<Testnet> {
@@ -105,7 +105,8 @@ export async function copyTestnet(from: string, to: string, only?: string): Prom
   const dir = resolve(to);
   const isWanted = (name: string): boolean => only === undefined || name === only;
   const isCopied = (path: string): boolean => {
-    if (dirname(path) === join(source, 'nodes')) return isWanted(basename(path));
+    const [top, name, file] = relative(source, path).split(sep);
+    if (top === 'nodes' && file !== undefined && !isWanted(name!) && !file.endsWith('.json')) return false;
     return (
       !PROCESS_STATE.test(basename(path)) && path !== faultsPath(source) && path !== manifestPath(source)
     );

@@ -35,6 +35,8 @@ export interface UpOptions extends TestnetDescription {
   /** Undefined: a new folder under the state directory. */
   dir: string | undefined;
   portBase: number | undefined;
+  /** The first node's JSON-RPC port; absent or 0: one of the range. */
+  rpcPort?: number | undefined;
   /** The user's own devices, `NODE=PAYLOAD[:DEVICE]` each. */
   meters?: readonly string[] | undefined;
   /** The highest rate of a paced clock; absent: the testnet keeps real time. */
@@ -97,6 +99,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   const ports = await reservePorts(3 * planned.nodes.length, options.portBase);
   try {
     const metered = withOwnMeters(movePorts(planned, ports.base), options.meters ?? []);
+    if (options.rpcPort) metered.nodes[0]!.rpcPort = options.rpcPort;
     const warmed = await options.prepareHomes?.(metered);
     const manifest = options.speed === undefined ? scheduled(metered) : backdate(metered, options.steps);
     await writeDataFolders(dir, manifest, options.community, warmed);

@@ -18,6 +18,14 @@ function controls({ dev, config }: NodeAccess): DevControls {
 }
 
 function labFolder({ config, dataDir }: NodeAccess): string {
+  if (config.review) {
+    throw new WattmeshError({
+      code: 'LAB_DISABLED',
+      message: 'this testnet has ended, so it has no nodes to show or to disturb',
+      remedy: 'start a testnet: wattmesh testnet up',
+    });
+  }
+
   if (config.dev && config.lab !== null) return resolve(dataDir, config.lab);
   throw new WattmeshError({
     code: 'LAB_DISABLED',

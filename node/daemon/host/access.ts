@@ -4,6 +4,7 @@ import type { Logger } from '../../platform/log/logger.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { type LinkRule, policyOf } from '../../platform/p2p/link-rules.ts';
 import { chainClock } from '../../platform/time/clock.ts';
+import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
 import { lacksState, notReadyReasons } from '../api/readiness.ts';
@@ -38,6 +39,17 @@ function createDevControls(given: { clock: { skewMs: number }; log: Logger; netw
   };
 }
 
+/** Throws TESTNET_ENDED on a node that shows a stopped testnet. */
+function requireWritable(node: LiveNode): LiveNode {
+  if (!node.assembly.config.review) return node;
+
+  throw new WattmeshError({
+    code: 'TESTNET_ENDED',
+    message: 'this testnet has ended, and is shown read-only',
+    remedy: 'start a testnet: wattmesh testnet up',
+  });
+}
+
 export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
   const { core, store } = node.chain;
   const { account, ...rest } = parts;
@@ -56,9 +68,11 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     },
     signer: account,
     ...node.member.shown,
-    submit: (transaction) => node.runtime().submit(transaction),
+    submit: (transaction) => requireWritable(node).runtime().submit(transaction),
     transactionStatus: (idHex) => node.history.status(core, idHex),
     setMining(on) {
+      requireWritable(node);
+
       // The restart after a deep fork reads this setting again.
       node.assembly.config.mining.enabled = on;
       node.runtime().dispatch({ type: 'setMining', on });

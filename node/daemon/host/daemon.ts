@@ -5,6 +5,7 @@
 import '../../platform/util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { waitUntilRecorded } from '../../platform/files/launch-gate.ts';
 import { asPathError } from '../../platform/files/path-errors.ts';
 import { isEndedLink } from '../../platform/p2p/stream-errors.ts';
 import { followLauncher } from '../../platform/time/launcher-link.ts';
@@ -81,6 +82,7 @@ export async function main(): Promise<void> {
     process.stdin.resume();
   }
   try {
+    await waitUntilRecorded();
     await followLauncher();
     const workerUrl = new URL('./miner-worker.mjs', import.meta.url);
     for (const dataDir of dataDirs) {

@@ -27,6 +27,7 @@ import { finalityWarnings } from './finality.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { trackNetwork } from './network.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
+import { reviewReport } from './review.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
 import { trackSplit } from './split.ts';
 import { storageWarnings } from './storage.ts';
@@ -169,7 +170,7 @@ export async function startWarningMonitor(
     );
     current.warnings = [...explainSplit(access.dev?.links() ?? [], current.warnings), ...hostWarnings];
     logTransitions(current);
-    return current;
+    return config.review ? reviewReport(current) : current;
   };
   const check = (): void => {
     try {

@@ -20,9 +20,9 @@ type NetworkAccess = Pick<NodeAccess, 'network' | 'core' | 'config'>;
 
 export const withoutPeerId = (address: string): string => address.replace(/\/p2p\/[^/]*$/, '');
 
-/** A development chain's only miner needs no peers. */
+/** A development chain's only miner needs no peers, and neither does the view of a stopped testnet. */
 export function hasFellowMiners({ core, config }: NetworkAccess): boolean {
-  return core.chain.miners(core.chain.tip()).some(({ member }) => member !== config.member);
+  return !config.review && core.chain.miners(core.chain.tip()).some(({ member }) => member !== config.member);
 }
 
 function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): NetworkHealth {

@@ -312,6 +312,10 @@ export const NodeConfig = z.strictObject({
     description:
       'Development mode: allows fewer than ten miners, and link and clock fault injection over RPC.',
   }),
+  review: z.boolean().optional().meta({
+    description:
+      'Set by `testnet open` on its copy of a node: refuses transactions, and expects no peers or meters.',
+  }),
   lab: z.string().min(1).nullable().default(null).meta({
     description:
       'Development: testnet folder, relative to the data folder; lets the dashboard show its nodes and inject faults.',

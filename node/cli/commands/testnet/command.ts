@@ -150,6 +150,22 @@ function downCommand(y: Argv): Argv {
   );
 }
 
+function openCommand(y: Argv): Argv {
+  return y.command(
+    'open',
+    "Serve a finished run's dashboard and JSON-RPC, without changing it",
+    (options) =>
+      withTestnetOptions(options)
+        .option('node', {
+          type: 'string',
+          describe: 'Full node to show (default: the first that ran to the end)',
+        })
+        .option('json', JSON_OPTION)
+        .example('$0 testnet open --dir ./run1', 'Look at a run until Ctrl-C'),
+    async (args) => (await import('./open-actions.ts')).open(args),
+  );
+}
+
 function listCommand(y: Argv): Argv {
   return y.command(
     'list',
@@ -185,12 +201,13 @@ export function testnetCommand(y: Argv): Argv {
       folderCommand,
       reportCommand,
       downCommand,
+      openCommand,
       listCommand,
       cleanCommand,
     ];
     for (const register of verbs) register(group);
     const names =
       'run, up, status, logs, kill, start, pause, resume, partition, heal, slow, skew, corrupt, add, rm, folder';
-    return group.demandCommand(1, `expected a subcommand: ${names}, report, chaos, down, list, clean`);
+    return group.demandCommand(1, `expected a subcommand: ${names}, report, chaos, down, open, list, clean`);
   });
 }

@@ -60,6 +60,7 @@ export const NOTICE_CODES = [
   'PRICE_FEED_FALLBACK',
   'PRICES_SIMULATED',
   'PRUNING_HELD',
+  'TESTNET_ENDED',
 ] as const;
 
 function warning() {

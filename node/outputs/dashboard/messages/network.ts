@@ -26,7 +26,7 @@ export const network = {
   miners: 'Miners',
   minersHint: 'Over time, the block share of each miner converges to its hash rate share.',
   nodes: 'Testnet nodes',
-  noTestnet: 'This node is not part of a testnet; its own peers and blocks are all that it knows.',
+  noTestnet: 'This node is not part of a running testnet; its own peers and blocks are all that it knows.',
   parts: {
     network: 'Network',
     peers: 'Peers',

@@ -13,6 +13,7 @@ export const API_ERRORS = {
   INDEX_DAMAGED: ['failure', 'The block index is corrupt; restart the node to rebuild it.'],
   HOME_PAGE_LISTEN_FAILED: ['failure', 'The node cannot listen on `homePage.host` and `homePage.port`.'],
   HOUSEHOLD_DISABLED: ['disabled', "This node runs no household; query the member's node."],
+  TESTNET_ENDED: ['disabled', 'The node shows a stopped testnet, and takes no transactions.'],
   LAB_DISABLED: ['disabled', 'This node is not part of a testnet that it can control.'],
   LIGHT_DISABLED: ['disabled', 'A light node does not store this data; query a full node.'],
   MEMBER_DISABLED: ['disabled', 'This node has no member account.'],

@@ -5,6 +5,7 @@ import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useLastStepOfRun } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
 import { EnergyFlows } from './energy-flows.tsx';
@@ -20,6 +21,7 @@ type Kpis = Result<'community_getKpis'>;
 export function LivePage() {
   const query = usePageQuery();
   const info = useRpc('chain_getInfo', {});
+  const lastOfRun = useLastStepOfRun();
   const kpis = useRpc('community_getKpis', {});
   return (
     <>
@@ -44,7 +46,7 @@ export function LivePage() {
           const latest = Math.max(0, delivering);
           // Default to the newest settled step, which has all its energy; the delivering step has only agreed trades.
           const settled = kpis.data && newestSettledStep(kpis.data);
-          const step = stepOf(query, latest) ?? settled ?? latest;
+          const step = stepOf(query, latest) ?? lastOfRun ?? settled ?? latest;
           return (
             <div className="grid">
               <Panel title={text.flows} wide>

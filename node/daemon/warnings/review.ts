@@ -1,0 +1,21 @@
+/** The warnings of a node that shows a stopped testnet. */
+import type { WarningReport } from '../rpc/schema/warnings.ts';
+
+/** Such a node has no peers, meters or feeds, so only the warnings that follow from the chain are true. */
+const FROM_CHAIN = /^(?:FINALITY_STALLED|PRICE_(?:DEFAULT|STALE|CUT)|(?:CREDIT|MEMBER|CALENDAR|TARIFF)_\w+)$/;
+
+export function reviewReport({ warnings, notices }: WarningReport): WarningReport {
+  return {
+    warnings: warnings
+      .filter(({ code }) => FROM_CHAIN.test(code))
+      .map((warning) => ({ ...warning, remedy: 'the testnet ended in this state' })),
+    notices: [
+      {
+        code: 'TESTNET_ENDED',
+        message: 'this testnet is shown as it ended, with its clock stopped',
+        remedy: 'for a running one, use wattmesh testnet up',
+      },
+      ...notices,
+    ],
+  };
+}

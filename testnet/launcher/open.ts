@@ -1,0 +1,90 @@
+/** Serves a stopped testnet as it ended: a temporary copy of one full node, whose clock stands. */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { withChainCopy } from '../../node/daemon/store/chain/chain-copy.ts';
+import { presetOf } from '../../node/inputs/community/configured.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { readJsonFile } from '../../node/inputs/config/json-file.ts';
+import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
+import { stopTestnet } from './control.ts';
+import { copyTestnet } from './copy.ts';
+import { type StartedNode, type StartOptions, startNode } from './launcher.ts';
+import { openedFolder, registerTestnet, requireNode } from './locate.ts';
+import { startPacer } from './pacer.ts';
+import { ownRecord } from './processes.ts';
+import { type Testnet, writeState } from './state.ts';
+import { STOP_GRACE_MS } from './up.ts';
+
+function readClock(dir: string): number | null {
+  const path = join(dir, 'clock.json');
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')).chainMs : null;
+}
+
+/** The named node, or else the first full node that ran to the end. Throws NODE_UNKNOWN, USAGE. */
+function chooseNode(testnet: Testnet, name: string | undefined): ManifestNode {
+  const folderOf = (node: ManifestNode) => dataFolder(nodeFolder(testnet.dir, node.name));
+  const full = testnet.manifest.nodes.filter((node) => existsSync(folderOf(node).chain));
+  if (full.length === 0) {
+    throw usageError(`the testnet in ${testnet.dir} has no chain`, 'choose another: wattmesh testnet list');
+  }
+
+  // A killed node leaves its running file behind.
+  if (name === undefined) return full.find((node) => !existsSync(folderOf(node).running)) ?? full[0]!;
+
+  const node = requireNode(testnet, name);
+  if (full.includes(node)) return node;
+  throw usageError(
+    `node ${name} does not hold the whole chain`,
+    `choose one of: ${full.map((one) => one.name).join(', ')}`,
+  );
+}
+
+/** The copy neither mines nor dials, and needs none of the files outside the testnet's folder. */
+function configureReview(root: string): void {
+  const path = dataFolder(root).config;
+  const { policyFile, homePage, ...config } = readJsonFile(path, NodeConfig);
+  config.review = true;
+  config.mining.enabled = false;
+  config.p2p.seeds = [];
+  config.oracle = null;
+  writeFileAtomic(path, JSON.stringify(config));
+}
+
+function readTipMs(root: string): Promise<number> {
+  return withChainCopy(root, async ({ core }) => core.chain.tip().timestampMs);
+}
+
+/** Serves the testnet while `work` runs, and leaves its folder unchanged. Throws NODE_RUNNING, NODE_CRASHED, USAGE. */
+export async function serveStopped(
+  testnet: Testnet,
+  { node: name, start }: { node: string | undefined; start: StartOptions },
+  work: (served: StartedNode) => Promise<void>,
+): Promise<void> {
+  const node = chooseNode(testnet, name);
+  // A node may have been started on its own since the clock was stored.
+  const startMs = Math.max(readClock(testnet.dir) ?? 0, await readTipMs(nodeFolder(testnet.dir, node.name)));
+  const { spacingMs } = presetOf(testnet.manifest).params;
+
+  // A killed command leaves its copy behind.
+  const dir = openedFolder(testnet.dir);
+  rmSync(dir, { recursive: true, force: true });
+  registerTestnet(testnet.dir);
+
+  const pacer = startPacer({ startMs, steps: 0, fullNodes: 1, spacingMs, hasFaults: () => false });
+  let copy: Testnet | undefined;
+  try {
+    copy = await copyTestnet(testnet.dir, dir, node.name);
+    configureReview(nodeFolder(dir, node.name));
+    writeState(dir, { version: 1, startedMs: Date.now(), supervisor: ownRecord(dir) });
+
+    await work(await startNode(copy, node, { ...start, pacer }));
+  } finally {
+    if (copy !== undefined) await stopTestnet(copy, STOP_GRACE_MS);
+    await pacer.stop();
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
