@@ -33,6 +33,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',
   PRUNING_HELD: 'storage',
+  HOME_SENSORS_DISAGREE: 'battery',
   BATTERY_NOT_REPORTING: 'battery',
   BATTERY_NOT_FOLLOWING: 'battery',
   BATTERY_NOT_STEERED: 'battery',

@@ -35,6 +35,7 @@ const TASK_OF: Partial<Record<Warning['code'], HomeTask>> = {
   READING_REFUSED: 'meter',
   READING_SUBSTITUTED: 'meter',
   HOME_REPORT_REFUSED: 'devices',
+  HOME_SENSORS_DISAGREE: 'devices',
   BATTERY_NOT_REPORTING: 'battery-silent',
   BATTERY_NOT_FOLLOWING: 'battery-ignores',
   BATTERY_NOT_STEERED: 'battery-unsteered',

@@ -10,6 +10,7 @@ import { createBatteryGuidance } from './battery-guidance.ts';
 import { checkBattery } from './battery-warnings.ts';
 import { createLoadAndPvEstimator, createStepDeltas, MAX_INTERPOLATED_MS } from './load-and-pv.ts';
 import type { Metering } from './metering.ts';
+import { createSensorCheck } from './sensor-check.ts';
 
 export interface BatteryLinkOptions {
   readonly genesis: Genesis;
@@ -56,14 +57,17 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
     const sent = guidance.sentIn(delivered.step);
     agent.step({ type: 'delivered', delivered: sent === null ? delivered : { ...delivered, sent } });
   };
-  const recordFigures = createStepDeltas(genesis, learn, options.deviceCount);
+  const sensors = createSensorCheck(home, genesis.params.stepNominalMs, learn);
+  const recordFigures = createStepDeltas(genesis, sensors.onReported, options.deviceCount);
   const estimateLoadAndPv = createLoadAndPvEstimator(genesis, home, (delivered) => {
+    sensors.onMetered(delivered);
+
     // The home's next report covers this step, unless its reports have stopped.
     const silentMs = calendarMs(genesis, delivered.step + 1) - (report?.atMs ?? Number.NEGATIVE_INFINITY);
     if (silentMs > MAX_INTERPOLATED_MS) learn(delivered);
   });
 
-  function warnings(): Warning[] {
+  function checkSteering(): Warning[] {
     const nowMs = metering.nowMs();
     const step = Math.floor((nowMs - genesis.params.calendarStartMs) / genesis.params.stepNominalMs);
     const hasBattery =
@@ -99,6 +103,6 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
       guidance.onReading(reading);
     },
     update: guidance.update,
-    warnings,
+    warnings: () => [...checkSteering(), ...sensors.warnings()],
   };
 }

@@ -32,6 +32,18 @@ describe('over four weeks', () => {
     expect(warnings.flat()).toEqual([]);
   });
 
+  it.each([
+    ['freezes on the fourth day', (kwh) => Math.min(kwh, 9065)],
+    ['counts Wh', (kwh) => 1000 * kwh],
+  ])('it warns, and keeps 85 percent of that gain, if the load sensor %s', async (_, load) => {
+    const { gainEur, warnings, peakW } = await measure({ shown: { load } });
+
+    expect(gainEur).toBeGreaterThanOrEqual(0.85 * (await measureUndisturbed()).gainEur);
+    // The inverter's 3,000 W and the night's load of 500 W.
+    expect(peakW).toBeLessThan(4000);
+    for (const hourly of warnings.slice(4 * 24)) expect(listCodes(hourly)).toEqual(['HOME_SENSORS_DISAGREE']);
+  });
+
   it.each([...Object.entries(FAULTS), ['all of these', Object.assign({}, ...Object.values(FAULTS))]])(
     'it keeps 85 percent of that gain with %s',
     async (_, faults) => {

@@ -65,12 +65,18 @@ function devicesBetween({ flexible: before }: HomeFigures, { flexible: after }: 
 }
 
 /** A report whose `pvWh` is the output since the first report, before curtailment. */
-type CountedFigures = HomeFigures & { readonly pvWh: number };
+type CountedFigures = HomeFigures & { readonly pvWh: number; readonly curtailedWh: number };
+
+/** What else lies between a step's load and PV and the meter. */
+export interface OtherFlows {
+  readonly storedChangeWh: number;
+  readonly curtailedWh: number;
+}
 
 /** Converts cumulative figures into each step's load, PV before curtailment, stored energy and charge of devices. */
 export function createStepDeltas(
   genesis: Pick<Genesis, 'params'>,
-  onDelivered: (delivered: MeteredStep) => void,
+  onDelivered: (delivered: MeteredStep, other: OtherFlows) => void,
   deviceCount = 0,
 ): (figures: HomeFigures) => void {
   const take = createSteps(genesis, (step, before: CountedFigures, after) => {
@@ -79,7 +85,13 @@ export function createStepDeltas(
     const flexible = devicesBetween(before, after, deviceCount);
     // Skip the step if a counter was reset.
     if (loadWh < 0 || pvWh < 0) return;
-    onDelivered({ step, loadWh, pvWh, storedWh: after.storedWh, ...(flexible && { flexible }) });
+    onDelivered(
+      { step, loadWh, pvWh, storedWh: after.storedWh, ...(flexible && { flexible }) },
+      {
+        storedChangeWh: after.storedWh - before.storedWh,
+        curtailedWh: Math.max(0, after.curtailedWh - before.curtailedWh),
+      },
+    );
   });
   let last: CountedFigures | null = null;
   let lastPvWh: number | undefined;
@@ -89,13 +101,21 @@ export function createStepDeltas(
     const madeWh = pvWh === undefined || lastPvWh === undefined ? 0 : pvWh - lastPvWh;
     lastPvWh = pvWh;
 
-    const figures = { ...report, pvWh: (last?.pvWh ?? 0) + madeWh };
+    const curtailedWh = report.curtailedWh ?? last?.curtailedWh ?? 0;
+    const figures = { ...report, curtailedWh, pvWh: (last?.pvWh ?? 0) + madeWh };
     const before = last;
     last = figures;
     if (before !== null && figures.loadWh >= before.loadWh && figures.pvWh >= before.pvWh) {
       for (const { atMs, share } of missedBoundaries(genesis, before.atMs, figures.atMs)) {
-        const at = (name: 'loadWh' | 'pvWh' | 'storedWh') => between(before[name], figures[name], share);
-        take({ atMs, loadWh: at('loadWh'), pvWh: at('pvWh'), storedWh: at('storedWh') });
+        const at = (name: 'loadWh' | 'pvWh' | 'storedWh' | 'curtailedWh') =>
+          between(before[name], figures[name], share);
+        take({
+          atMs,
+          loadWh: at('loadWh'),
+          pvWh: at('pvWh'),
+          storedWh: at('storedWh'),
+          curtailedWh: at('curtailedWh'),
+        });
       }
     }
     take(figures);

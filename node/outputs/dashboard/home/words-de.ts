@@ -26,7 +26,7 @@ export const DE: Words = {
     meter:
       'Ihre Zählerwerte kommen nicht an. Prüfen Sie Strom und WLAN des Lesegeräts. Bleibt das so, informieren Sie Ihre Gemeinschaft.',
     devices:
-      'Die Meldungen Ihrer Batterie oder Solaranlage sind nicht lesbar. Wenden Sie sich an die Person, die sie eingerichtet hat.',
+      'Die Meldungen Ihrer Batterie oder Solaranlage sind nicht lesbar oder passen nicht zum Zähler. Wenden Sie sich an die Person, die sie eingerichtet hat.',
     'battery-silent':
       'Ihre Batterie oder Solaranlage sendet keine Werte; die Batterie spart Ihnen daher vielleicht weniger. Prüfen Sie, ob beide eingeschaltet und online sind. Bleibt das so, wenden Sie sich an die Person, die sie eingerichtet hat.',
     'battery-ignores':

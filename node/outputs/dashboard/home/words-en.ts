@@ -10,7 +10,8 @@ const tasks: Record<HomeTask, string> = {
     'These figures are out of date. Check that your Wattmesh computer is online. If it is, tell your community.',
   meter:
     'Your meter readings are not getting through. Check the power and Wi-Fi of your meter reader. If this stays, tell your community.',
-  devices: 'The reports of your battery or solar system cannot be read. Tell the person who set them up.',
+  devices:
+    'The reports of your battery or solar system are unreadable or do not match your meter. Tell the person who set them up.',
   'battery-silent':
     'Your battery or solar system is not sending its figures, so your battery may save you less. Check that they are switched on and online. If this stays, tell the person who set them up.',
   'battery-ignores':

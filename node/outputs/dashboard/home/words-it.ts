@@ -24,7 +24,8 @@ export const IT: Words = {
       'Questi dati non sono aggiornati. Controlli che il computer Wattmesh sia connesso. Se lo è, avvisi la comunità.',
     meter:
       'Le letture del contatore non arrivano. Controlli alimentazione e Wi-Fi del lettore. Se il problema resta, avvisi la comunità.',
-    devices: 'I dati della batteria o dell’impianto solare non sono leggibili. Avvisi chi li ha installati.',
+    devices:
+      'I dati della batteria o dell’impianto solare non sono leggibili o non corrispondono al contatore. Avvisi chi li ha installati.',
     'battery-silent':
       'La batteria o l’impianto solare non invia i suoi dati, quindi la batteria potrebbe farle risparmiare meno. Controlli che siano accesi e in rete. Se il problema resta, avvisi chi li ha installati.',
     'battery-ignores':

@@ -20,6 +20,7 @@ export const HOUSEHOLD_ERRORS = {
   CREDIT_LOW: ['failure', "A member's debt is close to its credit limit."],
   FINALITY_STALLED: ['failure', 'No new blocks become final, usually because too few miners are active.'],
   HOME_REPORT_REFUSED: ['failure', 'The newest report of load, PV and battery charge was refused.'],
+  HOME_SENSORS_DISAGREE: ['failure', 'The reported load, PV and battery charge do not match the meter.'],
   HOME_SIMULATED: ['failure', 'The home is simulated, so its billed energy is not measured.'],
   HOUSEHOLD_FILE: ['failure', "The simulated meter's state file is corrupt; move it away."],
   HOUSEHOLD_GAP_TOO_LONG: ['failure', 'A simulated home was advanced by too many intervals.'],

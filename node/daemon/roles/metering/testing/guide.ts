@@ -9,7 +9,22 @@ const blocks = (language: string): string[] =>
 export const [{ metering: GUIDE_METERING }, { household: GUIDE_HOUSEHOLD }] = blocks('json').map((text) =>
   JSON.parse(text),
 );
-export const [REPORT_AUTOMATION, FOLLOW_AUTOMATION] = blocks('yaml').map((text) => parse(text));
+export const [
+  REPORT_AUTOMATION,
+  {
+    use_blueprint: { input: BLUEPRINT_INPUTS },
+  },
+] = blocks('yaml').map((text) => parse(text));
+
+/** The blueprint as an automation, with the guide's inputs and any `changes` to them. */
+export function loadBlueprint(changes: object = {}) {
+  const path = new URL('../../../../../docs/examples/home-assistant-set-point.yaml', import.meta.url);
+  const inputs = { ...BLUEPRINT_INPUTS, ...changes };
+  return parse(readFileSync(path, 'utf8'), {
+    customTags: [{ tag: '!input', resolve: (name: string) => inputs[name] }],
+  });
+}
+export const FOLLOW_AUTOMATION = loadBlueprint();
 
 /** By entity; an unavailable sensor is absent. */
 type States = Record<string, number | undefined>;
