@@ -190,6 +190,8 @@ export interface Agent {
   flexibleWh(step: number): readonly number[] | null;
   /** Prices for the coming day; null before the first tip. */
   prices(step: number): EffectivePrices | null;
+  /** Plans use published wholesale prices until this instant, and a forecast after it; null: only the forecast. */
+  publishedUntilMs?(): number | null;
   /** Forecast PV minus load, without the battery and flexible devices; 0 if the load is larger. */
   surplusWh(step: number): number;
   /** Time of the next tick, on the clock of the agent's events; null if none is needed before the next event. */

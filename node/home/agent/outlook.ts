@@ -1,8 +1,9 @@
 /**
- * Community-wide forecasts: wholesale prices, air temperature and clear-sky output. Its only input is public chain
- * data, so members in one process that follow the same chain may share an instance.
+ * Community-wide forecasts: wholesale prices, air temperature and clear-sky output. Its inputs are all
+ * public, so members in one process that follow the same chain may share an instance.
  */
 
+import { MAX_WHOLESALE_MICRO_EUR_PER_KWH, REFERENCE_PRICES } from '../../chain/market/observations.ts';
 import { calendarMs, stepAt } from '../../chain/market/windows.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
@@ -20,6 +21,9 @@ export interface Priors {
   readonly temperatureCentiC: (utcMs: number) => number;
 }
 
+/** The day-ahead price of the step from `startMs`, microEUR/kWh; null unless it is known at `nowMs`. Calendar times. */
+export type PublishedPrices = (startMs: number, nowMs: number) => number | null;
+
 export type ObservedMarket = Pick<
   MarketView,
   'clockMs' | 'references' | 'wholesaleMicroEurPerKwh' | 'temperatureCentiC'
@@ -28,8 +32,10 @@ export type ObservedMarket = Pick<
 export interface Outlook {
   /** Records the current chain state. */
   observe(market: ObservedMarket): void;
-  /** The reported price of the step, or else a forecast from earlier reports; integer. */
+  /** The reported or published price of the step, or else a forecast from earlier reports; integer. */
   wholesaleMicroEurPerKwh(step: number): number;
+  /** The end of the unbroken run of published prices after the current step, UTC ms; null: there is none. */
+  publishedUntilMs(): number | null;
   /** The last accepted temperature, shifted along the typical daily and annual cycle. */
   temperatureCentiC(step: number): number;
   localTime(step: number): { readonly hour: number; readonly weekday: number; readonly month: number };
@@ -64,6 +70,8 @@ export interface OutlookOptions {
    * a node for seconds.
    */
   readonly forecastPrices?: (() => PriceForecaster) | undefined;
+  /** Absent: the home has no price source. */
+  readonly publishedPrices?: PublishedPrices | undefined;
   /** Trains the default forecaster; another one brings its own history. */
   readonly history?: WarmStart['history'] | undefined;
 }
@@ -104,10 +112,9 @@ function createPrices({ genesis, usual, forecastPrices, history = [] }: OutlookO
         put(step, price);
       }
     },
+    reportedAt: (step: number): number | undefined => reported.get(step),
     /** Null before the first report. */
-    at(step: number): number | null {
-      const known = reported.get(step);
-      if (known !== undefined) return known;
+    forecastAt(step: number): number | null {
       const coming = forecaster.forecast();
       const [first] = coming;
       if (first === undefined) return null;
@@ -116,6 +123,20 @@ function createPrices({ genesis, usual, forecastPrices, history = [] }: OutlookO
       return coming[(hours + DAY_HOURS) % DAY_HOURS]!.priceMicroEurPerKwh;
     },
   };
+}
+
+function findPublishedPrice(
+  { genesis, publishedPrices }: OutlookOptions,
+  step: number,
+  nowStep: number,
+): number | null {
+  // Some chains bill at their own forecast, whatever the exchange publishes.
+  if (publishedPrices === undefined || REFERENCE_PRICES[genesis.params.referencePrice] === 'forecast')
+    return null;
+
+  const price = publishedPrices(calendarMs(genesis, step), calendarMs(genesis, nowStep));
+  // The chain never accepts a price beyond its limit.
+  return price !== null && Math.abs(price) <= MAX_WHOLESALE_MICRO_EUR_PER_KWH ? price : null;
 }
 
 export function createOutlook(options: OutlookOptions): Outlook {
@@ -128,19 +149,27 @@ export function createOutlook(options: OutlookOptions): Outlook {
   const skies = new Map<string, (step: number) => number>();
   /** Null before the first observation. */
   let last: { step: number; wholesaleMicroEurPerKwh: number; temperatureCentiC: number } | null = null;
+  let nowStep = -1;
+  const publishedAt = (step: number) => findPublishedPrice(options, step, nowStep);
 
   return {
     observe({ clockMs, references, wholesaleMicroEurPerKwh, temperatureCentiC }) {
       prices.observe(references);
-      last = { step: Math.max(0, stepAt(genesis, clockMs)), wholesaleMicroEurPerKwh, temperatureCentiC };
+      nowStep = Math.max(-1, stepAt(genesis, clockMs));
+      last = { step: Math.max(0, nowStep), wholesaleMicroEurPerKwh, temperatureCentiC };
     },
     wholesaleMicroEurPerKwh(step) {
-      const price = prices.at(step);
+      const price = prices.reportedAt(step) ?? publishedAt(step) ?? prices.forecastAt(step);
       if (price !== null) return price;
       if (last === null) return Math.round(1000 * usualPrice(step));
       const [here, there] = [usualPrice(last.step), usualPrice(step)];
       if (here <= 0 || there <= 0) return last.wholesaleMicroEurPerKwh;
       return Math.round((last.wholesaleMicroEurPerKwh * there) / here);
+    },
+    publishedUntilMs() {
+      let step = nowStep + 1;
+      while (publishedAt(step) !== null) step++;
+      return step > nowStep + 1 ? calendarMs(genesis, step) : null;
     },
     temperatureCentiC(step) {
       const usually = usualTemperature(step);

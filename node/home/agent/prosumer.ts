@@ -123,6 +123,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     batteryObstacles: trader.batteryObstacles,
     flexibleWh: trader.flexibleWh,
     prices: (step) => (prosumer.view === null ? null : trader.prices(step, prosumer.view)),
+    publishedUntilMs: outlook.publishedUntilMs,
     surplusWh(step) {
       const { loadWh, pvWh } = forecast.forecast(step);
       return Math.max(0, pvWh - loadWh);

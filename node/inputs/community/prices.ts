@@ -5,6 +5,7 @@ import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../chain/market/observations
 import { calendarMs } from '../../chain/market/windows.ts';
 import { DEFAULT_LOCALE, localeOf } from '../../chain/protocol/locale.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
+import type { PublishedPrices } from '../../home/agent/outlook.ts';
 import { localDateAt, localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { firstInstantAt, offsetMsAt } from '../../platform/time/time-zone.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -12,6 +13,7 @@ import { DAY_MS } from '../../platform/util/time.ts';
 import { parseSeedConfig } from '../config/seed-config.ts';
 import { loadWholesaleFile } from '../feeds/wholesale/load.ts';
 import { type PriceReadOptions, pickReadOptions } from '../feeds/wholesale/options.ts';
+import { createPublicationClock, type Publication } from '../feeds/wholesale/publication.ts';
 import { priceSeries } from '../feeds/wholesale/series.ts';
 import { cutPricesNotice } from '../tariffs/cut-prices.ts';
 import type { LoadedCommunity } from './file/plan.ts';
@@ -23,6 +25,7 @@ interface ReplayOptions extends PriceReadOptions {
   readonly steps: number;
   /** The community's; default: that of the presets. */
   readonly timeZone?: string;
+  readonly publication?: Publication | undefined;
 }
 
 export interface PriceReplay {
@@ -30,6 +33,7 @@ export interface PriceReplay {
   readonly source: NonNullable<Manifest['prices']>;
   /** Mean price of the step that starts at `calendarMs`, in integer microEUR/kWh; null outside the file's range. */
   stepPriceAt(calendarMs: number): number | null;
+  readonly publishedPrices: PublishedPrices;
 }
 
 /**
@@ -75,9 +79,14 @@ export async function loadPriceReplay(
       details: { path: file, date, step, first, last },
     });
   }
+
+  const findPublishedEnd = createPublicationClock(timeZone, given.publication);
+  const stepPriceAt = (startMs: number) => series.meanOver(fromMs + startMs - calendarStartMs, stepNominalMs);
   return {
     source: { ...pickReadOptions(given), file, date, fromMs, price },
-    stepPriceAt: (calendarMs) => series.meanOver(fromMs + calendarMs - calendarStartMs, stepNominalMs),
+    stepPriceAt,
+    publishedPrices: (startMs, nowMs) =>
+      startMs + stepNominalMs <= findPublishedEnd(nowMs) ? stepPriceAt(startMs) : null,
   };
 }
 
@@ -104,8 +113,21 @@ export async function loadRunPrices(preset: Preset, given: RunPriceOptions): Pro
     steps: given.steps ?? preset.steps,
     price: settings?.price,
     timeZone,
+    publication: community?.plan.file.prices?.publication,
     ...source,
   });
+}
+
+/** The prices that a testnet's homes plan on; undefined without a file. Throws as `loadPriceReplay`. */
+export async function loadPublishedPrices(
+  { params, policy }: Pick<Preset, 'params' | 'policy'>,
+  { prices, community }: Manifest,
+): Promise<PublishedPrices | undefined> {
+  if (prices === null) return undefined;
+
+  const { timeZone } = localeOf(policy);
+  const publication = community?.file.prices?.publication;
+  return (await loadPriceReplay(params, { ...prices, steps: 0, timeZone, publication })).publishedPrices;
 }
 
 /** As `cutPricesNotice`, for the first `steps` steps of a run. */

@@ -1,5 +1,6 @@
 /** The `feeds` section of `node.json`. */
 import * as z from 'zod';
+import { isTimeZone } from '../../platform/time/time-zone.ts';
 import { withoutUser } from './fields.ts';
 
 /** Settings that override what is detected in the price file. */
@@ -40,6 +41,21 @@ export const PRICE_READ_FIELDS = {
     .meta({ description: 'Workbook sheet with the prices; absent: detected.' }),
 };
 
+export const PricePublication = z
+  .strictObject({
+    hour: z.int().min(0).max(24).optional().meta({ description: 'Hour of the day before; absent: 13.' }),
+    timeZone: z
+      .string()
+      .refine(isTimeZone, 'unknown time zone; use an IANA name, such as Europe/Rome')
+      .optional()
+      .meta({
+        description:
+          "The market's time zone; absent: Central European time in Europe, and elsewhere the community's.",
+      }),
+  })
+  .optional()
+  .meta({ description: "When homes learn the next day's prices: {hour: 13}." });
+
 const PriceServiceConfig = z.strictObject({
   service: z.enum(['energy-charts', 'entsoe']).meta({ description: 'Provider of the prices.' }),
   tokenFile: z.string().min(1).optional().meta({
@@ -78,9 +94,10 @@ export const FeedsConfig = z
       description: 'Time (UTC ms) in the price file that maps to the calendar start; null: no shift.',
     }),
     ...PRICE_READ_FIELDS,
+    pricePublication: PricePublication,
     dayAhead: DayAheadConfig.optional().meta({
       description:
-        'Online prices that an oracle reports instead of `feeds.prices`; absent: none are fetched.',
+        'Online prices that an oracle reports and a home plans on, instead of `feeds.prices`; absent: none are fetched.',
     }),
     seed: z
       .string()

@@ -26,6 +26,13 @@ function protocolFields({ protocolVersion, protocol }: Result<'node_info'>): [st
   ];
 }
 
+function describePrices({ pricesPublishedUntilMs: untilMs }: Result<'node_info'>): [string, string][] {
+  if (untilMs === undefined) return [];
+  if (untilMs === null)
+    return [['prices', 'forecast (no published prices from feeds.dayAhead or feeds.prices)']];
+  return [['prices', `published until ${timeText(untilMs)}, then forecast`]];
+}
+
 function seedLines({ network }: Result<'node_health'>): string[] {
   return (network?.seeds ?? []).flatMap(({ address, detail, remedy }) => {
     const line = `seed ${address.replace(/\/p2p\/[^/]*$/, '')}: ${detail}`;
@@ -60,6 +67,7 @@ export function statusCommand(y: Argv): Argv {
           ['height', `${chain.height} ${chain.hash.slice(0, 16)}`],
           ['final', `${chain.finalHeight}${chain.finality.reached ? '' : ' (no quorum: finality stalled)'}`],
           ['step', `${chain.step} ${chain.phase}`],
+          ...describePrices(info),
           [
             'clock',
             health.clock

@@ -315,6 +315,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     steps: household.trading === false ? 0 : options.steps,
     usual: PRIORS,
     forecastPrices: options.forecastPrices,
+    publishedPrices: options.observations?.publishedPrices,
     past: household.knowsPast
       ? pastOf(
           { config, genesis, member, model: options.model },

@@ -45,7 +45,7 @@ export interface MemberServicesOptions {
   isRestart?: boolean;
   /** Receives transactions not triggered by a tip change: responses to peers and incoming readings. */
   submit: (transactions: Transaction[]) => void;
-  /** The oracle's data source; default: the configured price file and seeded feeds. */
+  /** The oracle's data source, and the home's published prices; default: the seeded feeds. */
   observations?: ObservationSource | undefined;
   /** Readings come by MQTT; absent: from the simulated household of the configuration. */
   metering?: Metering | undefined;

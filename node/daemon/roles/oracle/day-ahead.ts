@@ -1,4 +1,4 @@
-/** An oracle's prices from the services in `feeds.dayAhead`. */
+/** A node's prices from the services in `feeds.dayAhead`. */
 import { resolve } from 'node:path';
 import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../../chain/market/observations.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
@@ -134,6 +134,21 @@ function shortageOf(feeds: readonly Feed[], requests: readonly Interval[]): Pric
   return [{ code: 'PRICE_FEED_LATE', message, remedy }];
 }
 
+/** For a home that is no oracle. */
+function checkPlannedPrices(feeds: readonly Feed[], fromMs: number | null): PriceProblem[] {
+  if (fromMs === null || meanOver(feeds, fromMs, SOON_MS) !== null) return [];
+  if (feeds.some((feed) => feed.failure() === null)) return [];
+
+  const failures = feeds.map((feed) => `${feed.name}: ${feed.failure()}`).join('; ');
+  return [
+    {
+      code: 'PRICE_FEED_LATE',
+      message: `the home plans on a forecast, because prices for the next six hours are missing from ${failures}`,
+      remedy: 'the node keeps retrying; check the connection, and the zone and token in feeds.dayAhead',
+    },
+  ];
+}
+
 /** A fallback that supplies the prices hides the failure of the first service, such as a wrong token. */
 function checkFallback([first, fallback]: readonly Feed[]): PriceProblem[] {
   const failure = first!.failure();
@@ -162,6 +177,7 @@ function deprecationOf({ name, isDeprecated }: Feed): PriceProblem[] {
 export function openDayAheadPrices(settings: Settings, options: DayAheadOptions): PriceSource {
   const feeds = openFeeds(settings, options);
   let requests: Interval[] = [];
+  let plannedFromMs: number | null = null;
   let refresh = Promise.resolve();
   return {
     at(utcMs, lengthMs = 1) {
@@ -170,8 +186,14 @@ export function openDayAheadPrices(settings: Settings, options: DayAheadOptions)
       refresh = refreshInOrder(feeds, utcMs, lengthMs);
       return meanOver(feeds, utcMs, lengthMs);
     },
+    peek: (utcMs, lengthMs) => meanOver(feeds, utcMs, lengthMs),
+    prefetch(utcMs, lengthMs) {
+      plannedFromMs = utcMs;
+      refresh = refreshInOrder(feeds, utcMs, lengthMs);
+    },
     problems() {
-      const shortage = shortageOf(feeds, requests);
+      const shortage =
+        requests.length > 0 ? shortageOf(feeds, requests) : checkPlannedPrices(feeds, plannedFromMs);
       return [...(shortage.length > 0 ? shortage : checkFallback(feeds)), ...feeds.flatMap(deprecationOf)];
     },
     settled: () => refresh,

@@ -8,6 +8,7 @@ import {
 import { calendarMs, openSteps } from '../../../chain/market/windows.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
+import type { PublishedPrices } from '../../../home/agent/outlook.ts';
 import { type HomeModel, localWeather } from '../../../home/household/model.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { createClimate } from '../../../inputs/feeds/climate.ts';
@@ -34,6 +35,8 @@ export interface ObservationSource {
   temperatureCentiCAt(utcMs: number): number | null;
   /** Price of the step that contains the instant. */
   wholesaleMicroEurPerKwhAt(utcMs: number): number | null;
+  /** For the home's plans. Absent without a price file or service. */
+  readonly publishedPrices?: PublishedPrices;
   /** Problems with the steps requested last. Absent from sources that always have a price. */
   priceProblems?(): PriceProblem[];
 }

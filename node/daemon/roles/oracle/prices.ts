@@ -1,4 +1,4 @@
-/** An oracle's price file, which is extended externally and reloaded whenever it changes. */
+/** A node's price file, which is extended externally and reloaded whenever it changes. */
 import { statSync } from 'node:fs';
 import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../../chain/market/observations.ts';
 import { loadWholesaleFile } from '../../../inputs/feeds/wholesale/load.ts';
@@ -25,6 +25,10 @@ export interface PriceFileOptions extends PriceReadOptions {
 export interface PriceSource {
   /** Mean price over an interval (default: an instant), integer microEUR/kWh; null unless the source covers all of it. */
   at(utcMs: number, lengthMs?: number): number | null;
+  /** As `at`, for a plan: a missing price is no problem. */
+  peek(utcMs: number, lengthMs: number): number | null;
+  /** Looks for the prices of an interval in the background. */
+  prefetch(utcMs: number, lengthMs: number): void;
   /** Current problems with the source and with the intervals requested last. */
   problems(): PriceProblem[];
   /** Resolves when the current background refresh ends. */
@@ -109,6 +113,11 @@ export async function openPriceFile({
       log.warn({ err, path }, 'the price file has changed and cannot be read: keeping the previous prices');
     }
   };
+  const prefetch = (): void => {
+    look ??= lookAgain().finally(() => {
+      look = null;
+    });
+  };
   const warn = (text: string, utcMs: number): void => {
     if (lastLogged === text) return;
     lastLogged = text;
@@ -119,14 +128,14 @@ export async function openPriceFile({
   return {
     at(utcMs, lengthMs = 1) {
       requests = [...requests.slice(-1), [utcMs, lengthMs]];
-      look ??= lookAgain().finally(() => {
-        look = null;
-      });
+      prefetch();
       const found = series.meanOver(utcMs, lengthMs);
       if (found === null) warn(NO_PRICE, utcMs);
       else if (series.endMs - utcMs <= SOON_MS) warn(ENDS_SOON, utcMs);
       return found;
     },
+    peek: (utcMs, lengthMs) => series.meanOver(utcMs, lengthMs),
+    prefetch,
     problems: () => [...readProblems, ...coverageProblems(series, requests)],
     settled: async () => {
       await look;

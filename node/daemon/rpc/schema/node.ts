@@ -69,6 +69,12 @@ export const nodeMethods = {
         dataDir: text(4096),
         pid: uint32(),
         startedMs: ms(),
+        pricesPublishedUntilMs: ms()
+          .nullable()
+          .optional()
+          .describe(
+            'end of the published wholesale prices that the home plans on; null: it uses a forecast; absent: it needs none',
+          ),
       }),
     example: () => ({
       params: {},

@@ -1,6 +1,6 @@
 /** The `prices` section of a community file. */
 import * as z from 'zod';
-import { PRICE_READ_FIELDS as FIELDS } from '../../config/feeds-config.ts';
+import { PRICE_READ_FIELDS as FIELDS, PricePublication } from '../../config/feeds-config.ts';
 import { type PriceReadOptions, pickReadOptions } from '../../feeds/wholesale/options.ts';
 
 export const PricesSection = z.strictObject({
@@ -13,6 +13,7 @@ export const PricesSection = z.strictObject({
   dateOrder: FIELDS.priceDateOrder,
   decimalMark: FIELDS.priceDecimalMark,
   sheet: FIELDS.priceSheet,
+  publication: PricePublication,
 });
 
 export function priceOptionsOf(section: z.infer<typeof PricesSection>): PriceReadOptions {

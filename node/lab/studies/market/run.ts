@@ -33,6 +33,7 @@ import {
 import { homeBatteries, type StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts';
 import { type HomeModel, isMeasured } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
+import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import { memberIncentiveRates } from '../../../inputs/tariffs/italy-rates.ts';
 import { supplierTermsForAgent } from '../../../inputs/tariffs/supplier.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
@@ -76,6 +77,8 @@ export interface StudyOptions {
   readonly battery?: StudyBattery;
   /** By member; overrides the batteries' defaults. */
   readonly models?: readonly HomeModel[];
+  /** The price file, which members know as far as it is published. Without one, they forecast. */
+  readonly prices?: PriceReplay | null | undefined;
   /** The community file, for money outside the chain. */
   readonly source?: LoadedCommunity | null;
   /**
@@ -154,7 +157,12 @@ function createStudy(options: StudyOptions): Study {
   assert(params.stepMs === params.readingWindowMs, 'a study settles a step one step after its delivery');
   assert(params.orderWindowMs >= BLOCKS_BEFORE * params.stepMs, 'orders are open for two steps');
   const history = options.models?.[0]?.start?.history;
-  const outlook = createOutlook({ genesis, usual: PRIORS, history });
+  const outlook = createOutlook({
+    genesis,
+    usual: PRIORS,
+    history,
+    publishedPrices: options.prices?.publishedPrices,
+  });
   const state = bufferState(createGenesisState(genesis));
   const { battery = NODE_BATTERY, models = [] } = options;
   const batteries = homeBatteries(genesis, battery, models);

@@ -11,7 +11,7 @@ import { privateTermsOf } from '../../../daemon/roles/member/private-terms.ts';
 import { createCommunityForecast } from '../../../home/agent/community-forecast.ts';
 import { createHomeForecast } from '../../../home/agent/home-forecast.ts';
 import type { MarketView } from '../../../home/agent/interface.ts';
-import { createOutlook } from '../../../home/agent/outlook.ts';
+import { createOutlook, type PublishedPrices } from '../../../home/agent/outlook.ts';
 import { PRICING } from '../../../home/agent/pricing.ts';
 import { policyOfStep, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import { homeBatteries, type StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts';
@@ -35,6 +35,7 @@ interface FinishedRun {
   readonly flowsOf: FlowsOf;
   readonly plan: CommunityPlan | undefined;
   readonly nodes: readonly RunNode[];
+  readonly publishedPrices?: PublishedPrices | undefined;
 }
 
 /** By member. */
@@ -66,10 +67,10 @@ function viewBefore(
 
 /** The households' agents, configured as on their nodes, by member. */
 function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
-  const { genesis, nodes } = run;
+  const { genesis, nodes, publishedPrices } = run;
   const policies = [...new Set(steps.map((settled) => policyOfStep(genesis, settled)))];
   const history = nodes.find(({ model }) => model?.start)?.model?.start?.history;
-  const outlook = createOutlook({ genesis, usual: PRIORS, history });
+  const outlook = createOutlook({ genesis, usual: PRIORS, history, publishedPrices });
   const community = createCommunityForecast({ genesis, outlook, homes: () => [] });
   const batteries = homeBatteries(genesis, undefined, modelsOf(run));
   const homes = nodes.flatMap(({ config, model }) => {
