@@ -7,6 +7,7 @@ import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
 import { memberNames } from '../../node/inputs/community/file/plan.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { loadPublishedPrices } from '../../node/inputs/community/prices.ts';
 import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
 import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-baseline.ts';
 import {
@@ -212,8 +213,11 @@ export async function judge(
   const evidence = await gatherEvidence(run, restartLimitMs);
   const { data, verdict } = evidence;
 
+  const publishedPrices = await loadPublishedPrices(preset, manifest);
   const flowsOf =
-    data === null ? evidence.flowsOf : withBaseline(data, { ...evidence, plan: manifest.community });
+    data === null
+      ? evidence.flowsOf
+      : withBaseline(data, { ...evidence, plan: manifest.community, publishedPrices });
   const { kpis, ...findings } = await findingsOf(run, { ...evidence, flowsOf });
   const { mined, stale, propagationMs } = measureMining(evidence);
   const summary = summarise({

@@ -88,6 +88,7 @@ export function configOf(
       prices: manifest.prices?.file ?? null,
       pricesFromMs: manifest.prices?.fromMs ?? null,
       ...pickReadOptions(manifest.prices ?? {}),
+      pricePublication: manifest.community?.file.prices?.publication,
       seed: String(deriveSeed(BigInt(manifest.seed), 'weather')),
       ...((manifest.community ?? nodeModel(node) ?? startsWarm(manifest, node)) && {
         homeModel: HOME_MODEL_FILE,

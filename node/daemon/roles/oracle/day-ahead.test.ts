@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createTestGenesis } from '../../../chain/market/testing/helpers.ts';
 import { FeedsConfig } from '../../../inputs/config/feeds-config.ts';
+import { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { RETRY_LIMITS } from '../../../inputs/feeds/weather/retry.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 import { openDayAheadPrices } from './day-ahead.ts';
@@ -254,5 +255,49 @@ describe('with the limits of a real node', () => {
     expect(feed.problems()).toMatchObject([
       { code: 'PRICE_FEED_MISSING', message: expect.stringMatching(/401; fallback: HTTP status 404/) },
     ]);
+  });
+});
+
+describe('a home that is no oracle', () => {
+  const base = createTestGenesis();
+  const genesis = { ...base, params: { ...base.params, calendarStartMs: DAY, stepNominalMs: HOUR_MS } };
+  const household = NodeConfig.shape.household.parse({ seed: '1' });
+  const configure = (feeds: object) => ({
+    genesis,
+    config: { oracle: null, household, feeds: FeedsConfig.parse(feeds) },
+  });
+
+  it("fetches tomorrow's prices at 13:00 Central European time", async () => {
+    const { mock, settings, options } = await setUp('energy-charts', days(1));
+    const source = await openObservations({ ...options, ...configure({ dayAhead: settings }) });
+    const priceAt = (hour: number, nowHour: number) =>
+      source!.publishedPrices!(DAY + hour * HOUR_MS, DAY + nowHour * HOUR_MS);
+
+    await expect.poll(() => priceAt(20, 11)).toBe(71_500);
+    mock.body = days(2);
+    await expect.poll(() => priceAt(30, 12)).toBe(111_500);
+
+    expect(priceAt(30, 11)).toBeNull();
+    expect(mock.urls).toHaveLength(2);
+    expect(source!.priceProblems!()).toEqual([]);
+  });
+
+  it('warns when its service fails', async () => {
+    const { mock, settings, options } = await setUp('energy-charts', '');
+    mock.status = 403;
+    const source = await openObservations({ ...options, ...configure({ dayAhead: settings }) });
+
+    expect(source!.publishedPrices!(DAY, DAY)).toBeNull();
+    await expect.poll(() => source!.priceProblems!()).toMatchObject([{ code: 'PRICE_FEED_LATE' }]);
+  });
+
+  it('starts with a warning when its price file is missing', async () => {
+    const { options } = await setUp('energy-charts', '');
+    const source = await openObservations({
+      ...options,
+      ...configure({ prices: join(options.dataDir, 'none.csv') }),
+    });
+
+    expect(source!.priceProblems!()).toMatchObject([{ code: 'PRICE_FILE_UNREADABLE' }]);
   });
 });
