@@ -150,6 +150,12 @@ describe.skipIf(!hasHelm)('the rendered Helm chart (skipped where helm is not in
     ]);
   });
 
+  it('takes the number of miners from miners.count', () => {
+    const { resources, texts } = render((v) => Object.assign(v.miners!, { count: 4 }));
+    expect(resources.filter(({ spec }) => spec?.ordinals).map(({ spec }) => spec.replicas)).toEqual([4, 8]);
+    expect(texts.get('nodes.yaml')).toContain('--miners 4');
+  });
+
   it('keeps one node per pod for the counts of earlier releases, and refuses a count that is too high', () => {
     const counted = (preset: string, count: number) =>
       render((v) => {

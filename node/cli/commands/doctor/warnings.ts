@@ -24,6 +24,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CLOCK_WRONG: 'clock',
   CLOCK_DISPUTED: 'clock',
   NETWORK_SPLIT: 'network',
+  TESTNET_ENDED: 'network',
   ADDRESS_UNREACHED: 'network',
   RELAY_FAILING: 'network',
   PORT_MAPPING_FAILED: 'network',

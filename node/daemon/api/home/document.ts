@@ -14,6 +14,7 @@ import { calendarNow } from '../../roles/metering/metering.ts';
 import type { HomeDocument, HomeFigures, HomePrice, HomeTask } from '../../rpc/home/document.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import { ownCreditWarnings } from '../../warnings/credit.ts';
+import { hasFellowMiners } from '../../warnings/network.ts';
 import { isSimulatedInNode, readSimulatedPeriods } from '../../warnings/simulated-home.ts';
 import { evccRates } from '../evcc.ts';
 import type { Sums } from '../history/sums.ts';
@@ -44,17 +45,11 @@ const TASK_OF: Partial<Record<Warning['code'], HomeTask>> = {
   PROTOCOL_UNSUPPORTED: 'update',
 };
 
-/** A development chain's only miner needs no peers. */
-function isCutOff({ network, core, config }: NodeAccess): boolean {
-  const needsPeers = core.chain.miners(core.chain.tip()).some(({ member }) => member !== config.member);
-  return needsPeers && network.peers().length === 0;
-}
-
 function tasksOf(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
   const genesis = genesisOf(access);
   const state = tipState(access);
   const tasks = new Set(warnings.flatMap(({ code }) => TASK_OF[code] ?? []));
-  if (isCutOff(access)) tasks.add('offline');
+  if (hasFellowMiners(access) && access.network.peers().length === 0) tasks.add('offline');
   const dueMs = readingWindow(genesis, state.market().nextToSettle).untilMs;
   if (access.nowMs() > dueMs + LATE_BLOCKS * genesis.params.spacingMs) tasks.add('behind');
   for (const { code } of ownCreditWarnings(state, member)) {

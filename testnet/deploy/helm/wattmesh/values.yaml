@@ -49,7 +49,7 @@ community:
 
 # One pod for each miner.
 miners:
-  # Null: follows from the community.
+  # Null: follows from the community. Fewer than 10 are for development.
   count: null
   # What is not set follows from the number of homes.
   resources: {}

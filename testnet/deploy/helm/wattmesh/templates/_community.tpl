@@ -35,10 +35,10 @@ newer values, so each of them may be missing.
 {{- else }}
   {{- /* As light nodes, all of a small preset's homes come on top of the miners. */}}
   {{- $homes := add (first $preset) (ternary 10 0 (and $isLight (not (last $preset)))) }}
+  {{- if not $isLight }}{{ $homes = max 0 (sub (add $homes 10) $miners) }}{{ end }}
   {{- if $hasSize }}{{ $homes = int $c.prosumers }}{{ end }}
   {{- $needed = div (add $homes $perPod -1) $perPod }}
   {{- if not $hasCount }}{{ $pods = $needed }}{{ end }}
-  {{- if ne $miners 10 }}{{ fail (printf "miners.count is %d, but the preset has 10 miners: remove the value" $miners) }}{{ end }}
   {{- if or (gt $pods $needed) (and $c.steps (lt $pods $needed)) }}
   {{- fail (printf "prosumers.count is %d, but the community needs %d such pods: set it to null, and choose the size with community.prosumers" $pods $needed) }}
   {{- end }}
@@ -76,6 +76,7 @@ wattmesh testnet folder {{ with $c.preset }}--preset {{ . }} {{ end }}--seed {{ 
 {{- range $option, $value := dict "prosumers" $c.prosumers "steps" $c.steps "start-hour" $c.startHour "warm-up-days" $c.warmUpDays }}
 {{- if not (kindIs "invalid" $value) }} --{{ $option }} {{ int $value }}{{ end }}
 {{- end }}
+{{- if and (not $counts.isFromFile) (ne (int $counts.miners) 10) }} --miners {{ int $counts.miners }}{{ end }}
 {{- if $counts.isLight }} --nodes-per-process {{ $counts.perPod }}{{ end }}
 {{- if kindIs "bool" $c.protectMembers }} --protect-members={{ $c.protectMembers }}{{ end }}
 {{- with $c.policy }} --policy {{ . }}{{ end }}

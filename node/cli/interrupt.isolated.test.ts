@@ -1,0 +1,21 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { withInterrupt } from './interrupt.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+it('exits on a second Ctrl-C, but not on the echo of the first', async () => {
+  const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+
+  await withInterrupt(async (signal) => {
+    const pressCtrlC = () => process.listeners('SIGINT').at(-1)!('SIGINT');
+    pressCtrlC();
+    pressCtrlC();
+    expect(signal.reason).toMatchObject({ code: 'INTERRUPTED' });
+    expect(exit).not.toHaveBeenCalled();
+
+    now.mockReturnValue(1000);
+    pressCtrlC();
+    expect(exit).toHaveBeenCalledWith(130);
+  });
+});
