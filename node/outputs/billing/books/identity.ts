@@ -85,7 +85,7 @@ export function checkAccounts({ source, books }: Community, month: string): void
     if (renamed && last.to === invoices.at(-1)!.to)
       throw new WattmeshError({
         code: 'BILLING_MISMATCH',
-        message: `"${renamed.name}" is new in ${source.path}, and seems to be "${key}" (${last.member}), who is missing`,
+        message: `"${renamed.name}" is new in ${source.membersPath ?? source.path}, and seems to be "${key}" (${last.member}), who is missing`,
         remedy: `if so, give it ${rename}; otherwise give it "joined", and keep the former member as ${former}`,
       });
 
@@ -101,7 +101,7 @@ export function checkAccounts({ source, books }: Community, month: string): void
         : `give a renamed one ${rename}`;
     throw new WattmeshError({
       code: 'BILLING_MISMATCH',
-      message: `"${key}" has ${reason} in ${books.dir}, but is not in ${source.path}`,
+      message: `"${key}" has ${reason} in ${books.dir}, but is not in ${source.membersPath ?? source.path}`,
       remedy: `keep a former member in the file as ${former}; ${otherwise}`,
     });
   }
