@@ -230,7 +230,7 @@ describe('a member', () => {
     const { close, preview, edit, billing, revise } = await afterNovember();
     await billing('pay', '--member', 'Flat', '--amount', '30', '--reference', 'cash');
     edit(member(1, { name: 'Flat 2' }));
-    expect((await close('2026-12')).err).toMatch(/seems to be "Flat".*account: "Flat"/s);
+    expect((await close('2026-12')).err).toMatch(/seems to be "Flat".*"Flat" as its "account"/s);
 
     edit(member(1, { joined: '2026-12-01' }));
     expect(column(await preview('2026-12'), 'member')['Flat 2']).toBe('p-0004');

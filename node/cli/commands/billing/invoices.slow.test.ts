@@ -204,7 +204,7 @@ it('keeps the balance of a renamed member, and notices a forgotten feed-in file'
   const { close, edit, write, read } = street();
   await close('2027-01');
   edit(({ members }) => Object.assign(members[1], { name: 'Flat 1a' }));
-  expect((await close('2027-02')).err).toContain('account: "Flat 1"');
+  expect((await close('2027-02')).err).toContain('"Flat 1" as its "account"');
   edit(({ members }) => Object.assign(members[1], { account: 'Flat 1' }));
   const roof = read('downloads/AT0010001.csv');
   write('downloads/AT0010001.csv', roof.replace('export', 'import'));

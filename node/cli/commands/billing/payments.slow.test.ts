@@ -157,10 +157,10 @@ it('warns of a booking by hand that seems to repeat a bank entry', async () => {
 });
 
 it('names the orders in a written file that a later decision outdates', async () => {
-  const { pay, issue } = await startLane('paid');
+  const { pay, close } = await startLane('paid');
   const [{ id }] = (await pay('grant.csv')).unmatched;
   await pay(`--assign ${id} --member Flat`);
-  await issue('2026-12');
+  await close('2026-12');
 
   expect((await pay(`--undo ${id}`)).err).toContain('(2027-00002) is now 1469.00 too high');
   expect((await pay(`--assign ${id} --member Shop --amount 5`)).err).toContain(

@@ -8,6 +8,7 @@ import { centsOf } from '../../../outputs/billing/cents.ts';
 import { changedYearWarnings } from '../../../outputs/billing/export/exported-years.ts';
 import { updateBankFiles } from '../../../outputs/billing/invoices/bank-files.ts';
 import {
+  listMissingFileWarnings,
   listOutdatedOrderWarnings,
   listReversalWarnings,
 } from '../../../outputs/billing/invoices/notices.ts';
@@ -113,6 +114,7 @@ export async function pay(args: PaymentOptions): Promise<void> {
     ...draft.warnings,
     ...listReversalWarnings(buildLedger(books), draft.ledger),
     ...listOutdatedOrderWarnings(draft),
+    ...listMissingFileWarnings(draft),
     ...changedYears,
   ]);
   if (!args.dryRun) [...lifted, ...updateBankFiles(after)].forEach(printNote);

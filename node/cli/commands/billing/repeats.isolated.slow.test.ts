@@ -80,6 +80,7 @@ describe('the bank files', () => {
     vi.spyOn(pdf, 'invoicePdf').mockRejectedValueOnce(new Error('disk full'));
     expect((await revise(lane)).err).toContain('are booked, but their files may be missing');
     expect(listOrdered(lane)).toEqual([[-8400], []]);
+    expect((await lane.payRows('2026-12-07,-1.00,,fee')).err).toContain('revision-2 is missing');
 
     remove(lane, 'billing/2026-11');
     expect((await send(lane)).err).toContain('Wrote the missing');

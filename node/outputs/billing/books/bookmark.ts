@@ -17,8 +17,7 @@ const Mark = z.object({
 const Bookmarks = z.record(z.string(), Mark);
 
 /** The books cannot know of a bank file that was uploaded, or of invoices that were handed out. */
-export const TRIAL_ADVICE =
-  'That counts as a trial. If your bank or the members have its files, do not give them the new ones too';
+export const TRIAL_ADVICE = 'give your bank and the members the files of only one close';
 
 interface Marked {
   readonly dir: string;
@@ -71,10 +70,12 @@ export function checkBookmark(
   const mark = readBookmarks(path)[folderKey(path, dir)];
   if (mark === undefined || mark.entries <= entries.length) return [];
 
+  // A trial is deleted whole. If its invoices are still there, the journal has lost an entry.
   const { trial } = mark;
-  if (trial && trial.month === month && trial.after <= entries.length)
+  const isOrphaned = trial?.after === entries.length && existsSync(resolve(dir, trial.month));
+  if (trial && trial.month === month && trial.after <= entries.length && !isOrphaned)
     return [
-      `${dir} no longer holds an earlier close of ${month}, of which nothing was mailed or paid. ${TRIAL_ADVICE}`,
+      `${dir} no longer holds an earlier close of ${month}, which counts as a trial because nothing was mailed or paid: ${TRIAL_ADVICE}`,
     ];
 
   const state = entries.length === 0 ? 'missing' : 'out of date';

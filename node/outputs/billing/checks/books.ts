@@ -60,8 +60,8 @@ function compareBooks(books: Books, other: Books, month: string): Finding[] {
   const isClosed = listIssues(other, month).length > 0;
 
   if (isClosed && added.every((entry) => isTrialEntry(other, entry, month))) {
-    const message = `${month} is also closed in ${other.dir}, where nothing was mailed or paid. ${TRIAL_ADVICE}`;
-    return [{ level: 'warning', message, remedy: 'delete the folder that you do not need' }];
+    const message = `${month} is also closed in ${other.dir}, which counts as a trial because nothing was mailed or paid`;
+    return [{ level: 'warning', message, remedy: `${TRIAL_ADVICE}, and delete the other folder` }];
   }
 
   const remedy = `use --books ${shellWord(other.dir)} (--out names the books too). If those were only a trial, delete or move them`;

@@ -1,5 +1,6 @@
 /** What the operator must know about the money of an issue before its files go to the bank. */
 
+import { existsSync } from 'node:fs';
 import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
 import { lastUploadDay } from '../bank/calendar.ts';
 import { sepaArea } from '../bank/identifiers.ts';
@@ -11,7 +12,7 @@ import {
   sumCents,
   uncoveredCents,
 } from '../books/account.ts';
-import type { Books } from '../books/journal.ts';
+import { type Books, listIssues } from '../books/journal.ts';
 import { buildLedger, ensureAccount, type Ledger, listBookings } from '../books/ledger.ts';
 import { listOpenItems } from '../books/open-items.ts';
 import { centsText } from '../cents.ts';
@@ -20,6 +21,7 @@ import { findPossibleRepeats } from '../payments/chain-repeats.ts';
 import type { Draft } from '../payments/draft.ts';
 import { addDays } from '../period.ts';
 import { deriveBankFiles } from './bank-files.ts';
+import { issueFolder } from './documents.ts';
 import { describeOrder } from './wrong-orders.ts';
 
 /** SEPA's period of advance notice, unless the mandate agrees another. */
@@ -120,6 +122,17 @@ export function listReversalWarnings(before: Ledger, after: Ledger): string[] {
 
     return `${centsText(-sumCents(reversals))} of the write-off of "${key}" is reversed by a later payment or document; ${centsText(sumCents(writeOffs))} stays written off`;
   });
+}
+
+/** A close that was interrupted after its journal entry leaves orders without a file. */
+export function listMissingFileWarnings({ books, ledger, today }: Draft): string[] {
+  return listIssues(books)
+    .filter((issue) => listUploads(ledger, issue).some(({ lastDay }) => today <= lastDay))
+    .filter((issue) => !existsSync(issueFolder(books.dir, issue)))
+    .map(
+      (issue) =>
+        `${issueFolder(books.dir, issue)} is missing, and its orders stand. "billing close --month ${issue.month}" writes it again`,
+    );
 }
 
 /** For an issue that is not in the books yet. */

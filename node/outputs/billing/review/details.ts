@@ -86,7 +86,5 @@ const describeCharges = (invoice: Invoice | undefined): string[] =>
 export const reviewCharges = ({ invoice, last }: Comparison): Change[] =>
   labelChanges(
     'amount',
-    describeCharges(invoice).filter(
-      (text) => invoice.corrects === null || !describeCharges(last).includes(text),
-    ),
+    describeCharges(invoice).filter((text) => !describeCharges(last).includes(text)),
   );
