@@ -45,11 +45,15 @@ const TASK_OF: Partial<Record<Warning['code'], HomeTask>> = {
   PROTOCOL_UNSUPPORTED: 'update',
 };
 
+function isCutOff(access: NodeAccess): boolean {
+  return hasFellowMiners(access) && access.network.peers().length === 0;
+}
+
 function tasksOf(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
   const genesis = genesisOf(access);
   const state = tipState(access);
   const tasks = new Set(warnings.flatMap(({ code }) => TASK_OF[code] ?? []));
-  if (hasFellowMiners(access) && access.network.peers().length === 0) tasks.add('offline');
+  if (isCutOff(access)) tasks.add('offline');
   const dueMs = readingWindow(genesis, state.market().nextToSettle).untilMs;
   if (access.nowMs() > dueMs + LATE_BLOCKS * genesis.params.spacingMs) tasks.add('behind');
   for (const { code } of ownCreditWarnings(state, member)) {
