@@ -44,7 +44,7 @@ const MAY_IMPORT: Record<string, string> = {
   access: 'agent config core market miner p2p roles rpc store tariffs time',
   setup: 'community config consensus core crypto files market metering p2p roles rpc store tariffs time',
   warnings: 'access config consensus core files log market metering p2p roles rpc storage store tariffs time',
-  'testnet-support': 'analytics community config files log p2p roles rpc',
+  'testnet-support': 'analytics community config core files log market p2p roles rpc time',
   api: 'access accounting agent analytics community config consensus core market metering p2p roles rpc setup store tariffs testnet-support time warnings',
   host: 'access api community config core crypto files log market metrics miner p2p roles rpc setup storage store testnet-support time warnings',
   proofs: 'consensus crypto market rpc',
@@ -60,11 +60,15 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/launcher':
     'community config feeds files market p2p reports rpc setup storage store testnet-support testnet/setup time',
   'testnet/checks': 'community config household market reports rpc simulation testnet/setup',
+  'testnet/network':
+    'community config files market p2p reports rpc testnet-support testnet/checks testnet/launcher',
   'testnet/run':
-    'analytics community config files market reports rpc studies testnet/checks testnet/launcher testnet/setup',
+    'analytics community config crypto files market reports rpc studies testnet-support testnet/checks testnet/launcher testnet/network testnet/setup',
+  'testnet/kit':
+    'community config feeds library reports roles testnet-support testnet/checks testnet/launcher testnet/network testnet/run testnet/setup',
   'testnet/byzantine': 'consensus crypto market p2p rpc testnet/setup',
   'testnet/chaos':
-    'community config files p2p reports rpc store testnet-support testnet/byzantine testnet/checks testnet/launcher testnet/setup',
+    'community config files reports rpc store testnet-support testnet/byzantine testnet/checks testnet/kit testnet/launcher testnet/network testnet/setup',
   'testnet/deploy': '',
   'testnet/compatibility': '',
   'testnet/e2e': '',

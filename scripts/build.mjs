@@ -20,7 +20,15 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { CACHED_PLUGINS } from './bundle-plugins.mjs';
+import {
+  CACHED_PLUGINS,
+  CLI_BOOT,
+  LIBRARY,
+  LIBRARY_ENTRIES,
+  LIBRARY_ON_DEMAND,
+  TESTNET,
+  TESTNET_ON_DEMAND,
+} from './bundle-plugins.mjs';
 import { licencesText, packageOf } from './licences.mjs';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -49,18 +57,6 @@ const LICENCES = 'THIRD-PARTY-LICENSES.txt';
 const PART = /^part-.*\.mjs(\.map)?$/;
 /** Programs that run while dist/ is built anew may still load parts of before. */
 const KEEP_PARTS_MS = 24 * 3_600_000;
-/** The command line as a program of its own, for processes that start others without a checkout around them. */
-const CLI_BOOT = `import { main } from './wattmesh.mjs';
-await main(process.argv.slice(2));
-`;
-const LIBRARY = "export * from './library-main.mjs';\n";
-/** Stands in for the library in a checkout, and builds it on first use. It is synchronous, so that `require` works. */
-const LIBRARY_ON_DEMAND = `import { execFileSync } from 'node:child_process';
-import { createRequire } from 'node:module';
-const require = createRequire(import.meta.url);
-execFileSync(process.execPath, [require.resolve('../scripts/build.mjs'), '--package']);
-export const { WattmeshError, createClient, plan, simulate, verifyProof } = require('./library-main.mjs');
-`;
 /** Compiled code: found in node_modules at run time, and partly optional. */
 const NATIVE = ['classic-level', 'sodium-native', '@chainsafe/hashtree', '@chainsafe/hashtree-*', 'esbuild'];
 /** Bundled CommonJS packages call `require` and know their folder. */
@@ -276,7 +272,9 @@ function listBundles(sources, complete) {
     ...programs(CACHED_PROGRAMS, cachedOptions),
     ...programs({ 'import-file': 'node/platform/files/import-file.ts' }, commonJsOptions),
     ...programs(PROGRAMS),
-    ...programs(complete ? { 'library-main': 'node/library/index.ts' } : {}),
+    ...programs(complete ? { 'library-main': LIBRARY_ENTRIES['library-main'] } : {}, {
+      entryPoints: LIBRARY_ENTRIES,
+    }),
     { name: 'dashboard', build: () => bundleDashboard(sources) },
     { name: 'report-viewer', build: bundleReportViewer },
     { name: 'assets', build: copyAssets },
@@ -379,6 +377,7 @@ export async function ensureBuilt(options = {}) {
   const generated = {
     'cli.mjs': CLI_BOOT,
     'library.mjs': 'library-main' in records ? LIBRARY : LIBRARY_ON_DEMAND,
+    'testnet.mjs': 'library-main' in records ? TESTNET : TESTNET_ON_DEMAND,
     [LICENCES]: licencesText(bundles.flatMap(({ packages }) => packages.map((folder) => join(ROOT, folder)))),
   };
   for (const [name, text] of Object.entries(generated)) writeAtomic(join(DIST, name), text);

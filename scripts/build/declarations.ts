@@ -13,7 +13,7 @@ import { rpcDeclarations } from './rpc-declarations.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const OUT = join(ROOT, 'dist/types');
-const ENTRY = 'node/library/index.ts';
+const ENTRIES = ['node/library/index.ts', 'testnet/kit/index.ts'];
 const RPC_TYPES = 'node/library/rpc-types.ts';
 const IMPORT = /(^(?:import|export) .*from |^import |\bimport\()['"]([^'"]+)['"]/gm;
 
@@ -53,9 +53,9 @@ function declare(source: string, scratch: string): string {
   return errors.length === 0 ? code : inferDeclaration(source, scratch);
 }
 
-/** Writes the declarations that the entry point reaches. */
+/** Writes the declarations that the entry points reach. */
 function writeReachable(scratch: string): void {
-  const sources = new Set([ENTRY]);
+  const sources = new Set(ENTRIES);
   for (const source of sources) {
     const text = declare(source, scratch);
     const rewritten = text.replaceAll(IMPORT, (_, head: string, specifier: string) => {

@@ -38,13 +38,15 @@ export interface HealOutcome {
   faults: string[];
 }
 
-/** Whether all answering nodes reach each other, and are at the tip of one branch. */
+/** Whether all running nodes reach each other, and are at the tip of one branch. A silent one may be on another. */
 export function isUnited({ groups, branches, nodes }: LabNetwork): boolean {
   const [trunk, rival] = branches.filter(({ dropped }) => !dropped);
   if (groups.length !== 1 || trunk === undefined || rival !== undefined) return false;
 
   const top = trunk.blocks[0]!.height;
-  return nodes.every(({ state, height }) => state !== 'up' || top - height! <= MAX_LAG);
+  return nodes.every(({ state, paused, height }) =>
+    state === 'up' ? top - height! <= MAX_LAG : state === 'down' || paused,
+  );
 }
 
 /** The dropped branch that holds a block, or the one that this branch leaves the chain by. */

@@ -5,16 +5,22 @@ import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { healLinks } from './faults.ts';
+import type { Network } from '../network/network.ts';
+import { type Outcome, outcomeOf } from '../network/outcomes.ts';
 import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } from './heal-outcome.ts';
-import { type Outcome, outcomeOf } from './outcomes.ts';
 
 const POLL_MS = 250;
 const ONE_CHAIN_LIMIT_MS = 120_000;
 /** Reverted transactions return to the mempool, and are normally in the next block. */
 const PENDING_LIMIT_MS = 30_000;
 
-const FATES = { included: 'mined again', expired: 'expired', pending: 'pending', silent: 'unknown' } as const;
+const FATES = {
+  included: 'mined again',
+  expired: 'expired',
+  pending: 'pending',
+  silent: 'unknown',
+  unread: 'unknown',
+} as const;
 
 type Sent = Omit<RevertedTransaction, 'fate'>;
 /** Transactions by block hash. */
@@ -70,8 +76,8 @@ async function awaitFates(testnet: Testnet, network: LabNetwork, sent: readonly 
 
 /** Removes the link faults, calls `onHealed`, and waits for the outcome. Throws CHECK_FAILED if the nodes stay apart. */
 export async function healAndWait(
-  testnet: Testnet,
-  options: { signal: AbortSignal; onHealed(silent: string[]): void },
+  { testnet, faults, start }: Network,
+  onHealed: (silent: string[]) => void,
 ): Promise<{ silent: string[]; outcome: HealOutcome }> {
   const survey = createSurvey(testnet.dir);
   const bodies: Bodies = new Map();
@@ -79,8 +85,8 @@ export async function healAndWait(
   await readBodies(before, bodies);
 
   const startMs = performance.now();
-  const { silent } = await healLinks(testnet);
-  options.onHealed(silent);
+  const { silent } = await faults.heal();
+  onHealed(silent);
 
   let after = await survey();
   while (!isUnited(after)) {
@@ -95,7 +101,7 @@ export async function healAndWait(
       });
     }
     await readBodies(after, bodies);
-    await delay(POLL_MS, undefined, { signal: options.signal });
+    await delay(POLL_MS, undefined, { signal: start.signal });
     after = await survey();
   }
   const durationMs = Math.round(performance.now() - startMs);
@@ -106,7 +112,7 @@ export async function healAndWait(
   const droppedHashes = dropped.flatMap(({ blocks }) => blocks.map(({ hash }) => hash)).reverse();
   const read = droppedHashes.filter((hash) => bodies.has(hash)).map((hash) => bodies.get(hash)!);
   const sent = new Map(read.flat().map((transaction) => [transaction.id, transaction]));
-  const transactions = await awaitFates(testnet, after, [...sent.values()], options.signal);
+  const transactions = await awaitFates(testnet, after, [...sent.values()], start.signal);
 
   const height = after.branches[0]!.blocks[0]!.height;
   const unreadBlocks = droppedBlocks - read.length;

@@ -1,15 +1,16 @@
 /** The pure parts of the verdict: tips, transaction accounting, targets, quantiles and owners. */
 import { describe, expect, it } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
+import { checkThat } from '../../node/outputs/reports/chain/check.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
+import { findOwner } from '../checks/causes.ts';
+import { judgeObservation } from '../network/invariants.ts';
+import type { Accounts } from '../network/ledger.ts';
+import { joined } from '../network/tips.ts';
 import { quantile } from './calibrate.ts';
-import type { Accounts } from './ledger.ts';
-import { ownerOf } from './outcomes.ts';
 import { evaluateTiming, makeReport, reportLines } from './report.ts';
 import { draw } from './scenario.ts';
-import { requireScenario, SCENARIOS } from './scenarios/scenarios.ts';
-import { accountViolations } from './settle.ts';
-import { joined } from './tips.ts';
+import { loadScenario, SCENARIOS } from './scenarios/scenarios.ts';
 
 const MANIFEST = createManifest({ preset: 'demo', seed: '42', timeMs: 1, portBase: 20_000 });
 const ACCOUNTS: Accounts = {
@@ -23,6 +24,9 @@ const ACCOUNTS: Accounts = {
   staleBlocks: 1,
   blocks: 50,
 };
+
+const CALM = { running: ['n01'], conflicts: [], exits: [], splits: [], finality: null };
+const ownerOf = (account, nodes) => findOwner(account, nodes)?.name ?? null;
 
 describe('tip agreement', () => {
   const chain = [5, 4, 3, 2, 1].map((height) => ({ height, hash: `a${height}` }));
@@ -54,9 +58,16 @@ describe('transaction checks', () => {
     outcome: 'pending' | 'expired' | 'silent' = 'expired',
     transaction = outside,
   ) =>
-    accountViolations(scenario, { ...ACCOUNTS, ...given }, [{ transaction, outcome }], MANIFEST.nodes).map(
-      ({ invariant, nodes, heights }) => [invariant.split(' ')[1], ...nodes, ...heights],
-    );
+    judgeObservation(
+      {
+        ...CALM,
+        couldFork: scenario.partitions,
+        hadRestarts: scenario.asked === 'anybody',
+        accounts: { ...ACCOUNTS, ...given },
+        questions: [{ transaction, outcome }],
+      },
+      MANIFEST.nodes,
+    ).violations.map(({ invariant, nodes, heights }) => [invariant.split(' ')[1], ...nodes, ...heights]);
 
   it('never tolerate a lost final transaction', () => {
     for (const partitions of [true, false]) {
@@ -110,7 +121,6 @@ describe('measurements', () => {
     expect(evaluateTiming({ ...bar, valueMs: 10 }, { sane: false }).verdict).toBe('ok');
   });
 
-  const none = { expired: 0, pending: 0, silent: 0 };
   const outside = (wasIncluded: boolean, i: number) => ({
     id: `t${i}`,
     kind: 'order',
@@ -129,10 +139,9 @@ describe('measurements', () => {
         durationMs: 1,
         violations: violated ? [{ invariant: 'i', nodes: ['n01'], heights: [7], detail: 'd' }] : [],
         bars: [{ name: 'b', valueMs, limitMs: 10 }],
-        figures: { kills: 3, notBack: ['n02'], faults: { kill: 3 }, backAtTipMs: [], oneTipMs: [] },
-        settled: { accounts: { ...ACCOUNTS, outside: wereIncluded.map(outside) }, ...none },
-        partitions: false,
-        verified: [],
+        figures: { notBack: ['n02'], faults: { kill: 3 }, backAtTipMs: [], oneTipMs: [] },
+        observation: { accounts: { ...ACCOUNTS, outside: wereIncluded.map(outside) }, questions: [] },
+        checks: [checkThat('i', !violated, 'd')],
         calibration: { diskSyncP99Ms: 1, timerLagP99Ms: 1, loadPerCore: 1, sane },
       });
     expect(
@@ -140,20 +149,19 @@ describe('measurements', () => {
     ).toEqual([true, false, false, true]);
     expect(make(false, 1).figures).toMatchObject({ killsSurvived: 2, staleRate: 0.02, oneTipMs: null });
     expect(reportLines(make(false, 1))).toContainEqual(expect.stringMatching(/kills survived +2 of 3/));
-    expect(make(true, 1).checks.filter(({ ok }) => !ok)).toEqual([{ name: 'i', ok: false, detail: 'd' }]);
     const { figures } = make(false, 1, true, [true, false]);
     expect(figures).toMatchObject({ finalLost: 0, confirmedLost: 0, leftForGood: 1 });
-    expect(reportLines(make(true, 11)).join('\n')).toMatch(
-      /FAILED[\s\S]*VIOLATED +i: d\n +nodes n01, heights 7/,
-    );
+    expect(reportLines(make(true, 11)).join('\n')).toMatch(/FAILED[\s\S]*Checks: 1 failed\n +FAILED i: d/);
   });
 });
 
 describe('scenarios', () => {
-  it('have unique names and can be looked up by name', () => {
+  it('have unique names and can be looked up by name', async () => {
     expect(new Set(SCENARIOS.map(({ name }) => name)).size).toBe(SCENARIOS.length);
-    for (const scenario of SCENARIOS) expect(requireScenario(scenario.name)).toBe(scenario);
-    expect(() => requireScenario('none')).toThrow(expect.objectContaining({ code: 'SCENARIO_NOT_FOUND' }));
+    for (const scenario of SCENARIOS) expect(await loadScenario(scenario.name)).toBe(scenario);
+    await expect(loadScenario('none')).rejects.toThrow(
+      expect.objectContaining({ code: 'SCENARIO_NOT_FOUND' }),
+    );
   });
 
   it('draw deterministically from a seed, without repeats', () => {

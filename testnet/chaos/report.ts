@@ -1,9 +1,15 @@
 /** The report of a scenario, as data and as text. */
-import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
+import {
+  type Check,
+  type CheckStatus,
+  combineStatuses,
+  summariseChecks,
+} from '../../node/outputs/reports/chain/check.ts';
+import type { Violation } from '../network/ledger.ts';
+import type { Outcome } from '../network/outcomes.ts';
+import type { Verdict } from '../network/verdict.ts';
 import { type Calibration, quantile } from './calibrate.ts';
-import type { Violation } from './ledger.ts';
 import type { Figures, TimingTarget } from './scenario.ts';
-import type { Settled } from './settle.ts';
 
 interface TimingVerdict extends TimingTarget {
   /** `inconclusive`: a timing target was missed on an overloaded machine. */
@@ -15,10 +21,11 @@ export interface ChaosReport {
   seed: string;
   dir: string;
   ok: boolean;
+  status: Exclude<CheckStatus, 'skipped'>;
   durationMs: number;
   violations: Violation[];
   /** Every invariant, kept or not. */
-  checks: Pick<Check, 'name' | 'ok' | 'detail'>[];
+  checks: Check[];
   bars: TimingVerdict[];
   figures: {
     faults: Record<string, number>;
@@ -51,92 +58,56 @@ export function evaluateTiming(bar: TimingTarget, { sane }: Pick<Calibration, 's
   return { ...bar, verdict: sane ? 'failed' : 'inconclusive' };
 }
 
-export interface ReportParts {
+export interface ReportParts extends Verdict {
   scenario: string;
   seed: bigint;
   dir: string;
   durationMs: number;
-  violations: readonly Violation[];
   bars: readonly TimingTarget[];
   figures: Figures;
-  settled: Settled;
-  /** See `Scenario`. */
-  partitions: boolean;
-  /** The checks of the nodes' whole chains; a failed one is also among the violations. */
-  verified: readonly Check[];
   calibration: Calibration;
 }
 
-/** The invariants that are watched in every scenario, and the names of their violations. */
-const WATCHED: Record<string, RegExp> = {
-  'final blocks never conflict or change': /^(a|two) .*final block/,
-  'no node dies by itself': /^no node dies/,
-  'all nodes share one tip': /^all nodes share one tip/,
-  'finality returns': /^finality returns/,
-  'no final transaction is lost': /^no final transaction/,
-  'no confirmed transaction is lost': /^no confirmed transaction/,
-  'every transaction is in the chain or known to have expired': /^every transaction is in the chain/,
-};
-
-function listChecks({ violations, verified, partitions }: ReportParts): ChaosReport['checks'] {
-  const watched = Object.entries(WATCHED).map(([name, pattern]) => {
-    const broken = violations.filter(({ invariant }) => pattern.test(invariant));
-    return { name, ok: broken.length === 0, detail: broken.map(({ detail }) => detail).join('; ') };
-  });
-
-  // A partition may revert confirmed transactions, and finality is awaited only on a common tip.
-  const isApart = watched.some(({ name, ok }) => name.endsWith('one tip') && !ok);
-  const made = watched.filter(
-    ({ name }) => !(partitions && name.includes('confirmed')) && !(isApart && name === 'finality returns'),
-  );
-
-  const others = violations.filter(
-    ({ invariant }) =>
-      !Object.values(WATCHED).some((pattern) => pattern.test(invariant)) &&
-      !verified.some(({ name }) => name === invariant),
-  );
-  return [
-    ...made,
-    ...verified.map(({ name, ok, detail }) => ({ name, ok, detail })),
-    ...others.map(({ invariant, detail }) => ({ name: invariant, ok: false, detail })),
-  ];
-}
-
 export function makeReport(parts: ReportParts): ChaosReport {
-  const { figures, settled, calibration } = parts;
-  const { accounts } = settled;
+  const { figures, observation, calibration, checks } = parts;
+  const { accounts, questions } = observation;
+  const count = (outcome: Outcome): number => questions.filter((each) => each.outcome === outcome).length;
+
   const bars = parts.bars.map((bar) => evaluateTiming(bar, calibration));
   const round = (values: readonly number[], q: number) => Math.round(quantile(values, q));
   const { backAtTipMs: back, oneTipMs: tips } = figures;
+  const status = bars.some(({ verdict }) => verdict === 'failed') ? 'failed' : combineStatuses(checks);
+
   return {
     scenario: parts.scenario,
     seed: String(parts.seed),
     dir: parts.dir,
-    ok: parts.violations.length === 0 && bars.every(({ verdict }) => verdict !== 'failed'),
+    ok: status === 'passed',
+    status,
     durationMs: Math.round(parts.durationMs),
     violations: [...parts.violations],
-    checks: listChecks(parts),
+    checks,
     bars,
     figures: {
       faults: figures.faults,
-      killsSurvived: figures.kills - figures.notBack.length,
-      transactions: accounts.transactions,
-      final: accounts.final,
-      confirmed: accounts.confirmed,
-      finalLost: accounts.finalLost.length,
-      confirmedLost: accounts.confirmedLost.length,
-      leftForGood: accounts.outside.filter(({ wasIncluded }) => wasIncluded).length,
-      reincluded: accounts.reincluded.length,
-      expired: settled.expired,
-      pending: settled.pending,
-      unaccounted: settled.silent,
+      killsSurvived: (figures.faults.kill ?? 0) - figures.notBack.length,
+      transactions: accounts?.transactions ?? 0,
+      final: accounts?.final ?? 0,
+      confirmed: accounts?.confirmed ?? 0,
+      finalLost: accounts?.finalLost.length ?? 0,
+      confirmedLost: accounts?.confirmedLost.length ?? 0,
+      leftForGood: accounts?.outside.filter(({ wasIncluded }) => wasIncluded).length ?? 0,
+      reincluded: accounts?.reincluded.length ?? 0,
+      expired: count('expired'),
+      pending: count('pending'),
+      unaccounted: count('silent'),
       backAtTipMs:
         back.length === 0
           ? null
           : { p50: round(back, 0.5), p95: round(back, 0.95), p99: round(back, 0.99), max: round(back, 1) },
       oneTipMs:
         tips.length === 0 ? null : { p50: round(tips, 0.5), p99: round(tips, 0.99), max: round(tips, 1) },
-      staleRate: accounts.blocks === 0 ? 0 : Math.round((1e4 * accounts.staleBlocks) / accounts.blocks) / 1e4,
+      staleRate: accounts === null ? 0 : Math.round((1e4 * accounts.staleBlocks) / accounts.blocks) / 1e4,
     },
     calibration,
     logFiles: [],
@@ -171,16 +142,13 @@ export function figureRows({ figures, calibration }: ChaosReport): string[][] {
 
 export function reportLines(report: ChaosReport): string[] {
   return [
-    `Scenario ${report.scenario}, seed ${report.seed}: ${report.ok ? 'ok' : 'FAILED'} after ${seconds(report.durationMs)}`,
+    `Scenario ${report.scenario}, seed ${report.seed}: ${report.ok ? 'ok' : report.status.toUpperCase()} after ${seconds(report.durationMs)}`,
     ...figureRows(report).map(([label, text]) => `  ${label!.padEnd(20)}  ${text}`),
     ...report.bars.map(
       (bar) =>
         `  ${bar.verdict.padEnd(12)} ${bar.name}: ${seconds(bar.valueMs)}, limit ${seconds(bar.limitMs)}`,
     ),
-    ...report.violations.flatMap(({ invariant, nodes, heights, detail }) => [
-      `  VIOLATED     ${invariant}: ${detail}`,
-      `               nodes ${nodes.join(' ') || '-'}, heights ${heights.join(' ') || '-'}`,
-    ]),
     ...report.logFiles.map((path) => `  log                   ${path}`),
+    ...summariseChecks(report.checks),
   ];
 }

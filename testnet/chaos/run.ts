@@ -1,28 +1,28 @@
 /** Runs a scenario on a testnet of real processes and evaluates the nodes' reports. */
-import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { type Check, checkThat, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { createRng, deriveSeed } from '../../node/platform/util/rng.ts';
-import { verifyTestnet } from '../checks/verify.ts';
-import { stopTestnet } from '../launcher/control.ts';
-import { outputPath, type StartOptions } from '../launcher/launcher.ts';
-import { tailOf } from '../launcher/log-lines.ts';
+import { raceSignal } from '../checks/patient-call.ts';
+import { createHandle } from '../kit/handle.ts';
+import type { StartOptions } from '../launcher/launcher.ts';
+import { currentTestnet, requireNode } from '../launcher/locate.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
-import { bringUp, openTestnet, STOP_GRACE_MS } from '../launcher/up.ts';
-import { createActions } from './actions.ts';
+import { openTestnet } from '../launcher/up.ts';
+import { findLeader } from '../network/advance.ts';
+import type { FaultEvent } from '../network/injector.ts';
+import { listViolations } from '../network/invariants.ts';
+import { type Network, ownNetwork } from '../network/network.ts';
+import type { HeightSample } from '../network/observer.ts';
+import { listRunning, sleep } from '../network/parts.ts';
+import { readLastLines } from '../network/verdict.ts';
 import { startCalibration } from './calibrate.ts';
-import { createLedger, type Ledger, type Violation } from './ledger.ts';
-import { type HeightSample, type Observer, startObserver } from './observer.ts';
 import { type ChaosReport, makeReport } from './report.ts';
-import type { ChaosContext, Figures, Scenario, TimingTarget } from './scenario.ts';
-import { settle } from './settle.ts';
-import { waitForOneTip } from './tips.ts';
+import { type ChaosContext, count, type Figures, type Scenario, type TimingTarget } from './scenario.ts';
 
 export interface ChaosOptions {
   /** A running testnet here is reused and left running; otherwise one is created here, or in a new folder. */
@@ -32,11 +32,6 @@ export interface ChaosOptions {
   kills: number;
   quick: boolean;
   start: Omit<StartOptions, 'bound' | 'onProgress'>;
-}
-
-export interface ChaosOutput {
-  line(text: string): void;
-  progress(done: number, total: number, what: string): void;
 }
 
 /** What happened when, in ms from the scenario's start. */
@@ -50,232 +45,175 @@ export interface ChaosResult {
   timeline: Timeline;
 }
 
-const LOG_LINES = 8;
-const CONFIRMED_LIMIT_MS = 120_000;
+/** In block spacings, beyond the finality depth. */
+const FIRST_FINAL_LIMIT_SPACINGS = 150;
+const POLL_MS = 500;
+const MAX_QUOTED_LOGS = 4;
 
-function runningTestnet(dir: string | undefined): Testnet | null {
-  if (dir === undefined) return null;
-  const root = resolve(dir);
-  if (!existsSync(root) || readdirSync(root).length === 0) return null;
-  const manifest = readManifest(root);
-  if (manifest === null || runningNodes(root, manifest).size === 0) return null;
-  return { dir: root, manifest };
+/** What a run collects for its report. */
+interface Run {
+  scenario: Scenario;
+  options: ChaosOptions;
+  print(text: string): void;
+  startMs: number;
+  events: Timeline['events'];
+  figures: Figures;
+  bars: TimingTarget[];
+  checks: Check[];
 }
 
-/** Runs the scenario. A testnet created for it is always stopped afterwards. */
+function findRunning(dir: string | null | undefined): Testnet | null {
+  const manifest = dir ? readManifest(dir) : null;
+  if (!dir || manifest === null || runningNodes(resolve(dir), manifest).size === 0) return null;
+  return { dir: resolve(dir), manifest };
+}
+
+function log({ startMs, events, print }: Run, text: string): void {
+  const atMs = performance.now() - startMs;
+  events.push({ atMs, text });
+  print(`${(atMs / 1000).toFixed(1).padStart(6)} s  ${text}`);
+}
+
+function noteFault(run: Run, { fault, text, node }: FaultEvent): void {
+  if (fault !== null && fault !== 'exit') count(run.figures, fault);
+  if (fault === 'kill') run.figures.notBack.push(node!);
+  log(run, text);
+}
+
+function createContext(network: Network, run: Run): ChaosContext {
+  const { testnet } = network;
+  const { options, figures } = run;
+  const watch = network.watch();
+  const names = listRunning(testnet).map(({ name }) => name);
+
+  return {
+    ...options,
+    testnet,
+    rng: createRng(deriveSeed(options.seed, run.scenario.name)),
+    signal: network.start.signal,
+    figures,
+    watch,
+    names,
+    miners: names.filter((name) => requireNode(testnet, name).roles.includes('miner')),
+    log: (text) => log(run, text),
+    async waitOneTip(wait) {
+      const times = await watch.waitOneTip(wait);
+      figures.notBack = figures.notBack.filter((name) => !times.has(name));
+      return times;
+    },
+    topHeight: async () => (await findLeader(network)).info.height,
+    bar: (bar) => void run.bars.push(bar),
+    conclude: (name, findings) => void run.checks.push(concludeCheck(name, findings)),
+  };
+}
+
+/** An earlier fault would have nothing to lose. */
+async function awaitFinalTransactions(network: Network, { print }: Run): Promise<Check> {
+  const { finalityDepth, spacingMs } = presetOf(network.testnet.manifest).params;
+  const limitMs = (finalityDepth + FIRST_FINAL_LIMIT_SPACINGS) * spacingMs;
+  const endMs = performance.now() + limitMs;
+
+  let final = await network.watch().countFinal();
+  if (final === 0) print('Waiting for the first final transaction ...');
+  while (final === 0 && performance.now() < endMs) {
+    await sleep(network, POLL_MS);
+    final = await network.watch().countFinal();
+  }
+
+  const detail = final > 0 ? `${final} transactions` : `none within ${limitMs / 1000} s`;
+  return checkThat('transactions were final before the first fault', final > 0, detail);
+}
+
+/** What a user's scenario throws, such as an assertion, fails the run. So does a network that has broken down. */
+async function playScenario(network: Network, run: Run): Promise<Check> {
+  const name = 'the scenario ran to its end';
+  const { scenario, options } = run;
+  const { signal } = network.start;
+  try {
+    await raceSignal(scenario.run(createHandle(network, options.seed), createContext(network, run)), signal);
+    return checkThat(name, true, `${run.events.length} events`);
+  } catch (error) {
+    signal.throwIfAborted();
+    const isOurs = error instanceof WattmeshError;
+    const isBreakdown = isOurs && ['NODE_NOT_RUNNING', 'TESTNET_STALLED'].includes(error.code);
+    if (scenario.file === undefined && !isBreakdown) throw error;
+
+    const detail = isOurs ? `${error.message}; ${error.remedy}` : String(error);
+    log(run, `the scenario failed: ${detail}`);
+    return checkThat(name, false, detail);
+  }
+}
+
+async function observeScenario(network: Network, run: Run): Promise<ChaosResult> {
+  const { testnet } = network;
+  const { figures, checks } = run;
+  const calibrate = startCalibration(testnet.dir);
+  run.startMs = performance.now();
+
+  checks.push(await awaitFinalTransactions(network, run));
+  checks.push(await playScenario(network, run));
+  log(run, 'faults finished; checking convergence, finality and transaction outcomes');
+  const verdict = await raceSignal(network.watch().judge(), network.start.signal);
+
+  const { running, splits } = verdict.observation;
+  const isBack = (name: string): boolean =>
+    running.includes(name) && !splits.some(({ nodes }) => nodes.includes(name));
+  const report = makeReport({
+    scenario: run.scenario.name,
+    seed: run.options.seed,
+    dir: testnet.dir,
+    durationMs: performance.now() - run.startMs,
+    observation: verdict.observation,
+    checks: [...checks, ...verdict.checks],
+    violations: [...listViolations(checks), ...verdict.violations],
+    bars: run.bars,
+    figures: { ...figures, notBack: figures.notBack.filter((name) => !isBack(name)) },
+    calibration: calibrate(),
+  });
+
+  const named = testnet.manifest.nodes.flatMap(({ name }) =>
+    report.violations.some(({ nodes }) => nodes.includes(name)) ? name : [],
+  );
+  const logFiles = named.map((name) => dataFolder(nodeFolder(testnet.dir, name)).log);
+  const logLines = named.slice(0, MAX_QUOTED_LOGS).flatMap((name) => readLastLines(testnet, name));
+  const samples = network
+    .watch()
+    .observer.samples.map(({ atMs, heights }) => ({ atMs: atMs - run.startMs, heights }));
+  return { report: { ...report, logFiles, logLines }, timeline: { samples, events: [...run.events] } };
+}
+
+/** Runs the scenario. However it ends, a testnet created for it is stopped, and any other is rid of its faults. */
 export async function runChaos(
   scenario: Scenario,
   options: ChaosOptions,
-  output: ChaosOutput,
+  print: Run['print'],
 ): Promise<ChaosResult> {
-  const present = runningTestnet(options.dir);
+  const { dir, seed } = options;
+  const present = findRunning(dir);
+  const description = { preset: undefined, dir, seed: String(seed), portBase: undefined, fresh: true };
+  const opened = present === null ? await openTestnet(description) : null;
+  const testnet = present ?? opened!.testnet;
+
+  const figures: Figures = { notBack: [], faults: {}, backAtTipMs: [], oneTipMs: [] };
+  const run: Run = { scenario, options, print, startMs: 0, events: [], figures, bars: [], checks: [] };
   const start: StartOptions = {
     ...options.start,
-    bound: present === null,
-    onProgress: output.progress,
-    onNote: output.line,
+    bound: opened !== null,
+    // A testnet that still runs stays the default of the other commands.
+    isPrivate: findRunning(currentTestnet()) !== null,
+    onProgress: () => {},
+    onNote: print,
   };
-  if (present !== null) return observeScenario(scenario, { testnet: present, start, options, output });
-  const opened = await openTestnet({
-    preset: undefined,
-    dir: options.dir,
-    seed: String(options.seed),
-    portBase: undefined,
-    prices: undefined,
-    date: undefined,
-    steps: undefined,
-    fresh: true,
-  });
-  const { testnet } = opened;
-  output.line(`Testnet of ${testnet.manifest.nodes.length} nodes in ${testnet.dir}`);
+  const network = ownNetwork(testnet, { start, onFault: (event) => noteFault(run, event) });
+
   try {
-    await bringUp(opened, start);
-    return await observeScenario(scenario, { testnet, start, options, output });
-  } finally {
-    const manifest = readManifest(testnet.dir) ?? testnet.manifest;
-    const { left } = await stopTestnet({ dir: testnet.dir, manifest }, STOP_GRACE_MS);
-    if (left.length > 0) output.line(`still running: pid ${left.map(({ pid }) => pid).join(', ')}`);
-  }
-}
-
-interface Run {
-  testnet: Testnet;
-  start: StartOptions;
-  options: ChaosOptions;
-  output: ChaosOutput;
-}
-
-const addressesOf = ({ manifest }: Testnet): NodeAddress[] =>
-  manifest.nodes.map(({ name, rpcPort }) => ({ name, url: `http://127.0.0.1:${rpcPort}` }));
-
-async function observeScenario(scenario: Scenario, run: Run): Promise<ChaosResult> {
-  const { testnet, options, output } = run;
-  const { confirmationDepth } = presetOf(testnet.manifest).params;
-  const ledger = createLedger(confirmationDepth);
-  const violations: Violation[] = [];
-  const bars: TimingTarget[] = [];
-  const events: Timeline['events'] = [];
-  const figures: Figures = { kills: 0, notBack: [], faults: {}, backAtTipMs: [], oneTipMs: [] };
-  const calibrate = startCalibration(testnet.dir);
-  const startMs = performance.now();
-  const observer = startObserver(
-    () => addressesOf(testnet),
-    ledger,
-    (error) => output.line(`observer: ${(error as Error).message}`),
-  );
-  const context = createContext(scenario, run, {
-    ledger,
-    observer,
-    violations,
-    bars,
-    figures,
-    startMs,
-    events,
-  });
-  try {
-    await scenario.run(context);
-    context.log('faults finished; checking convergence, finality and transaction outcomes');
-    const reference = () => addressesOf(testnet)[0]!.name;
-    const settled = await settle(context, { scenario, ledger, observer, reference });
-    const verdict = await verifyTestnet(addressesOf(testnet), run.start.signal);
-    for (const check of verdict.checks.filter(({ ok }) => !ok)) {
-      const { name: invariant, detail, nodes = [], heights = [] } = check;
-      violations.push({ invariant, nodes: [...nodes], heights: [...heights], detail });
+    if (opened !== null) {
+      print(`Testnet of ${testnet.manifest.nodes.length} nodes in ${testnet.dir}`);
+      await network.launch(opened);
     }
-    await observer.stop();
-    const report = makeReport({
-      scenario: scenario.name,
-      seed: options.seed,
-      dir: testnet.dir,
-      durationMs: performance.now() - startMs,
-      violations: [...ledger.violations(), ...violations],
-      bars,
-      figures,
-      settled,
-      partitions: scenario.partitions,
-      verified: verdict.checks,
-      calibration: calibrate(),
-    });
-    const named = [...new Set(report.violations.flatMap(({ nodes }) => nodes))].sort();
-    const logFiles = named.map((name) => dataFolder(nodeFolder(testnet.dir, name)).log);
-    const samples = observer.samples.map(({ atMs, heights }) => ({ atMs: atMs - startMs, heights }));
-    return {
-      report: { ...report, logFiles, logLines: lastLines(testnet, named) },
-      timeline: { samples: samples.sort((a, b) => a.atMs - b.atMs), events },
-    };
+    return await observeScenario(network, run);
   } finally {
-    await observer.stop();
-  }
-}
-
-function lastLines({ dir, manifest }: Testnet, names: readonly string[]): string[] {
-  return manifest.nodes
-    .filter(({ name }) => names.includes(name))
-    .slice(0, 4)
-    .flatMap(({ name }) => {
-      const root = nodeFolder(dir, name);
-      return tailOf(name, [dataFolder(root).log, outputPath(root)], LOG_LINES);
-    });
-}
-
-interface Watching {
-  ledger: Ledger;
-  observer: Observer;
-  violations: Violation[];
-  bars: TimingTarget[];
-  figures: Figures;
-  startMs: number;
-  events: Timeline['events'];
-}
-
-function createContext(scenario: Scenario, run: Run, watching: Watching): ChaosContext {
-  const { testnet, options, output, start } = run;
-  const { figures, violations, bars } = watching;
-  const { signal } = start;
-  const log = (text: string): void => {
-    const atMs = performance.now() - watching.startMs;
-    watching.events.push({ atMs, text });
-    output.line(`${(atMs / 1000).toFixed(1).padStart(6)} s  ${text}`);
-  };
-  const addresses = () => addressesOf(testnet);
-  const onDeath = (name: string): void => {
-    log(`${name} exited unexpectedly`);
-    const detail = `${name} exited unexpectedly: ${lastLines(testnet, [name]).at(-1) ?? 'no log output'}`;
-    violations.push({ invariant: 'no node dies by itself', nodes: [name], heights: [], detail });
-  };
-  return {
-    testnet,
-    seed: options.seed,
-    rng: createRng(deriveSeed(options.seed, scenario.name)),
-    signal,
-    minutes: options.minutes,
-    kills: options.kills,
-    quick: options.quick,
-    figures,
-    actions: createActions({
-      testnet,
-      start,
-      figures,
-      seed: options.seed,
-      log,
-      onDeath,
-      onDamage: watching.ledger.onDamage,
-    }),
-    addresses,
-    names: () => testnet.manifest.nodes.map(({ name }) => name),
-    miners: () =>
-      testnet.manifest.nodes.filter(({ roles }) => roles.includes('miner')).map(({ name }) => name),
-    log,
-    sleep: (ms) => delay(ms, undefined, { signal }),
-    async waitOneTip({ names, limitMs }) {
-      const wanted = names ?? addresses().map(({ name }) => name);
-      const { times, missing, top } = await waitForOneTip(addresses(), wanted, { limitMs, signal });
-      figures.notBack = figures.notBack.filter((name) => !times.has(name));
-      if (missing.length > 0) {
-        const tips = missing.map(
-          ({ name, tip }) => `${name} ${tip === null ? 'unreachable' : `${tip.height}`}`,
-        );
-        violations.push({
-          invariant: 'all nodes share one tip',
-          nodes: missing.map(({ name }) => name),
-          heights: missing.map(({ tip }) => tip?.height ?? 0),
-          detail: `after ${limitMs / 1000} s the highest tip is ${top?.height ?? 'unknown'}; ${tips.join(', ')}`,
-        });
-      }
-      return times;
-    },
-    topHeight: () => topHeight(addresses()),
-    waitConfirmed: () => waitConfirmed(watching, { addresses: addresses(), signal }),
-    bar: (bar) => void bars.push(bar),
-    violate: (violation) => void violations.push(violation),
-  };
-}
-
-async function topHeight(addresses: readonly NodeAddress[]): Promise<number> {
-  const heights = await Promise.all(
-    addresses.map(({ url }) =>
-      callOf({ url, timeoutMs: 3000 })('chain_getInfo', {}).then(
-        ({ height }) => height,
-        () => 0,
-      ),
-    ),
-  );
-  return Math.max(...heights);
-}
-
-async function waitConfirmed(
-  { ledger, violations }: Watching,
-  { addresses, signal }: { addresses: readonly NodeAddress[]; signal: AbortSignal },
-): Promise<void> {
-  const endMs = performance.now() + CONFIRMED_LIMIT_MS;
-  while (ledger.account(addresses[0]!.name).confirmed === 0) {
-    if (performance.now() > endMs) {
-      const detail = `nothing was confirmed within ${CONFIRMED_LIMIT_MS / 1000} s, before any fault`;
-      const nodes = addresses.map(({ name }) => name);
-      const heights = [await topHeight(addresses)];
-      violations.push({ invariant: 'transactions are confirmed', nodes, heights, detail });
-      return;
-    }
-    await delay(300, undefined, { signal });
+    const left = (await network.close())?.left ?? [];
+    if (left.length > 0) print(`still running: pid ${left.map(({ pid }) => pid).join(', ')}`);
   }
 }

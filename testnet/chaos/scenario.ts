@@ -1,9 +1,10 @@
-/** Types of a chaos scenario and its actions. */
+/** Types of a chaos scenario. */
 
-import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Rng } from '../../node/platform/util/rng.ts';
+import type { ScenarioNet } from '../kit/interface.ts';
 import type { Testnet } from '../launcher/state.ts';
-import type { Violation } from './ledger.ts';
+import type { Watch } from '../network/verdict.ts';
 
 /** A timing target; inconclusive if missed on an overloaded machine. */
 export interface TimingTarget {
@@ -14,7 +15,6 @@ export interface TimingTarget {
 
 /** Counters that a scenario adds to. */
 export interface Figures {
-  kills: number;
   /** One entry per kill after which the node has not shared the common tip yet. */
   notBack: string[];
   faults: Record<string, number>;
@@ -24,28 +24,7 @@ export interface Figures {
   oneTipMs: number[];
 }
 
-export interface ChaosActions {
-  /** SIGKILL. */
-  kill(name: string): Promise<void>;
-  /** Sends SIGTERM and waits for the exit. */
-  stop(name: string): Promise<void>;
-  start(name: string): Promise<void>;
-  pause(name: string): Promise<void>;
-  resume(name: string): Promise<void>;
-  partition(sets: readonly (readonly string[])[], options?: { oneWay: boolean }): Promise<void>;
-  heal(): Promise<void>;
-  slow(
-    name: string,
-    slowness: { delayMs: number; jitterMs: number; kbitPerSecond: number | null },
-  ): Promise<void>;
-  skew(name: string, skewMs: number): Promise<void>;
-  setMining(name: string, on: boolean): Promise<void>;
-  /** Stops the node if it is running and flips bytes of its database. */
-  corrupt(name: string, count: number): Promise<void>;
-  /** Starts a corrupted node; on STORE_DAMAGED, moves its database away, restarts it and returns true. */
-  startDamaged(name: string): Promise<boolean>;
-}
-
+/** What the built-in scenarios need beside the test kit's interface: their options, random draws and measurements. */
 export interface ChaosContext {
   readonly testnet: Testnet;
   readonly seed: bigint;
@@ -57,33 +36,24 @@ export interface ChaosContext {
   /** A shorter run of the same shape. */
   readonly quick: boolean;
   readonly figures: Figures;
-  readonly actions: ChaosActions;
-  addresses(): readonly NodeAddress[];
-  names(): string[];
-  miners(): string[];
+  /** The nodes, and the miners among them, that ran when the scenario began. */
+  readonly names: readonly string[];
+  readonly miners: readonly string[];
+  readonly watch: Watch;
   log(text: string): void;
-  sleep(ms: number): Promise<void>;
   /** Waits for a common tip and returns each node's time. Nodes that time out are a violation. */
-  waitOneTip(options: { names?: readonly string[]; limitMs: number }): Promise<Map<string, number>>;
-  /** Height of the highest tip by RPC. */
+  waitOneTip: Watch['waitOneTip'];
   topHeight(): Promise<number>;
-  /** Waits until a transaction is confirmed: earlier faults would test nothing. */
-  waitConfirmed(): Promise<void>;
   bar(bar: TimingTarget): void;
-  violate(violation: Violation): void;
+  /** Adds a check of the scenario's own. */
+  conclude(name: string, findings: Findings): void;
 }
 
 export interface Scenario {
   name: string;
-  describe: string;
-  /** Whether the scenario partitions the network, which allows reorganisations of any depth on the losing side. */
-  partitions: boolean;
-  /**
-   * Which node must report the status of a transaction outside the chain: its owner's, or any node in scenarios that
-   * kill nodes, where the owner may miss the event.
-   */
-  asked: 'owner' | 'anybody';
-  run(context: ChaosContext): Promise<void>;
+  /** The path of a user's scenario. */
+  file?: string;
+  run(net: ScenarioNet, context: ChaosContext): Promise<void>;
 }
 
 /** A random subset in random order. */

@@ -1,4 +1,5 @@
 /** RPC calls for the checks of a run, during which nodes may be slow or restarting. */
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
@@ -6,7 +7,7 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 
 export interface Patience {
   signal: AbortSignal;
-  /** How long to retry nodes that cannot be reached; default: not at all. */
+  /** How long to retry nodes that cannot be reached; default: two more tries. */
   restartLimitMs?: number | undefined;
 }
 
@@ -16,12 +17,31 @@ const RETRY_MS = 1000;
 /** Holds on a machine that its nodes saturate. */
 const ANSWER_LIMIT_MS = 120_000;
 
+/** Rejects as soon as the signal aborts, and leaves `work` to end by itself. */
+export function raceSignal<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason);
+    if (signal.aborted) abort();
+
+    // Many calls wait on one signal.
+    setMaxListeners(0, signal);
+    signal.addEventListener('abort', abort);
+    work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}
+
+/** A rejection handler that gives null for a node that did not answer. */
+export function ignoreSilence(error: unknown): null {
+  if (error instanceof WattmeshError && ['NODE_UNREACHABLE', 'RPC_TIMEOUT'].includes(error.code)) return null;
+  throw error;
+}
+
 /**
  * Returns the call function for a URL. The time to retry runs from the first failure at any URL, so that many dead nodes
  * cost no more than one.
  */
 export function createPatientCalls(
-  { signal, restartLimitMs = 0 }: Patience,
+  { signal, restartLimitMs = 2 * RETRY_MS }: Patience,
   timeoutMs = ANSWER_LIMIT_MS,
 ): (url: string) => RpcCall {
   let untilMs: number | undefined;
@@ -30,7 +50,7 @@ export function createPatientCalls(
     for (;;) {
       signal.throwIfAborted();
       try {
-        return await call();
+        return await raceSignal(call(), signal);
       } catch (error) {
         if (!(error instanceof WattmeshError) || error.code !== 'NODE_UNREACHABLE') throw error;
         untilMs ??= performance.now() + restartLimitMs;

@@ -1,31 +1,59 @@
-/** States how many of a run's readings were estimated, and why. */
-import type { Genesis } from '../../node/chain/protocol/types.ts';
-import type { BlockSeen } from '../../node/outputs/reports/chain/collect.ts';
-import { type Expired, lostCheck } from '../../node/outputs/reports/chain/lost.ts';
+/** Checks that the homes reported their readings, and states why any was estimated. */
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
+import { BLOCK_GAP, countCauses, isBarred, isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
+import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import { findOwner, type MarketEvidence } from './causes.ts';
+import { listSimulatedHomes } from './records.ts';
 
-interface Settled {
-  blocks: readonly BlockSeen[];
-  settlements: readonly { step: number; substituted: boolean }[];
+const NAME = 'every undisturbed home reported every step';
+
+function findCause({ genesis, data, explain }: MarketEvidence, member: string, step: number): string | null {
+  const sent = { kind: 'reading' as const, step, parties: [member] };
+
+  if (isBarred(sent, data.sanctions ?? [])) return 'the home was expelled';
+  return explain(sent) ?? (isInBlockGap(genesis, data.blocks, sent) ? BLOCK_GAP : null);
 }
 
-/** A statement, not a check: a user may stop a node or the meters during a run. */
-export function readingsLine(
-  genesis: Genesis,
-  { blocks, settlements }: Settled,
-  missing: readonly Expired[] = [],
-): string {
-  const estimated = settlements.filter(({ substituted }) => substituted);
-  const total = `Readings: ${settlements.length} in ${new Set(settlements.map(({ step }) => step)).size} steps`;
-  if (estimated.length === 0) return `${total}, none estimated`;
-  const causes = [...new Set(estimated.map(({ step }) => step))].map((step) => {
-    const count = estimated.filter((line) => line.step === step).length;
-    const isGap = lostCheck(genesis, blocks, [{ id: '', kind: 'reading', step }]).ok;
-    const wasSent = missing.some((expired) => expired.kind === 'reading' && expired.step === step);
-    const fault = wasSent
-      ? 'a reading was sent, but no miner included it'
-      : 'a node or meter was down or late';
-    const cause = isGap ? 'by chance, no block was mined in time' : fault;
-    return `${count} in step ${step} (${cause})`;
+export function checkReadings(evidence: MarketEvidence): Check {
+  const { manifest, nodes, data, fromStep, problems } = evidence;
+  if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
+
+  // A node of an earlier release does not record what disturbed it.
+  const homes = listSimulatedHomes(nodes.filter(({ activity }) => activity !== null));
+  const lines = data.settlements.filter(({ member, step }) => homes.has(member) && step >= fromStep);
+  const estimated = lines
+    .filter(({ substituted }) => substituted)
+    .map(({ member, step }) => ({ member, step, cause: findCause(evidence, member, step) }));
+
+  const silent = estimated.flatMap(({ member, step, cause }) =>
+    cause === null ? { node: findOwner(member, manifest.nodes)!.name, step } : [],
+  );
+  const causes = countCauses(estimated.flatMap(({ cause }) => cause ?? []));
+  const reported = lines.length - estimated.length;
+  const summary = `${reported} readings of ${homes.size} homes${causes && `; estimated: ${causes}`}`;
+
+  return concludeCheck(NAME, {
+    observed: reported,
+    evidence: summary,
+    failure:
+      silent.length > 0 &&
+      `no reading, and no observed cause: ${listNames(silent.map(({ node, step }) => `${node} in step ${step}`))}`,
+    unread: problems[0],
+    skip: lines.length === 0 ? 'no step of a simulated home is final' : summary,
+    nodes: silent.map(({ node }) => node),
   });
-  return `${total}, ${estimated.length} estimated: ${causes.join(', ')}`;
+}
+
+/** Covers all homes, also those with a real meter. */
+export function describeReadings(evidence: MarketEvidence): string {
+  const { settlements } = evidence.data;
+  const total = `Readings: ${settlements.length} in ${new Set(settlements.map(({ step }) => step)).size} steps`;
+
+  const causes = settlements.flatMap(({ member, step, substituted }) =>
+    substituted ? (findCause(evidence, member, step) ?? 'cause unknown') : [],
+  );
+  return causes.length === 0
+    ? `${total}, none estimated`
+    : `${total}, ${causes.length} estimated: ${countCauses(causes)}`;
 }

@@ -1,35 +1,44 @@
 /** Reads over RPC what a run's results need beyond the chain: homes, settings, block arrivals and expired transactions. */
 
 import { accountName } from '../../node/chain/protocol/accounts.ts';
-import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { HomeModel } from '../../node/home/household/model.ts';
 import { privateSupplierOf } from '../../node/inputs/community/file/suppliers.ts';
-import { combineHomeLines, type HomesLine, initialChargeWh } from '../../node/inputs/community/home-flows.ts';
+import {
+  combineHomeLines,
+  type HomesLine,
+  initialChargeWh,
+  type StepRange,
+} from '../../node/inputs/community/home-flows.ts';
 import { isMinerOnly, type Manifest, type ManifestNode } from '../../node/inputs/community/manifest.ts';
 import { StoredModel } from '../../node/inputs/community/model-file.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { MOST_STEPS } from '../../node/lab/simulation/meters/steps.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData, NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Expired } from '../../node/outputs/reports/chain/lost.ts';
 import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
-import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { configOf } from '../setup/folders.ts';
-import { listSome, mapNodes } from './patient-call.ts';
+import { ignoreSilence, listSome, mapNodes, raceSignal } from './patient-call.ts';
 
 export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'household' | 'feedsSeed'> {
   node: ManifestNode;
   /** The settings that shape the home are the node's; the others are those of a new folder. */
   config: NodeConfig;
   model: HomeModel | undefined;
+  /** Null for a node of an earlier release. */
+  activity: Result<'lab_getActivity'> | null;
 }
 
 export interface RunRecords {
+  manifest: Manifest;
   nodes: NodeRecord[];
-  /** Null for the home of a node whose record is missing. */
-  flowsOf: FlowsOf;
+  /** The simulated meters' counters. */
+  lines: HomesLine[];
   /** What could not be read, and why. */
   problems: string[];
 }
@@ -53,7 +62,11 @@ function completeModel(
   return { ...served, supplier: privateSupplierOf(community.file, member) };
 }
 
-function parseRecord(manifest: Manifest, node: ManifestNode, answer: Result<'lab_getRecord'>): NodeRecord {
+function parseRecord(
+  manifest: Manifest,
+  node: ManifestNode,
+  answer: Result<'lab_getRecord'>,
+): Omit<NodeRecord, 'activity'> {
   const { household, feedsSeed: seed, ...rest } = answer;
   const created = configOf(manifest, node, []);
   const config = NodeConfig.parse({ ...created, household, feeds: { ...created.feeds, seed } });
@@ -61,11 +74,11 @@ function parseRecord(manifest: Manifest, node: ManifestNode, answer: Result<'lab
 }
 
 /** The history grows with the number of homes and is the same for all, so only one node is asked for it. */
-async function addHistory(nodes: readonly NodeRecord[], callOf: (name: string) => RpcCall): Promise<void> {
+async function addHistory(nodes: readonly NodeRecord[], reach: (name: string) => RpcCall): Promise<void> {
   const warmed = nodes.filter(({ model }) => model?.start !== undefined);
   if (warmed.length === 0) return;
 
-  const { model } = await callOf(warmed[0]!.node.name)('lab_getRecord', { steps: 0, history: true });
+  const { model } = await reach(warmed[0]!.node.name)('lab_getRecord', { steps: 0, history: true });
   const { history } = StoredModel.parse(model).start!;
   for (const each of warmed) each.model = { ...each.model, start: { ...each.model!.start!, history } };
 }
@@ -80,8 +93,8 @@ async function askHomeLines(call: RpcCall, homes: number, steps: number): Promis
   return lines;
 }
 
-/** A home is simulated either by the meters or in its node. */
-function combineFlows(manifest: Manifest, nodes: readonly NodeRecord[], lines: HomesLine[]): FlowsOf {
+/** A home is simulated either by the meters or in its node. It has no flows if its node's record is missing. */
+export function combineFlows({ manifest, nodes, lines }: RunRecords): FlowsOf {
   const homes = new Map(
     nodes.flatMap(({ node: { member }, model, deliveries }) => {
       if (member === null) return [];
@@ -98,14 +111,32 @@ function combineFlows(manifest: Manifest, nodes: readonly NodeRecord[], lines: H
   };
 }
 
-/** Asks every node for its record, and the first full one that answers for the meters' counters. */
+function askActivity(call: RpcCall, range: StepRange): Promise<NodeRecord['activity']> {
+  return call('lab_getActivity', range).catch((error: unknown) => {
+    if (error instanceof WattmeshError && error.code === 'RPC_METHOD_NOT_FOUND') return null;
+    throw error;
+  });
+}
+
+/** Of the nodes that answer. */
+export async function askDisturbances(
+  addresses: readonly NodeAddress[],
+  signal: AbortSignal,
+): Promise<Disturbance[]> {
+  const asked = mapNodes(addresses, (node) =>
+    askActivity(callOf(node), { fromStep: 0, steps: 0 }).catch(ignoreSilence),
+  );
+  return (await raceSignal(asked, signal)).flatMap((activity) => activity?.disturbances ?? []);
+}
+
+/** Asks these nodes for their records, and the first full one that answers for the meters' counters. */
 export async function askRecords(
-  { manifest, steps }: { manifest: Manifest; steps: number },
+  { manifest, fromStep, steps }: StepRange & { manifest: Manifest },
   addresses: readonly NodeAddress[],
   callAt: (url: string) => RpcCall,
 ): Promise<RunRecords> {
   const urls = new Map(addresses.map(({ name, url }) => [name, url]));
-  const callOf = (name: string) => callAt(urls.get(name)!);
+  const reach = (name: string) => callAt(urls.get(name)!);
   const problems: string[] = [];
   const noteFailure = (source: string) => (error: unknown) => {
     if (!(error instanceof WattmeshError)) throw error;
@@ -113,19 +144,20 @@ export async function askRecords(
     return [];
   };
 
-  const answers = await mapNodes(manifest.nodes, (node) =>
-    callOf(node.name)('lab_getRecord', { steps }).then(
-      (answer) => [parseRecord(manifest, node, answer)],
-      noteFailure(node.name),
-    ),
-  );
+  const askRecord = async (node: ManifestNode): Promise<NodeRecord[]> => {
+    const call = reach(node.name);
+    const record = parseRecord(manifest, node, await call('lab_getRecord', { steps }));
+    return [{ ...record, activity: await askActivity(call, { fromStep, steps }) }];
+  };
+  const asked = manifest.nodes.filter(({ name }) => urls.has(name));
+  const answers = await mapNodes(asked, (node) => askRecord(node).catch(noteFailure(node.name)));
   const nodes = answers.flat();
-  await addHistory(nodes, callOf).catch(noteFailure("the warm-up's history"));
+  await addHistory(nodes, reach).catch(noteFailure("the warm-up's history"));
 
   const full = nodes.find(({ node }) => !node.roles.includes('light'));
   const lines =
-    full && (await askHomeLines(callOf(full.node.name), nodes.length, steps).catch(noteFailure('meters')));
-  return { nodes, flowsOf: combineFlows(manifest, nodes, lines ?? []), problems };
+    full && (await askHomeLines(reach(full.node.name), nodes.length, steps).catch(noteFailure('meters')));
+  return { manifest, nodes, lines: lines ?? [], problems };
 }
 
 /** The members whose homes the testnet simulates. */
@@ -139,25 +171,29 @@ export function listSimulatedHomes(nodes: readonly Pick<NodeRecord, 'node'>[]): 
 
 /** Without this check, missing flows would only leave columns empty and change the stand-alone costs. */
 export function recordsCheck(records: RunRecords, { settlements }: Pick<ChainData, 'settlements'>): Check {
+  const flowsOf = combineFlows(records);
   const simulated = listSimulatedHomes(records.nodes);
   const read = settlements.filter(
     ({ member, step, substituted }) => simulated.has(member) && !substituted && step < MOST_STEPS,
   );
   const unknown = read.flatMap(({ member, step }) =>
-    records.flowsOf(member, step) === null ? `${member} in step ${step}` : [],
+    flowsOf(member, step) === null ? `${member} in step ${step}` : [],
   );
-  const problems = [...records.problems, ...(unknown.length > 0 ? [`no flows of ${listSome(unknown)}`] : [])];
+  const damaged = records.nodes.flatMap(({ node, damagedLines }) =>
+    damagedLines > 0 ? `${node.name}: ${damagedLines} damaged journal lines` : [],
+  );
 
   const limit = settlements.some(({ step }) => step >= MOST_STEPS)
     ? `; none are kept from step ${MOST_STEPS} on`
     : '';
 
-  return {
-    name: 'the records of all nodes and homes are complete',
-    ok: problems.length === 0,
-    detail:
-      listSome(problems, '; ') || `${records.nodes.length} nodes, flows of ${read.length} readings${limit}`,
-  };
+  return concludeCheck('the records of all nodes and homes are complete', {
+    observed: records.nodes.length,
+    evidence: `${records.nodes.length} nodes, flows of ${read.length} readings${limit}`,
+    // Flows that were not read are unknown, not missing.
+    failure: records.problems.length === 0 && unknown.length > 0 && `no flows of ${listSome(unknown)}`,
+    unread: listSome([...records.problems, ...damaged], '; '),
+  });
 }
 
 /** Mean time from the first node that followed a block to each other one; null: no block was seen twice. */

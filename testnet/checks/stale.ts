@@ -1,7 +1,7 @@
 /** Compares a run's stale block rate with the rate that its propagation delay predicts. */
 
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { staleRateAt } from '../../node/outputs/reports/chain/stale-rate.ts';
-import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 
 /** Allowed deviation from the rate that the delay predicts. */
 const TOLERANCE = 0.03;
@@ -22,15 +22,21 @@ export interface StaleFigures {
  * error sqrt(p (1 - p) / n), so three of them are added on either side.
  *
  * Without a limit there is no lower bound either: the prediction is too high once the delay is a large part of the spacing.
+ * `exemption` says why the prediction may not apply to this run.
  */
 export function staleCheck(
   { mined, stale, propagationMs, meanBlockMs }: StaleFigures,
   maxRate: number | null,
+  exemption?: string,
 ): Check {
   const name = 'no more stale blocks than their delay explains';
   if (propagationMs === null || meanBlockMs === null || mined === 0) {
-    return { name, ok: false, detail: 'no block was seen on two nodes' };
+    return concludeCheck(
+      name,
+      exemption ? { skip: exemption } : { unread: 'no block was seen on two nodes' },
+    );
   }
+
   const explained = staleRateAt(propagationMs, meanBlockMs);
   const chance = (rate: number) => STANDARD_ERRORS * Math.sqrt((rate * (1 - rate)) / mined);
   const high = Math.min(maxRate ?? 1, explained + TOLERANCE);
@@ -38,9 +44,8 @@ export function staleCheck(
   const seen = stale / mined;
   const percent = (rate: number) => (100 * rate).toFixed(1);
   const [least, most] = [Math.max(0, low - chance(low)), high + chance(high)];
-  return {
-    name,
-    ok: seen >= least && seen <= most,
-    detail: `${percent(seen)} % of ${mined}; ${Math.round(propagationMs)} ms propagation predicts ${percent(explained)} %, accepted range ${percent(least)} to ${percent(most)} %`,
-  };
+
+  const detail = `${percent(seen)} % of ${mined}; ${Math.round(propagationMs)} ms propagation predicts ${percent(explained)} %, accepted range ${percent(least)} to ${percent(most)} %`;
+  if (seen >= least && seen <= most) return concludeCheck(name, { observed: mined, evidence: detail });
+  return concludeCheck(name, exemption ? { skip: `${exemption}: ${detail}` } : { failure: detail });
 }

@@ -1,9 +1,9 @@
 /** Run check: the testnet was up in time for its first step. */
 import { sendWindow } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
-import { lostCheck } from '../../node/outputs/reports/chain/lost.ts';
-import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
+import { isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
 import { listSome } from './patient-call.ts';
 import { listSimulatedHomes, type NodeRecord } from './records.ts';
 
@@ -18,18 +18,22 @@ function countUnreadSteps(genesis: Genesis, { blocks, settlements }: Chain, step
   const settled = new Set(settlements.map(({ step }) => step));
   const read = new Set(settlements.flatMap(({ step, substituted }) => (substituted ? [] : step)));
   const isGap = (step: number) =>
-    settled.has(step) && lostCheck(genesis, blocks, [{ id: '', kind: 'reading', step }]).ok;
+    settled.has(step) && isInBlockGap(genesis, blocks, { kind: 'reading', step });
 
   let unread = 0;
   for (let step = 0; step < steps && !read.has(step); step++) if (!isGap(step)) unread = step + 1;
   return unread;
 }
 
-/** A node is late if its first start came after the orders of step 0 closed. Nodes that were added later do not count. */
+/**
+ * A node is late if its first start came after the orders of step 0 closed. Nodes that were added later do not count.
+ * `wasReady`: the launcher saw the meters connect before mining, so missing readings have another cause.
+ */
 export function startCheck(
   { genesis, steps }: { genesis: Genesis; steps: number },
   nodes: readonly Pick<NodeRecord, 'node' | 'startsMs'>[],
   data: Chain,
+  wasReady = false,
 ): Check {
   const dueMs = Math.max(genesis.timeMs, sendWindow(genesis, 0).untilMs);
   const late = nodes.filter(({ node, startsMs }) => node.member !== null && startsMs[0]! > dueMs);
@@ -37,18 +41,18 @@ export function startCheck(
     const names = late.map(({ node }) => node.name);
     const lateMs = Math.max(...late.map(({ startsMs }) => startsMs[0]! - dueMs));
     const cause = `${listSome(names)} first started up to ${Math.ceil(lateMs / 1000)} s after the orders of step 0 closed`;
-    return { name: NAME, ok: false, detail: `${cause}; ${remedyFor(lateMs)}`, nodes: names };
+    return concludeCheck(NAME, { failure: `${cause}; ${remedyFor(lateMs)}`, nodes: names });
   }
 
-  const canTell = data.complete && listSimulatedHomes(nodes).size > 0;
+  const canTell = !wasReady && data.complete && listSimulatedHomes(nodes).size > 0;
   const unread = canTell ? countUnreadSteps(genesis, data, steps) : 0;
   if (unread > 0) {
     const which = unread === 1 ? 'step 0 has' : `steps 0 to ${unread - 1} have`;
-    const cause = `${which} no exact reading: the meters, their broker or the miners were not connected`;
-    return { name: NAME, ok: false, detail: `${cause}; ${remedyFor(unread * genesis.params.stepMs)}` };
+    const remedy = `if the meters, their broker or the miners started late, ${remedyFor(unread * genesis.params.stepMs)}`;
+    return concludeCheck(NAME, { failure: `${which} no exact reading; ${remedy}` });
   }
 
   const restarted = nodes.flatMap(({ node, startsMs }) => (startsMs.length > 1 ? node.name : []));
   const restarts = restarted.length > 0 ? `; restarted since: ${listSome(restarted)}` : '';
-  return { name: NAME, ok: true, detail: `${nodes.length} nodes${restarts}` };
+  return concludeCheck(NAME, { observed: nodes.length, evidence: `${nodes.length} nodes${restarts}` });
 }

@@ -2,7 +2,12 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { verifyTestnet } from './verify.ts';
+import { judgeVerification, verifyNodes } from './verify.ts';
+
+async function verifyTestnet(addresses: NodeAddress[], signal: AbortSignal) {
+  const verification = await verifyNodes(addresses, { signal });
+  return { nodes: verification.nodes, checks: judgeVerification(verification, []) };
+}
 
 const { signal } = new AbortController();
 const servers: Server[] = [];
@@ -88,7 +93,7 @@ describe('testnet verification', () => {
     const nodes = [await serve('n01'), await serve('n02', { finalHeight: 12 })];
     const { nodes: verdicts, checks } = await verifyTestnet(nodes, signal);
     expect(checks.filter((check) => !check.ok)).toEqual([]);
-    expect(verdicts).toEqual(
+    expect(verdicts).toMatchObject(
       ['n01', 'n02'].map((name) => ({
         name,
         peerId: `peer-${name}`,

@@ -1,14 +1,23 @@
 /** Verifies a testnet over RPC: every node verifies its whole chain, and all must agree. */
-import { once } from 'node:events';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import type { Check, NodeVerdict, Verdict } from '../../node/outputs/reports/chain/verdict.ts';
+import type { NodeVerdict } from '../../node/outputs/reports/chain/verdict.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 import { createPatientCalls, listSome, mapNodes, type Patience } from './patient-call.ts';
 
 /** Re-executing a long chain is slow. */
 const VERIFY_LIMIT_MS = 600_000;
 const PROBE_LIMIT_MS = 60_000;
+
+/** What the nodes answered. */
+export interface Verification {
+  /** The highest block that is final on all that answered. */
+  height: number;
+  nodes: (NodeVerdict & { isRead: boolean; finalHeight: number | null })[];
+  /** The ledger's residuals as one full node states them, or why they are unknown. */
+  ledger: { node: string; residualWh: number; residualNanoEur: string } | string;
+}
 
 async function askFinalHeight(call: RpcCall): Promise<number | null> {
   try {
@@ -19,12 +28,17 @@ async function askFinalHeight(call: RpcCall): Promise<number | null> {
 }
 
 /** `call` is null for a node that did not answer before. */
-async function verifyNode(address: NodeAddress, height: number, call: RpcCall | null): Promise<NodeVerdict> {
+async function verifyNode(
+  address: NodeAddress,
+  height: number,
+  call: RpcCall | null,
+): Promise<NodeVerdict & { isRead: boolean }> {
   const unknown = {
     peerId: null,
     isLight: false,
     hash: null,
     stateRoot: null,
+    isRead: false,
     verified: false,
     failedHeight: null,
   };
@@ -45,6 +59,7 @@ async function verifyNode(address: NodeAddress, height: number, call: RpcCall | 
       isLight: roles.includes('light'),
       hash: result.hash,
       stateRoot: result.stateRoot,
+      isRead: true,
       verified: whole,
       problem: whole ? null : why,
       failedHeight: failure?.height ?? null,
@@ -54,107 +69,121 @@ async function verifyNode(address: NodeAddress, height: number, call: RpcCall | 
   }
 }
 
-function agreement(name: string, nodes: readonly NodeVerdict[], key: 'hash' | 'stateRoot'): Check {
-  const values = new Map<string, string[]>();
-  for (const node of nodes) {
-    const value = node[key] ?? 'unknown';
-    getOrInsert(values, value, () => []).push(node.name);
-  }
-  const [first] = values.keys();
-  const ok = values.size === 1 && first !== 'unknown';
-  const groups = [...values].map(([value, names]) => `${listSome(names, ' ')}: ${value.slice(0, 16)}`);
-  if (ok) return { name, ok, detail: `${first}` };
-  const sides = [...values.values()].sort((a, b) => b.length - a.length);
-  // Without a single largest group, any group may be wrong.
-  const wrong = sides.slice((sides[0]?.length ?? 0) > (sides[1]?.length ?? Number.POSITIVE_INFINITY) ? 1 : 0);
-  return { name, ok, detail: groups.join('; '), ...placed(wrong.flat(), [nodes[0]?.height ?? 0]) };
-}
-
-/** The nodes and heights at which a check failed; empty if no node is affected. */
-function placed(nodes: readonly string[], heights: readonly number[]): Pick<Check, 'nodes' | 'heights'> {
-  return nodes.length === 0 ? {} : { nodes, heights: [...new Set(heights)] };
-}
-
-/** The ledger's own residuals, as a node states them. */
-async function ledgerCheck(address: NodeAddress, height: number, call: RpcCall): Promise<Check> {
-  const name = 'energy and money balance';
-  const place = placed([address.name], [height]);
+async function askLedger(node: string, call: RpcCall): Promise<Verification['ledger']> {
   try {
-    const kpis = await call('community_getKpis', {});
-    const { residualNanoEur } = kpis.balances;
-    const ok = kpis.residualWh === 0 && residualNanoEur === '0';
-    return {
-      name,
-      ok,
-      detail: `residual ${kpis.residualWh} Wh, ${residualNanoEur} nanoEUR`,
-      ...(ok ? {} : place),
-    };
+    const { residualWh, balances } = await call('community_getKpis', {});
+    return { node, residualWh, residualNanoEur: balances.residualNanoEur };
   } catch (error) {
-    return { name, ok: false, detail: (error as Error).message, ...place };
+    return `${node}: ${(error as Error).message}`;
   }
 }
 
-/** Verifies every node at the highest block that is final on all of them. An abort throws at once, without a verdict. */
-export async function verifyTestnet(
+/** Has every node verify its chain, up to the highest block that is final on all of them. */
+export async function verifyNodes(
   addresses: readonly NodeAddress[],
-  signal: AbortSignal,
-  restartLimitMs = 0,
-): Promise<Verdict> {
-  signal.throwIfAborted();
-  const aborted = once(signal, 'abort').then(() => Promise.reject(signal.reason));
-  return Promise.race([verifyAll(addresses, { signal, restartLimitMs }), aborted]);
-}
-
-async function verifyAll(addresses: readonly NodeAddress[], patience: Patience): Promise<Verdict> {
+  patience: Patience,
+): Promise<Verification> {
   const probeAt = createPatientCalls(patience, PROBE_LIMIT_MS);
   const finals = await mapNodes(addresses, ({ url }) => askFinalHeight(probeAt(url)));
-  const silent = addresses.filter((_, i) => finals[i] === null).map(({ name }) => name);
   const known = finals.filter((height) => height !== null);
   const height = known.length === 0 ? 0 : Math.min(...known);
 
   const callAt = createPatientCalls(patience, VERIFY_LIMIT_MS);
-  const nodes = await mapNodes(addresses, (address, i) =>
-    verifyNode(address, height, finals[i] === null ? null : callAt(address.url)),
-  );
+  const nodes = await mapNodes(addresses, async (address, i) => ({
+    ...(await verifyNode(address, height, finals[i] === null ? null : callAt(address.url))),
+    finalHeight: finals[i] ?? null,
+  }));
 
-  const broken = nodes.filter((node) => !node.verified && !silent.includes(node.name));
-  const problems = broken.map((node) => `${node.name}: ${node.problem}`);
-  const light = nodes.filter((node) => node.isLight).length;
+  const full = addresses.find((_, i) => nodes[i]!.isRead && !nodes[i]!.isLight);
+  const ledger = full === undefined ? 'no full node answered' : await askLedger(full.name, callAt(full.url));
+
+  // An interruption is not the nodes' silence.
+  patience.signal.throwIfAborted();
+  return { height, nodes, ledger };
+}
+
+const listNodes = (nodes: readonly NodeVerdict[]): string[] => nodes.map(({ name }) => name);
+
+function listProblems(nodes: readonly NodeVerdict[]): string {
+  return listSome(
+    nodes.map(({ name, problem }) => `${name}: ${problem}`),
+    '; ',
+  );
+}
+
+function checkAgreement(name: string, { nodes, height }: Verification, key: 'hash' | 'stateRoot'): Check {
+  const unknown = nodes.filter((node) => node[key] === null);
+  const values = new Map<string, string[]>();
+  for (const node of nodes) if (node[key] !== null) getOrInsert(values, node[key], () => []).push(node.name);
+
+  const groups = [...values].map(([value, names]) => `${listSome(names, ' ')}: ${value.slice(0, 16)}`);
+  const sides = [...values.values()].sort((a, b) => b.length - a.length);
+  // Without a single largest group, any group may be wrong.
+  const wrong = sides.slice(sides[0]?.length === sides[1]?.length ? 0 : 1);
+
+  return concludeCheck(name, {
+    observed: nodes.length,
+    evidence: `${nodes[0]?.[key]}`,
+    failure: values.size > 1 && groups.join('; '),
+    unread: unknown.length > 0 && `not read from ${listSome(listNodes(unknown))}`,
+    nodes: wrong.flat(),
+    heights: [height],
+  });
+}
+
+function checkExecution({ nodes, height }: Verification): Check {
+  const broken = nodes.filter(({ isRead, verified }) => isRead && !verified);
+  const light = nodes.filter(({ isLight }) => isLight).length;
   const counts =
-    light === 0 ? `${known.length} nodes` : `${known.length - light} full and ${light} light nodes`;
-  const answering = nodes.find(({ name, isLight }) => !isLight && !silent.includes(name));
-  const checks: Check[] = [
-    {
-      name: 'every node answers',
-      ok: silent.length === 0,
-      detail: silent.length === 0 ? `${nodes.length} nodes` : `no response from ${listSome(silent)}`,
-      ...placed(silent, [height]),
-    },
-    {
-      name: 'some block is final',
-      ok: height > 0,
-      detail: `final on every node: block ${height}`,
-      ...placed(
-        addresses.filter((_, i) => finals[i] === 0).map(({ name }) => name),
-        [0],
-      ),
-    },
-    {
-      name:
-        light === 0
-          ? 'every block executed again on every node'
-          : 'every block executed again on every full node, proofs checked on every light one',
-      ok: broken.length === 0 && known.length > 0,
-      detail: problems.length === 0 ? `${height + 1} blocks on ${counts}` : listSome(problems, '; '),
-      ...placed(
-        broken.map(({ name }) => name),
-        broken.map(({ failedHeight }) => failedHeight ?? height),
-      ),
-    },
-    agreement('same final block', nodes, 'hash'),
-    agreement('same state root', nodes, 'stateRoot'),
+    light === 0 ? `${nodes.length} nodes` : `${nodes.length - light} full and ${light} light nodes`;
+  const name =
+    light === 0
+      ? 'every block executed again on every node'
+      : 'every block executed again on every full node, proofs checked on every light one';
+
+  return concludeCheck(name, {
+    observed: nodes.length,
+    evidence: `${height + 1} blocks on ${counts}`,
+    failure: listProblems(broken),
+    unread: listProblems(nodes.filter(({ isRead }) => !isRead)),
+    nodes: listNodes(broken),
+    heights: broken.map(({ failedHeight }) => failedHeight ?? height),
+  });
+}
+
+function checkLedger({ ledger, height }: Verification): Check {
+  const name = 'energy and money balance';
+  if (typeof ledger === 'string') return concludeCheck(name, { unread: ledger });
+
+  const evidence = `residual ${ledger.residualWh} Wh, ${ledger.residualNanoEur} nanoEUR`;
+  const failure = (ledger.residualWh !== 0 || ledger.residualNanoEur !== '0') && evidence;
+  return concludeCheck(name, { observed: 1, evidence, failure, nodes: [ledger.node], heights: [height] });
+}
+
+/** `stopped` names the processes that were stopped on purpose, and were not asked. */
+export function judgeVerification(verification: Verification, stopped: readonly string[]): Check[] {
+  const { nodes, height } = verification;
+  const silent = listNodes(nodes.filter(({ finalHeight }) => finalHeight === null));
+  const unfinalised = listNodes(nodes.filter(({ finalHeight }) => finalHeight === 0));
+
+  return [
+    concludeCheck('every node answers', {
+      observed: nodes.length,
+      evidence: `${nodes.length} nodes${stopped.length > 0 ? `; stopped on purpose: ${listSome(stopped)}` : ''}`,
+      failure: silent.length > 0 && `no response from ${listSome(silent)}`,
+      nodes: silent,
+      heights: [height],
+    }),
+    concludeCheck('some block is final', {
+      observed: height,
+      evidence: `final on every node: block ${height}`,
+      failure: unfinalised.length > 0 && `no block is final on ${listSome(unfinalised)}`,
+      nodes: unfinalised,
+      heights: [0],
+    }),
+    checkExecution(verification),
+    checkAgreement('same final block', verification, 'hash'),
+    checkAgreement('same state root', verification, 'stateRoot'),
+    checkLedger(verification),
   ];
-  const ledger = addresses.find(({ name }) => name === answering?.name);
-  if (ledger !== undefined) checks.push(await ledgerCheck(ledger, height, callAt(ledger.url)));
-  return { nodes, checks };
 }

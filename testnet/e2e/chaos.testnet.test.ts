@@ -51,7 +51,7 @@ describe('chaos with real processes', () => {
         'Height of each node',
         '<th>n12',
         '<td>heal</td>',
-        '<td>finality returns</td><td>ok',
+        '<td>finality returns</td><td>passed',
       ]) {
         expect(page).toContain(shown);
       }

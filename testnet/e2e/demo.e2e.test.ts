@@ -78,7 +78,7 @@ it(
     expect([...checks.keys()]).toContain('no transaction was lost');
     expectNoBlockBeforeReady(summary.nodes.map(({ name }) => name));
     expect(err).toMatch(/^Readings: 72 in 6 steps, /m);
-    expect(err).not.toContain('down or late');
+    expect(err).not.toContain('cause unknown');
     expect(summary.steps).toBe(STEPS);
     const steps = Array.from({ length: STEPS }, (_, step) => step);
     expect(summary.priceByStep.map(({ step }) => step)).toEqual(steps);

@@ -51,9 +51,12 @@ export function scheduled(manifest: Manifest, startMs = expectedStartMs(manifest
 }
 
 /** The manifest with a genesis so far in the past that a paced run ends before its clock reaches real time. */
-export function backdate(manifest: Manifest, steps: number | undefined): Manifest {
+export function backdate(manifest: Manifest, steps: number | undefined, leastMs = 0): Manifest {
   const preset = presetOf(manifest);
-  return { ...manifest, timeMs: Date.now() - 2 * expectedMs(preset, steps ?? preset.steps) };
+  return {
+    ...manifest,
+    timeMs: Date.now() - Math.max(leastMs, 2 * expectedMs(preset, steps ?? preset.steps)),
+  };
 }
 
 /** Returns a function that deletes whatever the processes have written since this call. */

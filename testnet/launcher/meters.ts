@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { clearStopMark } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, METERS_CONNECTED_FILE, processFolder } from '../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { StartOptions } from './launcher.ts';
@@ -34,6 +35,7 @@ export async function startMeters(
   mkdirSync(folder, { recursive: true });
   rmSync(join(folder, METERS_CONNECTED_FILE), { force: true });
 
+  clearStopMark(folder);
   const args = ['meters', 'simulate', '--testnet', dir, '--state', folder];
   const { record, release } = await spawnProcess({
     script: join(dirname(options.nodeScript), 'cli.mjs'),

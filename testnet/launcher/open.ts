@@ -1,6 +1,5 @@
 /** Serves a stopped testnet as it ended: a temporary copy of one full node, whose clock stands. */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, rmSync } from 'node:fs';
 import { withChainCopy } from '../../node/daemon/store/chain/chain-copy.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
@@ -16,13 +15,8 @@ import { type StartedNode, type StartOptions, startNode } from './launcher.ts';
 import { openedFolder, registerTestnet, requireNode } from './locate.ts';
 import { startPacer } from './pacer.ts';
 import { ownRecord } from './processes.ts';
-import { type Testnet, writeState } from './state.ts';
+import { readClock, type Testnet, writeState } from './state.ts';
 import { STOP_GRACE_MS } from './up.ts';
-
-function readClock(dir: string): number | null {
-  const path = join(dir, 'clock.json');
-  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')).chainMs : null;
-}
 
 /** The named node, or else the first full node that ran to the end. Throws NODE_UNKNOWN, USAGE. */
 function chooseNode(testnet: Testnet, name: string | undefined): ManifestNode {

@@ -3,7 +3,7 @@ import type { PaceReport } from '../../node/platform/time/launcher-link.ts';
 import { createLru } from '../../node/platform/util/lru.ts';
 
 /** Tolerated delays in chain ms. An agent waits 1,500 ms for a partner, and blocks are at least 2,000 ms apart. */
-const BUDGET_MS = { response: 1000, block: 320, negotiation: 700 };
+const BUDGET_MS = { response: 1000, block: 320, negotiation: 700, meter: 3500 };
 /** Stale blocks follow from the delay as a share of the block spacing; this share keeps them below a tenth. */
 const BLOCK_DELAY_SHARE = 0.11;
 /** Weight of a new block in the mean propagation time. */
@@ -50,9 +50,20 @@ export function createPaceControl(
     const tips = reports.flatMap((report) => report.tips).sort((a, b) => a.realMs - b.realMs);
     for (const tip of tips) recordTip(tip);
 
+    // A clock that has stood continues at its former rate.
+    if (maxRate === 0) return 0;
+
     const negotiationMs = averageMs(reports.flatMap((report) => report.negotiationsMs));
     const byMessages = Math.min(blockBudgetMs / propagationMs, BUDGET_MS.negotiation / negotiationMs);
-    const allowed = Math.min(BUDGET_MS.response / responseMs, Math.max(byMessages, hasFaults ? 1 : 0));
+
+    // Old readings also arrive after a restart, so they do not slow the clock below real time.
+    const meterDelayMs = Math.max(0, ...reports.map((report) => report.meterDelayMs ?? 0));
+    const byMeters = Math.max(1, (rate * BUDGET_MS.meter) / meterDelayMs);
+    const allowed = Math.min(
+      BUDGET_MS.response / responseMs,
+      byMeters,
+      Math.max(byMessages, hasFaults ? 1 : 0),
+    );
 
     rate = Math.max(MIN_RATE, Math.min(allowed, MAX_RISE * rate, Math.max(1, maxRate)));
     return Math.min(rate, maxRate);

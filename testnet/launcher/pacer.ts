@@ -12,16 +12,21 @@ import { createPaceControl } from './pace-control.ts';
 const ROUND_MS = 200;
 const LEAD_MS = 40;
 const LEASE_MS = 320;
+/** Above this rate the rounds shrink, so that a pace covers no more chain time. They stop shrinking at `MIN_SCALE`. */
+const FULL_ROUND_RATE = 8;
+const MIN_SCALE = 0.1;
 /** A process that is silent for this long is taken to be paused, and holds the clock no longer. */
 const SILENCE_MS = 10_000;
 
 export interface PacerOptions {
   /** The chain time at which the clock stands until `setMaxRate`. */
   readonly startMs: number;
-  readonly steps: number;
+  readonly steps: number | undefined;
   readonly fullNodes: number;
   readonly spacingMs: number;
   readonly hasFaults: () => boolean;
+  /** A process that is known to be paused holds the clock for one round at most. */
+  readonly isPaused?: (pid: number) => boolean;
   /** Default: 10 s. */
   readonly silenceMs?: number;
 }
@@ -31,6 +36,8 @@ export interface Pacer {
   attach(child: ChildProcess): void;
   /** 0 stops the clock. */
   setMaxRate(rate: number): void;
+  /** Stops the clock, and resolves once every process has stopped it too. */
+  stand(): Promise<void>;
   nowMs(): number;
   /** Chain time per real time since the clock began to run. */
   meanRate(): number;
@@ -43,14 +50,19 @@ interface Follower {
   onReport: ((report: PaceReport | null) => void) | null;
 }
 
+const scaleRound = (rate: number): number => Math.max(MIN_SCALE, Math.min(1, FULL_ROUND_RATE / rate));
+
 /** The pace that continues `pace` without a jump. Chain time never passes the system's. */
 export function continuePace(pace: Pace, rate: number, now: { realMs: number; systemMs: number }): Pace {
-  const realMs = now.realMs + LEAD_MS;
-  const chainMs = chainMsAt(pace, realMs);
-  const roomMs = now.systemMs + LEAD_MS - chainMs;
-  const allowed = Math.max(0, Math.min(rate, 1 + roomMs / LEASE_MS));
+  const leadMs = LEAD_MS * scaleRound(Math.max(rate, pace.rate));
+  const leaseMs = LEASE_MS * scaleRound(rate);
 
-  return { realMs, chainMs, rate: allowed, untilMs: chainMs + allowed * LEASE_MS };
+  const realMs = Math.max(pace.realMs, now.realMs + leadMs);
+  const chainMs = chainMsAt(pace, realMs);
+  const roomMs = now.systemMs + leadMs - chainMs;
+  const allowed = Math.max(0, Math.min(rate, 1 + roomMs / leaseMs));
+
+  return { realMs, chainMs, rate: allowed, untilMs: chainMs + allowed * leaseMs };
 }
 
 function takeReport(follower: Follower, report: PaceReport | null): void {
@@ -59,13 +71,21 @@ function takeReport(follower: Follower, report: PaceReport | null): void {
 }
 
 /** Resolves with null if the process exits or stays silent. */
-function sendPace(follower: Follower, message: PaceMessage, silenceMs: number): Promise<PaceReport | null> {
+function sendPace(
+  follower: Follower,
+  message: PaceMessage,
+  { silenceMs = SILENCE_MS, isPaused }: PacerOptions,
+): Promise<PaceReport | null> {
   return new Promise((resolve) => {
-    const timer = setTimeout(resolve, silenceMs, null);
-    follower.onReport = (report) => {
-      clearTimeout(timer);
+    const endMs = readMachineMs() + silenceMs;
+    const finish = (report: PaceReport | null): void => {
+      clearInterval(timer);
       resolve(report);
     };
+    const timer = setInterval(() => {
+      if (readMachineMs() >= endMs || isPaused?.(follower.child.pid!)) finish(null);
+    }, ROUND_MS);
+    follower.onReport = finish;
 
     follower.child.send(message, (error) => {
       if (error !== null) takeReport(follower, null);
@@ -73,30 +93,73 @@ function sendPace(follower: Follower, message: PaceMessage, silenceMs: number): 
   });
 }
 
-export function startPacer(options: PacerOptions): Pacer {
-  const { startMs, steps, silenceMs = SILENCE_MS } = options;
-  const followers = new Set<Follower>();
+interface State {
+  readonly options: PacerOptions;
+  readonly followers: Set<Follower>;
+  pace: Pace;
+  maxRate: number;
+  /** A standing pace has reached all processes. `waiting` are called when it has. */
+  isStanding: boolean;
+  readonly waiting: (() => void)[];
+  endRound(): void;
+  isStopped: boolean;
+}
+
+async function runRounds(state: State): Promise<void> {
+  const { options, followers, waiting } = state;
   const chooseRate = createPaceControl(options.fullNodes, options.spacingMs);
-  let pace: Pace = { realMs: readMachineMs(), chainMs: startMs, rate: 0, untilMs: startMs };
-  let maxRate = 0;
-  let releasedMs: number | null = null;
-  let isStopped = false;
 
-  const runRounds = async (): Promise<void> => {
-    while (!isStopped) {
-      const sentMs = readMachineMs();
-      const listening = [...followers].filter(({ onReport }) => onReport === null);
-      const responses = await Promise.all(listening.map((one) => sendPace(one, { pace, steps }, silenceMs)));
-      const responseMs = readMachineMs() - sentMs;
-      await delay(Math.max(0, ROUND_MS - responseMs));
+  while (!state.isStopped) {
+    const { pace } = state;
+    const sentMs = readMachineMs();
+    const listening = [...followers].filter(({ onReport }) => onReport === null);
+    const responses = await Promise.all(
+      listening.map((one) => sendPace(one, { pace, steps: options.steps }, options)),
+    );
+    const responseMs = readMachineMs() - sentMs;
 
-      const reports = responses.filter((report) => report !== null);
-      const rate = chooseRate({ responseMs, reports, maxRate, hasFaults: options.hasFaults() });
-      pace = continuePace(pace, rate, { realMs: readMachineMs(), systemMs: Date.now() });
-    }
+    if (pace.rate === 0 && !state.isStanding)
+      await delay(Math.max(0, Math.ceil(pace.realMs - readMachineMs())));
+    state.isStanding = pace.rate === 0;
+    if (state.isStanding) for (const resolve of waiting.splice(0)) resolve();
+
+    // Starting and stopping do not wait for the end of the round.
+    const isSteady = state.isStanding === (state.maxRate === 0);
+    await new Promise<void>((resolve) => {
+      state.endRound = resolve;
+      setTimeout(resolve, isSteady ? Math.max(0, ROUND_MS * scaleRound(pace.rate) - responseMs) : 0);
+    });
+
+    const reports = responses.filter((report) => report !== null);
+    const rate = chooseRate({ responseMs, reports, maxRate: state.maxRate, hasFaults: options.hasFaults() });
+    state.pace = continuePace(pace, rate, { realMs: readMachineMs(), systemMs: Date.now() });
+    state.isStanding &&= state.pace.rate === 0;
+  }
+  for (const resolve of waiting) resolve();
+}
+
+export function startPacer(options: PacerOptions): Pacer {
+  const { startMs, steps } = options;
+  const followers = new Set<Follower>();
+  const state: State = {
+    options,
+    followers,
+    pace: { realMs: readMachineMs(), chainMs: startMs, rate: 0, untilMs: startMs },
+    maxRate: 0,
+    isStanding: true,
+    waiting: [],
+    endRound: () => {},
+    isStopped: false,
   };
-  const rounds = runRounds();
-  const nowMs = (): number => chainMsAt(pace, readMachineMs());
+  const rounds = runRounds(state);
+  let releasedMs: number | null = null;
+
+  const nowMs = (): number => chainMsAt(state.pace, readMachineMs());
+  const setMaxRate = (rate: number): void => {
+    if ((rate === 0) !== (state.maxRate === 0)) state.endRound();
+    state.maxRate = rate;
+    releasedMs ??= readMachineMs();
+  };
 
   return {
     attach(child) {
@@ -105,21 +168,24 @@ export function startPacer(options: PacerOptions): Pacer {
         if (followers.has(follower)) return takeReport(follower, report);
 
         followers.add(follower);
-        void sendPace(follower, { pace, steps }, silenceMs);
+        void sendPace(follower, { pace: state.pace, steps }, options);
       });
       child.once('disconnect', () => {
         followers.delete(follower);
         takeReport(follower, null);
       });
     },
-    setMaxRate(rate) {
-      maxRate = rate;
-      releasedMs ??= readMachineMs();
+    setMaxRate,
+    async stand() {
+      setMaxRate(0);
+      if (!state.isStanding && !state.isStopped)
+        await new Promise<void>((resolve) => state.waiting.push(resolve));
     },
     nowMs,
     meanRate: () => (releasedMs === null ? 0 : (nowMs() - startMs) / (readMachineMs() - releasedMs)),
     stop() {
-      isStopped = true;
+      state.isStopped = true;
+      state.endRound();
       for (const follower of followers) takeReport(follower, null);
       return rounds;
     },

@@ -6,6 +6,7 @@ import * as z from 'zod';
 import { processFolder } from '../../node/inputs/community/folder.ts';
 import { Manifest } from '../../node/inputs/community/manifest.ts';
 import { identifyFolder, isCopiedRecord } from '../../node/inputs/config/folder-identity.ts';
+import { readJsonFile } from '../../node/inputs/config/json-file.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { locateTestnet } from './locate.ts';
 import { isRunning, type ProcessRecord } from './processes.ts';
@@ -118,4 +119,16 @@ export function takeStartRequests(dir: string): string[] {
 
   for (const name of names) rmSync(join(folder, name));
   return names;
+}
+
+export const clockPath = (dir: string): string => join(dir, 'clock.json');
+
+/** The chain time at which a paced testnet was stopped; null if it is unknown. */
+export function readClock(dir: string): number | null {
+  const path = clockPath(dir);
+  return existsSync(path) ? readJsonFile(path, z.object({ chainMs: z.int() })).chainMs : null;
+}
+
+export function writeClock(dir: string, chainMs: number): void {
+  writeFileAtomic(clockPath(dir), `${JSON.stringify({ chainMs: Math.ceil(chainMs) })}\n`);
 }

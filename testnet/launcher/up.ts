@@ -1,6 +1,6 @@
 /** Creates or reopens a testnet and starts its nodes. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { requirePreset } from '../../node/inputs/community/configured.ts';
@@ -25,7 +25,7 @@ import { defaultTestnetsFolder, rememberTestnet } from './locate.ts';
 import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { withOwnMeters } from './own-meters.ts';
 import { ownRecord, stopProcesses } from './processes.ts';
-import { livingSupervisor, readState, runningNodes, type Testnet, writeState } from './state.ts';
+import { clockPath, livingSupervisor, readState, runningNodes, type Testnet, writeState } from './state.ts';
 
 /** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;
@@ -41,6 +41,8 @@ export interface UpOptions extends TestnetDescription {
   meters?: readonly string[] | undefined;
   /** The highest rate of a paced clock; absent: the testnet keeps real time. */
   speed?: number | undefined;
+  /** How far in the past a paced clock starts; default: enough for the steps. */
+  backdateMs?: number;
   /** Refuse to reuse an existing testnet. */
   fresh: boolean;
 }
@@ -101,7 +103,8 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
     const metered = withOwnMeters(movePorts(planned, ports.base), options.meters ?? []);
     if (options.rpcPort) metered.nodes[0]!.rpcPort = options.rpcPort;
     const warmed = await options.prepareHomes?.(metered);
-    const manifest = options.speed === undefined ? scheduled(metered) : backdate(metered, options.steps);
+    const manifest =
+      options.speed === undefined ? scheduled(metered) : backdate(metered, options.steps, options.backdateMs);
     await writeDataFolders(dir, manifest, options.community, warmed);
     return { testnet: { dir, manifest }, ports, isNew: true };
   } catch (error) {
@@ -200,6 +203,7 @@ export async function bringUp(opened: Opened, options: StartOptions): Promise<Up
   const isHalfStarted = readState(dir)?.holdsMiners === true;
   const supervisor = options.bound ? ownRecord(dir) : livingSupervisor(dir);
   const state = { version: 1, startedMs: Date.now(), supervisor } as const;
+  rmSync(clockPath(dir), { force: true });
   writeState(dir, { ...state, holdsMiners: isNew || isHalfStarted });
   if (!options.isPrivate) rememberTestnet(dir);
 

@@ -10,17 +10,17 @@ import { copyForPublic } from '../../node/inputs/community/file/testnet-copy.ts'
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { parseManifest } from '../../node/inputs/community/manifest-file.ts';
+import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
-import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import { explainUnknownTariffs } from '../../node/outputs/reports/outcome.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
-import { listSome, mapNodes } from '../checks/patient-call.ts';
+import { ignoreSilence, listSome, mapNodes } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
 import { askPolicyComplete, ranOnly } from './policy.ts';
-import { type FinishedRun, judge } from './results.ts';
+import { awaitRecovery, type FinishedRun, judge } from './results.ts';
 
 export interface RemoteOptions extends Pick<FinishedRun, 'output'> {
   /** Of any full node. */
@@ -67,11 +67,6 @@ async function waitFor<T>(
   }
 }
 
-function ignoreSilence(error: unknown): null {
-  if (error instanceof WattmeshError && ['NODE_UNREACHABLE', 'RPC_TIMEOUT'].includes(error.code)) return null;
-  throw error;
-}
-
 /** Throws USAGE if the copy describes another community. */
 function addPrivateTerms(served: Manifest, { community, url }: RemoteOptions): Manifest {
   if (community === undefined) return served;
@@ -85,9 +80,13 @@ function addPrivateTerms(served: Manifest, { community, url }: RemoteOptions): M
 }
 
 /** Throws USAGE, NODE_UNREACHABLE, and LAB_DISABLED for a node outside a testnet. */
-async function findTestnet(
-  options: RemoteOptions,
-): Promise<{ manifest: Manifest; addresses: NodeAddress[]; steps: number | null; unknownTariffs: number }> {
+async function findTestnet(options: RemoteOptions): Promise<{
+  manifest: Manifest;
+  addresses: NodeAddress[];
+  steps: number | null;
+  unknownTariffs: number;
+  stopped: string[];
+}> {
   const { url, waitMs = FIRST_NODE_LIMIT_MS } = options;
   const poll = async () => {
     const value = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
@@ -111,7 +110,9 @@ async function findTestnet(
 
   const unknownTariffs = options.community ? 0 : found.value.withheldTariffs;
   for (const line of explainUnknownTariffs({ unknownTariffs })) options.output.line(`warning: ${line}`);
-  return { manifest, addresses, steps: found.value.steps, unknownTariffs };
+  // Nodes of earlier releases do not say what was stopped.
+  const { steps, stopped = [] } = found.value;
+  return { manifest, addresses, steps, unknownTariffs, stopped };
 }
 
 /** Searches back to `closeMs`, the end of the step's readings: a full block leaves the settlement to a later one. */
@@ -179,12 +180,15 @@ function createCatchUpPoll(addresses: readonly NodeAddress[], height: number): (
 async function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOptions): Promise<Check> {
   const name = `step ${run.steps - 1} settled and final`;
   const final = await waitFor(createFinalityPoll(run), untilMs, options);
-  if ('awaited' in final) return { name, ok: false, detail: `gave up waiting for ${final.awaited}` };
+  if ('awaited' in final) return checkThat(name, false, `gave up waiting for ${final.awaited}`);
 
   // A node that stays behind fails the verification, which names it.
-  const catchUp = createCatchUpPoll(run.addresses, final.value);
+  const catchUp = createCatchUpPoll(
+    run.addresses.filter(({ name }) => !run.listStopped().includes(name)),
+    final.value,
+  );
   await waitFor(catchUp, Math.min(untilMs, Date.now() + RESTART_LIMIT_MS), options);
-  return { name, ok: true, detail: `by block ${final.value}` };
+  return checkThat(name, true, `by block ${final.value}`);
 }
 
 /** A study of another file than the one that ran would credit the run with an effect that it never had. */
@@ -205,7 +209,7 @@ async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promi
 export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const { dir, output, signal, waitMs } = options;
   const beganMs = Date.now();
-  const { manifest, addresses, steps: described, unknownTariffs } = await findTestnet(options);
+  const { manifest, addresses, steps: described, unknownTariffs, stopped } = await findTestnet(options);
   const preset = presetOf(manifest);
   const steps = options.steps ?? described ?? preset.steps;
   output.line(`Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps; seed ${manifest.seed}`);
@@ -218,6 +222,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     output,
     measureEffect: () => measureOwnEffect(run, options),
     unknownTariffs,
+    listStopped: () => stopped,
     startOptions: { signal },
   };
   const untilMs =
@@ -225,7 +230,8 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
       ? Math.max(Date.now(), manifest.timeMs) + 2 * expectedMs(preset, steps) + RESTART_LIMIT_MS
       : beganMs + waitMs;
   const finished = await waitUntilFinal(run, untilMs, options);
+  const finality = await awaitRecovery(run, { nowMs: Date.now, limitMs: untilMs - Date.now() });
 
   const restartLimitMs = Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));
-  return judge(run, finished, { usage: null, clockRate: 1, restartLimitMs });
+  return judge(run, { finished, finality, usage: null, clockRate: 1, wasLaunched: false, restartLimitMs });
 }

@@ -1,19 +1,21 @@
 /** `testnet run`: trades a number of steps, verifies the chain on every node and writes the result files. */
 
-import { existsSync } from 'node:fs';
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
+import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { adminCall, type DownResult, stopTestnet } from '../launcher/control.ts';
+import { raceSignal } from '../checks/patient-call.ts';
+import { adminCall, type DownResult } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
-import { type Pacer, startPacer } from '../launcher/pacer.ts';
-import { faultsPath, runningNodes, type Testnet } from '../launcher/state.ts';
-import { bringUp, dashboardLine, openTestnet, STOP_GRACE_MS, type UpOptions } from '../launcher/up.ts';
+import type { Testnet } from '../launcher/state.ts';
+import { dashboardLine, openTestnet, type UpOptions } from '../launcher/up.ts';
 import { readCounters, usageSince } from '../launcher/usage.ts';
+import { ownNetwork, reloadTestnet } from '../network/network.ts';
+import { listAddresses, listRunning } from '../network/parts.ts';
 import { estimateWallMs } from '../setup/resources.ts';
-import { judge } from './results.ts';
-import { present, type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
+import { awaitRecovery, judge } from './results.ts';
+import { type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
 
 export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect'> {
   keep: boolean;
@@ -28,7 +30,7 @@ const SLOWER_MACHINE = 2;
  * each running miner that did not confirm; the verification does not depend on that.
  */
 async function stopMining(testnet: Testnet): Promise<string[]> {
-  const running = runningNodes(testnet.dir, testnet.manifest);
+  const running = new Set(listRunning(testnet).map(({ name }) => name));
   const miners = testnet.manifest.nodes.filter(
     ({ name, roles }) => roles.includes('miner') && running.has(name),
   );
@@ -55,20 +57,10 @@ function introduction(testnet: Testnet, preset: Preset, steps: number, speed: nu
   const { nodes } = testnet.manifest;
   const miners = nodes.filter((node) => node.roles.includes('miner')).length;
   return [
-    `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them miners, ${steps} steps; seed ${testnet.manifest.seed}`,
+    `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them ${miners === 1 ? 'a miner' : 'miners'}, ${steps} steps; seed ${testnet.manifest.seed}`,
     `Expected wall time: ${duration}`,
     `Folder: ${testnet.dir}`,
   ];
-}
-
-function startClock({ dir, manifest }: Testnet, steps: number): Pacer {
-  return startPacer({
-    startMs: manifest.timeMs,
-    steps,
-    fullNodes: manifest.nodes.filter(({ roles }) => !roles.includes('light')).length,
-    spacingMs: presetOf(manifest).params.spacingMs,
-    hasFaults: () => existsSync(faultsPath(dir)),
-  });
 }
 
 /** A human-readable summary of `down`. */
@@ -94,43 +86,43 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
   const steps = options.steps ?? preset.steps;
   for (const line of introduction(testnet, preset, steps, speed)) output.line(line);
 
-  const pacer = speed === undefined ? undefined : startClock(testnet, steps);
-  const startOptions: StartOptions = {
+  const start: StartOptions = {
     ...options.start,
     bound: !options.keep,
-    pacer,
     onProgress: (done, total, what) => output.progress(done, total, what),
     onNote: (text) => output.line(text),
   };
+  const network = ownNetwork(testnet, { start, pacing: speed === undefined ? null : { speed, steps } });
+  const { clock, start: startOptions } = network;
+
   let keep = false;
   try {
-    const nodes = await bringUp(opened, startOptions);
-    pacer?.setMaxRate(speed!);
+    const nodes = await network.launch(opened);
+    clock.run();
     output.line(dashboardLine(nodes));
     output.line('Try in a second terminal: npx wattmesh market trades --limit 5');
-    const addresses = nodes.map(({ name, rpc, roles }) => ({
-      name,
-      url: rpc,
-      isLight: roles.includes('light'),
-    }));
+
+    const addresses = listAddresses(testnet);
     const counters = await readCounters(testnet, addresses);
     const { measureEffect } = options;
     const watch: Watch = { testnet, addresses, preset, steps, startOptions, output, measureEffect };
-    const finished = await watchUntilFinal(watch);
-    const clockRate = pacer?.meanRate() ?? 1;
-    pacer?.setMaxRate(0);
+    const finished = await raceSignal(watchUntilFinal(watch), startOptions.signal);
+
+    const run = { ...watch, listStopped: () => listStopped(testnet.dir, addresses) };
+    const finality = await awaitRecovery(run, clock);
+    const clockRate = clock.pacer?.meanRate() ?? 1;
+    await clock.stand();
     output.frameEnd();
 
     // Measure before verification, which is not part of normal operation.
     const usage = await usageSince(counters, testnet, addresses);
-    if (!options.keep) for (const line of await stopMining(present(testnet))) output.line(line);
-    const summary = await judge(watch, finished, { usage, clockRate });
+    if (!options.keep) for (const line of await stopMining(reloadTestnet(testnet))) output.line(line);
+    const summary = await judge(run, { finished, finality, usage, clockRate, wasLaunched: true });
     keep = options.keep;
     return { summary, dir: testnet.dir };
   } finally {
     output.frameEnd();
-    await pacer?.stop();
-    if (!keep) output.line(downLine(await stopTestnet(present(testnet), STOP_GRACE_MS)));
+    if (!keep) output.line(downLine((await network.close())!));
     else
       output.line(
         'The testnet keeps trading, so its dashboard shows more steps. Stop it: npx wattmesh testnet down',

@@ -2,16 +2,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../node/inputs/community/configured.ts';
-import { METERS } from '../../node/inputs/community/folder.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
-import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import type { Check } from '../../node/outputs/reports/chain/verdict.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
-import { type StartOptions, startNode } from '../launcher/launcher.ts';
-import { startMeters } from '../launcher/meters.ts';
+import type { StartOptions } from '../launcher/launcher.ts';
 import { type NodeView, observe, settledHeight, type TestnetView } from '../launcher/observe.ts';
-import { runningNodes, type Testnet, takeStartRequests } from '../launcher/state.ts';
+import type { Testnet } from '../launcher/state.ts';
 import { durationText, type ViewFrame } from '../launcher/view.ts';
 import { askPolicyComplete } from './policy.ts';
 
@@ -45,30 +42,6 @@ export interface Watch {
   output: RunOutput;
   /** Studies the testnet's homes with and without its policy; gives null if that is not possible. */
   measureEffect?: ((manifest: Manifest) => Promise<PolicyEffect | null>) | undefined;
-}
-
-export function present({ dir, manifest }: Testnet): Testnet {
-  return { dir, manifest: readManifest(dir) ?? manifest };
-}
-
-/** Starts nodes requested from another terminal, so that they are bound to this process like the others. */
-async function serveRequests({ testnet: begun, startOptions, output }: Watch): Promise<void> {
-  const requested = takeStartRequests(begun.dir);
-  if (requested.length === 0) return;
-
-  // Nodes may have joined since.
-  const testnet = present(begun);
-  const running = runningNodes(testnet.dir, testnet.manifest);
-  if (requested.includes(METERS)) await startMeters(testnet, startOptions);
-  for (const node of testnet.manifest.nodes) {
-    if (!requested.includes(node.name) || running.has(node.name)) continue;
-    try {
-      await startNode(testnet, node, startOptions);
-    } catch (error) {
-      startOptions.signal.throwIfAborted();
-      output.line(`node ${node.name} failed to restart: ${(error as Error).message}`);
-    }
-  }
 }
 
 function frameOf(watch: Watch, view: TestnetView): ViewFrame {
@@ -135,7 +108,6 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
   let firstFinalMs: number | null = null;
   while (nowMs() < endMs) {
     startOptions.signal.throwIfAborted();
-    await serveRequests(watch);
     // Read before the nodes' heights, so that those cover the policy's last transactions.
     const isDecided = hasPolicy && (await askPolicyComplete(watch));
     const view = await poll({ finalHeight: firstFinalMs === null ? null : settled });
@@ -149,12 +121,12 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
       firstFinalMs ??= nowMs();
       const everybody = finals.every((final) => final >= height) && !view.nodes.some(({ isSlow }) => isSlow);
       if (everybody || nowMs() - firstFinalMs > STRAGGLER_MS) {
-        return { name, ok: true, detail: `by block ${height}` };
+        return checkThat(name, true, `by block ${height}`);
       }
     }
     await delay(isDelivered ? LAST_POLL_MS : POLL_MS, undefined, { signal: startOptions.signal });
   }
   const missing = hasPolicy ? "no final decision from the regulator's node" : 'never settled';
   const reached = settled === null ? missing : `settled by block ${settled}, which is not final`;
-  return { name, ok: false, detail: `${reached} after ${durationText(limitMs)}` };
+  return checkThat(name, false, `${reached} after ${durationText(limitMs)}`);
 }

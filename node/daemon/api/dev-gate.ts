@@ -89,6 +89,7 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     lab_getTestnet: async (...call) => (await records()).lab_getTestnet(...call),
     lab_getRecord: async (...call) => (await records()).lab_getRecord(...call),
     lab_getPolicyResults: async (...call) => (await records()).lab_getPolicyResults(...call),
+    lab_getActivity: async (...call) => (await records()).lab_getActivity(...call),
     lab_getHomes: async (...call) => (await records()).lab_getHomes(...call),
   };
 }

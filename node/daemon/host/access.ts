@@ -1,6 +1,5 @@
 /** Builds the view of a running node that RPC handlers and metrics use. */
 
-import type { Logger } from '../../platform/log/logger.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { type LinkRule, policyOf } from '../../platform/p2p/link-rules.ts';
 import { chainClock } from '../../platform/time/clock.ts';
@@ -21,19 +20,21 @@ export interface Served
 }
 
 /** Fault injection for a development node's own links and clock. */
-function createDevControls(given: { clock: { skewMs: number }; log: Logger; network: Network }): DevControls {
-  const { clock, log, network } = given;
+function createDevControls({ clock, journal, assembly }: LiveNode, network: Network): DevControls {
+  const { log } = assembly;
   let rules: readonly LinkRule[] = [];
   return {
     links: () => rules,
     setLinks(next) {
       rules = next;
+      journal?.setFault('links', next.length > 0);
       network.setLinkPolicy(policyOf(next));
       log.warn({ rules: next }, 'development link rules set');
     },
     clockSkewMs: () => clock.skewMs,
     setClockSkew(ms) {
       clock.skewMs = ms;
+      journal?.setFault('clock', ms !== 0);
       log.warn({ skewMs: ms }, 'clock skewed');
     },
   };
@@ -85,8 +86,6 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
       : node.repair.verify,
     unready: () => (isLight(node.assembly.config) ? lacksState(core) : notReadyReasons(core, parts.network)),
     shutdown: node.assembly.options.onShutdown,
-    ...(node.assembly.config.dev
-      ? { dev: createDevControls({ clock: node.clock, log: node.assembly.log, network: parts.network }) }
-      : {}),
+    ...(node.assembly.config.dev ? { dev: createDevControls(node, parts.network) } : {}),
   };
 }

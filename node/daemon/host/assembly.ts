@@ -10,6 +10,7 @@ import type { LiveMember } from '../roles/member/live-member.ts';
 import type { createHistory } from '../store/chain/history.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import type { Repair } from '../store/chain/repair.ts';
+import type { DisturbanceWatch } from '../testnet-support/disturbances.ts';
 import type { Journal } from '../testnet-support/journal.ts';
 import type { PeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
@@ -51,7 +52,7 @@ export interface LiveNode {
   member: LiveMember;
   history: ReturnType<typeof createHistory>;
   /** Null outside a testnet. */
-  journal: Journal | null;
+  journal: (Journal & Pick<DisturbanceWatch, 'setFault'>) | null;
   repair: Repair;
   /** For callbacks only: the runtime is created after the network and miner that call it. */
   readonly runtime: () => Runtime;

@@ -39,7 +39,10 @@ import { createRepair } from '../store/chain/repair.ts';
 import { openLightChain } from '../store/light/open-light-chain.ts';
 import { loadAccepted } from '../store/recovery/files.ts';
 import { openInstalledUpgrade } from '../store/upgrade/installed.ts';
+import { recordDecisions } from '../testnet-support/decisions.ts';
+import { watchDisturbances } from '../testnet-support/disturbances.ts';
 import { type Journal, openJournal } from '../testnet-support/journal.ts';
+import { clearStopMark } from '../testnet-support/stop-marks.ts';
 import { startReporter } from './abandoned.ts';
 import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, wallMs } from './assembly.ts';
@@ -147,9 +150,18 @@ async function openChainAndAccount(assembly: Assembly) {
   return { chain, account, verifier };
 }
 
-function startJournal({ folder, config, log }: Assembly, { document }: OpenChain): Journal | null {
+function startJournal(
+  { folder, config, log, stack }: Assembly,
+  { document, core }: OpenChain,
+  metering: Metering | null,
+): LiveNode['journal'] {
   if (!isTestnetNode(folder.root, config, document.genesis)) return null;
-  return openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
+
+  clearStopMark(folder.root);
+  const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
+  const { setFault, stop } = watchDisturbances(journal, core, metering);
+  stack.push({ name: 'journal', stop });
+  return { ...journal, setFault };
 }
 
 function openHousehold({ folder }: Assembly, journal: Journal | null): HouseholdFile {
@@ -165,7 +177,7 @@ async function assemble(assembly: Assembly): Promise<string> {
   const meter = signerFromHex(keys.meter);
   const clocks = startClocks(assembly, () => network);
   const metering = await openMetering(assembly, { chain, verifier, meter, peerClock: clocks.peerClock });
-  const journal = startJournal(assembly, chain);
+  const journal = startJournal(assembly, chain, metering);
   const node: LiveNode = {
     assembly,
     chain,
@@ -182,6 +194,7 @@ async function assemble(assembly: Assembly): Promise<string> {
       file: openHousehold(assembly, journal),
       model: readOwnHome(folder.root, config, localeOf(chain.document.genesis.policy)),
       sealed: openSealedOrders(chain.document.genesis, folder.sealed),
+      recorder: journal ? recordDecisions(journal) : undefined,
       core: chain.core,
       network: () => network,
       submit: (transaction) => runtime.submit(transaction),

@@ -16,23 +16,43 @@ function noteTip({ journal, chain: { core } }: LiveNode): void {
   journal.note({ event: 'tip', hash, atMs: Math.floor(chainClock.wallMs()), blocksMined, blocksStale });
 }
 
+function noteDrop({ assembly, journal }: LiveNode, notice: Extract<Notice, { type: 'dropped' }>): void {
+  const { log } = assembly;
+  const {
+    transaction,
+    violation: { code },
+    receivedMs,
+  } = notice;
+  const { body } = transaction;
+  const [id, kind, step, parties] = [
+    transactionIdHex(transaction),
+    kindOf(body),
+    body.step,
+    listParties(body),
+  ];
+
+  if (code === 'TX_EXPIRED') {
+    const expired = { id, kind, step, parties };
+    const expiryHeight = kind === 'contract' ? payloadOf(body, kind).expiryHeight : undefined;
+    journal?.note({ event: 'expired', transaction: expired });
+    log.info(
+      { event: 'expired', code, ...expired, receivedMs, expiryHeight },
+      'not included in a block in time',
+    );
+    return;
+  }
+
+  log.debug({ code, step, id }, 'transaction dropped');
+  // A light node does not learn why the miners dropped its transaction, so they record it.
+  journal?.note({ event: 'refused', refusal: { kind, step, code, parties } });
+}
+
 export function onNotice(node: LiveNode, notice: Notice): void {
   const { log } = node.assembly;
   const { core } = node.chain;
   node.history.onNotice(core, notice, chainClock.wallMs());
   if (notice.type === 'dropped') {
-    const { transaction, violation: why, receivedMs } = notice;
-    const kind = kindOf(transaction.body);
-    const expiryHeight = kind === 'contract' ? payloadOf(transaction.body, kind).expiryHeight : undefined;
-    const given = { code: why.code, step: transaction.body.step, id: transactionIdHex(transaction) };
-    if (why.code === 'TX_EXPIRED') {
-      const expired = { id: given.id, kind, step: given.step, parties: listParties(transaction.body) };
-      node.journal?.note({ event: 'expired', transaction: expired });
-      log.info(
-        { event: 'expired', code: why.code, ...expired, receivedMs, expiryHeight },
-        'not included in a block in time',
-      );
-    } else log.debug(given, 'transaction dropped');
+    noteDrop(node, notice);
     return;
   }
   if (notice.type === 'invalid') {

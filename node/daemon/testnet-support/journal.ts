@@ -9,10 +9,15 @@ import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { HomeDelivery } from '../roles/metering/household-file.ts';
+import type { DecidedTrade, Disturbance } from '../rpc/schema/lab-activity.ts';
 
 /** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
 export type JournalEntry =
   | { event: 'started'; atMs: number }
+  | { event: 'alive' | 'recovered'; atMs: number }
+  | ({ event: 'disturbed' } & Disturbance)
+  | { event: 'decided'; trade: DecidedTrade }
+  | { event: 'refused'; refusal: { kind: TransactionKind; step: number; code: string; parties?: string[] } }
   | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
   | { event: 'expired'; transaction: { id: string; kind: TransactionKind; step: number; parties?: string[] } }
   | { event: 'policy'; policy: string; measure: string | null; fileHash: string; result: PolicyResult }
@@ -60,9 +65,15 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
 
 /** The fields that readers rely on, by event. */
 function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
+  const timed = z.object({ atMs: z.number() });
   const ofStep = z.object({ step: z.int() });
   return {
-    started: z.object({ atMs: z.number() }),
+    started: timed,
+    alive: timed,
+    recovered: timed,
+    disturbed: z.object({ cause: z.string(), fromMs: z.number(), untilMs: z.number().nullable() }),
+    decided: z.object({ trade: ofStep }),
+    refused: z.object({ refusal: ofStep }),
     tip: z.object({ hash: z.string(), atMs: z.number(), blocksMined: z.int(), blocksStale: z.int() }),
     expired: z.object({ transaction: ofStep }),
     policy: z.object({ result: ofStep }),

@@ -24,6 +24,9 @@ const HomeCounters = z.object({
   lossWh: wh,
   flexibleWh: wh.optional(),
   curtailedWh: wh.optional(),
+  /** The meter's totals; files of earlier releases lack them. */
+  importRegisterWh: wh.optional(),
+  exportRegisterWh: wh.optional(),
 });
 /** One line of the file: the counters of all homes at the end of a step, by member. */
 const HomesLine = z.object({ step: wh, homes: z.record(z.string(), HomeCounters) });

@@ -1,8 +1,8 @@
 /** The closing summary of a simulation or testnet: the outcome, the regulator, the chain and the checks. */
 
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
+import { summariseChecks } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
-import type { Check } from './chain/verdict.ts';
 import { computeLocalShare, type EffectSource, shareText } from './effect.ts';
 import { kwhText } from './format.ts';
 import type { Outcome } from './outcome.ts';
@@ -75,22 +75,16 @@ export function resultLines(
   return ['Outcome', ...sentences.map((line) => `  ${line}`), ...regulatorLines(result.regulator)];
 }
 
-export const checkLine = ({ ok, name, detail }: Check): string =>
-  `  ${ok ? 'ok    ' : 'FAILED'} ${name}: ${detail}`;
-
 /** The summary of a run on nodes. `chainNotes` follow the line on its blocks. */
 export function closingLines(summary: Summary, chainNotes: readonly string[] = []): string[] {
   const { blocks, blocksPerMiner, meanBlockMs, staleRate, checks, tiers, regulator } = summary;
+  const miners = Object.keys(blocksPerMiner).length;
   const spacing = meanBlockMs === null ? '' : `, one every ${(meanBlockMs / 1000).toFixed(1)} s`;
-  const failed = checks.filter(({ ok }) => !ok);
 
   return [
     ...resultLines(summary, regulator?.metered, { p2p: tiers.P2P.energyWh, auction: tiers.AUCTION.energyWh }),
-    `Chain: ${blocks} final blocks by ${Object.keys(blocksPerMiner).length} miners${spacing}; stale rate ${shareText(staleRate)}`,
+    `Chain: ${blocks} final blocks by ${miners} miner${miners === 1 ? '' : 's'}${spacing}; stale rate ${shareText(staleRate)}`,
     ...chainNotes,
-    failed.length === 0
-      ? `Checks: all ${checks.length} passed`
-      : `Checks: ${failed.length} of ${checks.length} failed`,
-    ...failed.map(checkLine),
+    ...summariseChecks(checks),
   ];
 }

@@ -2,8 +2,8 @@
 import { isMeasure, MEASURES } from '../../home/analytics/kpi/measures.ts';
 import { type IncentiveNotice, type PolicyResult, policyTotal } from '../../home/analytics/kpi/policy.ts';
 import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
+import { type Check, checkThat } from './chain/check.ts';
 import type { ChainData } from './chain/collect.ts';
-import type { Check } from './chain/verdict.ts';
 import { withCurrency } from './format.ts';
 
 /** Money is decimal nanoEUR. */
@@ -147,9 +147,9 @@ export function policyCheck(report: PolicyReport, { settlements }: ChainData): C
   const steps = new Set(settlements.map(({ step }) => step)).size;
   const rewards = String(policyTotal(settlements, 'policyRewardNanoEur'));
   const penalties = String(policyTotal(settlements, 'policyPenaltyNanoEur'));
-  return {
-    name: "the policy's decisions are final and billed",
-    ok: report.steps === steps && rewards === report.rewardsNanoEur && penalties === report.penaltiesNanoEur,
-    detail: `${report.steps} of ${steps} steps, ${report.failedSteps} with errors; billed rewards ${withCurrency(rewards, report.currency)}, penalties ${withCurrency(penalties, report.currency)}`,
-  };
+  return checkThat(
+    "the policy's decisions are final and billed",
+    report.steps === steps && rewards === report.rewardsNanoEur && penalties === report.penaltiesNanoEur,
+    `${report.steps} of ${steps} steps, ${report.failedSteps} with errors; billed rewards ${withCurrency(rewards, report.currency)}, penalties ${withCurrency(penalties, report.currency)}`,
+  );
 }

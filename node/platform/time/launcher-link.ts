@@ -8,7 +8,7 @@ export const PACED_VARIABLE = 'WATTMESH_PACED';
 export interface PaceMessage {
   readonly pace: Pace;
   /** Agents and meters stop after this many steps. */
-  readonly steps: number;
+  readonly steps: number | undefined;
 }
 
 /** The response to each `PaceMessage`: what happened since the one before. Times are real. */
@@ -17,6 +17,8 @@ export interface PaceReport {
   readonly tips: { readonly hash: string; readonly realMs: number }[];
   /** Round trips of the negotiation messages that were delivered. */
   readonly negotiationsMs: number[];
+  /** The longest chain time from a meter's reading until it was stored. */
+  meterDelayMs?: number;
 }
 
 let report: PaceReport | null = null;
@@ -33,6 +35,10 @@ export function reportTip(hash: string): void {
 
 export function reportNegotiation(roundTripMs: number): void {
   report?.negotiationsMs.push(roundTripMs);
+}
+
+export function reportMeterDelay(chainMs: number): void {
+  if (report !== null) report.meterDelayMs = Math.max(report.meterDelayMs ?? 0, chainMs);
 }
 
 function continueAtRealSpeed(): void {

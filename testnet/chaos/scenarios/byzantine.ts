@@ -1,26 +1,31 @@
 /** A hostile peer attacks one node while the community keeps trading. */
+
 import { readFileSync } from 'node:fs';
 import { genesisFromJson } from '../../../node/chain/protocol/genesis-file.ts';
 import { nodeFolder } from '../../../node/inputs/community/folder.ts';
 import { keySeedsOf } from '../../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../../node/inputs/config/data-folder.ts';
+import type { ScenarioNet } from '../../kit/interface.ts';
 import { peerAddress } from '../../setup/folders.ts';
 import { type ChaosContext, count, draw, type Scenario } from '../scenario.ts';
 
 /** Number of randomly drawn attacks in a quick run. */
 const QUICK_ATTACKS = 4;
 
-async function attackOne(context: ChaosContext): Promise<void> {
+async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void> {
   const { manifest, dir } = context.testnet;
   // The attacker holds the key of a miner; that miner itself is not the target.
-  const [targetName, traitorName] = draw(context.rng, context.miners(), 2);
+  const [targetName, traitorName] = draw(context.rng, context.miners, 2);
   const target = manifest.nodes.find(({ name }) => name === targetName)!;
   const traitor = manifest.nodes.find(({ name }) => name === traitorName)!;
   const { ATTACKS, runByzantinePeer } = await import('../../byzantine/index.ts');
-  const url = context.addresses().find(({ name }) => name === target.name)!.url;
+  const { url } = net.node(target.name);
+
+  // Blocks signed with a stolen key may briefly win against honest ones, but no final block may change.
+  context.watch.onFault({ fault: 'attack', text: `attack ${target.name}` });
   const reports = await runByzantinePeer({
     target: { p2p: await peerAddress(manifest, target), rpc: url },
-    honest: context.addresses().filter(({ name }) => name !== target.name),
+    honest: net.nodes.filter(({ name }) => name !== target.name && context.names.includes(name)),
     genesis: genesisFromJson(readFileSync(dataFolder(nodeFolder(dir, target.name)).genesis, 'utf8')),
     keys: { memberSeed: keySeedsOf(manifest, traitor).account },
     ...(context.quick ? { attacks: draw(context.rng, ATTACKS, QUICK_ATTACKS).map(({ name }) => name) } : {}),
@@ -31,24 +36,19 @@ async function attackOne(context: ChaosContext): Promise<void> {
   const height = await context.topHeight();
   for (const report of reports) {
     count(context.figures, `attack ${report.outcome}`);
-    if (report.ok) continue;
-    context.violate({
-      invariant: `the community withstands: ${report.attack}`,
+    const evidence = `${report.outcome}: ${report.detail}`;
+    context.conclude(`the community withstands: ${report.attack}`, {
+      observed: 1,
+      evidence,
+      failure: !report.ok && evidence,
       nodes: [target.name],
       heights: [height],
-      detail: `${report.outcome}: ${report.detail}`,
     });
   }
 }
 
+/** A hostile peer with an admitted miner's key runs every attack against one node. */
 export const byzantinePeer: Scenario = {
   name: 'byzantine-peer',
-  describe: "a hostile peer with an admitted miner's key runs every attack against one node",
-  // Blocks signed with a stolen key may briefly win against honest ones, but no final block may change.
-  partitions: true,
-  asked: 'owner',
-  async run(context) {
-    await context.waitConfirmed();
-    await attackOne(context);
-  },
+  run: attackOne,
 };

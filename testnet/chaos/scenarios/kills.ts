@@ -1,4 +1,5 @@
 /** Scenarios that kill and restart processes. */
+import type { ScenarioNet } from '../../kit/interface.ts';
 import { quantile } from '../calibrate.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 
@@ -9,11 +10,15 @@ const BACK_MAX_MS = 60_000;
 const MINORITY = 3;
 
 /** Kills nodes together, starts them at once, and waits for each at the tip; the time counts from the kill. */
-async function killAndReturn(context: ChaosContext, names: readonly string[]): Promise<void> {
-  const { actions, figures } = context;
+async function killAndReturn(
+  net: ScenarioNet,
+  context: ChaosContext,
+  names: readonly string[],
+): Promise<void> {
+  const { figures } = context;
   const startMs = performance.now();
-  for (const name of names) await actions.kill(name);
-  await Promise.all(names.map((name) => actions.start(name)));
+  for (const name of names) await net.kill(name);
+  await Promise.all(names.map((name) => net.start(name)));
   const deadMs = performance.now() - startMs;
   const times = await context.waitOneTip({ names, limitMs: 2 * BACK_MAX_MS });
   for (const ms of times.values()) figures.backAtTipMs.push(deadMs + ms);
@@ -25,39 +30,34 @@ function killTargets({ bar, figures }: ChaosContext): void {
   bar({ name: 'back at the tip, worst', valueMs: quantile(times, 1), limitMs: BACK_MAX_MS });
 }
 
+/** Repeated SIGKILL of one to three nodes; --kills sets the total (default 12). */
 export const killMinority: Scenario = {
   name: 'kill-minority',
-  describe: 'repeated SIGKILL of one to three nodes; --kills sets the total (default 12)',
-  partitions: false,
-  asked: 'anybody',
-  async run(context) {
-    await context.waitConfirmed();
-    const total = context.kills;
-    while (context.figures.kills < total) {
-      const most = Math.min(MINORITY, total - context.figures.kills);
-      await killAndReturn(context, draw(context.rng, context.names(), 1 + context.rng.below(most)));
-      if (!context.quick) await context.sleep(context.rng.below(2000));
+  async run(net, context) {
+    const { rng, names } = context;
+    for (let left = context.kills; left > 0; ) {
+      const victims = draw(rng, names, 1 + rng.below(Math.min(MINORITY, left)));
+      await killAndReturn(net, context, victims);
+      left -= victims.length;
+      if (!context.quick) await net.advance({ seconds: rng.below(2000) / 1000 });
     }
     killTargets(context);
   },
 };
 
+/** SIGKILL of all miners but one for 30 seconds. */
 export const killNineOfTen: Scenario = {
   name: 'kill-9-of-10',
-  describe: 'SIGKILL of all miners but one for 30 seconds',
-  partitions: false,
-  asked: 'anybody',
-  async run(context) {
-    await context.waitConfirmed();
-    const victims = draw(context.rng, context.miners(), context.miners().length - 1);
+  async run(net, context) {
+    const victims = draw(context.rng, context.miners, context.miners.length - 1);
     const before = await context.topHeight();
-    for (const name of victims) await context.actions.kill(name);
-    await context.sleep(30_000);
+    for (const name of victims) await net.kill(name);
+    await net.advance({ seconds: context.quick ? 10 : 30 });
     context.log(`the last miner mined ${(await context.topHeight()) - before} blocks alone`);
     const startMs = performance.now();
     // Start two at a time, as an operator would; all at once they would compete for the CPU.
     for (let i = 0; i < victims.length; i += 2) {
-      await Promise.all(victims.slice(i, i + 2).map((name) => context.actions.start(name)));
+      await Promise.all(victims.slice(i, i + 2).map((name) => net.start(name)));
     }
     const startedMs = performance.now() - startMs;
     const times = await context.waitOneTip({ names: victims, limitMs: 2 * BACK_MAX_MS });
@@ -70,17 +70,14 @@ export const killNineOfTen: Scenario = {
   },
 };
 
+/** Graceful restart of each node in turn, as in an upgrade. */
 export const rollingRestart: Scenario = {
   name: 'rolling-restart',
-  describe: 'graceful restart of each node in turn, as in an upgrade',
-  partitions: false,
-  asked: 'anybody',
-  async run(context) {
-    await context.waitConfirmed();
-    for (const name of context.names()) {
+  async run(net, context) {
+    for (const name of context.names) {
       const startMs = performance.now();
-      await context.actions.stop(name);
-      await context.actions.start(name);
+      await net.stop(name);
+      await net.start(name);
       const downMs = performance.now() - startMs;
       const times = await context.waitOneTip({ names: [name], limitMs: BACK_MAX_MS });
       for (const ms of times.values()) context.figures.backAtTipMs.push(downMs + ms);
@@ -89,20 +86,16 @@ export const rollingRestart: Scenario = {
   },
 };
 
+/** Database corruption on three nodes, which detect it and repair from peers. */
 export const corruptAndHeal: Scenario = {
   name: 'corrupt-and-heal',
-  describe: 'database corruption on three nodes, which detect it and repair from peers',
-  partitions: false,
-  asked: 'anybody',
-  async run(context) {
-    await context.waitConfirmed();
-    for (const name of draw(context.rng, context.names(), 3)) {
-      await context.actions.corrupt(name, 4);
-      const refused = await context.actions.startDamaged(name);
+  async run(net, context) {
+    for (const name of draw(context.rng, context.names, 3)) {
+      await net.corrupt(name, { bytes: 4 });
+      await net.start(name);
       const times = await context.waitOneTip({ names: [name], limitMs: 60_000 });
       const ms = times.get(name);
-      if (ms !== undefined)
-        context.log(`${name} recovered after ${Math.round(ms)} ms${refused ? ', with a full resync' : ''}`);
+      if (ms !== undefined) context.log(`${name} recovered after ${Math.round(ms)} ms`);
     }
   },
 };

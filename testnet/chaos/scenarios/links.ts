@@ -1,8 +1,9 @@
 /** Scenarios that partition or pause running processes. */
 
+import type { ScenarioNet } from '../../kit/interface.ts';
 import { observe } from '../../launcher/observe.ts';
+import { halves } from '../../network/faults.ts';
 import { quantile } from '../calibrate.ts';
-import { halves } from '../faults.ts';
 import type { ChaosContext, Scenario } from '../scenario.ts';
 import { draw } from '../scenario.ts';
 
@@ -23,73 +24,69 @@ export async function healToOneTip(context: ChaosContext, endFaults: () => Promi
 }
 
 /** Block times are random: in a short split, a side may mine nothing, which would leave no fork to resolve. */
-async function waitForBothSides(context: ChaosContext): Promise<void> {
+async function waitForBothSides(net: ScenarioNet, context: ChaosContext): Promise<void> {
   const height = await context.topHeight();
   const endMs = performance.now() + ONE_TIP_LIMIT_MS;
 
   while (performance.now() < endMs) {
-    const { nodes } = await observe(
-      context.addresses().filter(({ name }) => context.miners().includes(name)),
-    );
+    const { nodes } = await observe(net.nodes.filter(({ name }) => context.miners.includes(name)));
     if (nodes.every(({ up }) => up === null || up.height > height)) return;
 
-    await context.sleep(1000);
+    await net.advance({ seconds: 1 });
   }
   context.log('one side has mined no block since the split');
 }
 
+/** Five miners on either side of a partition for a minute, then healed. */
 export const splitInHalves: Scenario = {
   name: 'split-5-5',
-  describe: 'five miners on either side of a partition for a minute, then healed',
-  partitions: true,
-  asked: 'owner',
-  async run(context) {
-    await context.waitConfirmed();
+  async run(net, context) {
     const sides = halves(context.testnet.manifest);
     const before = await context.topHeight();
-    await context.actions.partition([sides[0]!]);
-    await waitForBothSides(context);
-    await context.sleep(context.quick ? 10_000 : 60_000);
+    await net.partition([sides[0]!]);
+    await waitForBothSides(net, context);
+    await net.advance({ seconds: context.quick ? 10 : 60 });
 
     context.log(`the longer side grew by ${(await context.topHeight()) - before} blocks`);
-    await healToOneTip(context, () => context.actions.heal());
+    await healToOneTip(context, () => net.heal());
   },
 };
 
+/** A miner is paused for 30 seconds with its connections open (SIGSTOP), then resumed. */
 export const pauseMiner: Scenario = {
   name: 'pause-miner',
-  describe: 'a miner is paused for 30 seconds with its connections open (SIGSTOP), then resumed',
-  partitions: true,
-  asked: 'owner',
-  async run(context) {
-    await context.waitConfirmed();
-    const [name] = draw(context.rng, context.miners(), 1);
-    await context.actions.pause(name!);
-    await context.sleep(30_000);
-    await healToOneTip(context, () => context.actions.resume(name!));
+  async run(net, context) {
+    const [name] = draw(context.rng, context.miners, 1);
+    await net.pause(name!);
+    await net.advance({ seconds: context.quick ? 10 : 30 });
+    await healToOneTip(context, () => net.resume(name!));
   },
 };
 
+/** Seven of ten miners stop mining for 40 seconds and start again: blocks become rare, then frequent. */
 export const hashrateShock: Scenario = {
   name: 'hashrate-shock',
-  describe:
-    'seven of ten miners stop mining for 40 seconds and start again: blocks become rare, then frequent',
-  partitions: false,
-  asked: 'owner',
-  async run(context) {
-    await context.waitConfirmed();
-    const stopped = draw(context.rng, context.miners(), 7);
+  async run(net, context) {
+    const stopped = draw(context.rng, context.miners, 7);
     const before = await context.topHeight();
-    for (const name of stopped) await context.actions.setMining(name, false);
-    await context.sleep(40_000);
+    const seconds = context.quick ? 10 : 40;
+    for (const name of stopped) await net.node(name).call('mining_stop');
+    await net.advance({ seconds });
+
     const slow = await context.topHeight();
-    for (const name of stopped) await context.actions.setMining(name, true);
-    await context.sleep(20_000);
+    for (const name of stopped) await net.node(name).call('mining_start');
+    await net.advance({ seconds: 20 });
+
     const fast = await context.topHeight();
-    context.log(`${slow - before} blocks in 40 s by three miners, then ${fast - slow} in 20 s by all`);
-    if (fast === slow) {
-      const detail = 'no block within 20 s after mining resumed';
-      context.violate({ invariant: 'the chain goes on', nodes: stopped, heights: [fast], detail });
-    }
+    const evidence = `${slow - before} blocks in ${seconds} s without ${stopped.length} miners, then ${fast - slow} in 20 s by all`;
+    const failure = fast <= slow && 'no block within 20 s after mining resumed';
+    context.log(evidence);
+    context.conclude('the chain goes on', {
+      observed: 1,
+      evidence,
+      failure,
+      nodes: stopped,
+      heights: [fast],
+    });
   },
 };

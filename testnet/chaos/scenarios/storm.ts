@@ -1,7 +1,8 @@
 /** Random, overlapping faults, one every few seconds. */
 
 import { between } from '../../../node/platform/util/rng.ts';
-import { halves } from '../faults.ts';
+import type { ScenarioNet } from '../../kit/interface.ts';
+import { halves } from '../../network/faults.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 import { healToOneTip } from './links.ts';
 
@@ -17,6 +18,7 @@ interface Standing {
 }
 
 interface Storm {
+  net: ScenarioNet;
   context: ChaosContext;
   standing: Standing[];
 }
@@ -31,46 +33,43 @@ function stand(
 }
 
 const killOne = async (storm: Storm, name: string): Promise<void> => {
-  await storm.context.actions.kill(name);
-  stand(storm, name, [0, 8000], () => storm.context.actions.start(name));
+  await storm.net.kill(name);
+  stand(storm, name, [0, 8000], () => storm.net.start(name));
 };
 
 const pauseOne = async (storm: Storm, name: string): Promise<void> => {
-  await storm.context.actions.pause(name);
-  stand(storm, name, [2000, 15_000], () => storm.context.actions.resume(name));
+  await storm.net.pause(name);
+  stand(storm, name, [2000, 15_000], () => storm.net.resume(name));
 };
 
-const slowOne = async ({ context }: Storm, name: string): Promise<void> => {
+const slowOne = async ({ net, context }: Storm, name: string): Promise<void> => {
   const { rng } = context;
-  const kbitPerSecond = rng.below(3) === 0 ? between(rng, 256, 2048) : null;
-  await context.actions.slow(name, {
+  const narrow = rng.below(3) === 0 && { kbitPerSecond: between(rng, 256, 2048) };
+  await net.slow(name, {
     delayMs: between(rng, 20, 800),
     jitterMs: between(rng, 0, 200),
-    kbitPerSecond,
+    ...narrow,
   });
 };
 
 const skewOne = async (storm: Storm, name: string): Promise<void> => {
-  const { context } = storm;
-  await context.actions.skew(name, between(context.rng, -9000, 9000));
-  stand(storm, name, [5000, 20_000], () => context.actions.skew(name, 0));
+  const { net, context } = storm;
+  await net.skew(name, between(context.rng, -9000, 9000));
+  stand(storm, name, [5000, 20_000], () => net.skew(name, 0));
 };
 
 const corruptOne = async (storm: Storm, name: string): Promise<void> => {
-  const { actions } = storm.context;
-  await actions.corrupt(name, 2);
-  stand(storm, name, [0, 3000], async () => void (await actions.startDamaged(name)));
+  await storm.net.corrupt(name, { bytes: 2 });
+  stand(storm, name, [0, 3000], () => storm.net.start(name));
 };
 
 const cutLinks = async (storm: Storm): Promise<void> => {
-  const { context } = storm;
+  const { net, context } = storm;
   const { rng } = context;
   const set =
-    rng.below(2) === 0
-      ? halves(context.testnet.manifest)[0]!
-      : draw(rng, context.names(), between(rng, 1, 4));
-  await context.actions.partition([set], { oneWay: rng.below(3) === 0 });
-  stand(storm, null, [5000, 20_000], () => context.actions.heal());
+    rng.below(2) === 0 ? halves(context.testnet.manifest)[0]! : draw(rng, context.names, between(rng, 1, 4));
+  await net.partition([set], { oneWay: rng.below(3) === 0 });
+  stand(storm, null, [5000, 20_000], () => net.heal());
 };
 
 const ON_NODES = [killOne, killOne, killOne, pauseOne, slowOne, skewOne, corruptOne] as const;
@@ -85,7 +84,7 @@ async function oneFault(storm: Storm): Promise<void> {
   if (touched.size >= MAX_DOWN) return;
   const [name] = draw(
     rng,
-    context.names().filter((candidate) => !touched.has(candidate)),
+    context.names.filter((candidate) => !touched.has(candidate)),
     1,
   );
   await ON_NODES[fault]!(storm, name!);
@@ -100,21 +99,18 @@ async function endDue({ standing }: Storm, nowMs: number): Promise<void> {
   }
 }
 
+/** Random faults of every kind every few seconds, for --minutes N (default 5). */
 export const storm: Scenario = {
   name: 'storm',
-  describe: 'random faults of every kind every few seconds, for --minutes N (default 5)',
-  partitions: true,
-  asked: 'anybody',
-  async run(context) {
-    await context.waitConfirmed();
-    const state: Storm = { context, standing: [] };
+  async run(net, context) {
+    const state: Storm = { net, context, standing: [] };
     const endMs = performance.now() + context.minutes * 60_000;
     while (performance.now() < endMs) {
       await oneFault(state);
-      await context.sleep(between(context.rng, ...GAP_MS));
+      await net.advance({ seconds: between(context.rng, ...GAP_MS) / 1000 });
       await endDue(state, performance.now());
     }
     await endDue(state, Number.POSITIVE_INFINITY);
-    await healToOneTip(context, () => context.actions.heal());
+    await healToOneTip(context, () => net.heal());
   },
 };

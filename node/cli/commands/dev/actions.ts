@@ -8,10 +8,10 @@ import { setTimeout } from 'node:timers/promises';
 import { clientOf } from '../../../daemon/rpc/client-pool.ts';
 import { initNode } from '../../../daemon/setup/init.ts';
 import { readRunningFile } from '../../../inputs/config/running-file.ts';
+import { nodeScriptPath } from '../../../platform/files/node-script.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
-import { nodeScriptPath } from '../../paths.ts';
 
 export interface DevArguments {
   preset: string;

@@ -5,12 +5,13 @@ import type { Argv } from 'yargs';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import type { Joined } from '../../../daemon/setup/join.ts';
 import { importFile } from '../../../platform/files/import-file.ts';
+import { nodeScriptPath } from '../../../platform/files/node-script.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withDetailGroups } from '../../option-groups.ts';
 import { checkAddress, JSON_OPTION } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
-import { defaultDataDir, nodeScriptPath } from '../../paths.ts';
+import { defaultDataDir } from '../../paths.ts';
 import { warningLines } from '../../warning-lines.ts';
 
 const DATA_DIR = 'data-dir';

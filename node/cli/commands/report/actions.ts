@@ -5,8 +5,8 @@ import type { Language } from '../../../inputs/community/file/billing-schema.ts'
 import { makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { renderReport } from '../../../lab/studies/report/page.ts';
 import { readReportInput } from '../../../lab/studies/report/read.ts';
+import { nodeScriptPath } from '../../../platform/files/node-script.ts';
 import { printLine } from '../../output.ts';
-import { nodeScriptPath } from '../../paths.ts';
 
 export const bundledViewer = (): string =>
   readFileSync(join(dirname(nodeScriptPath()), 'report-viewer.mjs'), 'utf8');

@@ -17,8 +17,9 @@ import {
 } from '../../../lab/studies/community/run.ts';
 import { makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { savingsLines } from '../../../lab/studies/savings/text.ts';
+import { formatCheck } from '../../../outputs/reports/chain/check.ts';
 import { summaryLines } from '../../../outputs/reports/chain/summary.ts';
-import { checkLine, closingLines, periodText } from '../../../outputs/reports/closing.ts';
+import { closingLines, periodText } from '../../../outputs/reports/closing.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -125,7 +126,7 @@ function detailLines(summary: SimulationSummary): string[] {
     ...summaryLines(summary),
     `Proof of work: ${hashes} hashes; combined rate ${hashesPerSecond} per second of virtual time`,
     'Checks',
-    ...summary.checks.map(checkLine),
+    ...summary.checks.map(formatCheck),
     `Trace ${traceHash}`,
   ];
 }

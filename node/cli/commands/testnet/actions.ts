@@ -1,28 +1,26 @@
 /** Implements the `testnet` subcommands; loaded on demand. */
 
-import { imposeFaults } from '../../../../testnet/chaos/faults.ts';
-import { killNode, startDownNode } from '../../../../testnet/launcher/control.ts';
 import { inspectTestnet } from '../../../../testnet/launcher/inventory.ts';
-import type { StartOptions } from '../../../../testnet/launcher/launcher.ts';
 import { currentTestnet, requireNode } from '../../../../testnet/launcher/locate.ts';
 import { formatLogLine, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
 import { readLogs } from '../../../../testnet/launcher/logs.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
+import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet, livingSupervisor, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { statusLines, testnetStatus } from '../../../../testnet/launcher/status.ts';
 import { bringUp, chooseFrontNode, openTestnet, type UpOptions } from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
 import { createScreen, createStepLines, renderFrame } from '../../../../testnet/launcher/view.ts';
+import { type Network, ownNetwork } from '../../../../testnet/network/network.ts';
 import { runTestnet } from '../../../../testnet/run/run.ts';
 import type { RunOutput } from '../../../../testnet/run/watch.ts';
-import { readFaults } from '../../../daemon/testnet-support/faults-file.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
-import { nodeScriptPath } from '../../paths.ts';
 import { connectStudy, readDescription } from './description.ts';
 import type { DescriptionArguments } from './description-options.ts';
 import { describeOthers } from './inventory-actions.ts';
@@ -31,18 +29,6 @@ import { describeOthers } from './inventory-actions.ts';
 const MAX_DEFAULT_STEPS = 24;
 const DEFAULT_SPEED = 8;
 const SPEED_RANGE = { least: 0.1, most: 16 };
-const START_LIMIT_MS = 90_000;
-const READY_LIMIT_MS = 180_000;
-
-/** Options common to every node start. Throws BUILD_MISSING. */
-export function startBase(signal: AbortSignal): Omit<StartOptions, 'bound' | 'onProgress'> {
-  return {
-    nodeScript: nodeScriptPath(),
-    signal,
-    startLimitMs: START_LIMIT_MS,
-    readyLimitMs: READY_LIMIT_MS,
-  };
-}
 
 /** Arguments from which `run` and `up` create a testnet. */
 export interface LaunchArguments extends DescriptionArguments {
@@ -122,6 +108,8 @@ export async function run(
     const start = startBase(signal);
     return runTestnet({ ...options, keep: args.keep, start, ...study }, output);
   });
+
+  if (!args.keep) output.line(`To look at it again: npx wattmesh testnet open --dir ${shellWord(dir)}`);
 
   const { concludeRun } = await import('./report-actions.ts');
   concludeRun(summary, {
@@ -212,18 +200,21 @@ function findProcess(args: NamedNode): { testnet: Testnet; name: string } {
   return args.name === METERS ? { testnet: findTestnet(args.dir), name: METERS } : findNode(args);
 }
 
+/** Acts on a running testnet. The faults that the user sets this way stay. */
+export function withNetwork<T>(testnet: Testnet, act: (network: Network) => Promise<T>): Promise<T> {
+  return withInterrupt((signal) =>
+    act(ownNetwork(testnet, { start: { ...startBase(signal), bound: false, onProgress: () => {} } })),
+  );
+}
+
 export async function kill(args: NamedNode): Promise<void> {
   const { testnet, name } = findProcess(args);
-  const { pid } = await killNode(testnet, name);
+  const { pid } = await withNetwork(testnet, ({ faults }) => faults.kill(name));
   printLine(`Killed ${name} (pid ${pid}); to restart: wattmesh testnet start ${name}`);
 }
 
 export async function start(args: NamedNode): Promise<void> {
   const { testnet, name } = findProcess(args);
-  const url = await withInterrupt((signal) =>
-    startDownNode(testnet, name, { ...startBase(signal), bound: false, onProgress: () => {} }),
-  );
-  const { links, skewsMs } = readFaults(testnet.dir);
-  if (links[name] !== undefined || skewsMs[name] !== undefined) await imposeFaults(testnet, name);
+  const url = await withNetwork(testnet, ({ faults }) => faults.start(name));
   printLine(`${name} is up at ${url}`);
 }

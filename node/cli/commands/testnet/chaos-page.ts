@@ -51,10 +51,10 @@ export function writeChaosPage(report: ChaosReport, timeline: Timeline): string 
     text,
   ]);
   const checks = [
-    ...report.checks.map(({ name, ok, detail }) => [name, ok ? 'ok' : 'failed', detail]),
+    ...report.checks.map(({ name, status, detail }) => [name, status, detail]),
     ...report.bars.map(({ name, verdict, valueMs, limitMs }) => [
       name,
-      verdict,
+      verdict === 'ok' ? 'passed' : verdict,
       `${toSeconds(valueMs)} s, limit ${toSeconds(limitMs)} s`,
     ]),
   ];
@@ -66,14 +66,14 @@ export function writeChaosPage(report: ChaosReport, timeline: Timeline): string 
     ]),
     drawHeights(timeline),
     `<h2>Faults</h2>${tableHtml({ columns: ['event', 'seconds', 'what happened'], rows: events })}`,
-    `<h2>Checks</h2>${tableHtml({ columns: ['check', 'result', 'detail'], rows: checks })}`,
+    `<h2>Checks</h2>${tableHtml({ columns: ['check', 'result', 'evidence'], rows: checks })}`,
     `<h2>Figures</h2>${tableHtml({ columns: ['figure', 'value'], rows: figureRows(report) })}`,
   ].join('\n');
 
   // The report of `testnet run --keep` is in the same folder, and must stay.
   const isRunFolder = existsSync(join(report.dir, 'summary.json'));
   const path = join(report.dir, isRunFolder ? 'chaos-report.html' : 'report.html');
-  const title = `Chaos scenario ${report.scenario}: ${report.ok ? 'ok' : 'failed'}`;
+  const title = `Chaos scenario ${report.scenario}: ${report.ok ? 'ok' : report.status}`;
   writeFileAtomic(path, reportDocument({ title, appendixHtml, viewer: bundledViewer() }));
   return path;
 }

@@ -41,7 +41,11 @@ export async function readDescription(args: DescriptionArguments): Promise<Testn
 export function connectStudy(description: TestnetDescription, signal: AbortSignal) {
   let study: CompanionStudy | undefined;
   const open = async (manifest: Manifest) => {
-    study ??= await (await import('./effect.ts')).studyTestnet(manifest, description, signal);
+    study ??= await (await import('../../../../testnet/run/study.ts')).studyTestnet(
+      manifest,
+      description,
+      signal,
+    );
     return study;
   };
 

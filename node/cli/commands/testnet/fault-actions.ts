@@ -1,33 +1,24 @@
 /** Implements the testnet's fault injection commands; loaded on demand. */
 
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { corruptFiles, type Flip } from '../../../../testnet/chaos/corrupt.ts';
-import {
-  halves,
-  healLinks,
-  type ImposedFaults,
-  partition,
-  pauseNode,
-  resumeNode,
-  skewNode,
-  slowNode,
-} from '../../../../testnet/chaos/faults.ts';
 import { healAndWait } from '../../../../testnet/chaos/heal.ts';
 import { describeOutcome } from '../../../../testnet/chaos/heal-outcome.ts';
 import { reportLines } from '../../../../testnet/chaos/report.ts';
 import { runChaos } from '../../../../testnet/chaos/run.ts';
-import { requireScenario } from '../../../../testnet/chaos/scenarios/scenarios.ts';
-import { startDownNode } from '../../../../testnet/launcher/control.ts';
+import { loadScenario, SCENARIOS } from '../../../../testnet/chaos/scenarios/scenarios.ts';
 import { addNode, removeNode } from '../../../../testnet/launcher/members.ts';
+import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet, runningNodes } from '../../../../testnet/launcher/state.ts';
-import { stopNodes } from '../../../../testnet/launcher/stop-nodes.ts';
-import { STOP_GRACE_MS } from '../../../../testnet/launcher/up.ts';
+import { MAX_FLIPS } from '../../../../testnet/network/corrupt.ts';
+import { halves, joinSide, MAX_DELAY_MS, MAX_SKEW_MS } from '../../../../testnet/network/faults.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
-import { findNode, startBase } from './actions.ts';
+import { findNode, withNetwork } from './actions.ts';
 
 interface OnNode {
   dir: string | undefined;
@@ -35,14 +26,12 @@ interface OnNode {
   json: boolean;
 }
 
-/** Each flip reads and writes a file. */
-const MAX_FLIPS = 1000;
-
-const quiet = { bound: false, onProgress: () => {} };
+/** A user's scenario may leave timers or connections open, which must not keep the command alive. */
+const EXIT_GRACE_MS = 1000;
 
 export async function pause({ json, ...args }: OnNode): Promise<void> {
   const { testnet, name } = findNode(args);
-  pauseNode(testnet, name);
+  await withNetwork(testnet, ({ faults }) => faults.pause(name));
   printResult(json, { node: name, paused: true }, () => [
     `${name} is paused; to resume: wattmesh testnet resume ${name}`,
   ]);
@@ -50,7 +39,7 @@ export async function pause({ json, ...args }: OnNode): Promise<void> {
 
 export async function resume({ json, ...args }: OnNode): Promise<void> {
   const { testnet, name } = findNode(args);
-  await resumeNode(testnet, name);
+  await withNetwork(testnet, ({ faults }) => faults.resume(name));
   printResult(json, { node: name, paused: false }, () => [`${name} resumed`]);
 }
 
@@ -77,7 +66,7 @@ export async function cut(args: {
   const named = args.halves
     ? halves(testnet.manifest)
     : args.sets.map((set) => set.split(',').filter((name) => name !== ''));
-  const imposed: ImposedFaults = await partition(testnet, named, { oneWay: args.oneWay });
+  const imposed = await withNetwork(testnet, ({ faults }) => faults.partition(named, args));
   printResult(args.json, { ...imposed, oneWay: args.oneWay }, () => [
     imposed.sets.map((set) => set.join(' ')).join(args.oneWay ? '  >|  ' : '  |  '),
     ...silentLines(imposed.silent),
@@ -97,12 +86,12 @@ export async function heal(args: {
   ];
 
   if (!(args.wait ?? (process.stdout.isTTY && !args.json))) {
-    const healed = await healLinks(testnet);
+    const healed = await withNetwork(testnet, ({ faults }) => faults.heal());
     return printResult(args.json, healed, () => healedLines(healed.silent));
   }
 
   const onHealed = (silent: string[]) => healedLines(silent).forEach(args.json ? printNote : printLine);
-  const result = await withInterrupt((signal) => healAndWait(testnet, { signal, onHealed }));
+  const result = await withNetwork(testnet, (network) => healAndWait(network, onHealed));
 
   // Healing cannot be repeated, so the whole list is kept.
   const path = join(testnet.dir, 'last-heal.json');
@@ -115,7 +104,9 @@ export async function slow(
   args: OnNode & { delay: number; jitter: number; kbit: number | undefined },
 ): Promise<void> {
   const slowness = { delayMs: args.delay, jitterMs: args.jitter, kbitPerSecond: args.kbit ?? null };
-  const whole = [args.delay, args.jitter].every((ms) => Number.isInteger(ms) && ms >= 0 && ms <= 60_000);
+  const whole = [args.delay, args.jitter].every(
+    (ms) => Number.isInteger(ms) && ms >= 0 && ms <= MAX_DELAY_MS,
+  );
   if (!whole || (args.kbit !== undefined && (!Number.isInteger(args.kbit) || args.kbit < 1))) {
     throw usageError(
       '--delay and --jitter must be integers up to 60000 ms, and --kbit a positive integer',
@@ -123,7 +114,7 @@ export async function slow(
     );
   }
   const { testnet, name } = findNode(args);
-  await slowNode(testnet, name, slowness);
+  await withNetwork(testnet, ({ faults }) => faults.slow(name, slowness));
   const width = args.kbit === undefined ? '' : ` at ${args.kbit} kbit/s`;
   printResult(args.json, { node: name, ...slowness }, () => [
     `outgoing traffic from ${name} is delayed by ${args.delay} to ${args.delay + args.jitter} ms${width}; to undo: wattmesh testnet heal`,
@@ -135,7 +126,7 @@ export function parseOffset(text: string): number {
   const match = /^\+?(\d{1,9})(ms|s|m|h)?$/.exec(text);
   const unitMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }[match?.[2] ?? 's'] ?? 0;
   const ms = match === null ? Number.NaN : Number(match[1]) * unitMs;
-  if (ms <= 86_400_000) return ms;
+  if (ms <= MAX_SKEW_MS) return ms;
   throw usageError(
     `invalid clock offset "${text}"`,
     'use an offset of up to a day, such as +14s, 300ms, 2m or --behind 14s; 0 resets the clock',
@@ -151,7 +142,7 @@ export async function skew(
   }
   const skewMs = args.offset === undefined ? 0 - behind : parseOffset(args.offset);
   const { testnet, name } = findNode(args);
-  await skewNode(testnet, name, skewMs);
+  await withNetwork(testnet, ({ faults }) => faults.skew(name, skewMs));
   printResult(args.json, { node: name, skewMs }, () => [
     skewMs === 0
       ? `the clock of ${name} is reset`
@@ -167,18 +158,16 @@ export async function corrupt(args: OnNode & { seed: string; bytes: number }): P
     );
   }
   const { testnet, name } = findNode(args);
-  const record = runningNodes(testnet.dir, testnet.manifest).get(name);
-  if (record !== undefined) await stopNodes(testnet.dir, [[name, record]], STOP_GRACE_MS);
-  let flips: Flip[];
-  try {
-    flips = corruptFiles(testnet, name, { seed: BigInt(args.seed), count: args.bytes });
-  } finally {
-    // Restart the node even if there was nothing to corrupt.
-    if (record !== undefined) {
-      await withInterrupt((signal) => startDownNode(testnet, name, { ...startBase(signal), ...quiet }));
+  const wasRunning = runningNodes(testnet.dir, testnet.manifest).has(name);
+  const flips = await withNetwork(testnet, async ({ faults }) => {
+    try {
+      return await faults.corrupt(name, { seed: BigInt(args.seed), count: args.bytes });
+    } finally {
+      // Restart the node even if there was nothing to corrupt.
+      if (wasRunning) await faults.start(name);
     }
-  }
-  printResult(args.json, { node: name, flips, restarted: record !== undefined }, () => [
+  });
+  printResult(args.json, { node: name, flips, restarted: wasRunning }, () => [
     ...flips.map(({ file, offset }) => `flipped a bit in ${file} at offset ${offset}`),
     `check for corruption: wattmesh chain verify --node ${name}`,
   ]);
@@ -187,10 +176,12 @@ export async function corrupt(args: OnNode & { seed: string; bytes: number }): P
 export async function add(args: { dir: string | undefined; json: boolean }): Promise<void> {
   const { testnet, node } = await addNode(findTestnet(args.dir));
   const { name } = node;
-  const rpc = await withInterrupt((signal) =>
-    startDownNode(testnet, name, { ...startBase(signal), ...quiet }),
-  );
-  printResult(args.json, { name, rpc }, () => [`${name} has joined; JSON-RPC: ${rpc}`]);
+  // The first node is one of the newcomer's seeds.
+  const host = testnet.manifest.nodes[0]!.name;
+  const side = (await joinSide(testnet, name, host)) ? ` ${host}'s side of the partition` : '';
+
+  const rpc = await withNetwork(testnet, ({ faults }) => faults.start(name));
+  printResult(args.json, { name, rpc }, () => [`${name} has joined${side}; JSON-RPC: ${rpc}`]);
 }
 
 export async function rm({ json, ...args }: OnNode): Promise<void> {
@@ -199,7 +190,7 @@ export async function rm({ json, ...args }: OnNode): Promise<void> {
   printResult(json, { removed: name }, () => [`Removed ${name} and its data`]);
 }
 
-export async function chaos(args: {
+interface ChaosArguments {
   dir: string | undefined;
   scenario: string;
   seed: string;
@@ -207,8 +198,10 @@ export async function chaos(args: {
   kills: number;
   quick: boolean;
   json: boolean;
-}): Promise<void> {
-  const scenario = requireScenario(args.scenario);
+}
+
+async function runScenario(args: ChaosArguments): Promise<void> {
+  const scenario = await loadScenario(args.scenario);
   if (!(args.minutes > 0) || !Number.isInteger(args.kills) || args.kills < 1) {
     throw usageError(
       '--minutes must be positive, and --kills a positive integer',
@@ -227,17 +220,14 @@ export async function chaos(args: {
         quick: args.quick,
         start: startBase(signal),
       },
-      { line: print, progress: () => {} },
+      print,
     ),
   );
   printResult(args.json, report, () => reportLines(report));
   print(`Report: ${(await import('./chaos-page.ts')).writeChaosPage(report, timeline)}`);
   if (report.ok) return;
   const reasons = [
-    ...report.violations.map(
-      ({ invariant, nodes, heights, detail }) =>
-        `${invariant}: ${detail} (nodes ${nodes.join(' ') || '-'}, heights ${heights.join(' ') || '-'})`,
-    ),
+    ...report.checks.filter(({ ok }) => !ok).map(({ name, detail }) => `${name}: ${detail}`),
     ...report.bars
       .filter(({ verdict }) => verdict === 'failed')
       .map(({ name, valueMs, limitMs }) => `${name}: ${Math.round(valueMs)} ms, limit ${limitMs} ms`),
@@ -245,7 +235,16 @@ export async function chaos(args: {
   throw new WattmeshError({
     code: 'CHECK_FAILED',
     message: reasons.join('; '),
-    remedy: `the logs are in ${report.dir}; to reproduce: wattmesh testnet chaos ${report.scenario} --seed ${report.seed}`,
+    remedy: `the logs are in ${report.dir}; to reproduce: wattmesh testnet chaos ${shellWord(args.scenario)} --seed ${report.seed}`,
     details: { logLines: report.logLines },
   });
+}
+
+export async function chaos(args: ChaosArguments): Promise<void> {
+  try {
+    await runScenario(args);
+  } finally {
+    const isOwn = !SCENARIOS.some(({ name }) => name === args.scenario) && existsSync(args.scenario);
+    if (isOwn) setTimeout(() => process.stdout.write('', () => process.exit()), EXIT_GRACE_MS).unref();
+  }
 }

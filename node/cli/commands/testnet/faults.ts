@@ -144,8 +144,10 @@ function chaosCommand(y: Argv): Argv {
         .positional('scenario', {
           type: 'string',
           demandOption: true,
-          describe: 'Scenario, such as kill-minority, split-5-5 or storm (see docs/guides/testing.md)',
+          describe:
+            'Scenario, such as kill-minority, split-5-5 or storm, or your own .mjs file (see docs/guides/testing.md)',
         })
+        .describe('dir', 'A running testnet to use, or the folder of a new one (default: a new testnet)')
         .option('seed', {
           type: 'string',
           default: '42',
@@ -162,8 +164,13 @@ function chaosCommand(y: Argv): Argv {
           default: 12,
           describe: 'Number of kills in the kill-minority scenario',
         })
-        .option('quick', { type: 'boolean', default: false, describe: 'Shorten fault durations' })
+        .option('quick', {
+          type: 'boolean',
+          default: false,
+          describe: 'Shorten the timed faults, and run fewer attacks',
+        })
         .example('$0 testnet chaos split-5-5', 'Run on a temporary testnet')
+        .example('$0 testnet chaos ./mine.mjs', 'Run your own scenario')
         .example('$0 testnet chaos kill-minority --kills 100', 'Kill nodes 100 times')
         .example('$0 testnet chaos storm --minutes 10 --dir ./net', 'Use the running testnet in ./net'),
     async (args) => (await load()).chaos(args),

@@ -2,13 +2,13 @@
 import { inspectTestnet } from '../../../../testnet/launcher/inventory.ts';
 import { serveStopped } from '../../../../testnet/launcher/open.ts';
 import { isRunning, waitForExit } from '../../../../testnet/launcher/processes.ts';
+import { startBase } from '../../../../testnet/launcher/start-base.ts';
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printNote, printResult } from '../../output.ts';
 import { findNode } from '../../target.ts';
-import { startBase } from './actions.ts';
 
 export async function open(args: {
   dir: string | undefined;

@@ -1,6 +1,7 @@
 /** Handlers of the `lab_*` methods that a report reads. Names, own tariffs and measured series need the token. */
 
 import { resolve } from 'node:path';
+import { stepAt } from '../../../chain/market/windows.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import { copyForPublic, copyForTestnet } from '../../../inputs/community/file/testnet-copy.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
@@ -10,16 +11,18 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { readDescription } from '../../testnet-support/description.ts';
+import { listDisturbances } from '../../testnet-support/disturbances.ts';
 import {
   countBlocks,
   createJournalReader,
   type JournalContent,
   MAX_TIPS,
 } from '../../testnet-support/journal.ts';
+import { listStopped } from '../../testnet-support/stop-marks.ts';
 
 type RecordHandlers = Pick<
   RpcHandlers,
-  'lab_getTestnet' | 'lab_getRecord' | 'lab_getPolicyResults' | 'lab_getHomes'
+  'lab_getTestnet' | 'lab_getRecord' | 'lab_getPolicyResults' | 'lab_getHomes' | 'lab_getActivity'
 >;
 
 const METERS_LIMIT_MS = 60_000;
@@ -47,6 +50,7 @@ function describeTestnet({ dataDir, config }: NodeAccess, hasToken: boolean): Re
   return {
     manifest: { ...manifest, ...(plan && { community: copy(plan) }) },
     urls: [...urls],
+    stopped: config.lab === null ? [] : listStopped(resolve(dataDir, config.lab), manifest.nodes),
     steps,
     withheldTariffs: hasToken ? 0 : ownTariffs.length,
   };
@@ -78,6 +82,22 @@ function readRecord(
     deliveries: entries
       .flatMap((entry) => (entry.event === 'delivered' ? entry.delivery : []))
       .filter(({ step }) => step < steps),
+  };
+}
+
+function readActivity(
+  { core }: NodeAccess,
+  { entries }: JournalContent,
+  range: StepRange,
+): Result<'lab_getActivity'> {
+  // A sealed order stays secret until its step has cleared.
+  const endStep = Math.min(range.steps, stepAt(core.chain.rules.genesis, core.clockMs()));
+  const isServed = ({ step }: { step: number }): boolean => step >= range.fromStep && step < endStep;
+
+  return {
+    decided: entries.flatMap((entry) => (entry.event === 'decided' ? entry.trade : [])).filter(isServed),
+    refused: entries.flatMap((entry) => (entry.event === 'refused' ? entry.refusal : [])).filter(isServed),
+    disturbances: listDisturbances(entries),
   };
 }
 
@@ -126,6 +146,7 @@ export function recordHandlers(access: NodeAccess): RecordHandlers {
         results: reported.map(({ result }) => ({ ...result })),
       };
     },
+    lab_getActivity: async (range) => readActivity(access, await readJournal(), range),
     lab_getHomes: async (range) => ({ lines: parseHomeLines(await fetchHomesText(access, range)) }),
   };
 }

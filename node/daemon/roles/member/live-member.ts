@@ -2,6 +2,7 @@
 
 import type { Core } from '../../../chain/core/node.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
+import { stepAt } from '../../../chain/market/windows.ts';
 import { NETWORK_OPERATOR } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { MAX_FRAME_BYTES, NEGOTIATE_PROTOCOL } from '../../../chain/protocol/negotiation-wire.ts';
@@ -13,6 +14,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Network } from '../../../platform/p2p/interface.ts';
 import { chainClock } from '../../../platform/time/clock.ts';
 import { pacedSteps, reportNegotiation } from '../../../platform/time/launcher-link.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
 import type { Warning } from '../../rpc/schema/warnings.ts';
 import type { HouseholdFile } from '../metering/household-file.ts';
 import type { Metering } from '../metering/metering.ts';
@@ -21,7 +23,7 @@ import type { ObservationSource } from '../oracle/oracle.ts';
 import { type ExpectFill, followExpectedFill } from './expected-fill.ts';
 import type { TipNotice } from './market-events.ts';
 import { createMemberServices, intentTopics, type MemberServices } from './member-services.ts';
-import type { MemberKeys, MemberServicesOptions } from './options.ts';
+import type { AgentRecorder, MemberKeys, MemberServicesOptions } from './options.ts';
 import { configuredPrices } from './price-fitting.ts';
 import type { SealedOrders } from './sealed-orders.ts';
 import { configuredStrategy } from './strategy-file.ts';
@@ -77,6 +79,7 @@ export interface LiveMemberOptions {
   readonly log: Logger;
   /** Null: the configuration has no metering. */
   readonly metering: Metering | null;
+  readonly recorder?: AgentRecorder | undefined;
   readonly expectFill: ExpectFill;
   /** Null: this node is no oracle. */
   readonly observations: ObservationSource | null;
@@ -88,11 +91,22 @@ function reportRefusal(log: Logger, violation: Violation, step: number): void {
   log[level]({ violation, step }, 'own transaction refused');
 }
 
-function submitAll({ submit, log }: LiveMemberOptions, transactions: readonly Transaction[]): void {
+function reportAgentFailure({ log, core, recorder }: LiveMemberOptions, error: WattmeshError): void {
+  log.error({ code: error.code, remedy: error.remedy, err: error }, 'the agent failed');
+
+  const step = Math.max(0, stepAt(core.chain.rules.genesis, core.clockMs()));
+  recorder?.onRefused({ kind: 'order', step, code: error.code });
+}
+
+function submitAll({ submit, log, recorder }: LiveMemberOptions, transactions: readonly Transaction[]): void {
   for (const transaction of transactions) {
     submit(transaction).then(
       ({ violation }) => {
-        if (violation !== null) reportRefusal(log, violation, transaction.body.step);
+        if (violation === null) return;
+
+        const { body } = transaction;
+        reportRefusal(log, violation, body.step);
+        recorder?.onRefused({ kind: kindOf(body), step: body.step, code: violation.code });
       },
       (error: unknown) => log.error({ err: error }, 'own transaction failed'),
     );
@@ -191,6 +205,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     sealed: options.sealed,
     core: () => core,
     isRestart,
+    recorder: options.recorder,
     steps: pacedSteps(),
     submit,
     ...threads,
@@ -200,7 +215,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     onRefused: (violation, step) => reportRefusal(log, violation, step),
     onAgentFailure(error) {
       agentFailures++;
-      log.error({ code: error.code, remedy: error.remedy, err: error }, 'the agent failed');
+      reportAgentFailure(options, error);
     },
     ports: createPorts(options, (callback) => {
       if (!isStopped) callback();

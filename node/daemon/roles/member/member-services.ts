@@ -114,6 +114,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
   const signOwn = (body: TransactionBody) => sign(keys.account!, body);
   const signAll = (effects: readonly AgentEffect[]): Transaction[] =>
     (household?.talks.perform(effects) ?? []).flatMap((effect) => {
+      if ('body' in effect) options.recorder?.onDecided(household!.account, effect.body);
       if (effect.type === 'order') return sealIfRequired(options, effect.body).map(signOwn);
       return effect.type === 'contract' ? [{ body: effect.body, signatures: effect.signatures }] : [];
     });
@@ -199,6 +200,7 @@ function sealIfRequired(options: MemberServicesOptions, order: TransactionBody):
   const foreseen = config.roles.includes('light') ? null : precheckReveal(core(), sealed, order);
   if (foreseen !== null) {
     onRefused?.(foreseen, order.step);
+    options.recorder?.onRefused({ kind: 'order', step: order.step, code: foreseen.code });
     return [];
   }
 

@@ -3,7 +3,12 @@
 import type { Core } from '../../../chain/core/node.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import type { Signer, Verifier } from '../../../chain/protocol/signing.ts';
-import type { Genesis, Transaction } from '../../../chain/protocol/types.ts';
+import type {
+  Genesis,
+  Transaction,
+  TransactionBody,
+  TransactionKind,
+} from '../../../chain/protocol/types.ts';
 import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
 import type { OutlookOptions } from '../../../home/agent/outlook.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
@@ -21,6 +26,13 @@ export interface MemberKeys {
   oracle: Signer | null;
   /** Absent: this node does not act for the network operator. */
   feeder?: Signer | null;
+}
+
+/** Keeps the evidence for a testnet's checks. */
+export interface AgentRecorder {
+  /** An order or contract, before it is sealed, signed or sent. */
+  onDecided(account: number, body: TransactionBody): void;
+  onRefused(refusal: { kind: TransactionKind; step: number; code: string }): void;
 }
 
 export interface MemberServicesOptions {
@@ -51,6 +63,7 @@ export interface MemberServicesOptions {
   metering?: Metering | undefined;
   /** Receives asynchronous errors. */
   onError?: ((error: unknown) => void) | undefined;
+  recorder?: AgentRecorder | undefined;
   /** Called when an order of the agent is withheld because it would break a rule. */
   onRefused?: (violation: Violation, step: number) => void;
   /** Called when the agent throws or its order cannot be sealed, ending its turn. If absent, errors propagate. */

@@ -21,6 +21,9 @@ export interface HomeDelivery {
   readonly curtailedWh: number;
   /** At the end of the step. */
   readonly storedWh: number;
+  /** The meter's totals; journals of earlier releases lack them. */
+  readonly importRegisterWh?: number | undefined;
+  readonly exportRegisterWh?: number | undefined;
 }
 
 export interface HouseholdFile {

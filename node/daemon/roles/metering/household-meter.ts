@@ -134,13 +134,23 @@ export function createMeter(given: {
         const delivery = household.deliver({ startMs, durationMs: genesis.params.stepNominalMs }, guide);
         readUntil = step + 1;
         file.save({ step, snapshot: household.snapshot() });
-        const { loadWh, pvWh, curtailedWh, storedWh, flexible } = delivery;
+        const { loadWh, pvWh, curtailedWh, storedWh, flexible, importRegisterWh, exportRegisterWh } =
+          delivery;
         agent.step({
           type: 'delivered',
           delivered: { step, loadWh, pvWh: pvWh + curtailedWh, storedWh, flexible },
         });
         const flexibleWh = flexible.reduce((sum, { chargedWh }) => sum + chargedWh, 0);
-        file.noteDelivery?.({ step, loadWh, pvWh, storedWh, flexibleWh, curtailedWh });
+        file.noteDelivery?.({
+          step,
+          loadWh,
+          pvWh,
+          storedWh,
+          flexibleWh,
+          curtailedWh,
+          importRegisterWh,
+          exportRegisterWh,
+        });
         if (readUntil === delivered) bodies.push(reading(step, delivery));
       }
       return bodies;

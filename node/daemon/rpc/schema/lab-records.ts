@@ -8,7 +8,13 @@ import { SAMPLE_HASH } from './samples.ts';
 const document = () => z.record(z.string(), z.unknown());
 const steps = () => uint32().describe('leave out this step and later ones');
 const damagedLines = () => uint32().describe("lines of the node's journal that were skipped");
-const energies = () => ({ loadWh: uint(), pvWh: uint(), storedWh: uint() });
+const energies = () => ({
+  loadWh: uint(),
+  pvWh: uint(),
+  storedWh: uint(),
+  importRegisterWh: uint().optional(),
+  exportRegisterWh: uint().optional(),
+});
 
 function nodeRecord() {
   return z.strictObject({
@@ -58,6 +64,7 @@ export const labRecordMethods = {
         manifest: document().describe('manifest.json; without the token, members have their ids as names'),
         withheldTariffs: uint32().describe("members' own tariffs that are left out without the token"),
         urls: z.array(text(300)).describe("JSON-RPC addresses, in the order of the manifest's nodes"),
+        stopped: z.array(text()).describe("a local testnet's processes that a command has stopped or paused"),
         steps: uint32().nullable().describe("what a report covers by default; null: the preset's steps"),
       }),
     example: () => ({
@@ -66,6 +73,7 @@ export const labRecordMethods = {
         manifest: { preset: 'demo', nodes: [{ name: 'n01' }] },
         withheldTariffs: 0,
         urls: ['http://n01:8645'],
+        stopped: [],
         steps: 24,
       },
     }),

@@ -10,6 +10,7 @@ import { communityMethods } from './community.ts';
 import { decisionMethods } from './decisions.ts';
 import { devMethods } from './dev.ts';
 import { labMethods } from './lab.ts';
+import { labActivityMethods } from './lab-activity.ts';
 import { labRecordMethods } from './lab-records.ts';
 import { marketMethods } from './market.ts';
 import { memberMethods } from './member.ts';
@@ -57,6 +58,7 @@ export const METHODS = {
   ...devMethods,
   ...labMethods,
   ...labRecordMethods,
+  ...labActivityMethods,
 };
 
 type Table = typeof METHODS;

@@ -16,13 +16,15 @@ function dropUnfinishedLine(path: string): void {
 function lineOf(step: number, atMs: number, meters: readonly SimulatedMeter[]): string {
   const homes: HomesLine['homes'] = {};
   for (const { meterId, meter } of meters) {
-    const { loadWh, pvWh, storedWh, lossWh, curtailedWh, flexible } = meter.readAt(atMs);
+    const { loadWh, pvWh, storedWh, lossWh, curtailedWh, flexible, importWh, exportWh } = meter.readAt(atMs);
     const flexibleWh = flexible.reduce((sum, { chargedWh }) => sum + chargedWh, 0);
     homes[meterId] = {
       loadWh,
       pvWh,
       storedWh,
       lossWh,
+      importRegisterWh: importWh,
+      exportRegisterWh: exportWh,
       ...(flexibleWh > 0 && { flexibleWh }),
       ...(curtailedWh > 0 && { curtailedWh }),
     };

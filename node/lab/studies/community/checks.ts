@@ -2,7 +2,8 @@
 
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../../inputs/community/configured.ts';
-import type { Check, NodeVerdict } from '../../../outputs/reports/chain/verdict.ts';
+import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
+import type { NodeVerdict } from '../../../outputs/reports/chain/verdict.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import type { StudyProgress } from '../savings/types.ts';
@@ -66,12 +67,12 @@ export async function runUntilFinal(
       if (!step.settled) continue;
       settledAt = step.asOf.height;
     }
-    if (await isFinalOnAll(run, settledAt)) return { name, ok: true, detail: `by block ${settledAt}` };
+    if (await isFinalOnAll(run, settledAt)) return checkThat(name, true, `by block ${settledAt}`);
   }
   if (policy && !policy.isComplete())
-    return { name, ok: false, detail: `the policy's decisions are not final after ${limitMs / 1000} s` };
+    return checkThat(name, false, `the policy's decisions are not final after ${limitMs / 1000} s`);
   const reached = settledAt === null ? 'never settled' : `settled by block ${settledAt}, which is not final`;
-  return { name, ok: false, detail: `${reached} after ${limitMs / 1000} s` };
+  return checkThat(name, false, `${reached} after ${limitMs / 1000} s`);
 }
 
 /** Each node's verdict at the highest block that is final on all; the first node also re-executes its chain. */
@@ -112,15 +113,15 @@ export function checksOf(run: HouseholdRun, verdicts: readonly NodeVerdict[]): C
   const { height, hash, stateRoot, verified, problem, name } = first!;
   const bans = run.simulation.machines.flatMap((machine) => machine.bans);
   return [
-    { name: 'some block is final', ok: height > 0, detail: `final on every node: block ${height}` },
-    {
-      name: 'every block executed again on one node',
-      ok: verified,
-      detail: verified ? `${height + 1} blocks on ${name}` : `${name}: ${problem}`,
-    },
-    { name: 'same final block', ok: isAgreed(verdicts, 'hash'), detail: `${hash}` },
-    { name: 'same state root', ok: isAgreed(verdicts, 'stateRoot'), detail: `${stateRoot}` },
-    { name: 'no node bans another', ok: bans.length === 0, detail: `${bans.length} bans` },
+    checkThat('some block is final', height > 0, `final on every node: block ${height}`),
+    checkThat(
+      'every block executed again on one node',
+      verified,
+      verified ? `${height + 1} blocks on ${name}` : `${name}: ${problem}`,
+    ),
+    checkThat('same final block', isAgreed(verdicts, 'hash'), `${hash}`),
+    checkThat('same state root', isAgreed(verdicts, 'stateRoot'), `${stateRoot}`),
+    checkThat('no node bans another', bans.length === 0, `${bans.length} bans`),
   ];
 }
 

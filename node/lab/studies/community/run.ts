@@ -18,6 +18,7 @@ import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import type { RunStart } from '../../../inputs/community/run-start.ts';
 import { blockchainCsv, listPowers } from '../../../outputs/reports/chain/blockchain-csv.ts';
+import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
 import { type ChainData, collectFrom } from '../../../outputs/reports/chain/collect.ts';
 import { prosumerCsv } from '../../../outputs/reports/chain/csv.ts';
 import { askCalendar } from '../../../outputs/reports/chain/export.ts';
@@ -27,7 +28,7 @@ import { askReferences } from '../../../outputs/reports/chain/kpis-queries.ts';
 import { findMissing, lostCheck } from '../../../outputs/reports/chain/lost.ts';
 import type { FlowsOf } from '../../../outputs/reports/chain/steps.ts';
 import { type Summary, summarise } from '../../../outputs/reports/chain/summary.ts';
-import { type Check, settlementCheck } from '../../../outputs/reports/chain/verdict.ts';
+import { settlementCheck } from '../../../outputs/reports/chain/verdict.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { outcomeOf, withUnusedEnergy } from '../../../outputs/reports/outcome.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
@@ -228,11 +229,11 @@ async function inspectChain(
   const checks: Check[] = [
     finished,
     ...checksOf(run, verdicts),
-    {
-      name: 'energy and money balance',
-      ok: residualWh === 0 && residualNanoEur === '0',
-      detail: `residual ${residualWh} Wh, ${residualNanoEur} nanoEUR`,
-    },
+    checkThat(
+      'energy and money balance',
+      residualWh === 0 && residualNanoEur === '0',
+      `residual ${residualWh} Wh, ${residualNanoEur} nanoEUR`,
+    ),
     settlementCheck(data, steps),
     lostCheck(genesis, data.blocks, missing),
   ];

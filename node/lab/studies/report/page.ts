@@ -5,6 +5,7 @@ import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_CATALOGUE, KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { escapeText, numberText } from '../../../outputs/charts/text.ts';
+import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
 import { explainSeedLosses, periodText } from '../../../outputs/reports/closing.ts';
 import { tabulateEffect } from '../../../outputs/reports/effect.ts';
@@ -90,11 +91,10 @@ function energySentences(data: FigureData, withTotals = true): string[] {
 
 function runSentences(input: ReportInput): string[] {
   if (input.kind === 'run') {
-    const { preset, seed, steps, ok, checks, blocks, meanBlockMs } = input.summary;
-    const failed = checks.filter((check) => !check.ok).map(({ name }) => name);
+    const { preset, seed, steps, checks, blocks, meanBlockMs } = input.summary;
     const spacing = meanBlockMs === null ? '' : `, one every ${(meanBlockMs / 1000).toFixed(2)} s`;
     return [
-      `Preset ${preset}, seed ${seed}, ${steps} steps: ${ok ? `all ${checks.length} checks passed` : `failed: ${failed.join(', ')}`}.`,
+      `Preset ${preset}, seed ${seed}, ${steps} steps. Checks: ${countChecks(checks)}.`,
       `The chain has ${blocks} blocks${spacing}; ${minedText(input.summary)}.`,
     ];
   }
@@ -167,8 +167,8 @@ function compareTable(document: CompareDocument, data: FigureData): string {
 
 function checksTable(input: ReportInput): string {
   if (input.kind !== 'run') return '';
-  const rows = input.summary.checks.map(({ name, ok, detail }) => [name, ok ? 'ok' : 'failed', detail]);
-  return tableHtml({ columns: ['check', 'result', 'detail'], rows });
+  const rows = input.summary.checks.map((check) => [check.name, readStatus(check), check.detail]);
+  return tableHtml({ columns: ['check', 'result', 'evidence'], rows });
 }
 
 function kpiRows(input: ReportInput): KpiRow[] {
@@ -256,7 +256,10 @@ function leadSentences(input: RunInput): string[] {
   return [
     `All figures are for the run's ${periodText(summary)}.${counted}`,
     ...explainSeedLosses(summary),
-    ...failed.map(({ name, detail }) => `Failed check: ${name}: ${detail}`),
+    ...failed.map(
+      ({ name, status, detail }) =>
+        `${status === 'inconclusive' ? 'Inconclusive' : 'Failed'} check: ${name}: ${detail}`,
+    ),
   ];
 }
 

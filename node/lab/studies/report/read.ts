@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
 import { chainFigures, parseCsv } from '../../../outputs/reports/html/chain.ts';
 import { damaged, type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
 import type { Outcome } from '../../../outputs/reports/outcome.ts';
@@ -27,7 +28,7 @@ export interface RunSummary {
   warmUpDays?: number;
   priceForecasts?: FigureData['forecasts'];
   blocksPerMiner?: FigureData['blocksPerMiner'];
-  checks: { name: string; ok: boolean; detail: string }[];
+  checks: StoredCheck[];
   tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;
   blocks: number;
   blocksMined: number;

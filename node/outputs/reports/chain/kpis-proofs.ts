@@ -10,8 +10,8 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
 import { proofRules } from '../../proofs/verify.ts';
+import { type Check, checkThat, concludeCheck } from './check.ts';
 import type { ChainData } from './collect.ts';
-import type { Check } from './verdict.ts';
 
 /** Number of evenly spaced characters corrupted in each proof, one at a time. */
 const CHANGES = 32;
@@ -93,11 +93,9 @@ export async function auditProofs(
 
 export function proofCheck(audit: ProofAudit | null): Check {
   const name = 'proofs hold without a node, changed ones do not';
-  if (audit === null) return { name, ok: false, detail: 'the chain has no records to prove' };
+  if (audit === null) return concludeCheck(name, { unread: 'no proof could be requested' });
+
   const { proofs, sound, planted, detected } = audit;
-  return {
-    name,
-    ok: sound === proofs && detected === planted,
-    detail: `${sound} of ${proofs} valid; ${detected} of ${planted} modifications detected`,
-  };
+  const detail = `${sound} of ${proofs} valid; ${detected} of ${planted} modifications detected`;
+  return checkThat(name, sound === proofs && detected === planted, detail);
 }

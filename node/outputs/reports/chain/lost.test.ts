@@ -13,7 +13,7 @@ function chain(...blocks: [gapMs: number, marketClockMs: number][]): BlockSeen[]
   let timestampMs = genesis.timeMs;
   return blocks.map(([gapMs, marketClockMs], index) => {
     timestampMs += gapMs;
-    return { height: index + 1, timestampMs, marketClockMs } as BlockSeen;
+    return { height: index + 1, timestampMs, marketClockMs, transactions: 1 } as BlockSeen;
   });
 }
 const isFine = (blocks: BlockSeen[], ...expired: Expired[]) => lostCheck(genesis, blocks, expired).ok;
@@ -44,9 +44,9 @@ describe('a transaction included in no block', () => {
     expect(isFine(blocks, { id: 'c', kind: 'contract', step: 3 })).toBe(false);
   });
 
-  it('counts as lost if no chain is available; without such a transaction the check passes', () => {
-    expect(isFine([], reading)).toBe(false);
-    expect(isFine([])).toBe(true);
+  it('is unknown without a chain', () => {
+    expect(lostCheck(genesis, [], [reading]).status).toBe('inconclusive');
+    expect(lostCheck(genesis, [], []).status).toBe('inconclusive');
   });
 });
 

@@ -11,8 +11,11 @@ import type { Genesis, TransactionKind } from '../../../chain/protocol/types.ts'
 import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
 import { mapPool } from '../../../daemon/rpc/concurrency.ts';
 import type { Sanction } from '../../../home/analytics/kpi/sanctions.ts';
+import { WattmeshError } from '../../../platform/util/errors.ts';
+import { listNames } from '../../../platform/util/list-names.ts';
+import { type Check, concludeCheck } from './check.ts';
 import type { BlockSeen } from './collect.ts';
-import type { Check } from './verdict.ts';
+import { NO_CHAIN } from './verdict.ts';
 
 export interface Expired {
   id: string;
@@ -21,6 +24,8 @@ export interface Expired {
   /** See `listParties`. Nodes of earlier releases do not log them. */
   parties?: string[] | undefined;
 }
+
+type Sent = Omit<Expired, 'id'>;
 
 /** Inclusion windows of household transactions; other kinds have no window here. */
 const WINDOWS: Partial<Record<TransactionKind, typeof orderWindow>> = {
@@ -39,7 +44,7 @@ const LEAST_MS = 2000;
  * leaving no chance to send a transaction that only becomes valid in it. The step is then settled without it and
  * corrected by later readings.
  */
-function openMs(genesis: Genesis, blocks: readonly BlockSeen[], { kind, step }: Expired): number {
+function openMs(genesis: Genesis, blocks: readonly BlockSeen[], { kind, step }: Sent): number {
   const window = WINDOWS[kind]?.(genesis, step);
   // Without the chain the time is unknown, which does not excuse the loss.
   if (window === undefined || blocks.length === 0) return Number.POSITIVE_INFINITY;
@@ -50,13 +55,19 @@ function openMs(genesis: Genesis, blocks: readonly BlockSeen[], { kind, step }: 
   }, 0);
 }
 
+export const BLOCK_GAP = 'by chance, no block was mined in time';
+
+export function isInBlockGap(genesis: Genesis, blocks: readonly BlockSeen[], sent: Sent): boolean {
+  return openMs(genesis, blocks, sent) < LEAST_MS;
+}
+
 /** A policy's expired transactions are issued again, and a policy file has a check of its own. */
 function isReissued(kind: TransactionKind, hasPolicyFile: boolean): boolean {
   return kind === 'announce' || (hasPolicyFile && ['suspend', 'expel', 'post'].includes(kind));
 }
 
 /** A sanction makes a household's transactions invalid, also those that were sent before it began. */
-function isBarred({ kind, step, parties = [] }: Expired, sanctions: readonly Sanction[]): boolean {
+export function isBarred({ kind, step, parties = [] }: Sent, sanctions: readonly Sanction[]): boolean {
   if (WINDOWS[kind] === undefined) return false;
 
   return sanctions.some(({ member, fromStep, untilStep }) => {
@@ -77,29 +88,45 @@ export async function findMissing(
   const isMined = await mapPool(counted, 4, ({ id }) =>
     call('tx_get', { id }).then(
       ({ blockHash }) => blockHash !== null,
-      () => false,
+      (error: unknown) => {
+        // A node that does not answer says nothing about the transaction.
+        if (error instanceof WattmeshError && ['TX_DROPPED', 'TX_NOT_FOUND'].includes(error.code))
+          return false;
+        throw error;
+      },
     ),
   );
   return counted.filter((_, i) => !isMined[i]);
 }
 
-/** `expired`: those that no block holds. `blocks`: the main chain, ascending. */
+/** Such as "3 (n02 was down), 1 (ORDER_CREDIT)". */
+export function countCauses(causes: readonly string[]): string {
+  const count = (cause: string): string => `${causes.filter((each) => each === cause).length} (${cause})`;
+  return listNames([...new Set(causes)].map(count));
+}
+
+/** `expired`: those that no block holds. `blocks`: the main chain, ascending. `explain` gives an observed cause. */
 export function lostCheck(
   genesis: Genesis,
   blocks: readonly BlockSeen[],
   expired: readonly Expired[],
+  explain: (transaction: Expired) => string | null = () => null,
 ): Check {
-  const lost = expired.filter((one) => openMs(genesis, blocks, one) >= LEAST_MS);
   const name = 'no transaction was lost';
-  if (lost.length > 0) {
-    const ids = lost.slice(0, 3).map(({ id, kind, step }) => `${kind} of step ${step} (${id})`);
-    return {
-      name,
-      ok: false,
-      detail: `${lost.length} expired although blocks were mined in time: ${ids.join(', ')}`,
-    };
-  }
-  if (expired.length === 0) return { name, ok: true, detail: 'none expired outside a block' };
-  const detail = `${expired.length} expired because, by chance, no block was mined in their window`;
-  return { name, ok: true, detail };
+  if (blocks.length === 0) return concludeCheck(name, { unread: NO_CHAIN });
+
+  const causes = expired.map(
+    (one) => explain(one) ?? (isInBlockGap(genesis, blocks, one) ? BLOCK_GAP : null),
+  );
+  const lost = expired.filter((_, i) => causes[i] === null);
+  const ids = lost.slice(0, 3).map(({ id, kind, step }) => `${kind} of step ${step} (${id})`);
+
+  const mined = blocks.reduce((sum, { transactions }) => sum + transactions, 0);
+  return concludeCheck(name, {
+    observed: mined + expired.length,
+    evidence: `${mined} in final blocks; expired: ${countCauses(causes.filter((cause) => cause !== null)) || 'none'}`,
+    failure:
+      lost.length > 0 && `${lost.length} expired although blocks were mined in time: ${ids.join(', ')}`,
+    skip: 'no transaction is final yet',
+  });
 }

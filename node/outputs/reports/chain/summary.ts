@@ -13,11 +13,12 @@ import { type Outcome, outcomeLines } from '../outcome.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
 import { type RegulatorReport, regulatorLines } from '../regulator.ts';
 import { tableLines } from '../terminal/table.ts';
+import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
 import { eurText } from './csv.ts';
 import { staleRateAt } from './stale-rate.ts';
 import { groupByStep, lineOf } from './steps.ts';
-import type { Check, NodeVerdict, Verdict } from './verdict.ts';
+import type { NodeVerdict, Verdict } from './verdict.ts';
 
 export interface TierSummary {
   trades: number;

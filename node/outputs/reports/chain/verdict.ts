@@ -1,5 +1,6 @@
 /** Results of the checks that end a testnet or simulation run. */
 
+import { type Check, concludeCheck } from './check.ts';
 import type { ChainData } from './collect.ts';
 
 export interface NodeVerdict {
@@ -19,29 +20,26 @@ export interface NodeVerdict {
   failedHeight: number | null;
 }
 
-export interface Check {
-  name: string;
-  ok: boolean;
-  detail: string;
-  /** Location of the failure; absent if the check passed or the failure has no specific location. */
-  nodes?: readonly string[];
-  heights?: readonly number[];
-}
-
 export interface Verdict {
   nodes: NodeVerdict[];
   checks: Check[];
 }
 
+export const NO_CHAIN = 'no node returned its full chain';
+
 /** Checks that final blocks have settled every step of the range, or closed it as an outage. */
 export function settlementCheck(data: ChainData, steps: number): Check {
   const name = 'the final blocks settle every step';
-  if (!data.complete) return { name, ok: false, detail: 'no node returned its full chain' };
+  if (!data.complete) return concludeCheck(name, { unread: NO_CHAIN });
+
   const settled = new Set(data.settlements.map((line) => line.step));
   const isEmpty = (step: number) =>
     data.emptyRanges.some((range) => step >= range.firstStep && step < range.endStep);
   const all = Array.from({ length: steps }, (_, step) => step);
   const open = all.filter((step) => !settled.has(step) && !isEmpty(step));
-  const detail = open.length === 0 ? `${steps} steps` : `unsettled: ${open.join(' ')}`;
-  return { name, ok: open.length === 0, detail };
+  return concludeCheck(name, {
+    observed: steps,
+    evidence: `${steps} steps`,
+    failure: open.length > 0 && `unsettled: ${open.join(' ')}`,
+  });
 }

@@ -1,10 +1,11 @@
 /** A testnet's warm-up and the effect of its policy, from market-only studies of its homes. */
-import type { TestnetDescription } from '../../../../testnet/setup/description.ts';
-import { presetOf } from '../../../inputs/community/configured.ts';
-import { lightOf, type Manifest } from '../../../inputs/community/manifest.ts';
-import { loadRunPrices } from '../../../inputs/community/prices.ts';
-import { type CompanionStudy, startCompanionStudy } from '../../../lab/studies/objectives/companion.ts';
-import { installHasher } from '../../../platform/crypto/hasher.ts';
+
+import { presetOf } from '../../node/inputs/community/configured.ts';
+import { lightOf, type Manifest } from '../../node/inputs/community/manifest.ts';
+import { loadRunPrices } from '../../node/inputs/community/prices.ts';
+import { type CompanionStudy, startCompanionStudy } from '../../node/lab/studies/objectives/companion.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
+import type { TestnetDescription } from '../setup/description.ts';
 
 export async function studyTestnet(
   manifest: Manifest,

@@ -22,7 +22,21 @@ function begun(): Ledger {
   return ledger;
 }
 
+/** A's accounts, once its new blocks have been read and found empty. */
+function account(ledger: Ledger) {
+  for (const { hash } of ledger.missingBodies()) ledger.onBody(hash, []);
+  return ledger.account('A');
+}
+
 describe('the observer ledger', () => {
+  it('takes neither an unread node nor an unread block for a loss', () => {
+    const ledger = begun();
+    expect(ledger.account('B')).toBeNull();
+
+    tell(ledger, 'A', branch('b', 4, 6), 2);
+    expect(ledger.account('A')).toBeNull();
+  });
+
   it('requests each block once, oldest first', () => {
     const ledger = createLedger(DEPTH);
     tell(ledger, 'A', branch('a', 1, 3));
@@ -37,16 +51,16 @@ describe('the observer ledger', () => {
     // u is in a4, so it has depth 2 at tip a5.
     expect(ledger.account('A')).toMatchObject({ transactions: 2, final: 1, confirmed: 1, outside: [] });
     tell(ledger, 'A', branch('a', 6, 6), 2);
-    expect(ledger.account('A')).toMatchObject({ final: 1, confirmed: 2 });
+    expect(account(ledger)).toMatchObject({ final: 1, confirmed: 2 });
     tell(ledger, 'A', branch('a', 7, 7), 4);
-    expect(ledger.account('A')).toMatchObject({ final: 2, confirmed: 2 });
+    expect(account(ledger)).toMatchObject({ final: 2, confirmed: 2 });
   });
 
   it('handles a block whose status arrives before its body', () => {
     const ledger = createLedger(DEPTH);
     tell(ledger, 'A', branch('a', 1, 5), 3);
     ledger.onBody('a1', [tx('t')]);
-    expect(ledger.account('A')).toMatchObject({ final: 1 });
+    expect(account(ledger)).toMatchObject({ final: 1 });
   });
 
   it('tracks transactions that a reorganisation removed, re-included or left out', () => {
@@ -77,7 +91,7 @@ describe('the observer ledger', () => {
       { invariant: 'a final block changed', nodes: ['A'], heights: [2] },
       { invariant: 'two final blocks at one height', nodes: ['A', 'A'], heights: [2] },
     ]);
-    expect(ledger.account('A').finalLost).toEqual([{ id: 't', nodes: ['A'], heights: [2] }]);
+    expect(account(ledger).finalLost).toEqual([{ id: 't', nodes: ['A'], heights: [2] }]);
   });
 
   it('detects conflicting blocks on two nodes only when both are final', () => {

@@ -30,7 +30,7 @@ export function joined(views: readonly TipView[], reference: readonly BlockRef[]
 
 async function lastBlocks({ url }: NodeAddress, limit: number): Promise<BlockRef[]> {
   try {
-    const { items } = await callOf({ url, timeoutMs: ANSWER_LIMIT_MS })('chain_getBlocks', {
+    const { items } = await callOf({ url, timeoutMs: ANSWER_LIMIT_MS })('chain_getHeaders', {
       limit,
       order: 'desc',
     });
@@ -49,16 +49,20 @@ export interface TipWait {
   top: BlockRef | null;
 }
 
-/** Polls until all `wanted` nodes share the highest tip of `all`, or until the timeout. */
+/** Polls until the named nodes, by default all that run, share the highest tip, or until the timeout. */
 export async function waitForOneTip(
-  all: readonly NodeAddress[],
-  wanted: readonly string[],
+  listRunning: () => readonly NodeAddress[],
+  names: readonly string[] | undefined,
   options: { limitMs: number; signal: AbortSignal },
 ): Promise<TipWait> {
   const startMs = performance.now();
   const times = new Map<string, number>();
   for (;;) {
     options.signal.throwIfAborted();
+    const all = listRunning();
+    const wanted = all.flatMap(({ name }) => (names === undefined || names.includes(name) ? name : []));
+    if (wanted.length === 0) return { times, missing: [], top: null };
+
     const views = await Promise.all(
       all.map(async (address) => ({ name: address.name, blocks: await lastBlocks(address, 2) })),
     );
@@ -68,13 +72,14 @@ export async function waitForOneTip(
     const source = all.find(({ name }) => name === highest.name)!;
     const reference = highest.blocks.length === 0 ? [] : await lastBlocks(source, REFERENCE_BLOCKS);
     const inside = joined(views, reference);
+
     // Measured after the responses: a slow response counts towards the node's time.
     const elapsedMs = performance.now() - startMs;
     for (const name of wanted) {
       if (!inside.has(name)) times.delete(name);
       else if (!times.has(name)) times.set(name, elapsedMs);
     }
-    if (times.size === wanted.length || elapsedMs > options.limitMs) {
+    if (wanted.every((name) => times.has(name)) || elapsedMs > options.limitMs) {
       const missing = views
         .filter(({ name }) => wanted.includes(name) && !times.has(name))
         .map(({ name, blocks }) => ({ name, tip: blocks[0] ?? null }));

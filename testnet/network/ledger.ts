@@ -58,8 +58,9 @@ export interface Ledger {
   /** Blocks named by a node whose contents are unknown, oldest first. */
   missingBodies(): { node: string; hash: string; height: number }[];
   violations(): readonly Violation[];
-  /** Classifies every transaction against the main chain of the reference node, on which all agree. */
-  account(reference: string): Accounts;
+  /** Classifies every transaction against the main chain of the reference node; null if that was not read whole. */
+  account(reference: string): Accounts | null;
+  countFinal(): { blocks: number; transactions: number };
 }
 
 /** Blocks that once held a transaction: on the main chain of which nodes, and at which heights. */
@@ -137,6 +138,10 @@ export function createLedger(confirmationDepth: number): Ledger {
     missingBodies: () => [...state.wanted.values()].sort((a, b) => a.height - b.height),
     violations: () => state.violations,
     account: (reference) => account(state, reference),
+    countFinal: () => ({
+      blocks: [...state.finals.keys()].filter((height) => height > 0).length,
+      transactions: [...state.transactions.values()].filter(({ best }) => best === 'final').length,
+    }),
   };
 }
 
@@ -180,7 +185,8 @@ function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainV
   // A shorter chain may be the better one.
   for (let height = tip.height + 1; memory.chain.delete(height); height++);
   const confirmedUntil = tip.height - state.confirmationDepth + 1;
-  const from = memory.tip === null ? 0 : Math.min(memory.finalHeight, blocks[0]?.height ?? tip.height);
+  const lowest = blocks[0]?.height ?? tip.height;
+  const from = memory.tip === null ? lowest : Math.min(memory.finalHeight, lowest);
   for (let height = Math.max(0, from - state.confirmationDepth); height <= tip.height; height++) {
     const hash = memory.chain.get(height);
     if (hash === undefined) continue;
@@ -231,9 +237,11 @@ function heldOf({ places }: State, blocks: ReadonlySet<string>): Held {
   };
 }
 
-function account(state: State, reference: string): Accounts {
-  const chain = state.nodes.get(reference)?.chain ?? new Map<number, string>();
-  const main = new Set(chain.values());
+function account(state: State, reference: string): Accounts | null {
+  // What was not read is unknown, not absent.
+  const main = new Set(state.nodes.get(reference)?.chain.values());
+  if (main.size === 0 || [...main].some((hash) => !state.bodies.has(hash))) return null;
+
   const accounts: Accounts = {
     finalLost: [],
     confirmedLost: [],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { requirePreset } from '../../../inputs/community/configured.ts';
-import { createManifest, lightOf } from '../../../inputs/community/manifest.ts';
-import { studyTestnet } from './effect.ts';
+import { requirePreset } from '../../node/inputs/community/configured.ts';
+import { createManifest, lightOf } from '../../node/inputs/community/manifest.ts';
+import { studyTestnet } from './study.ts';
 
 /** The flows of a testnet's first step, without its policy. */
 async function flowsOf(preset: string, asked: { prosumers?: number; nodesPerProcess?: number }) {

@@ -7,6 +7,9 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
 import type { Testnet } from '../launcher/state.ts';
 
+/** Each flip reads and writes a file. */
+export const MAX_FLIPS = 1000;
+
 export interface Flip {
   file: string;
   offset: number;

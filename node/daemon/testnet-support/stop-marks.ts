@@ -1,0 +1,20 @@
+/** A file in a process's folder says that a command stopped or paused it, which tells that from a crash. */
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { METERS, processFolder } from '../../inputs/community/folder.ts';
+
+const MARK = 'stopped';
+
+export function markStopped(folder: string): void {
+  writeFileSync(join(folder, MARK), '');
+}
+
+export function clearStopMark(folder: string): void {
+  rmSync(join(folder, MARK), { force: true });
+}
+
+/** The marked nodes of the testnet in `dir`, and `meters` if they are marked. */
+export function listStopped(dir: string, nodes: readonly { name: string }[]): string[] {
+  const names = [...nodes.map(({ name }) => name), METERS];
+  return names.filter((name) => existsSync(join(processFolder(dir, name), MARK)));
+}

@@ -1,0 +1,86 @@
+/** The result of one check of a simulation, a testnet or a chaos scenario. */
+
+/**
+ * `passed` rests on at least one observation, and `failed` on a counter-example. `skipped`: the run gave the check nothing
+ * to observe. `inconclusive`: evidence should exist, but could not be read.
+ */
+export type CheckStatus = 'passed' | 'failed' | 'skipped' | 'inconclusive';
+
+export interface Check {
+  name: string;
+  /** False if it failed or is inconclusive. */
+  ok: boolean;
+  status: CheckStatus;
+  /** The evidence, the counter-example, or why there is neither. */
+  detail: string;
+  /** Where it failed, if the failure has a place. */
+  nodes?: readonly string[];
+  heights?: readonly number[];
+}
+
+/** An empty text or false: there is none. */
+type Reason = string | false | undefined;
+
+export interface Findings extends Pick<Check, 'nodes' | 'heights'> {
+  /** The number of observations, and what they showed. */
+  observed?: number;
+  evidence?: string;
+  /** A counter-example. */
+  failure?: Reason;
+  /** What could not be read. */
+  unread?: Reason;
+  /** Why the run may have nothing to observe. Without it, a check with no observation is inconclusive. */
+  skip?: Reason;
+}
+
+export function concludeCheck(name: string, findings: Findings): Check {
+  const { observed = 0, evidence = '', failure, unread, skip, nodes = [], heights = [] } = findings;
+  const place = nodes.length > 0 && { nodes: [...new Set(nodes)], heights: [...new Set(heights)] };
+
+  if (failure) return { name, ok: false, status: 'failed', detail: failure, ...place };
+  if (unread) return { name, ok: false, status: 'inconclusive', detail: unread };
+  if (observed > 0) return { name, ok: true, status: 'passed', detail: evidence };
+  if (skip) return { name, ok: true, status: 'skipped', detail: skip };
+  return { name, ok: false, status: 'inconclusive', detail: 'nothing was observed' };
+}
+
+/** A check of one observation, which `detail` describes either way. */
+export function checkThat(name: string, holds: boolean, detail: string): Check {
+  return concludeCheck(name, { observed: 1, evidence: detail, failure: !holds && detail });
+}
+
+/** Summaries of earlier releases have no status. */
+export type StoredCheck = Pick<Check, 'name' | 'ok' | 'detail'> & { status?: CheckStatus };
+
+export function readStatus({ ok, status }: StoredCheck): CheckStatus {
+  return status ?? (ok ? 'passed' : 'failed');
+}
+
+export function combineStatuses(checks: readonly Check[]): Exclude<CheckStatus, 'skipped'> {
+  if (checks.some(({ status }) => status === 'failed')) return 'failed';
+  return checks.every(({ ok }) => ok) ? 'passed' : 'inconclusive';
+}
+
+/** Such as "all 19 passed" or "17 passed, 1 failed, 1 skipped". */
+export function countChecks(checks: readonly StoredCheck[]): string {
+  const statuses = checks.map(readStatus);
+  if (statuses.every((status) => status === 'passed')) return `all ${checks.length} passed`;
+
+  const counts = ['passed', 'failed', 'inconclusive', 'skipped'].flatMap((status) => {
+    const count = statuses.filter((each) => each === status).length;
+    return count === 0 ? [] : `${count} ${status}`;
+  });
+  return counts.join(', ');
+}
+
+const LABELS = { passed: 'ok    ', failed: 'FAILED', skipped: 'skipped', inconclusive: 'INCONCLUSIVE' };
+
+export function formatCheck({ status, name, detail }: Check): string {
+  return `  ${LABELS[status]} ${name}: ${detail}`;
+}
+
+/** One line, and one more for each check that did not pass. */
+export function summariseChecks(checks: readonly Check[]): string[] {
+  const others = checks.filter(({ status }) => status !== 'passed');
+  return [`Checks: ${countChecks(checks)}`, ...others.map(formatCheck)];
+}

@@ -1,0 +1,84 @@
+/** Finds the observed cause for which a node's transaction of a step may be missing. */
+import { deliveryStartMs, orderWindow, readingWindow } from '../../node/chain/market/windows.ts';
+import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
+import { METERS } from '../../node/inputs/community/folder.ts';
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
+import type { Expired } from '../../node/outputs/reports/chain/lost.ts';
+import type { Evidence } from './evidence.ts';
+
+/** Null: nothing was observed that explains it. */
+export type Explain = (transaction: Omit<Expired, 'id'>) => string | null;
+
+/** The evidence, with what every check of the market derives from it. */
+export interface MarketEvidence extends Evidence {
+  genesis: Genesis;
+  explain: Explain;
+}
+
+export function describeDisturbance(name: string, { cause }: Disturbance): string {
+  const texts: Record<Disturbance['cause'], string> = {
+    down: `${name} was down`,
+    stalled: `${name} was paused, or the machine lagged`,
+    links: 'links were cut or slowed',
+    clock: `the clock of ${name} was skewed`,
+    meter: `the meter of ${name} was late`,
+  };
+  return texts[cause];
+}
+
+/** The node that sends the transactions of an account, such as `p-0003` or `oracle-0`. */
+export function findOwner(account: string, nodes: readonly ManifestNode[]): ManifestNode | undefined {
+  return nodes.find(
+    ({ member, oracle, roles }) =>
+      (member !== null && account === accountName(member)) ||
+      account === `oracle-${oracle}` ||
+      (account === accountName(NETWORK_OPERATOR) && roles.includes('network-operator')),
+  );
+}
+
+const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
+
+export function createExplain(
+  { manifest, nodes, stopped, lines, data }: Evidence,
+  genesis: Genesis,
+): Explain {
+  const disturbances = nodes.flatMap(({ node, activity }) =>
+    (activity?.disturbances ?? []).map((disturbance) => ({ node, ...disturbance })),
+  );
+  const lastMeteredStep = lines.at(-1)?.step ?? -1;
+
+  return ({ kind, step, parties = [] }) => {
+    const isReading = kind === 'reading';
+    // An oracle's observation carries the oracle's number where others carry a member's.
+    const owners =
+      kind === 'observation'
+        ? manifest.nodes.filter(({ oracle }) => oracle !== null)
+        : parties.flatMap((account) => findOwner(account, manifest.nodes) ?? []);
+
+    const absent = owners.find(({ name }) => stopped.includes(name));
+    if (absent !== undefined) return `${absent.name} was stopped`;
+    // The meters record a step before they publish its last reading.
+    if (isReading && stopped.includes(METERS) && step >= lastMeteredStep) return 'the meters were stopped';
+    if (disturbances.length === 0) return null;
+
+    // The market clock lags, so a window is open until a block closes it.
+    const window = (isReading ? readingWindow : orderWindow)(genesis, step);
+    const fromMs = isReading ? deliveryStartMs(genesis, step) : window.fromMs;
+    const closing = data.blocks.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
+    const during = disturbances.filter(
+      (each) =>
+        (isReading || each.cause !== 'meter') &&
+        each.fromMs <= (closing?.timestampMs ?? Number.POSITIVE_INFINITY) &&
+        (each.untilMs ?? Number.POSITIVE_INFINITY) >= fromMs,
+    );
+
+    // Link faults and wrong clocks fork the chain for everybody, and a light node depends on the full node it follows.
+    const cause =
+      during.find(({ node }) => owners.some(({ name }) => name === node.name)) ??
+      during.find((each) => each.cause === 'links' || each.cause === 'clock') ??
+      during.find((each) => each.cause !== 'meter' && !isLight(each.node) && owners.some(isLight));
+    return cause === undefined ? null : describeDisturbance(cause.node.name, cause);
+  };
+}

@@ -1,0 +1,167 @@
+/** Compares the energy on the chain with the homes' meters, with their load, sun and battery, and with the feeder. */
+import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
+import { isMinerOnly } from '../../node/inputs/community/manifest.ts';
+import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
+import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
+import { isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
+import { groupByStep } from '../../node/outputs/reports/chain/steps.ts';
+import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
+import type { MarketEvidence } from './causes.ts';
+import { combineFlows, listSimulatedHomes, type NodeRecord } from './records.ts';
+
+/**
+ * Counters are rounded down: load, charge, loss and export on one side of a home's balance, PV and import on the other, at
+ * both ends of a step.
+ */
+const ROUNDING_WH = 4;
+
+interface Home extends NodeRecord {
+  member: string;
+  /** Its settled steps that have a reading, in order. */
+  read: Settlement[];
+}
+
+function listHomes({ nodes, data }: MarketEvidence): Home[] {
+  const byMember = new Map<string, Settlement[]>();
+  for (const line of data.settlements) {
+    if (!line.substituted) getOrInsert(byMember, line.member, () => []).push(line);
+  }
+
+  return nodes.flatMap((record) =>
+    [...listSimulatedHomes([record])].map((member) => ({
+      ...record,
+      member,
+      read: byMember.get(member) ?? [],
+    })),
+  );
+}
+
+/** A disturbed node may close a step on an earlier reading, which moves energy into the next step. */
+function isCalm({ explain }: MarketEvidence, member: string, step: number): boolean {
+  return step < 0 || explain({ kind: 'reading', step, parties: [member] }) === null;
+}
+
+function describeGaps({ data, problems }: MarketEvidence): Findings {
+  return {
+    unread: data.complete ? problems[0] : NO_CHAIN,
+    skip: 'no undisturbed step has a reading and a record of its simulated home',
+  };
+}
+
+/** Totals since step 0, in which errors of timing cancel. */
+export function checkTotals(evidence: MarketEvidence): Check {
+  const counters = new Map(evidence.lines.map(({ step, homes }) => [step, homes]));
+
+  const compared = listHomes(evidence).flatMap(({ node, member, read, deliveries }) => {
+    const delivered = new Map(deliveries.map((delivery) => [delivery.step, delivery]));
+    let [importWh, exportWh] = [0, 0];
+
+    const totals = read.flatMap(({ step, ...line }, i) => {
+      importWh += line.importWh;
+      exportWh += line.exportWh;
+      const { importRegisterWh, exportRegisterWh } =
+        delivered.get(step) ?? counters.get(step)?.[member] ?? {};
+      if (importRegisterWh === undefined) return [];
+
+      const isEqual = importWh === importRegisterWh && exportWh === exportRegisterWh;
+      const text = `${node.name} has ${importWh} Wh import and ${exportWh} Wh export by step ${step} (meter: ${importRegisterWh} and ${exportRegisterWh})`;
+      return { node: node.name, step, readings: i + 1, isEqual, text };
+    });
+    return totals.findLast(({ step, isEqual }) => isEqual || isCalm(evidence, member, step)) ?? [];
+  });
+
+  const wrong = compared.filter(({ isEqual }) => !isEqual);
+  const readings = compared.reduce((sum, home) => sum + home.readings, 0);
+  return concludeCheck("each home's total energy on the chain equals its meter's", {
+    ...describeGaps(evidence),
+    observed: compared.length,
+    evidence: `import and export of ${compared.length} homes, from ${readings} readings`,
+    failure: listNames(
+      wrong.map(({ text }) => text),
+      3,
+    ),
+    nodes: wrong.map(({ node }) => node),
+  });
+}
+
+/** Load + charge - PV must equal import - export in most of each home's steps that have a reading at both ends. */
+export function checkBalances(evidence: MarketEvidence): Check {
+  const flowsOf = combineFlows(evidence);
+
+  const homes = listHomes(evidence).map(({ node, member, read }) => {
+    const gapsWh = read.flatMap(({ step, importWh, exportWh }, i) => {
+      const isWhole = step >= evidence.fromStep && (read[i - 1]?.step ?? -1) === step - 1;
+      const flows = isWhole ? flowsOf(member, step) : null;
+      if (flows?.chargedWh === undefined) return [];
+
+      const gapWh = Math.abs(flows.loadWh + flows.chargedWh - flows.pvWh - (importWh - exportWh));
+      const counts = gapWh <= ROUNDING_WH || [step - 1, step].every((each) => isCalm(evidence, member, each));
+      return counts ? gapWh : [];
+    });
+    return {
+      node: node.name,
+      compared: gapsWh.length,
+      apart: gapsWh.filter((wh) => wh > ROUNDING_WH).length,
+    };
+  });
+
+  const compared = homes.reduce((sum, home) => sum + home.compared, 0);
+  const apart = homes.reduce((sum, home) => sum + home.apart, 0);
+  const wrong = homes.flatMap((home) => (2 * home.apart > home.compared ? home.node : []));
+  const summary = `readings compared: ${compared}${apart === 0 ? '' : `, more than ${ROUNDING_WH} Wh apart: ${apart}`}`;
+  return concludeCheck('load, sun and battery of the homes agree with their meters in most steps', {
+    ...describeGaps(evidence),
+    observed: compared,
+    evidence: summary,
+    failure: wrong.length > 0 && `${summary}, which are most steps of ${listNames(wrong)}`,
+    nodes: wrong,
+  });
+}
+
+/**
+ * Compares the steps in which every home has a reading, as in the step before, so that there is no catch-up. The
+ * simulated feeder serves the testnet's homes, not households that joined later.
+ */
+export function checkFeeder(evidence: MarketEvidence): Check {
+  const name = "the feeder's meter agrees with the members' in most steps";
+  const { manifest, genesis, nodes, data, fromStep } = evidence;
+  const hasOperator = manifest.nodes.some(({ roles }) => roles.includes('network-operator'));
+  if (!hasOperator || nodes.some(({ deliveries }) => deliveries.length > 0)) {
+    return concludeCheck(name, { skip: 'no meter reads the feeder of this testnet' });
+  }
+  if (manifest.nodes.some(({ meter }) => meter !== undefined)) {
+    return concludeCheck(name, { skip: 'the simulated feeder does not carry the energy of a real meter' });
+  }
+
+  const homes = manifest.nodes.filter((node) => node.member !== null && !isMinerOnly(node)).length;
+  const byStep = groupByStep(data.settlements);
+  const isRead = (step: number): boolean =>
+    step < 0 || byStep.get(step)?.filter(({ substituted }) => !substituted).length === homes;
+  const isSound = (step: number): boolean =>
+    step < 0 ||
+    (!isInBlockGap(genesis, data.blocks, { kind: 'reading', step }) &&
+      isCalm(evidence, accountName(NETWORK_OPERATOR), step) &&
+      byStep.get(step)!.every(({ member }) => isCalm(evidence, member, step)));
+
+  const whole = [...byStep].flatMap(([step, lines]) =>
+    step >= fromStep && lines.length === homes && isRead(step) && isRead(step - 1) ? step : [],
+  );
+  const isOutside = new Map(data.feederChecks.map(({ step, outside }) => [step, outside]));
+  const agreed = whole.filter((step) => isOutside.get(step) === false);
+  const apart = whole.filter((step) => isOutside.get(step) !== false && isSound(step) && isSound(step - 1));
+
+  const compared = agreed.length + apart.length;
+  const summary =
+    apart.length === 0
+      ? `steps compared: ${compared}`
+      : `missing or outside tolerance in step ${apart.join(' ')}, of ${compared} compared`;
+  return concludeCheck(name, {
+    observed: compared,
+    evidence: summary,
+    failure: apart.length > agreed.length && summary,
+    unread: !data.complete && NO_CHAIN,
+    skip: 'no undisturbed step has a reading of every home at both ends',
+  });
+}

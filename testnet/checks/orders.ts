@@ -1,0 +1,109 @@
+/** Checks that what the homes' agents decided to trade reached the chain. */
+import { accountName } from '../../node/chain/protocol/accounts.ts';
+import type { DecidedTrade } from '../../node/daemon/rpc/schema/lab-activity.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
+import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
+import { BLOCK_GAP, countCauses, isBarred, isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
+import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
+import { listNames } from '../../node/platform/util/list-names.ts';
+import type { MarketEvidence } from './causes.ts';
+import type { NodeRecord } from './records.ts';
+
+const NAME = 'what the agents decided to order reached a block';
+
+/** No sound agent causes these, so they are no excuse. */
+const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKNOWN_ACCOUNT', 'TX_VERSION'];
+
+interface Decision extends DecidedTrade {
+  record: NodeRecord;
+  member: string;
+}
+
+function indexMined({ orders, trades }: ChainData): Set<string> {
+  const contracts = trades.filter(({ kind }) => kind === 'P2P');
+  return new Set([
+    ...orders.map(({ account, step, energyWh }) => `order ${account} ${step} ${energyWh}`),
+    ...contracts.flatMap(({ seller, buyer, step, energyWh }) =>
+      [seller, buyer].map((member) => `contract ${member} ${step} ${energyWh}`),
+    ),
+  ]);
+}
+
+/** A cause outside the agent and its node. */
+function findOutsideCause({ genesis, data, explain }: MarketEvidence, decision: Decision): string | null {
+  const { kind, step, member, partner } = decision;
+  const sent = { kind, step, parties: partner === undefined ? [member] : [member, partner] };
+
+  if (isBarred(sent, data.sanctions ?? [])) return 'a sanction barred it';
+  return explain(sent) ?? (isInBlockGap(genesis, data.blocks, sent) ? BLOCK_GAP : null);
+}
+
+/** The code with which a node refused or dropped it. Whether an expiry was a loss is another check's question. */
+function findRefusal(
+  { nodes, missing }: MarketEvidence,
+  { record, member, kind, step }: Decision,
+): string | null {
+  const kinds = kind === 'order' ? ['order', 'sealedOrder', 'reveal'] : [kind];
+  const matches = (other: { kind: string; step: number }): boolean =>
+    other.step === step && kinds.includes(other.kind);
+
+  const hasExpired = missing.some((each) => matches(each) && each.parties?.includes(member));
+  const refusals = nodes.flatMap(
+    (each) =>
+      each.activity?.refused.filter(({ parties }) => parties?.includes(member) ?? each === record) ?? [],
+  );
+  return refusals.find(matches)?.code ?? (hasExpired ? 'TX_EXPIRED' : null);
+}
+
+export function checkOrders(evidence: MarketEvidence): Check {
+  const { manifest, nodes, data, problems, steps } = evidence;
+  if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
+
+  const homes = nodes.filter(({ node, activity }) => node.member !== null && activity !== null);
+  const decided = homes.flatMap((record) =>
+    record.activity!.decided.flatMap((each) =>
+      each.step < steps ? { ...each, record, member: accountName(record.node.member!) } : [],
+    ),
+  );
+  const mined = indexMined(data);
+  const absent = decided.filter(
+    ({ kind, member, step, energyWh }) => !mined.has(`${kind} ${member} ${step} ${energyWh}`),
+  );
+  const reached = decided.length - absent.length;
+
+  const causes: string[] = [];
+  const failures: { node: string; text: string }[] = [];
+  for (const decision of absent) {
+    const refusal = findRefusal(evidence, decision);
+    // A market in which everything is refused is broken, whatever the reason.
+    const isExcuse = refusal !== null && !DEFECTS.includes(refusal) && reached > 0;
+    const cause = findOutsideCause(evidence, decision) ?? (isExcuse ? refusal : null);
+
+    const text = `${decision.kind} of step ${decision.step} (${refusal ?? 'no reason was recorded'})`;
+    if (cause === null) failures.push({ node: decision.record.node.name, text });
+    else causes.push(cause);
+  }
+
+  for (const { node, activity } of homes) {
+    const failed = activity!.refused.find(({ code }) => code === 'AGENT_FAILED');
+    if (failed !== undefined)
+      failures.unshift({ node: node.name, text: `agent failed in step ${failed.step}` });
+  }
+
+  const counts = `${reached} of ${decided.length} orders and contracts`;
+  const summary = causes.length === 0 ? counts : `${counts}; the others: ${countCauses(causes)}`;
+  const idle = manifest.agents === false ? 'the homes have no agents' : 'no agent recorded an order';
+  return concludeCheck(NAME, {
+    observed: reached,
+    evidence: summary,
+    failure:
+      failures.length > 0 &&
+      `${counts}; ${listNames(
+        failures.map(({ node, text }) => `${node}'s ${text}`),
+        3,
+      )}`,
+    unread: problems[0],
+    skip: decided.length === 0 ? idle : summary,
+    nodes: failures.map(({ node }) => node),
+  });
+}

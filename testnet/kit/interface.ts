@@ -1,0 +1,126 @@
+/** The types of `wattmesh/testnet`: docs/guides/test-kit.md. Every name here is a compatibility promise. */
+import type { Client } from '../../node/library/client.ts';
+import type { Signal } from '../../node/library/simulate-options.ts';
+
+/** The options of `wattmesh testnet run`, in camel case, and `agents`, `from` and `signal`. */
+export interface TestnetOptions {
+  /** Default: demo. */
+  preset?: string | undefined;
+  /** Path of a community file. */
+  community?: string | undefined;
+  /** Path of a configuration file of the Prosumers project. */
+  config?: string | undefined;
+  /** Default: 42. */
+  seed?: number | string | undefined;
+  /** Default: 10. A chain with fewer is for development. */
+  miners?: number | undefined;
+  /** Homes on light nodes, besides the miners. */
+  prosumers?: number | undefined;
+  /** False: the homes report readings, and only the caller places orders. */
+  agents?: boolean | undefined;
+  nodesPerProcess?: number | undefined;
+  /** A built-in objective, or the path of a policy file. */
+  policy?: string | undefined;
+  protectMembers?: boolean | undefined;
+  /** Path of a price file. */
+  prices?: string | undefined;
+  /** These override what is detected in it. */
+  zone?: string | undefined;
+  priceColumn?: string | undefined;
+  priceUnit?: 'EUR/MWh' | 'EUR/kWh' | 'ct/kWh' | undefined;
+  priceTimeZone?: string | undefined;
+  priceTimeFormat?: string | undefined;
+  priceDateOrder?: 'dmy' | 'mdy' | 'ymd' | undefined;
+  priceDecimalMark?: 'point' | 'comma' | undefined;
+  priceSheet?: string | undefined;
+  /** YYYY-MM-DD */
+  date?: string | undefined;
+  startHour?: number | undefined;
+  warmUpDays?: number | undefined;
+  /** The steps that price and meter files must cover. The network does not stop there. */
+  steps?: number | undefined;
+  /** A new or empty folder, which is kept. Default: a temporary one, which `close` deletes. */
+  dir?: string | undefined;
+  /** Default: free ports. */
+  portBase?: number | undefined;
+  /** The highest rate of the clock. Default: as fast as the nodes keep up. */
+  speed?: number | undefined;
+  /** The clock never stands, and `advance` only waits. */
+  realTime?: boolean | undefined;
+  /** Continues a copy of the folder that `save` wrote. Only `dir`, `speed` and `signal` go with it. */
+  from?: string | undefined;
+  /** Aborts the start and every wait. */
+  signal?: Signal | undefined;
+}
+
+export interface TestnetNode {
+  readonly name: string;
+  /** Its JSON-RPC address and dashboard. */
+  readonly url: string;
+  /** Such as `p-0003`; null for a node without a member. */
+  readonly member: string | null;
+  /** For a client of your own, while the node runs. */
+  readonly token: string | undefined;
+  /** Sends the token. */
+  readonly call: Client['call'];
+}
+
+export interface TestnetCheck {
+  name: string;
+  /** `skipped`: there was nothing to observe. `inconclusive`: the evidence could not be read. */
+  status: 'passed' | 'failed' | 'skipped' | 'inconclusive';
+  /** False if it failed or is inconclusive. */
+  ok: boolean;
+  /** The evidence, or the counter-example. */
+  detail: string;
+}
+
+/** A running network. A node is named by its name, member id or peer id. Errors are of the class `WattmeshError`. */
+export interface ScenarioNet {
+  /** The testnet's folder, with each node's log. */
+  readonly dir: string;
+  /** The miners come first. */
+  readonly nodes: readonly { readonly name: string; readonly url: string }[];
+  node(name: string): TestnetNode;
+  /**
+   * Runs until that many more steps are settled, or the highest tip has grown by that many blocks, and the nodes that can
+   * reach this tip hold it. `seconds` only lets chain time pass. Rejects with TESTNET_STALLED if the goal cannot be reached.
+   */
+  advance(goal: { steps: number } | { blocks: number } | { seconds: number }): Promise<void>;
+  /** Each group against the others and the rest. With `oneWay`, the first group still receives, but is not heard. */
+  partition(groups: readonly (readonly string[])[], options?: { oneWay?: boolean }): Promise<void>;
+  /** Delays what the node sends, in real time. */
+  slow(name: string, options: { delayMs?: number; jitterMs?: number; kbitPerSecond?: number }): Promise<void>;
+  /** Removes partitions and slow links. */
+  heal(): Promise<void>;
+  /** SIGKILL. A home that shares its process is stopped instead. */
+  kill(name: string): Promise<void>;
+  /** A clean shutdown. */
+  stop(name: string): Promise<void>;
+  /** Stops the node and flips a bit in some bytes of its database; default: one. */
+  corrupt(name: string, options?: { bytes?: number }): Promise<void>;
+  start(name: string): Promise<void>;
+  /** Freezes the node with its connections open. */
+  pause(name: string): Promise<void>;
+  resume(name: string): Promise<void>;
+  /** Sets the node's clock ahead, or behind if negative; 0 resets it. */
+  skew(name: string, offsetMs: number): Promise<void>;
+  /** Advances until a new block is final, and judges everything since the start. It removes no fault. */
+  check(): Promise<{ status: 'passed' | 'failed' | 'inconclusive'; checks: TestnetCheck[] }>;
+}
+
+/** `Symbol.asyncDispose`, written so that it compiles where that symbol has no type. */
+type DisposeKey = SymbolConstructor extends { asyncDispose: infer Key extends symbol } ? Key : never;
+
+export interface Testnet extends ScenarioNet, Record<DisposeKey, () => Promise<void>> {
+  /** Copies the testnet and its chain time into a new folder, for `from`. All nodes restart. */
+  save(dir: string): Promise<void>;
+  /** Stops every process. */
+  close(): Promise<void>;
+}
+
+/** The default export of a file for `wattmesh testnet chaos FILE`. */
+export interface Scenario {
+  name: string;
+  run(net: ScenarioNet): Promise<void>;
+}

@@ -1,0 +1,116 @@
+/** Starts, saves and closes the network of `startTestnet`. */
+import '../../node/platform/util/polyfill.ts';
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { DAY_MS } from '../../node/platform/util/time.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
+import { copyTestnet } from '../launcher/copy.ts';
+import { startBase } from '../launcher/start-base.ts';
+import { faultsPath, findTestnet, readClock, writeClock } from '../launcher/state.ts';
+import { type Opened, openTestnet } from '../launcher/up.ts';
+import { advance } from '../network/advance.ts';
+import { type Network, ownNetwork } from '../network/network.ts';
+import { createHandle, parseArgument } from './handle.ts';
+import type { Testnet, TestnetOptions } from './interface.ts';
+import { checkTestnetOptions, loadDescription } from './options.ts';
+
+/** Chain time never passes real time. This leaves room for 50,000 steps of the demo. */
+const BACKDATE_MS = 7 * DAY_MS;
+
+function reopen(dir: string): Promise<Opened> {
+  return openTestnet({ dir, preset: undefined, seed: undefined, portBase: undefined, fresh: false });
+}
+
+async function openNetwork(
+  options: TestnetOptions,
+  dir: string,
+): Promise<{ network: Network; opened: Opened }> {
+  const { from, portBase, realTime, speed = Number.POSITIVE_INFINITY } = options;
+  const { signal = new AbortController().signal } = options;
+  const start = { ...startBase(signal), bound: true, isPrivate: true, onProgress: () => {} };
+
+  if (from === undefined) {
+    const clock = !realTime && { speed, backdateMs: BACKDATE_MS };
+    const opened = await openTestnet({
+      ...(await loadDescription(options, signal)),
+      ...clock,
+      dir,
+      portBase,
+      fresh: true,
+    });
+    return { opened, network: ownNetwork(opened.testnet, { start, pacing: realTime ? null : { speed } }) };
+  }
+
+  const startMs = readClock(findTestnet(from).dir);
+  if (startMs === null)
+    throw usageError(`${from} has no saved chain time`, 'pass a folder that net.save() wrote');
+
+  await copyTestnet(from, dir);
+  const opened = await reopen(dir);
+  return { opened, network: ownNetwork(opened.testnet, { start, pacing: { speed, startMs } }) };
+}
+
+async function save(network: Network, target: string): Promise<void> {
+  const { dir, manifest } = network.testnet;
+  if (existsSync(target) && readdirSync(target).length > 0) {
+    throw new WattmeshError({
+      code: 'TESTNET_EXISTS',
+      message: `${target} is not empty`,
+      remedy: 'save into a new folder',
+    });
+  }
+  // The restart would end the faults unasked.
+  if (existsSync(faultsPath(dir)) || listStopped(dir, manifest.nodes).length > 0) {
+    throw usageError(
+      'cannot save a testnet that has a fault',
+      'first undo it with heal, start, resume or skew',
+    );
+  }
+
+  await network.halt();
+  try {
+    await copyTestnet(dir, target);
+    writeClock(target, network.clock.nowMs());
+  } finally {
+    await network.launch(await reopen(dir));
+  }
+}
+
+export async function launchKit(options: TestnetOptions): Promise<Testnet> {
+  checkTestnetOptions(options);
+  options.signal?.throwIfAborted();
+
+  const dir = options.dir ?? mkdtempSync(join(tmpdir(), 'wattmesh-testnet-'));
+  const removeFolder = (): void => {
+    if (options.dir === undefined) rmSync(dir, { recursive: true, force: true });
+  };
+  const { network, opened } = await openNetwork(options, dir).catch((error: unknown) => {
+    removeFolder();
+    throw error;
+  });
+
+  try {
+    await network.launch(opened);
+    await advance(network, { blocks: 0 });
+  } catch (error) {
+    // The folder stays, because the error points to its logs.
+    await network.close();
+    throw error;
+  }
+
+  const close = async (): Promise<void> => {
+    await network.close();
+    removeFolder();
+  };
+  return {
+    ...createHandle(network, BigInt(network.testnet.manifest.seed)),
+    save: (target) =>
+      network.takeTurn(() => save(network, parseArgument(z.string().min(1), target, "save('./saved')"))),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}

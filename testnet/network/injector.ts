@@ -1,0 +1,269 @@
+/** Injects faults into a testnet's processes, and remembers them so that they can be undone. */
+import { isDeepStrictEqual } from 'node:util';
+import { type Faults, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { clearStopMark, listStopped, markStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { adminCall, killNode, notRunning, sharersOf, startDownNode } from '../launcher/control.ts';
+import { runningMeters } from '../launcher/meters.ts';
+import type { ProcessRecord } from '../launcher/processes.ts';
+import { runningNodes, type Testnet } from '../launcher/state.ts';
+import { stopNodes } from '../launcher/stop-nodes.ts';
+import { STOP_GRACE_MS } from '../launcher/up.ts';
+import { corruptFiles, type Flip, moveDatabaseAway } from './corrupt.ts';
+import * as faults from './faults.ts';
+import { listRunning, type NetworkParts, sleep } from './parts.ts';
+
+/** A port may linger for a moment after its process. */
+const PORT_LIMIT_MS = 5000;
+/** A node that is syncing on a busy machine can take longer than one call's timeout. */
+const ANSWER_LIMIT_MS = 120_000;
+const RETRY_MS = 250;
+
+export interface FaultEvent {
+  /** The kind of a new fault; null when one ends. `exit`: a process was found to have ended by itself. */
+  fault: string | null;
+  text: string;
+  node?: string;
+}
+
+/** Names are the nodes' own; `kill` and `start` also take `meters`. Throws NODE_NOT_RUNNING, NODE_RUNNING, NODE_SHARED. */
+export interface Injector {
+  kill(name: string): Promise<ProcessRecord>;
+  /** Shuts a node down cleanly. */
+  stop(name: string): Promise<void>;
+  /** Returns its address. With `resync`, a database that the node reports as unusable is moved away. */
+  start(name: string, options?: { resync: boolean }): Promise<string>;
+  pause(name: string): Promise<void>;
+  resume(name: string): Promise<void>;
+  /** Stops the node if it runs, and flips bits of its database. */
+  corrupt(name: string, options: { seed: bigint; count: number }): Promise<Flip[]>;
+  setMining(name: string, isOn: boolean): Promise<unknown>;
+  partition(
+    sets: readonly (readonly string[])[],
+    options: { oneWay: boolean },
+  ): Promise<faults.ImposedFaults>;
+  heal(): Promise<{ silent: string[] }>;
+  slow(name: string, slowness: faults.Slowness): Promise<void>;
+  skew(name: string, skewMs: number): Promise<void>;
+  /** Keeps trying to send the stored faults to nodes that did not respond. */
+  insist(names: readonly string[]): Promise<void>;
+  /** Removes this injector's faults, and brings back those that it replaced. Ignores an interruption. */
+  undo(): Promise<void>;
+}
+
+interface State extends Pick<NetworkParts, 'testnet' | 'start'> {
+  report(event: FaultEvent): void;
+  /** What this injector has done to each node, and not undone. */
+  down: Set<string>;
+  paused: Set<string>;
+  idle: Set<string>;
+  changes: { before: Faults; after: Faults }[];
+}
+
+const hasCode = (error: unknown, code: string): boolean =>
+  error instanceof WattmeshError && error.code === code;
+
+async function retry<T>(state: State, code: 'PORT_BUSY' | 'RPC_TIMEOUT', act: () => Promise<T>): Promise<T> {
+  const endMs = performance.now() + (code === 'PORT_BUSY' ? PORT_LIMIT_MS : ANSWER_LIMIT_MS);
+  for (;;) {
+    try {
+      return await act();
+    } catch (error) {
+      if (!hasCode(error, code) || performance.now() > endMs) throw error;
+      await sleep(state, RETRY_MS);
+    }
+  }
+}
+
+function hasProcess({ dir, manifest }: Testnet, name: string): boolean {
+  return name === METERS ? runningMeters(dir) !== null : runningNodes(dir, manifest).has(name);
+}
+
+/** The processes that neither run nor were stopped by a command. */
+export function listExited({ dir, manifest }: Testnet): string[] {
+  const known = new Set([...runningNodes(dir, manifest).keys(), ...listStopped(dir, manifest.nodes)]);
+  const lacksMeters = manifest.nodes.some(({ mqttPort }) => mqttPort !== null) && runningMeters(dir) === null;
+
+  const names = [...manifest.nodes.map(({ name }) => name), ...(lacksMeters ? [METERS] : [])];
+  return names.filter((name) => !known.has(name));
+}
+
+/** The mark comes first, so that nobody takes the exit for a crash. */
+function prepareStop({ testnet, down, paused }: State, name: string): void {
+  if (!hasProcess(testnet, name)) throw notRunning(name);
+
+  markStopped(processFolder(testnet.dir, name));
+  down.add(name);
+  paused.delete(name);
+}
+
+async function stopNode(state: State, name: string): Promise<void> {
+  const { testnet } = state;
+  prepareStop(state, name);
+
+  // A signal would end the other nodes of its process too.
+  const record = runningNodes(testnet.dir, testnet.manifest).get(name)!;
+  if (sharersOf(testnet, name).length > 0) await killNode(testnet, name);
+  else await stopNodes(testnet.dir, [[name, record]], STOP_GRACE_MS);
+}
+
+async function startNode(state: State, name: string, resync: boolean): Promise<string> {
+  const { testnet, report } = state;
+  if (listExited(testnet).includes(name)) report({ fault: 'exit', text: `${name} had exited`, node: name });
+
+  const launch = (): Promise<string> =>
+    retry(state, 'PORT_BUSY', () => startDownNode(testnet, name, state.start));
+  const url = await launch().catch((error: unknown) => {
+    const isDamaged =
+      error instanceof WattmeshError && String(error.details.logLines).includes('STORE_DAMAGED');
+    if (!resync || !isDamaged) throw error;
+
+    report({
+      fault: null,
+      text: `${name} reported an unusable database; moved to ${moveDatabaseAway(testnet, name)}`,
+    });
+    return launch();
+  });
+  clearStopMark(processFolder(testnet.dir, name));
+  state.down.delete(name);
+
+  const { links, skewsMs } = readFaults(testnet.dir);
+  if (name in links || name in skewsMs) await insist(state, [name]);
+  report({ fault: null, text: `start ${name}` });
+  return url;
+}
+
+async function insist(state: State, names: readonly string[]): Promise<void> {
+  for (const { name } of listRunning(state.testnet)) {
+    if (names.includes(name))
+      await retry(state, 'RPC_TIMEOUT', () => faults.imposeFaults(state.testnet, name));
+  }
+}
+
+function createProcessFaults(
+  state: State,
+): Pick<Injector, 'kill' | 'stop' | 'start' | 'pause' | 'resume' | 'corrupt' | 'setMining'> {
+  const { testnet, report, paused, idle } = state;
+  return {
+    async kill(node) {
+      prepareStop(state, node);
+      const record = await killNode(testnet, node);
+      report({ fault: 'kill', text: `kill ${node}`, node });
+      return record;
+    },
+    async stop(node) {
+      await stopNode(state, node);
+      report({ fault: 'stop', text: `stop ${node}`, node });
+    },
+    start: (node, options) => startNode(state, node, options?.resync ?? false),
+    async pause(node) {
+      const wasRunning = listRunning(testnet).some(({ name }) => name === node);
+      faults.pauseNode(testnet, node);
+      if (wasRunning) paused.add(node);
+      report({ fault: 'pause', text: `pause ${node}`, node });
+    },
+    async resume(node) {
+      paused.delete(node);
+      await retry(state, 'RPC_TIMEOUT', () => faults.resumeNode(testnet, node));
+      report({ fault: null, text: `resume ${node}` });
+    },
+    async corrupt(node, options) {
+      if (hasProcess(testnet, node)) await stopNode(state, node);
+      const flips = corruptFiles(testnet, node, options);
+
+      const places = flips.map(({ file, offset }) => `${file}@${offset}`).join(' ');
+      report({ fault: 'corrupt', text: `corrupt ${node}: ${places}`, node });
+      return flips;
+    },
+    async setMining(node, isOn) {
+      const call = adminCall(testnet, node);
+      const result = await retry(state, 'RPC_TIMEOUT', async () => {
+        if (!isOn && (await call('mining_getInfo', {})).enabled) idle.add(node);
+        return call(isOn ? 'mining_start' : 'mining_stop', {});
+      });
+      if (isOn) idle.delete(node);
+
+      report({
+        fault: isOn ? 'mining-on' : 'mining-off',
+        text: `${isOn ? 'start' : 'stop'} mining on ${node}`,
+      });
+      return result;
+    },
+  };
+}
+
+function createStoredFaults(state: State): Pick<Injector, 'partition' | 'heal' | 'slow' | 'skew'> {
+  const { testnet, report } = state;
+  /** `act` stores its change before it waits for the nodes, so nobody else's change is taken for its own. */
+  const track = <T>(act: () => Promise<T>): Promise<T> => {
+    const before = readFaults(testnet.dir);
+    const result = act();
+    const after = readFaults(testnet.dir);
+    if (!isDeepStrictEqual(before, after)) state.changes.push({ before, after });
+    return result;
+  };
+
+  return {
+    async partition(sets, { oneWay }) {
+      const imposed = await track(() => faults.partition(testnet, sets, { oneWay }));
+      const sides = imposed.sets.map((set) => set.join(',')).join(' | ');
+      report({
+        fault: oneWay ? 'one-way' : 'partition',
+        text: `${oneWay ? 'one-way ' : ''}partition ${sides}`,
+      });
+      return imposed;
+    },
+    async heal() {
+      const healed = await track(() => faults.healLinks(testnet));
+      report({ fault: null, text: 'heal' });
+      return healed;
+    },
+    async slow(node, slowness) {
+      await retry(state, 'RPC_TIMEOUT', () => track(() => faults.slowNode(testnet, node, slowness)));
+      report({ fault: 'slow', text: `slow ${node} ${slowness.delayMs} ms +- ${slowness.jitterMs} ms` });
+    },
+    async skew(node, skewMs) {
+      await retry(state, 'RPC_TIMEOUT', () => track(() => faults.skewNode(testnet, node, skewMs)));
+      report({ fault: skewMs === 0 ? null : 'skew', text: `skew ${node} ${skewMs} ms` });
+    },
+  };
+}
+
+/** Tries everything, and then throws the first error. */
+async function undoFaults(interrupted: State): Promise<void> {
+  const state = { ...interrupted, start: { ...interrupted.start, signal: new AbortController().signal } };
+  const { testnet, changes, paused, down, idle } = state;
+  const { resume, start, setMining } = createProcessFaults(state);
+  const runs = (name: string): boolean => hasProcess(testnet, name);
+
+  const results = await Promise.allSettled([
+    ...[...paused].filter(runs).map(resume),
+    changes.length > 0 &&
+      faults.revertChanges(testnet, changes.splice(0)).then((silent) => insist(state, silent)),
+    ...[...idle].filter(runs).map((name) => setMining(name, true)),
+    ...[...down].filter((name) => !runs(name)).map((name) => start(name, { resync: true })),
+  ]);
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+}
+
+export function createInjector(
+  { testnet, start }: NetworkParts,
+  report: (event: FaultEvent) => void,
+): Injector {
+  const state: State = {
+    testnet,
+    start,
+    report,
+    down: new Set(),
+    paused: new Set(),
+    idle: new Set(),
+    changes: [],
+  };
+  return {
+    ...createProcessFaults(state),
+    ...createStoredFaults(state),
+    insist: (names) => insist(state, names),
+    undo: () => undoFaults(state),
+  };
+}

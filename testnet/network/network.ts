@@ -1,0 +1,121 @@
+/** The one owner of a testnet's processes, clock, faults, observer and checks. The commands and the test kit share it. */
+import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { type DownResult, startDownNode, stopTestnet } from '../launcher/control.ts';
+import type { StartOptions } from '../launcher/launcher.ts';
+import { type Testnet, takeStartRequests, writeClock } from '../launcher/state.ts';
+import { bringUp, type Opened, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
+import { type Pacing, startClock } from './clock.ts';
+import { createInjector, type FaultEvent, type Injector } from './injector.ts';
+import type { NetworkParts } from './parts.ts';
+import { startWatch, type Watch } from './verdict.ts';
+
+const REQUEST_POLL_MS = 250;
+
+export interface Network extends NetworkParts {
+  readonly faults: Injector;
+  /** Starts the nodes that are down, and waits until all are ready. From then on `close` stops them. */
+  launch(opened: Opened): Promise<UpNode[]>;
+  /** The observer and the checks; the first call starts them. */
+  watch(): Watch;
+  /** Runs work that `close` must wait for. Throws TESTNET_CLOSED. */
+  perform<T>(work: () => Promise<T>): Promise<T>;
+  /** Like `perform`, for work that moves the clock: one at a time. */
+  takeTurn<T>(work: () => Promise<T>): Promise<T>;
+  /** Stops all processes, and stores a paced clock's time in the folder. */
+  halt(): Promise<DownResult>;
+  /** Stops a testnet that this owner launched. On any other it undoes its own faults, and returns null. */
+  close(): Promise<DownResult | null>;
+}
+
+export interface NetworkOptions {
+  start: StartOptions;
+  /** Default: real time. */
+  pacing?: Pacing | null;
+  onFault?(event: FaultEvent): void;
+}
+
+/** Nodes may have been added from another terminal. */
+export function reloadTestnet({ dir, manifest }: Testnet): Testnet {
+  return { dir, manifest: readManifest(dir) ?? manifest };
+}
+
+/** Starts what other commands request, so that it gets this owner's clock and ends with it. */
+function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeout {
+  return setInterval(() => {
+    for (const name of takeStartRequests(testnet.dir)) {
+      perform(() => startDownNode(reloadTestnet(testnet), name, start)).catch((error: Error) => {
+        if (!start.signal.aborted) start.onNote?.(`${name} failed to restart: ${error.message}`);
+      });
+    }
+  }, REQUEST_POLL_MS);
+}
+
+async function halt({ testnet, clock }: NetworkParts): Promise<DownResult> {
+  await clock.stand();
+  const result = await stopTestnet(reloadTestnet(testnet), STOP_GRACE_MS);
+  if (clock.pacer) writeClock(testnet.dir, clock.nowMs());
+  return result;
+}
+
+/** Takes charge of a testnet. It starts nothing yet, so a command that injects a lasting fault need not close it. */
+export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
+  const closing = new AbortController();
+  const clock = startClock(testnet, options.pacing ?? null);
+  const signal = AbortSignal.any([options.start.signal, closing.signal]);
+  const parts: NetworkParts = { testnet, clock, start: { ...options.start, signal, pacer: clock.pacer } };
+
+  const pending = new Set<Promise<unknown>>();
+  let watch: Watch | undefined;
+  let requests: NodeJS.Timeout | undefined;
+  let turn: Promise<unknown> = Promise.resolve();
+  let wasLaunched = false;
+  let closed: Promise<DownResult | null> | undefined;
+
+  const close = async (): Promise<DownResult | null> => {
+    const remedy = 'await every call before close(), or start another testnet';
+    closing.abort(new WattmeshError({ code: 'TESTNET_CLOSED', message: 'the testnet is closed', remedy }));
+    clearInterval(requests);
+    watch?.observer.stop();
+    await Promise.allSettled(pending);
+
+    if (wasLaunched) return halt(parts).finally(() => clock.pacer?.stop());
+    await network.faults.undo();
+    return null;
+  };
+
+  const network: Network = {
+    ...parts,
+    faults: createInjector(parts, (event) => {
+      watch?.onFault(event);
+      options.onFault?.(event);
+    }),
+    async launch(opened) {
+      wasLaunched = true;
+      const nodes = await bringUp(opened, parts.start);
+      if (parts.start.bound && !signal.aborted) requests ??= serveStartRequests(network);
+      return nodes;
+    },
+    watch() {
+      watch ??= startWatch(parts);
+      return watch;
+    },
+    async perform(work) {
+      signal.throwIfAborted();
+      const result = work();
+      pending.add(result);
+      return result.finally(() => pending.delete(result));
+    },
+    takeTurn(work) {
+      const result = turn.then(() => network.perform(work));
+      turn = Promise.allSettled([result]);
+      return result;
+    },
+    halt: () => halt(parts),
+    close() {
+      closed ??= close();
+      return closed;
+    },
+  };
+  return network;
+}

@@ -1,0 +1,165 @@
+/** Polls the running nodes and updates the ledger. Neither a silent node nor the blocks' bodies delay the samples. */
+import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
+import type { BlockRef, Ledger } from './ledger.ts';
+
+const PERIOD_MS = 600;
+const ANSWER_LIMIT_MS = 4000;
+const PAGE = 60;
+const PARALLEL_BODIES = 4;
+/** The number of rounds between polls of pending transactions, and of each light node. */
+const SLOW_ROUNDS = 4;
+/** On an old chain the ledger begins this many blocks below the final one, which gives it final transactions to watch. */
+const HISTORY_BLOCKS = 30;
+
+export interface HeightSample {
+  atMs: number;
+  heights: Record<string, number | null>;
+}
+
+export interface Observer {
+  /** Polls the full nodes now and reads their new blocks. Returns those that responded, the highest first. */
+  look(): Promise<string[]>;
+  /** The heights of each round, at `performance.now()`; null for a node that did not respond. */
+  readonly samples: readonly HeightSample[];
+  stop(): void;
+}
+
+interface State {
+  listRunning(): readonly NodeAddress[];
+  ledger: Ledger;
+  heights: Map<string, number>;
+  /** The lowest height that is read; the first answer sets it. */
+  floor: number | null;
+  isStopped: boolean;
+}
+
+const callAt = ({ url }: NodeAddress): RpcCall => callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
+
+/** Reads the node's main chain back to where it joins the one that it reported before. */
+async function readChain(state: State, address: NodeAddress): Promise<void> {
+  const { ledger } = state;
+  const { name } = address;
+  const call = callAt(address);
+  const info = await call('chain_getInfo', {});
+  state.heights.set(name, info.height);
+  if (address.isLight) return;
+
+  state.floor ??= Math.max(0, info.finalHeight - HISTORY_BLOCKS);
+  const { floor } = state;
+  const blocks: BlockRef[] = [];
+  const tip = { height: info.height, hash: info.hash };
+  const isNew = ({ height, hash }: BlockRef): boolean =>
+    height >= floor && ledger.hashAt(name, height) !== hash;
+
+  for (let next = tip; isNew(next); ) {
+    const { items } = await call('chain_getBlocks', {
+      from: next.height,
+      limit: blocks.length === 0 ? 8 : PAGE,
+    });
+    // The node has changed its branch between the responses, which must not be joined.
+    if (items[0]?.hash !== next.hash) return;
+
+    for (const { height, parent } of items) {
+      if (!isNew(next)) break;
+      blocks.push(next);
+      next = { height: height - 1, hash: parent };
+    }
+  }
+  ledger.onView(name, { tip, finalHeight: info.finalHeight, blocks: blocks.reverse() });
+}
+
+async function pollNode(state: State, address: NodeAddress, withPending: boolean): Promise<void> {
+  try {
+    await readChain(state, address);
+    if (withPending) state.ledger.onPending((await callAt(address)('tx_getPending', { limit: 500 })).items);
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    state.heights.delete(address.name);
+  }
+}
+
+/** Asks only responsive nodes that still follow the block. The accounts count what stays unread. */
+async function readBodies(state: State): Promise<void> {
+  const { ledger, heights } = state;
+  const nodes = state.listRunning();
+  const failing = new Set<string>();
+
+  await mapPool(ledger.missingBodies(), PARALLEL_BODIES, async ({ hash, height }) => {
+    const holder = nodes.find(
+      ({ name }) => heights.has(name) && !failing.has(name) && ledger.hashAt(name, height) === hash,
+    );
+    if (holder === undefined || state.isStopped) return;
+
+    try {
+      const { transactions } = await callAt(holder)('chain_getBlock', { hash, transactions: 'full' });
+      ledger.onBody(
+        hash,
+        transactions.filter((transaction) => typeof transaction !== 'string'),
+      );
+    } catch (error) {
+      if (!(error instanceof WattmeshError)) throw error;
+      failing.add(holder.name);
+    }
+  });
+}
+
+/** `names` are sampled whether they run or not. An error in the background is thrown by the next `look`. */
+export function startObserver(
+  names: readonly string[],
+  listRunning: State['listRunning'],
+  ledger: Ledger,
+): Observer {
+  const state: State = { listRunning, ledger, heights: new Map(), floor: null, isStopped: false };
+  const { heights } = state;
+  const samples: HeightSample[] = [];
+  const errors: unknown[] = [];
+
+  const tasks = new Map<string, Promise<void>>();
+  const runOnce = (key: string, task: () => Promise<void>): Promise<void> =>
+    getOrInsert(tasks, key, () =>
+      task()
+        .catch((error: unknown) => void errors.push(error))
+        .finally(() => tasks.delete(key)),
+    );
+  const runAfresh = async (key: string, task: () => Promise<void>): Promise<void> => {
+    await tasks.get(key);
+    await runOnce(key, task);
+  };
+
+  const timer = setInterval(() => {
+    const running = listRunning();
+    for (const name of names) if (!running.some((address) => address.name === name)) heights.delete(name);
+    const seen = names.map((name) => [name, heights.get(name) ?? null]);
+    samples.push({ atMs: performance.now(), heights: Object.fromEntries(seen) });
+
+    for (const [i, address] of running.entries()) {
+      const isSlowRound = (samples.length + i) % SLOW_ROUNDS === 0;
+      if (address.isLight && !isSlowRound) continue;
+      void runOnce(address.name, () => pollNode(state, address, isSlowRound && !address.isLight));
+    }
+    void runOnce('bodies', () => readBodies(state));
+  }, PERIOD_MS);
+
+  return {
+    samples,
+    async look() {
+      const full = listRunning().filter(({ isLight }) => !isLight);
+      await Promise.all(
+        full.map((address) => runAfresh(address.name, () => pollNode(state, address, false))),
+      );
+      await runAfresh('bodies', () => readBodies(state));
+      if (errors.length > 0) throw errors[0];
+
+      const answered = full.flatMap(({ name }) => (heights.has(name) ? name : []));
+      return answered.sort((a, b) => heights.get(b)! - heights.get(a)!);
+    },
+    stop() {
+      state.isStopped = true;
+      clearInterval(timer);
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** Queries the status of transactions that are not in the chain. */
+
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { findOwner } from '../checks/causes.ts';
+import type { SeenTransaction } from './ledger.ts';
+
+/** `expired`: dropped, with a reason from the node; `silent`: unknown to every queried node; `unread`: one did not respond. */
+export type Outcome = 'pending' | 'included' | 'expired' | 'silent' | 'unread';
+
+const ANSWER_LIMIT_MS = 10_000;
+
+async function outcomeAt({ url }: NodeAddress, id: string): Promise<Outcome> {
+  try {
+    const { status } = await callOf({ url, timeoutMs: ANSWER_LIMIT_MS })('tx_get', { id });
+    return status === 'pending' ? 'pending' : 'included';
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    if (error.code === 'TX_DROPPED') return 'expired';
+    return error.code === 'TX_NOT_FOUND' ? 'silent' : 'unread';
+  }
+}
+
+/** Queries the owner's node first and, if `anybody` is set, the others until one knows the transaction. */
+export async function outcomeOf(
+  transaction: SeenTransaction,
+  parts: { addresses: readonly NodeAddress[]; nodes: readonly ManifestNode[]; anybody: boolean },
+): Promise<Outcome> {
+  // A light node knows only some of its member's transactions.
+  const full = parts.addresses.filter(({ isLight }) => !isLight);
+  const owner = full.filter(({ name }) => name === findOwner(transaction.account, parts.nodes)?.name);
+  const asked = parts.anybody || owner.length === 0 ? new Set([...owner, ...full]) : owner;
+
+  let unknown: Outcome = 'silent';
+  for (const address of asked) {
+    const outcome = await outcomeAt(address, transaction.id);
+    if (outcome === 'unread') unknown = outcome;
+    else if (outcome !== 'silent') return outcome;
+  }
+  return unknown;
+}

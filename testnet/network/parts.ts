@@ -1,0 +1,35 @@
+/** What the modules of a testnet's owner share. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { raceSignal } from '../checks/patient-call.ts';
+import type { StartOptions } from '../launcher/launcher.ts';
+import { runningNodes, type Testnet } from '../launcher/state.ts';
+import type { TestnetClock } from './clock.ts';
+
+export interface NetworkParts {
+  readonly testnet: Testnet;
+  /** Its signal also aborts when the network is closed. */
+  readonly start: StartOptions;
+  readonly clock: TestnetClock;
+}
+
+export function listAddresses({ manifest }: Testnet): NodeAddress[] {
+  return manifest.nodes.map(({ name, rpcPort, roles }) => ({
+    name,
+    url: `http://127.0.0.1:${rpcPort}`,
+    isLight: roles.includes('light'),
+  }));
+}
+
+/** The nodes whose process runs and is not paused. */
+export function listRunning(testnet: Testnet): NodeAddress[] {
+  const running = runningNodes(testnet.dir, testnet.manifest);
+  const stopped = listStopped(testnet.dir, testnet.manifest.nodes);
+  return listAddresses(testnet).filter(({ name }) => running.has(name) && !stopped.includes(name));
+}
+
+/** Waits in real time; rejects with the reason of an interruption. */
+export function sleep({ start: { signal } }: Pick<NetworkParts, 'start'>, ms: number): Promise<void> {
+  return raceSignal(delay(ms, undefined, { signal }), signal);
+}

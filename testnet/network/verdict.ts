@@ -1,0 +1,220 @@
+/** Watches a network during its faults. Afterwards it waits for one tip, finality and every transaction, and judges. */
+import { stepAt } from '../../node/chain/market/windows.ts';
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { processFolder } from '../../node/inputs/community/folder.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
+import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import type { Check } from '../../node/outputs/reports/chain/check.ts';
+import { gatherEvidence } from '../checks/evidence.ts';
+import { awaitFinality } from '../checks/finality.ts';
+import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
+import { raceSignal } from '../checks/patient-call.ts';
+import { askDisturbances } from '../checks/records.ts';
+import { outputPath } from '../launcher/launcher.ts';
+import { tailOf } from '../launcher/log-lines.ts';
+import type { Testnet } from '../launcher/state.ts';
+import { CATCH_UP_RATE } from './advance.ts';
+import { listSides } from './faults.ts';
+import { type FaultEvent, listExited } from './injector.ts';
+import { judgeObservation, listViolations, type Observation, type Question } from './invariants.ts';
+import { createLedger, type Ledger, type Violation } from './ledger.ts';
+import { type Observer, startObserver } from './observer.ts';
+import { outcomeOf } from './outcomes.ts';
+import { listAddresses, listRunning, type NetworkParts, sleep } from './parts.ts';
+import { waitForOneTip } from './tips.ts';
+
+const ONE_TIP_LIMIT_MS = 60_000;
+const OUTCOME_LIMIT_MS = 120_000;
+const POLL_MS = 250;
+const LOG_LINES = 8;
+/** The steps just before the watch began are judged too: a fault may leave no other undisturbed. */
+const EARLIER_STEPS = 8;
+
+export interface Verdict {
+  checks: Check[];
+  violations: Violation[];
+  observation: Observation;
+}
+
+export interface Watch {
+  readonly observer: Observer;
+  /** Reads the nodes now, and counts the final transactions seen so far. */
+  countFinal(): Promise<number>;
+  /** Call it before a fault, and `onFault` after it. */
+  beforeFault(): Promise<void>;
+  onFault(event: FaultEvent): void;
+  /** Returns each node's time until it shared the highest tip. A node that times out fails the verdict. */
+  waitOneTip(options: { names?: readonly string[]; limitMs: number }): Promise<Map<string, number>>;
+  judge(): Promise<Verdict>;
+}
+
+interface State extends NetworkParts, Pick<Observation, 'exits' | 'splits' | 'finalBeforeFault'> {
+  genesis: Genesis;
+  ledger: Ledger;
+  observer: Observer;
+  beganMs: number;
+  faults: Set<string | null>;
+}
+
+export function readLastLines({ dir }: Testnet, name: string): string[] {
+  const root = processFolder(dir, name);
+  return tailOf(name, [dataFolder(root).log, outputPath(root)], LOG_LINES);
+}
+
+function describeExit(testnet: Testnet, name: string): Violation {
+  const detail = `${name} exited unexpectedly: ${readLastLines(testnet, name).at(-1) ?? 'no log output'}`;
+  return { invariant: 'no node dies by itself', nodes: [name], heights: [], detail };
+}
+
+async function waitOneTip({ testnet, start }: State, names: readonly string[] | undefined, limitMs: number) {
+  const running = () => listRunning(testnet);
+  const { times, missing, top } = await waitForOneTip(running, names, { limitMs, signal: start.signal });
+
+  const tips = missing.map(({ name, tip }) => `${name} ${tip?.height ?? 'unreachable'}`);
+  const when =
+    listSides(testnet).length > 1 ? 'a partition or clock skew remains, and' : `after ${limitMs / 1000} s`;
+  const split: Violation = {
+    invariant: 'all nodes share one tip',
+    nodes: missing.map(({ name }) => name),
+    heights: missing.map(({ tip }) => tip?.height ?? 0),
+    detail: `${when} the highest tip is ${top?.height ?? 'unknown'}; ${tips.join(', ')}`,
+  };
+  return { times, splits: missing.length === 0 ? [] : [split] };
+}
+
+/** Asks about the transactions outside the chain, until all that were once included have returned or expired. */
+async function askOutcomes(
+  state: State,
+  { anybody, limitMs }: { anybody: boolean; limitMs: number },
+): Promise<Pick<Observation, 'accounts' | 'questions'>> {
+  const { testnet, clock, ledger, observer, start } = state;
+  const expired = new Set<string>();
+  const endMs = clock.nowMs() + limitMs;
+
+  for (;;) {
+    await clock.stand();
+    const answered = await raceSignal(observer.look(), start.signal);
+    const accounts = answered.reduce<Observation['accounts']>(
+      (found, name) => found ?? ledger.account(name),
+      null,
+    );
+
+    const asking = { addresses: listRunning(testnet), nodes: testnet.manifest.nodes, anybody };
+    const questions: Question[] = [];
+    for (const transaction of accounts?.outside ?? []) {
+      const { id } = transaction;
+      const outcome = expired.has(id)
+        ? 'expired'
+        : await raceSignal(outcomeOf(transaction, asking), start.signal);
+      if (outcome === 'expired') expired.add(id);
+      questions.push({ transaction, outcome });
+    }
+
+    const isOpen = ({ transaction, outcome }: Question): boolean =>
+      outcome === 'unread' || (transaction.wasIncluded && outcome !== 'expired');
+    if ((accounts !== null && !questions.some(isOpen)) || clock.nowMs() >= endMs)
+      return { accounts, questions };
+
+    clock.run();
+    await sleep(state, POLL_MS);
+  }
+}
+
+async function observeRecovery(state: State): Promise<Observation> {
+  const { testnet, clock, genesis, ledger, faults } = state;
+  const { signal } = state.start;
+
+  // Sides that cannot reach each other are not waited for.
+  clock.run(CATCH_UP_RATE);
+  const { splits } = await waitOneTip(state, undefined, listSides(testnet).length > 1 ? 0 : ONE_TIP_LIMIT_MS);
+
+  clock.run();
+  const wait = {
+    listRunning: () => listRunning(testnet),
+    params: genesis.params,
+    nowMs: clock.nowMs,
+    signal,
+  };
+  const finality = splits.length > 0 ? null : await awaitFinality(wait, true);
+  await clock.stand();
+
+  // The nodes also know of faults that somebody else injected.
+  const disturbances = await askDisturbances(listRunning(testnet), signal);
+  const causes = disturbances.flatMap(({ cause, untilMs }) =>
+    untilMs === null || untilMs > state.beganMs ? cause : [],
+  );
+  const couldFork = faults.has('attack') || causes.some((cause) => cause !== 'down' && cause !== 'meter');
+  const hadRestarts = causes.includes('down') || listRunning(testnet).length < testnet.manifest.nodes.length;
+
+  const limitMs = splits.length > 0 ? 0 : OUTCOME_LIMIT_MS;
+  return {
+    ...(await askOutcomes(state, { anybody: hadRestarts, limitMs })),
+    running: listRunning(testnet).map(({ name }) => name),
+    finalBlocks: ledger.countFinal().blocks,
+    conflicts: ledger.violations(),
+    exits: [...state.exits, ...listExited(testnet).map((name) => describeExit(testnet, name))],
+    splits: [...state.splits, ...splits],
+    finality,
+    finalBeforeFault: state.finalBeforeFault,
+    couldFork,
+    hadRestarts,
+  };
+}
+
+async function judge(state: State): Promise<Verdict> {
+  const { testnet, genesis, clock, start } = state;
+  const { dir, manifest } = testnet;
+  const observation = await observeRecovery(state);
+  const watched = judgeObservation(observation, manifest.nodes);
+
+  const subject = {
+    manifest,
+    fromStep: Math.max(0, stepAt(genesis, state.beganMs) - EARLIER_STEPS),
+    steps: Math.max(0, stepAt(genesis, clock.nowMs())),
+    stopped: listStopped(dir, manifest.nodes),
+  };
+  const checks = judgeEvidence(prepareEvidence(await gatherEvidence(subject, listAddresses(testnet), start)));
+
+  return {
+    observation,
+    checks: [...watched.checks, ...checks],
+    violations: [...watched.violations, ...listViolations(checks)],
+  };
+}
+
+export function startWatch(parts: NetworkParts): Watch {
+  const { testnet, clock, start } = parts;
+  const genesis = buildGenesis(testnet.manifest);
+  const ledger = createLedger(genesis.params.confirmationDepth);
+  const names = testnet.manifest.nodes.map(({ name }) => name);
+  const observer = startObserver(names, () => listRunning(testnet), ledger);
+  const seen = { exits: [], splits: [], finalBeforeFault: null, faults: new Set<string | null>() };
+  const state: State = { ...parts, ...seen, genesis, ledger, observer, beganMs: clock.nowMs() };
+
+  const countFinal = async (): Promise<number> => {
+    await raceSignal(observer.look(), start.signal);
+    return ledger.countFinal().transactions;
+  };
+
+  return {
+    observer,
+    countFinal,
+    async beforeFault() {
+      // A fast clock may have passed several blocks since the last poll, which the fault could revert unseen.
+      if (state.finalBeforeFault === null || clock.pacer !== undefined) await countFinal();
+    },
+    onFault({ fault, node }) {
+      state.faults.add(fault);
+      if (fault !== null) state.finalBeforeFault ??= ledger.countFinal().transactions;
+      if (fault === 'corrupt') ledger.onDamage(node!);
+      if (fault === 'exit') state.exits.push(describeExit(testnet, node!));
+    },
+    async waitOneTip({ names: wanted, limitMs }) {
+      const { times, splits } = await waitOneTip(state, wanted, limitMs);
+      state.splits.push(...splits);
+      return times;
+    },
+    judge: () => judge(state).finally(clock.stand),
+  };
+}
