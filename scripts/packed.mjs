@@ -8,7 +8,15 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -105,12 +113,24 @@ function snapshot(folder) {
   return `git+${pathToFileURL(repository)}`;
 }
 
+/** Type-checks and runs the manual's example, with the checkout's Vitest. */
+function tryTestKit(folder) {
+  copyFileSync(join(ROOT, 'docs/examples/trade.test.ts'), join(folder, 'trade.test.mts'));
+  symlinkSync(join(ROOT, 'node_modules/vitest'), join(folder, 'node_modules/vitest'), 'junction');
+
+  const strict = ['--strict', '--noEmit', '--skipLibCheck', '--module', 'nodenext'];
+  run(folder, join(ROOT, 'node_modules/.bin/tsc'), ...strict, 'trade.test.mts');
+  run(folder, join(ROOT, 'node_modules/.bin/vitest'), 'run');
+}
+
 function installLocally(folder, source) {
   run(folder, 'npm', 'install', '--prefix', folder, source);
-  const program = "import { createClient, verifyProof } from 'wattmesh';";
+  const program =
+    "import { createClient, verifyProof } from 'wattmesh'; import { startTestnet } from 'wattmesh/testnet';";
   writeFileSync(join(folder, 'use.mts'), program);
   run(folder, join(ROOT, 'node_modules/.bin/tsc'), '--strict', '--noEmit', '--module', 'nodenext', 'use.mts');
   run(folder, process.execPath, '--input-type=module', '--eval', program);
+  tryTestKit(folder);
   return ['npx', '--no-install', 'wattmesh'];
 }
 

@@ -32,6 +32,7 @@ function openShell(page: URL, home: string) {
   const dir = join(home, 'wattmesh');
   mkdirSync(join(dir, 'node_modules'), { recursive: true });
   symlinkSync(fileURLToPath(DOCS), join(dir, 'docs'));
+  symlinkSync(fileURLToPath(new URL('..', DOCS)), join(dir, 'node_modules/wattmesh'));
   symlinkSync(join(home, 'bin'), join(dir, 'node_modules/.bin'));
 
   const env = {

@@ -44,6 +44,12 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
       await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 900, height: height + 40 } });
     }),
 
+  'chaos-report.png': ({ dir }, path) =>
+    inBrowser(900, 1000, async (page) => {
+      await page.goto(pathToFileURL(join(dir, 'net/report.html')).href);
+      await page.screenshot({ path, animations: 'disabled' });
+    }),
+
   'invoice.png': ({ dir }, path) => {
     const folder = join(dir, 'billing/2025-04');
     const [first] = readdirSync(folder).filter((name) => name.endsWith('.pdf'));
