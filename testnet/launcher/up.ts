@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { requirePreset } from '../../node/inputs/community/configured.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import { isDevelopment, type Manifest, portsOf } from '../../node/inputs/community/manifest.ts';
+import { type Manifest, portsOf } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -18,7 +18,7 @@ import {
 } from '../setup/description.ts';
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
-import { chooseNodesPerProcess, measureSize, requireRoom } from '../setup/resources.ts';
+import { fitToMachine, type SizeOptions } from '../setup/resources.ts';
 import { backdate, releaseMiners, scheduled, startFirstTime } from './first-start.ts';
 import { type StartOptions, startNodes, waitForPeers, waitUntilReady } from './launcher.ts';
 import { defaultTestnetsFolder, rememberTestnet } from './locate.ts';
@@ -29,9 +29,8 @@ import { clockPath, livingSupervisor, readState, runningNodes, type Testnet, wri
 
 /** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;
-const FEW_LIGHT_NODES = 10;
 
-export interface UpOptions extends TestnetDescription {
+export interface UpOptions extends TestnetDescription, SizeOptions {
   /** Undefined: a new folder under the state directory. */
   dir: string | undefined;
   portBase: number | undefined;
@@ -80,20 +79,9 @@ function movePorts(manifest: Manifest, base: number): Manifest {
   return { ...manifest, nodes };
 }
 
-/**
- * Sizes the processes of light nodes for this machine, unless the user chose. A few nodes keep a process each, except
- * in a development testnet, which should start quickly.
- */
-function packLightNodes(manifest: Manifest, { nodesPerProcess }: UpOptions): Manifest {
-  const { light } = measureSize(manifest);
-  if (nodesPerProcess !== undefined || light <= (isDevelopment(manifest) ? 1 : FEW_LIGHT_NODES))
-    return manifest;
-  return { ...manifest, nodesPerProcess: chooseNodesPerProcess(light) };
-}
-
 async function createTestnet(options: UpOptions): Promise<Opened> {
-  const planned = packLightNodes(await planTestnet(options, { timeMs: Date.now() }), options);
-  requireRoom({ ...measureSize(planned), steps: options.speed === undefined ? undefined : options.steps });
+  const steps = options.speed === undefined ? undefined : options.steps;
+  const planned = fitToMachine(await planTestnet(options, { timeMs: Date.now() }), { ...options, steps });
 
   const dir = resolve(options.dir ?? freshDir(planned.community ? 'community' : planned.preset));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');

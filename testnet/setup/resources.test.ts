@@ -1,46 +1,74 @@
 import { expect, it } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { seedsOf } from './folders.ts';
-import { chooseNodesPerProcess, requireRoom } from './resources.ts';
+import { fitToMachine } from './resources.ts';
 
-const THOUSAND = { full: 10, light: 1000, nodesPerProcess: 100 };
+const GIB = 2 ** 30 / 1e6;
+const demo = createManifest({ preset: 'demo', seed: '1', timeMs: 0, portBase: 1 });
 
-function refusal(size, machine) {
+/** Without `prosumers`, the demo. */
+function plan({ prosumers = 0, ...options }, machine) {
+  const homes = Array(prosumers).fill({ roles: ['light'] });
+  const nodes = prosumers === 0 ? demo.nodes : [...demo.nodes.slice(0, 10), ...homes];
+  const warnings: string[] = [];
+
   try {
-    requireRoom(size, machine);
-    return null;
+    const { nodesPerProcess } = fitToMachine(
+      { ...demo, nodes, nodesPerProcess: options.nodesPerProcess ?? 1 },
+      { ...options, warn: (text) => warnings.push(text) },
+      { memoryMb: 64 * GIB, openFiles: 65_536, cores: 2, ...machine },
+    );
+    return { nodesPerProcess, warnings };
   } catch (error) {
+    expect(error.code).toBe('TESTNET_TOO_LARGE');
     return error;
   }
 }
 
-it.each([
-  [
-    { memoryMb: 8000, openFiles: 65_536 },
-    /1010 nodes need about \d+\.\d GB of memory, and this machine has 8.0 GB/,
-  ],
-  [{ memoryMb: 64_000, openFiles: 4096 }, /open files in one process, and the limit is 4096/],
-])('refuses a testnet on %j, and names the largest size that it accepts', (machine, cause) => {
-  const { code, message, remedy } = refusal(THOUSAND, machine);
-  const light = Number(/--prosumers (\d+)/.exec(remedy)[1]);
+it.each([{ memoryMb: 8 * GIB, cores: 8 }, { memoryMb: 2.5 * GIB }, { openFiles: 1024 }, { openFiles: 256 }])(
+  'accepts the size that it advises on %j, and every smaller one',
+  (machine) => {
+    const advised = Number(/--prosumers (\d+)/.exec(plan({ prosumers: 1000 }, machine).remedy)[1]);
 
-  expect({ code, message }).toEqual({ code: 'TESTNET_TOO_LARGE', message: expect.stringMatching(cause) });
-  expect(refusal({ ...THOUSAND, light }, machine)).toBeNull();
-  expect(refusal({ ...THOUSAND, light: light + 1 }, machine)).not.toBeNull();
-});
-
-it('accepts the default testnet on a small laptop, and points to the simulator if no size fits', () => {
-  const demo = { full: 12, light: 0, nodesPerProcess: 1 };
-  expect(refusal(demo, { memoryMb: 4000, openFiles: 256 })).toBeNull();
-  expect(refusal(demo, { memoryMb: 1000, openFiles: 256 }).remedy).toContain('wattmesh simulate run');
-});
+    for (let prosumers = 1; prosumers <= advised; prosumers++)
+      expect(plan({ prosumers }, machine).warnings).toEqual([]);
+    expect(plan({ prosumers: advised + 1 }, machine).warnings).not.toEqual([]);
+  },
+);
 
 it.each([
-  [100, 2, 50],
-  [100, 16, 20],
-  [1000, 2, 100],
-])('packs %i light nodes on %i cores by %i', (light, cores, packed) => {
-  expect(chooseNodesPerProcess(light, cores)).toBe(packed);
+  [100, { openFiles: 1024 }],
+  [1, { memoryMb: 8 * GIB }],
+])('advises another packing than %i on %j', (chosen, machine) => {
+  const { remedy } = plan({ prosumers: 100, nodesPerProcess: chosen }, machine);
+  const nodesPerProcess = Number(/--nodes-per-process (\d+)/.exec(remedy)[1]);
+  expect(plan({ prosumers: 100, nodesPerProcess }, machine)).toEqual({ nodesPerProcess, warnings: [] });
+});
+
+it('runs the demo on 2 GiB with a warning, and on less only when told to', () => {
+  expect(plan({}, { memoryMb: 4 * GIB, openFiles: 256 }).warnings).toEqual([]);
+  expect(plan({}, { memoryMb: 2 * GIB }).warnings).toEqual([expect.stringContaining('about 1.7 GB')]);
+  expect(plan({}, { memoryMb: GIB }).remedy).toMatch(/simulate run.*--no-size-check/);
+  expect(plan({ sizeCheck: false }, { memoryMb: GIB }).warnings).toHaveLength(1);
+});
+
+it.each([
+  [100, 24, 4.1],
+  [500, 24, 14],
+  [1000, 3, 16],
+])('estimates %i homes for %i steps near the measured %f GB', (prosumers, steps, measured) => {
+  const { message } = plan({ prosumers, steps }, { memoryMb: GIB });
+  expect(Number(/about (\S+) GB/.exec(message)[1]) / measured).toBeCloseTo(1, 1);
+});
+
+it.each([
+  [10, {}, 1],
+  [100, {}, 50],
+  [100, { cores: 16 }, 20],
+  [1000, {}, 100],
+  [100, { openFiles: 1024 }, 18],
+])('packs %i light nodes on %j by %i', (prosumers, machine, nodesPerProcess) => {
+  expect(plan({ prosumers }, machine)).toEqual({ nodesPerProcess, warnings: [] });
 });
 
 it('gives every miner equally many homes, and all other miners as seeds', () => {

@@ -2,12 +2,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
-import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { isDevelopment, type Manifest } from '../../node/inputs/community/manifest.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 
-const MEMORY_MB = { launcher: 500, fullNode: 170, lightProcess: 150 };
+const MEMORY_MB = { launcher: 250, fullNode: 122, lightProcess: 150 };
 /** For each light node, its own process and every full node need memory, which grows during the first day. */
-const MB_PER_LIGHT_NODE = { own: { start: 7, perStep: 0.33 }, full: { start: 0.4, perStep: 0.015 } };
+const MB_PER_LIGHT_NODE = { own: { start: 7.6, perStep: 0.33 }, full: { start: 0.4, perStep: 0.015 } };
 const GROWING_STEPS = 24;
 /** The launcher holds three ports for each node, and connections to it. */
 const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 50 };
@@ -18,9 +18,13 @@ const CPU_MS = {
 };
 /** Fewer nodes in a process would cost memory and compilation time; more would delay each other. */
 const NODES_PER_PROCESS = { least: 20, most: 100 };
+/** So few light nodes keep a process each if there is room, except in a development testnet, which should start quickly. */
+const FEW_LIGHT_NODES = 10;
+/** What the system and other programs should keep. */
+const RESERVE = { leastMb: 500, share: 0.1 };
 const LIMITS_FILE = '/proc/self/limits';
 
-export interface Size {
+interface Size {
   readonly full: number;
   readonly light: number;
   readonly nodesPerProcess: number;
@@ -28,32 +32,40 @@ export interface Size {
   readonly steps?: number | undefined;
 }
 
-export interface Machine {
+interface Resources {
   readonly memoryMb: number;
   /** Per process. */
   readonly openFiles: number;
 }
 
-export function measureSize({ nodes, nodesPerProcess }: Manifest): Size {
-  const light = nodes.filter(({ roles }) => roles.includes('light')).length;
-  return { full: nodes.length - light, light, nodesPerProcess };
+interface Machine extends Resources {
+  readonly cores: number;
 }
 
-/** About one process of light nodes for each core. */
-export function chooseNodesPerProcess(light: number, cores = availableParallelism()): number {
-  return Math.min(NODES_PER_PROCESS.most, Math.max(NODES_PER_PROCESS.least, Math.ceil(light / cores)));
+export interface SizeOptions {
+  /** Undefined: chosen for the machine. */
+  nodesPerProcess?: number | undefined;
+  /** False: a testnet that seems too large gets a warning instead of an error. */
+  sizeCheck?: boolean | undefined;
+  warn?: ((text: string) => void) | undefined;
+}
+
+function measureSize({ nodes, nodesPerProcess }: Manifest): Size {
+  const light = nodes.filter(({ roles }) => roles.includes('light')).length;
+  return { full: nodes.length - light, light, nodesPerProcess };
 }
 
 /** The memory is that of the container, if it has less. The file limit is known on Linux only. */
 function inspectMachine(): Machine {
   const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'latin1') : '';
   return {
+    cores: availableParallelism(),
     memoryMb: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / 1e6,
     openFiles: Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY),
   };
 }
 
-function estimateNeeds({ full, light, nodesPerProcess, steps = GROWING_STEPS }: Size): Machine {
+function estimateNeeds({ full, light, nodesPerProcess, steps = GROWING_STEPS }: Size): Resources {
   const { launcher, fullNode, lightProcess } = MEMORY_MB;
   const { base, perNode, perNodeInProcess } = OPEN_FILES;
 
@@ -68,35 +80,73 @@ function estimateNeeds({ full, light, nodesPerProcess, steps = GROWING_STEPS }: 
   };
 }
 
-/** The shortage and how to remove it; null if the testnet fits. */
-function findShortage(size: Size, machine: Machine): { cause: string; remedy: string } | null {
+function fitsWithReserve(size: Size, { memoryMb, openFiles }: Machine): boolean {
+  const needs = estimateNeeds(size);
+  const reserveMb = Math.max(RESERVE.leastMb, RESERVE.share * memoryMb);
+  return needs.memoryMb + reserveMb <= memoryMb && needs.openFiles <= openFiles;
+}
+
+/** About one process of light nodes for each core, within the limit of open files. */
+function packLightNodes(size: Size, machine: Machine, few: number): Size {
+  if (size.light <= 1 || (size.light <= few && fitsWithReserve(size, machine))) return size;
+
+  const byCores = Math.max(NODES_PER_PROCESS.least, Math.ceil(size.light / machine.cores));
+  const byFiles = Math.floor((machine.openFiles - OPEN_FILES.base) / OPEN_FILES.perNodeInProcess);
+  return { ...size, nodesPerProcess: Math.max(1, Math.min(NODES_PER_PROCESS.most, byCores, byFiles)) };
+}
+
+function describeShortage(size: Size, machine: Machine): string {
   const { memoryMb, openFiles } = estimateNeeds(size);
   const formatGb = (megabytes: number): string => `${(megabytes / 1000).toFixed(1)} GB`;
 
-  if (memoryMb > machine.memoryMb) {
-    const cause = `about ${formatGb(memoryMb)} of memory, and this machine has ${formatGb(machine.memoryMb)}`;
-    return { cause, remedy: 'use a larger machine or Kubernetes' };
-  }
-  if (openFiles > machine.openFiles) {
-    const cause = `about ${openFiles} open files in one process, and the limit is ${machine.openFiles}`;
-    return { cause, remedy: `raise the limit with "ulimit -n ${openFiles}"` };
-  }
-  return null;
+  const need =
+    openFiles > machine.openFiles
+      ? `${openFiles} open files in one process, and the hard limit is ${machine.openFiles}`
+      : `${formatGb(memoryMb)} of memory, and this machine has ${formatGb(machine.memoryMb)}`;
+  return `${size.full + size.light} nodes need about ${need}`;
 }
 
-/** Throws TESTNET_TOO_LARGE, with the largest size that fits. */
-export function requireRoom(size: Size, machine = inspectMachine()): void {
-  const shortage = findShortage(size, machine);
-  if (shortage === null) return;
+function adviseSize({ community }: Manifest, { full, light }: Size): string {
+  if (light === 0) return 'use "wattmesh simulate run"';
+  return community ? `list at most ${full + light} members` : `use --prosumers ${light} or fewer`;
+}
 
-  let light = size.light;
-  while (light > 0 && findShortage({ ...size, light }, machine) !== null) light--;
-  const smaller = light > 0 ? `use --prosumers ${light} or fewer` : 'use "wattmesh simulate run"';
+/**
+ * Packs the light nodes for this machine unless the user chose, and warns near its limits. Beyond them, throws
+ * TESTNET_TOO_LARGE with advice that needs no warning.
+ */
+export function fitToMachine(
+  manifest: Manifest,
+  { nodesPerProcess, steps, sizeCheck = true, warn }: SizeOptions & Pick<Size, 'steps'>,
+  machine = inspectMachine(),
+): Manifest {
+  const asked = { ...measureSize(manifest), steps };
+  const few = isDevelopment(manifest) ? 0 : FEW_LIGHT_NODES;
+  const resize = (light: number): Size =>
+    nodesPerProcess === undefined ? packLightNodes({ ...asked, light }, machine, few) : { ...asked, light };
+
+  const size = resize(asked.light);
+  const packed = { ...manifest, nodesPerProcess: size.nodesPerProcess };
+  if (fitsWithReserve(size, machine)) return packed;
+
+  const needs = estimateNeeds(size);
+  const message = describeShortage(size, machine);
+  if (!sizeCheck || (needs.memoryMb <= machine.memoryMb && needs.openFiles <= machine.openFiles)) {
+    warn?.(`${message}; nodes may fail if that runs out`);
+    return packed;
+  }
+
+  let light = 0;
+  while (light < asked.light && fitsWithReserve(resize(light + 1), machine)) light++;
+  const repacked = packLightNodes(asked, machine, 0);
+  const advice = fitsWithReserve(repacked, machine)
+    ? `use --nodes-per-process ${repacked.nodesPerProcess}`
+    : adviseSize(manifest, resize(light));
 
   throw new WattmeshError({
     code: 'TESTNET_TOO_LARGE',
-    message: `${size.full + size.light} nodes need ${shortage.cause}`,
-    remedy: `${smaller}, or ${shortage.remedy}`,
+    message,
+    remedy: `${advice}, or try anyway with --no-size-check`,
     details: { prosumersThatFit: light },
   });
 }

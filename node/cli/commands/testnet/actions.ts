@@ -34,13 +34,21 @@ const SPEED_RANGE = { least: 0.1, most: 16 };
 export interface LaunchArguments extends DescriptionArguments {
   dir: string | undefined;
   'port-base': number | undefined;
+  'size-check': boolean;
 }
 
 async function upOptions(
   args: LaunchArguments,
   more: Pick<UpOptions, 'fresh' | 'meters' | 'speed'>,
 ): Promise<UpOptions> {
-  return { ...(await readDescription(args)), dir: args.dir, portBase: args['port-base'], ...more };
+  return {
+    ...(await readDescription(args)),
+    dir: args.dir,
+    portBase: args['port-base'],
+    sizeCheck: args['size-check'],
+    warn: (text) => printNote(`warning: ${text}`),
+    ...more,
+  };
 }
 
 /** Startup progress on stderr: updated in place on a terminal, otherwise one line per completed stage. */

@@ -16,6 +16,12 @@ function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
       type: 'string',
       describe: 'Testnet directory (default: a new one in the state directory)',
     })
+    .option('size-check', {
+      type: 'boolean',
+      default: true,
+      group: 'Processes:',
+      describe: 'Refuse a testnet that seems too large for this machine; --no-size-check only warns',
+    })
     .option('port-base', {
       type: 'number',
       group: 'Processes:',
