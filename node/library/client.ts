@@ -1,11 +1,16 @@
 /** The public part of the JSON-RPC client. */
-import { createRpcClient } from '../daemon/rpc/client.ts';
+import { unescape as decodePercent } from 'node:querystring';
+import { createRpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
+import { followBlocks } from '../daemon/rpc/client-blocks.ts';
+import { waitForTransaction } from '../daemon/rpc/client-wait.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import type { RpcEvents, RpcMethods } from './rpc-types.ts';
 
 export interface ClientOptions {
-  /** `http://HOST:PORT` of the node. */
+  /** `http://HOST:PORT` of the node, or `https://USER:PASSWORD@HOST` of its proxy; the login is optional. */
   url: string;
+  /** PEM certificates to trust in place of the usual authorities. */
+  ca?: string | undefined;
   /** Content of the `token` file in the node's data folder; needed by methods that write. */
   token?: string | undefined;
   /** Time limit of each call; default 30 000. */
@@ -14,7 +19,7 @@ export interface ClientOptions {
 
 export interface Subscription {
   unsubscribe(): Promise<void>;
-  /** Resolves when the connection ends. The client does not reconnect. */
+  /** Resolves when the connection ends. With `resume`: resolves when you end it, and rejects if it cannot continue. */
   readonly closed: Promise<void>;
 }
 
@@ -26,40 +31,102 @@ export interface Client {
     method: M,
     ...params: Arguments<RpcMethods[M]['params']>
   ): Promise<RpcMethods[M]['result']>;
-  /** `fromHeight` replays earlier blocks of `newBlock`; `dropped` counts events that a slow reader missed. */
+  /**
+   * `dropped` counts events that a slow reader missed. For `newBlock` only, `fromHeight` replays earlier blocks, and
+   * `resume` reconnects and misses none.
+   */
   subscribe<T extends keyof RpcEvents>(
     topic: T,
     onEvent: (event: { seq: number; dropped: number; data: RpcEvents[T] }) => void,
-    options?: { fromHeight?: number },
+    options?: { fromHeight?: number; resume?: boolean },
   ): Promise<Subscription>;
-  /** Closes all connections and ends all subscriptions. */
+  /** By default until it is mined, for an hour. Rejects with `TX_DROPPED`, `TX_NOT_FOUND`, `TX_WAIT_TIMEOUT`, or as `call`. */
+  waitForTransaction(
+    id: string,
+    options?: { until?: 'mined' | 'final'; timeoutMs?: number },
+  ): Promise<RpcMethods['tx_get']['result']>;
+  /** Closes all connections, and ends all subscriptions and waits. */
   close(): void;
 }
 
 /** Longer delays overflow Node's timers and fire at once. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
-/** Creates a client for one node; it connects at the first call. Throws `USAGE` for invalid options. */
-export function createClient(target: string | ClientOptions): Client {
-  const { url, token, timeoutMs }: ClientOptions =
-    typeof target === 'string' ? { url: target } : { ...target };
-  if (!URL.canParse(url) || new URL(url).protocol !== 'http:') {
+function checkTimeout(timeoutMs: number | undefined): void {
+  if (timeoutMs === undefined || (timeoutMs >= 1 && timeoutMs <= MAX_TIMEOUT_MS)) return;
+  throw usageError(
+    `invalid timeoutMs ${timeoutMs}: expected 1-${MAX_TIMEOUT_MS}`,
+    'omit timeoutMs to use the default',
+  );
+}
+
+/** Separates the login, because error messages quote the URL. */
+function parseAddress(text: string): Pick<RpcClientOptions, 'url' | 'login'> {
+  const url = URL.canParse(text) ? new URL(text) : null;
+  if (url === null || !/^(http|ws)s?:$/.test(url.protocol)) {
     throw usageError(
-      'invalid node URL: expected http://HOST:PORT',
+      'invalid node URL: expected http://HOST:PORT or https://HOST',
       "use the url in running.json in the node's data folder",
     );
   }
-  if (timeoutMs !== undefined && !(timeoutMs >= 1 && timeoutMs <= MAX_TIMEOUT_MS)) {
-    throw usageError(
-      `invalid timeoutMs ${timeoutMs}: expected 1-${MAX_TIMEOUT_MS}`,
-      'omit timeoutMs to wait 30 seconds',
-    );
-  }
-  const { call, subscribe, close } = createRpcClient({
-    url: new URL(url).href,
-    ...(token === undefined ? {} : { token }),
-    ...(timeoutMs === undefined ? {} : { timeoutMs }),
-  });
+
+  const { origin, pathname, search, username, password } = url;
+  return {
+    url: `${origin.replace(/^ws/, 'http')}${pathname}${search}`,
+    login: username || password ? decodePercent(`${username}:${password}`) : undefined,
+  };
+}
+
+/** Creates a client for one node; it connects at the first call. Throws `USAGE` for invalid options. */
+export function createClient(target: string | ClientOptions): Client {
+  const { url, ca, token, timeoutMs }: ClientOptions =
+    typeof target === 'string' ? { url: target } : { ...target };
+  checkTimeout(timeoutMs);
+
+  // Whatever outlasts a restart of the node reads without the token, which changes at every start.
+  const reading = { ...parseAddress(url), ca, timeoutMs };
+  const reader = createRpcClient(reading);
+  const client = createRpcClient({ ...reading, token });
+  let closing = new AbortController();
+
   // Both sides derive from the same schemas, but the compiler cannot relate them for a generic method or topic.
-  return { call, subscribe, close } as Client;
+  return {
+    call: client.call as Client['call'],
+
+    async subscribe(topic, onEvent, { resume, ...options } = {}) {
+      if (!resume) return client.subscribe(topic, onEvent as never, options);
+      if (topic !== 'newBlock')
+        throw usageError(
+          `${topic} events cannot be resumed`,
+          'resume newBlock, and read what you need after each block',
+        );
+
+      let seq = 0;
+      const onBlock = (data: unknown): void => onEvent({ seq: seq++, dropped: 0, data: data as never });
+      return followBlocks(createRpcClient(reading), onBlock, {
+        fromHeight: options.fromHeight,
+        signal: closing.signal,
+      });
+    },
+
+    async waitForTransaction(id, { until = 'mined', timeoutMs: limitMs } = {}) {
+      checkTimeout(limitMs);
+      if (until !== 'mined' && until !== 'final')
+        throw usageError(`invalid until "${until}"`, 'use "mined" or "final"');
+
+      // A signal of its own, since Node warns of more than ten listeners on one.
+      return waitForTransaction(reader, id, {
+        until,
+        timeoutMs: limitMs,
+        signal: AbortSignal.any([closing.signal]),
+      });
+    },
+
+    close() {
+      closing.abort();
+      closing = new AbortController();
+      reader.close();
+      client.close();
+    },
+  };
 }

@@ -1,6 +1,7 @@
 /** Handlers of `node_*`. */
 
 import { followsWholesale } from '../../chain/market/tariff.ts';
+import { toHex } from '../../platform/util/bytes.ts';
 import { describeGenesisWait } from '../access/genesis-wait.ts';
 import { declaredLocale } from '../access/locale.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -77,6 +78,7 @@ export function nodeHandlers({ access }: Queries): NodeHandlers {
       protocol: protocolStatusOf(access),
       chainName: chainName(access),
       genesisHash: core.chain.genesis.idHex,
+      genesisRoot: toHex(core.chain.rules.genesisRoot),
       ...declaredLocale(access),
       peerId: network.peerId,
       member: memberName(access),

@@ -2,6 +2,7 @@
  * Entry point of the daemon's bundle: `node dist/node.mjs start --data-dir DIR [--strategy FILE] [--set NAME=VALUE]
  * [--die-with-parent]`. Each `--data-dir` runs an independent node in the same process.
  */
+import { readRunningFile } from '../../inputs/config/running-file.ts';
 import '../../platform/util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -17,6 +18,14 @@ import { type RunningNode, startNode } from './node.ts';
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
 
 const printNote = (text: string): void => void process.stderr.write(escapeControls(text));
+
+function printAddresses(dataDir: string): void {
+  const running = readRunningFile(dataDir);
+  if (running === null) return;
+
+  printNote(`rpc  ${running.url}\n`);
+  for (const address of running.p2p) printNote(`p2p  ${address}\n`);
+}
 
 function report(thrown: unknown): void {
   const error = asPathError(thrown);
@@ -100,6 +109,7 @@ export async function main(): Promise<void> {
         onShutdown: () => void end(dataDir, EXIT.ok),
       });
       nodes.set(dataDir, node);
+      if (process.stderr.isTTY) printAddresses(dataDir);
     }
   } catch (error) {
     report(error);

@@ -101,6 +101,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     port: config.rpc.port,
     insecureNonLoopback: config.rpc.insecureNonLoopback,
     allowedHosts: config.rpc.allowedHosts,
+    corsOrigins: config.rpc.corsOrigins,
     callsPerMinute: config.rpc.callsPerMinute,
     tokenPath: folder.token,
     handlers: isLight ? lightHandlers(access, handlers) : handlers,

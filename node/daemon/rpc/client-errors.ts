@@ -32,6 +32,36 @@ function serverError(error: Record<string, unknown>): WattmeshError {
   });
 }
 
+/** Whether the same call may succeed later. A proxy answers for a stopped node with a status from 500. */
+export function isOutage(error: unknown): boolean {
+  if (!(error instanceof WattmeshError)) return false;
+
+  const status = error.details?.status;
+  if (error.code === 'RPC_BAD_RESPONSE') return typeof status === 'number' && status >= 500;
+  return ['NODE_UNREACHABLE', 'RPC_TIMEOUT', 'RPC_BUSY', 'RPC_RATE_LIMIT'].includes(error.code);
+}
+
+/** A response that is not JSON, such as a proxy's error page. */
+export function foreignResponse(status: number, url: string, cause: unknown): WattmeshError {
+  return new WattmeshError({
+    code: 'RPC_BAD_RESPONSE',
+    message: `the response from ${url} is not JSON-RPC (HTTP status ${status})`,
+    remedy:
+      status === 401
+        ? "a proxy asks for its login; the library's client takes it as https://USER:PASSWORD@HOST"
+        : "check that this address is a running node's RPC endpoint",
+    details: { url, code: 'RPC_BAD_RESPONSE', status },
+    cause,
+  });
+}
+
+function adviseOnConnection(code: string): string {
+  if (/CERT|UNABLE_TO_VERIFY/.test(code))
+    return "check the certificate's name and dates; to trust a private one, set NODE_EXTRA_CA_CERTS to its file";
+  if (code === 'EPROTO') return 'use http://, or the address of a TLS proxy: the node itself has no TLS';
+  return 'start the node, or specify the address of a running one';
+}
+
 /** A transport error; `code` is the operating system's error code. */
 export function connectionError(code: string, url: string, cause?: unknown): WattmeshError {
   const common = { details: { url, code }, ...(cause === undefined ? {} : { cause }) };
@@ -54,7 +84,7 @@ export function connectionError(code: string, url: string, cause?: unknown): Wat
   return new WattmeshError({
     code: 'NODE_UNREACHABLE',
     message: `cannot reach a node at ${url} (${code})`,
-    remedy: 'start the node, or specify the address of a running one',
+    remedy: adviseOnConnection(code),
     ...common,
   });
 }

@@ -20,6 +20,13 @@ export interface ClientSocket {
   close(): void;
 }
 
+export interface ConnectionOptions {
+  url: string;
+  ca: string | undefined;
+  headers: Record<string, string>;
+  timeoutMs: number;
+}
+
 interface Message {
   id?: unknown;
   method?: unknown;
@@ -32,16 +39,12 @@ interface Waiting {
 }
 
 /** Errors: `NODE_UNREACHABLE`, `RPC_TIMEOUT`, or the node's response to a refused upgrade. */
-export async function connectSocket(options: {
-  url: string;
-  headers: Record<string, string>;
-  timeoutMs: number;
-}): Promise<ClientSocket> {
-  const { url, headers, timeoutMs } = options;
+export async function connectSocket(options: ConnectionOptions): Promise<ClientSocket> {
+  const { url, ca, headers, timeoutMs } = options;
   const { WebSocket } = await import('ws');
-  const authorization = headers.authorization === undefined ? {} : { authorization: headers.authorization };
   const socket = new WebSocket(url.replace(/^http/, 'ws'), {
-    headers: authorization,
+    ca,
+    headers,
     handshakeTimeout: timeoutMs,
     perMessageDeflate: false,
   });

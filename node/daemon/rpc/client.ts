@@ -1,8 +1,14 @@
 /** A typed RPC client, derived from the same method table as the server. */
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest, Agent as TlsAgent } from 'node:https';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { answerOf, connectionError, type Outcome, RETRY } from './client-errors.ts';
-import { type ClientSocket, connectSocket, type SubscriptionHandle } from './client-socket.ts';
+import { answerOf, connectionError, foreignResponse, type Outcome, RETRY } from './client-errors.ts';
+import {
+  type ClientSocket,
+  type ConnectionOptions,
+  connectSocket,
+  type SubscriptionHandle,
+} from './client-socket.ts';
 import type { MethodName, ParamsInput, Result } from './schema/methods.ts';
 import type { SubscriptionEvent, Topic } from './schema/rpc.ts';
 
@@ -37,28 +43,40 @@ export interface RpcClient {
 }
 
 export interface RpcClientOptions {
-  /** `http://127.0.0.1:PORT`. */
+  /** `http://` or `https://`, without a login. */
   url: string;
+  /** `USER:PASSWORD` of a proxy. */
+  login?: string | undefined;
+  /** PEM certificates to trust in place of the usual authorities. */
+  ca?: string | undefined;
   /** Contents of the token file, for methods that need it. */
-  token?: string;
+  token?: string | undefined;
   /** Time from sending a request to the end of its response; default 30 000. */
-  timeoutMs?: number;
+  timeoutMs?: number | undefined;
 }
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const HTTP_REQUEST_TIMEOUT = 408;
 
+const usesTls = (url: string): boolean => /^https:/i.test(url);
+
+/** A proxy's login takes the `Authorization` header from the token. */
+function listCredentials({ login, token }: RpcClientOptions): Record<string, string> {
+  if (login === undefined) return token === undefined ? {} : { authorization: `Bearer ${token.trim()}` };
+
+  const authorization = `Basic ${Buffer.from(login).toString('base64')}`;
+  return { authorization, ...(token !== undefined && { 'x-wattmesh-token': token.trim() }) };
+}
+
 export function createRpcClient(options: RpcClientOptions): RpcClient {
-  const agent = new Agent({ keepAlive: true, maxSockets: 16 });
+  const agent = new (usesTls(options.url) ? TlsAgent : Agent)({ keepAlive: true, maxSockets: 16 });
   const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
-  const headers: Record<string, string> = { 'content-type': 'application/json' };
-  if (options.token !== undefined) headers.authorization = `Bearer ${options.token.trim()}`;
+  const target = { url: options.url, ca: options.ca, headers: listCredentials(options) };
   let nextId = 1;
   let socket: Promise<ClientSocket> | null = null;
 
   const post = async (body: unknown): Promise<unknown> => {
     const text = JSON.stringify(body);
-    const target = { url: options.url, headers };
     const endMs = performance.now() + timeoutMs;
     let response = await exchange({ ...target, agent, timeoutMs }, text);
 
@@ -76,12 +94,13 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
     if (outcome.ok) return outcome.result;
     throw outcome.error;
   };
-  const openSocket = async (): Promise<ClientSocket> => {
-    const opened = await connectSocket({ url: options.url, headers, timeoutMs });
-    void opened.closed.then(() => {
-      socket = null;
-    });
-    return opened;
+  const openSocket = (): Promise<ClientSocket> => {
+    const opening = connectSocket({ ...target, timeoutMs });
+    const forget = (): void => {
+      if (socket === opening) socket = null;
+    };
+    void opening.then(({ closed }) => closed).then(forget, forget);
+    return opening;
   };
 
   return {
@@ -107,10 +126,7 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
       return calls.map((_, i) => answerOf(byId.get(firstId + i), options.url)) as never;
     },
     async subscribe(topic, onEvent, given = {}) {
-      socket ??= openSocket().catch((error: unknown) => {
-        socket = null;
-        throw error;
-      });
+      socket ??= openSocket();
       return (await socket).subscribe({ topic, ...given }, onEvent as (event: SubscriptionEvent) => void);
     },
     close() {
@@ -119,19 +135,18 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
         (opened) => opened.close(),
         () => undefined,
       );
+      socket = null;
     },
   };
 }
 
 /** One POST. `RETRY`: the node did not read the request, because it had closed the connection or was too busy. */
-function exchange(
-  target: { url: string; agent: Agent | false; headers: Record<string, string>; timeoutMs: number },
-  text: string,
-): Promise<unknown> {
-  const { url, agent, headers, timeoutMs } = target;
+function exchange(target: ConnectionOptions & { agent: Agent | false }, text: string): Promise<unknown> {
+  const { url, ca, agent, headers, timeoutMs } = target;
   return new Promise((resolve, reject) => {
-    const length = { 'content-length': String(Buffer.byteLength(text)) };
-    const request = httpRequest(url, { method: 'POST', agent, headers: { ...headers, ...length } });
+    const content = { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(text)) };
+    const options = { method: 'POST', agent, headers: { ...headers, ...content } };
+    const request = usesTls(url) ? httpsRequest(url, { ...options, ca }) : httpRequest(url, options);
     const timer = setTimeout(() => {
       reject(connectionError('ETIMEDOUT', url));
       request.destroy();
@@ -172,6 +187,6 @@ async function readJson(response: IncomingMessage, url: string): Promise<unknown
   try {
     return JSON.parse(Buffer.concat(parts).toString('utf8'));
   } catch (cause) {
-    throw connectionError('RPC_BAD_RESPONSE', url, cause);
+    throw foreignResponse(response.statusCode!, url, cause);
   }
 }

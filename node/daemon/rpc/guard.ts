@@ -15,6 +15,8 @@ export interface GuardOptions {
   nonLoopback: boolean;
   /** Further names of this node, as in a network of containers. */
   allowedHosts: readonly string[];
+  /** Other websites whose pages may call this server. */
+  corsOrigins?: readonly string[] | undefined;
 }
 
 type Refusal = { status: number; error: WattmeshError };
@@ -41,12 +43,12 @@ export function checkSource(
     });
   }
   const { origin } = headers;
-  if (origin !== undefined && !isOwnOrigin(origin, host)) {
+  if (origin !== undefined && !isOwnOrigin(origin, host) && !options.corsOrigins?.includes(origin)) {
     return refuse(403, {
       code: 'RPC_FORBIDDEN_ORIGIN',
       message: 'cross-origin requests are not allowed',
       remedy:
-        'open the page from the node itself; a reverse proxy must forward the Host header with its port',
+        'open the page from the node itself, or add its origin to rpc.corsOrigins; a reverse proxy must forward the Host header with its port',
     });
   }
   if (method === 'POST' && !/^application\/json\s*(?:;|$)/i.test(headers['content-type'] ?? '')) {
@@ -57,6 +59,22 @@ export function checkSource(
     });
   }
   return null;
+}
+
+/** Null unless the origin is named. */
+export function listCorsHeaders(
+  { origin }: IncomingHttpHeaders,
+  { corsOrigins }: HostOptions,
+): Record<string, string> | null {
+  if (origin === undefined || !corsOrigins?.includes(origin)) return null;
+
+  return {
+    'access-control-allow-origin': origin,
+    'access-control-allow-methods': 'GET, POST',
+    'access-control-allow-headers': 'authorization, content-type, x-wattmesh-token',
+    'access-control-max-age': '600',
+    vary: 'origin',
+  };
 }
 
 /** Either scheme is accepted because a reverse proxy may terminate TLS. Browsers omit the default port. */

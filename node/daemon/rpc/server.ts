@@ -6,7 +6,7 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { bindHost, hostAndPort, listenerUrl } from '../../platform/util/hosts.ts';
 import { createDispatcher, type Dispatcher, errorText } from './dispatch.ts';
 import { limitExceeded } from './errors.ts';
-import { checkHeaders, type GuardOptions, isLoopback } from './guard.ts';
+import { checkHeaders, type GuardOptions, isLoopback, listCorsHeaders } from './guard.ts';
 import type { HomeDocument } from './home/document.ts';
 import { DEFAULT_LIMITS, type RpcLimits } from './limits.ts';
 import type { Log } from './log.ts';
@@ -42,6 +42,7 @@ export interface RpcServerOptions {
   insecureNonLoopback?: boolean;
   /** Names that Host may carry besides the bound address and those of this machine. */
   allowedHosts?: readonly string[];
+  corsOrigins?: GuardOptions['corsOrigins'];
   /** Checks every result against its schema; default off. */
   checkResults?: boolean;
   limits?: Partial<RpcLimits>;
@@ -101,6 +102,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
       token,
       nonLoopback: !isLoopback(options.host),
       allowedHosts: options.allowedHosts ?? [],
+      corsOrigins: options.corsOrigins,
     },
     load: { requests: 0, inFlight: 0 },
   };
@@ -178,8 +180,13 @@ function addRoutes(parts: Parts): void {
     done(null, body),
   );
   app.addHook('onRequest', async (request, reply) => {
+    // Refusals carry these headers too, so that a page can read why.
+    const cors = listCorsHeaders(request.headers, parts.guard);
+    if (cors !== null) reply.headers(cors);
+
     const verdict = checkHeaders(request.method, request.headers, parts.guard);
     if ('access' in verdict) {
+      if (cors !== null && request.method === 'OPTIONS') return reply.code(204).send();
       accessOf.set(request.raw, verdict.access);
       if (request.ws && sessions.isFull()) return refuse(reply, 503, tooManyClients(limits));
       return;

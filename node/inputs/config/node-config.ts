@@ -49,6 +49,13 @@ export const HomeConfig = z.strictObject({
 });
 export type HomeConfig = z.infer<typeof HomeConfig>;
 
+/** Exactly as a browser sends it. */
+const webOrigin = z
+  .string()
+  .refine(
+    (text) => /^https?:[^*]+$/.test(text) && URL.canParse(text) && new URL(text).origin === text,
+    'expected an origin such as "http://localhost:5173": lower case, without wildcard, default port, path or final slash',
+  );
 const hostNames = z.array(z.string().regex(/^[a-z0-9][a-z0-9.-]{0,252}$/));
 
 export const HomePageConfig = z.strictObject({
@@ -162,6 +169,10 @@ export const NodeConfig = z.strictObject({
       allowedHosts: hostNames
         .default([])
         .meta({ description: 'Additional accepted Host header names, lower case.' }),
+      corsOrigins: z.array(webOrigin).optional().meta({
+        description:
+          'Origins whose web pages may call the node, such as ["http://localhost:5173"]; writes still need the token. Absent: none.',
+      }),
       callsPerMinute: z
         .record(z.string().regex(/^[a-z]+_[A-Za-z]+$/), z.int().min(0).max(1_000_000))
         .optional()

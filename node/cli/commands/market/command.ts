@@ -10,7 +10,7 @@ import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
-import { repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { checkCount, repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { marketReplayCommand } from './replay.ts';
 
@@ -146,6 +146,21 @@ function scaled(value: number, factor: number, what: string, positive: boolean):
   throw usageError(`invalid ${what}: "${value}"`, 'See: wattmesh market order --help');
 }
 
+async function waitForOrder(
+  url: string,
+  id: string,
+  until: 'mined' | 'final',
+  seconds: number | undefined,
+): Promise<Pick<Result<'tx_get'>, 'status' | 'blockHash' | 'blockHeight'>> {
+  const { clientOf } = await import('../../../daemon/rpc/client-pool.ts');
+  const { waitForTransaction } = await import('../../../daemon/rpc/client-wait.ts');
+  printNote(`submitted ${id}; waiting until it is ${until}`);
+
+  const options = { until, timeoutMs: seconds && 1000 * seconds };
+  const { status, blockHash, blockHeight } = await waitForTransaction(clientOf({ url }), id, options);
+  return { status, blockHash, blockHeight };
+}
+
 function orderCommand(y: Argv): Argv {
   return y.command(
     'order <side>',
@@ -165,13 +180,25 @@ function orderCommand(y: Argv): Argv {
           describe: 'Limit price in EUR/kWh (or the local currency): maximum to buy, minimum to sell',
         })
         .option('step', { type: 'number', describe: 'Delivery step (default: latest step open for orders)' })
+        .option('wait', {
+          type: 'string',
+          choices: ['mined', 'final'] as const,
+          coerce: (stage: '' | 'mined' | 'final') => (stage === '' ? 'mined' : stage),
+          describe: 'Wait until the order is mined (without a value) or final',
+        })
+        .option('wait-seconds', {
+          type: 'number',
+          implies: 'wait',
+          describe: 'Stop waiting after this long (default: an hour)',
+        })
         .example('$0 market order buy --kwh 1 --max 0.25', 'Buy in the next open step')
         .example('$0 market order sell --kwh 0.5 --min 0.1 --node n03', 'Sell as the member of n03'),
     async (args) => {
       const energyWh = scaled(args.kwh, 1000, 'energy in kWh', true);
       const limitMicroEurPerKwh = scaled(args.price, 1_000_000, 'price per kWh', false);
+      const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds');
       const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
+      const { client, url } = await findNode(args);
       const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
 
       // Warn first: a limit in the wrong unit may get the order refused for lack of credit.
@@ -187,9 +214,11 @@ function orderCommand(y: Argv): Argv {
 
       const step = args.step === undefined ? {} : { step: args.step };
       const order = { side: args.side, energyWh, limitMicroEurPerKwh, ...step };
-      const result = await client.call('market_submitOrder', order);
+      const submitted = await client.call('market_submitOrder', order);
+      const mined = args.wait ? await waitForOrder(url, submitted.id, args.wait, waitSeconds) : null;
+      const result = { ...submitted, ...mined };
       printResult(args.json, result, () => [
-        `${displayName(homes, result.account)} ${args.side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} ${currency}/kWh in step ${result.step}: ${result.status}`,
+        `${displayName(homes, result.account)} ${args.side}s ${kwhText(energyWh)} kWh at ${priceText(limitMicroEurPerKwh)} ${currency}/kWh in step ${result.step}: ${result.status}${mined ? ` in block ${mined.blockHeight}` : ''}`,
         `transaction ${result.id}`,
         `Follow it: wattmesh chain tx ${result.id}${repeatNodeOptions(args)}`,
       ]);

@@ -60,6 +60,10 @@ export function statusCommand(y: Argv): Argv {
         ...fieldLines([
           ['node', `${info.name} (${info.roles.join(', ') || 'no roles'})`],
           ['rpc', url],
+          ...(info.listen.length > 0 ? info.listen : ['not listening']).map((address): [string, string] => [
+            'p2p',
+            address,
+          ]),
           ['peer id', info.peerId],
           ['member', info.member],
           ['chain', `${info.chainName} ${info.genesisHash.slice(0, 16)}`],

@@ -117,6 +117,7 @@ export const CHAIN_ERRORS = {
   TX_SUSPENDED: ['rejected', 'The member is suspended.'],
   TX_UNKNOWN_ACCOUNT: ['rejected', 'The signing account does not exist.'],
   TX_VERSION: ['rejected', 'The protocol version in force does not support this transaction.'],
+  TX_WAIT_TIMEOUT: ['timeout', 'The transaction was not mined or final in time; it may still be later.'],
   TX_WINDOW_CLOSED: ['rejected', 'The window for this step has closed.'],
   TX_WINDOW_NOT_OPEN: ['rejected', 'The window for this step has not opened; retry later.'],
   UPGRADE_CHAIN: ['adminRejected', 'The upgrade file belongs to another chain.'],

@@ -1,0 +1,149 @@
+/** A subscription to blocks that outlives connections. Events only prompt it to read the main chain, so none can be lost. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { usageError } from '../../platform/util/usage-error.ts';
+import type { RpcClient } from './client.ts';
+import { isOutage } from './client-errors.ts';
+import type { SubscriptionHandle } from './client-socket.ts';
+import type { TopicData } from './schema/rpc.ts';
+
+type Block = TopicData<'newBlock'>;
+
+const PAGE_BLOCKS = 100;
+const REMEMBERED_BLOCKS = 10_000;
+const RETRY_MS = 500;
+/** A connection can die without closing. */
+const SILENCE_MS = 5000;
+
+/** Returns a function that delivers the main-chain blocks that are new since its last call, from the fork after a reorganisation. */
+function createBlockReader(
+  client: RpcClient,
+  { firstHeight, known }: { firstHeight: number; known: readonly Block[] },
+  deliver: (block: Block) => void,
+): (signal: AbortSignal) => Promise<void> {
+  const hashes = new Map(known.map(({ height, hash }) => [height, hash]));
+  let lastHeight = known[0]?.height ?? firstHeight;
+
+  const isConnected = ({ height, parent }: Block): boolean => {
+    if (height === firstHeight) return true;
+    if (hashes.has(height - 1)) return hashes.get(height - 1) === parent;
+    throw usageError(
+      `the node replaced more than ${REMEMBERED_BLOCKS} blocks`,
+      'subscribe again from an earlier height',
+    );
+  };
+
+  return async (signal) => {
+    let from: number | null = lastHeight;
+    while (from !== null && !signal.aborted) {
+      const page: { items: Block[]; nextFrom: number | null } = await client.call('chain_getBlocks', {
+        from,
+        limit: PAGE_BLOCKS,
+        order: 'asc',
+      });
+      if (page.items[0] && !isConnected(page.items[0])) {
+        from--;
+        continue;
+      }
+
+      for (const block of page.items) {
+        if (signal.aborted || (block.height <= lastHeight && hashes.get(block.height) === block.hash))
+          continue;
+        lastHeight = block.height;
+        hashes.set(lastHeight, block.hash).delete(lastHeight - REMEMBERED_BLOCKS);
+        deliver(block);
+      }
+      from = page.nextFrom;
+    }
+  };
+}
+
+/** A sleep that `ring` ends, also if it rang before. */
+function createAlarm(): { ring(): void; sleep(ms: number): Promise<void> } {
+  let wake: () => void;
+  const arm = (): Promise<void> =>
+    new Promise((resolve) => {
+      wake = resolve;
+    });
+  let rung = arm();
+
+  return {
+    ring: () => wake(),
+    async sleep(ms) {
+      const timer = setTimeout(wake, ms);
+      await rung;
+      clearTimeout(timer);
+      rung = arm();
+    },
+  };
+}
+
+/** Takes over `client`. Rejects if the node cannot serve the first block; `closed` rejects if it later cannot continue. */
+export async function followBlocks(
+  client: RpcClient,
+  onBlock: (block: Block) => void,
+  options: { fromHeight: number | undefined; signal: AbortSignal },
+): Promise<Omit<SubscriptionHandle, 'id'>> {
+  const { genesisHash } = await client.call('node_info');
+  const { fromHeight } = options;
+  const { items } = await client.call('chain_getBlocks', {
+    from: fromHeight,
+    limit: PAGE_BLOCKS,
+    order: 'desc',
+  });
+  // A subscription from the tip also delivers what replaces the latest blocks.
+  const known = fromHeight === undefined ? items : [];
+  const readBlocks = createBlockReader(
+    client,
+    { firstHeight: fromHeight ?? items.at(-1)?.height ?? 0, known },
+    onBlock,
+  );
+
+  // Without this, a proxy that passes no WebSocket would look like an endless outage.
+  await (await client.subscribe('newBlock', () => undefined)).unsubscribe();
+
+  const cancel = new AbortController();
+  const signal = AbortSignal.any([options.signal, cancel.signal]);
+  const alarm = createAlarm();
+  signal.addEventListener('abort', alarm.ring, { once: true });
+
+  const followConnection = async (): Promise<void> => {
+    let isOpen = true;
+    const { closed } = await client.subscribe('newBlock', alarm.ring);
+    void closed.then(() => {
+      isOpen = false;
+      alarm.ring();
+    });
+
+    if ((await client.call('node_info')).genesisHash !== genesisHash) {
+      throw usageError('the node now serves another chain', 'subscribe again to follow the new one');
+    }
+    while (isOpen && !signal.aborted) {
+      await readBlocks(signal);
+      await alarm.sleep(SILENCE_MS);
+    }
+  };
+
+  const follow = async (): Promise<void> => {
+    while (!signal.aborted) {
+      try {
+        await followConnection();
+      } catch (error) {
+        if (!isOutage(error)) throw error;
+      }
+
+      client.close();
+      await pause(RETRY_MS, signal);
+    }
+  };
+
+  return { closed: follow().finally(client.close), unsubscribe: async () => cancel.abort() };
+}
+
+/** Ends early when the signal aborts. */
+async function pause(ms: number, signal: AbortSignal): Promise<void> {
+  try {
+    await delay(ms, undefined, { signal });
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}
