@@ -1,6 +1,6 @@
 /** What an application needs of a real node: access from its web page, the signing root, and waiting for an order. */
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,11 @@ let node: Daemon;
 beforeAll(async () => {
   for (const site of sites) await once(site.listen(0, '127.0.0.1'), 'listening');
   await ask('init', '--data-dir', dir);
-  node = await startDaemon(dir, { settings: [`rpc.corsOrigins=["${listOrigins()[0]}"]`, 'household=null'] });
+
+  // An agent's own orders could take the other side of every open step.
+  const path = join(dir, 'node.json');
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), household: null }));
+  node = await startDaemon(dir, { settings: [`rpc.corsOrigins=["${listOrigins()[0]}"]`] });
 }, 300_000);
 
 afterAll(async () => {
