@@ -2,7 +2,6 @@
 
 import { resolve } from 'node:path';
 import { stepAt } from '../../../chain/market/windows.ts';
-import type { HomeModel } from '../../../home/household/model.ts';
 import { copyForPublic, copyForTestnet } from '../../../inputs/community/file/testnet-copy.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
 import { parseHomeLines, readHomesText, type StepRange } from '../../../inputs/community/home-flows.ts';
@@ -19,6 +18,8 @@ import {
   MAX_TIPS,
 } from '../../testnet-support/journal.ts';
 import { listStopped } from '../../testnet-support/stop-marks.ts';
+
+type HomeModel = NonNullable<ReturnType<typeof readHomeModel>>;
 
 type RecordHandlers = Pick<
   RpcHandlers,
