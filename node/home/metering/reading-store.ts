@@ -15,10 +15,10 @@ import {
 import {
   closeOf,
   closeStep,
-  discardCloses,
   readingAt,
   readingsBetween,
   type StepInterval,
+  setClosesAside,
   telemetryOf,
 } from './step-closes.ts';
 import { type Counters, type Listeners, loadParts, pruneKey, type StoreParts } from './store-parts.ts';
@@ -50,9 +50,9 @@ export interface ReadingStore {
    * resolves. `fromMs` is the start of the first step. Null if there is no reading yet or a later step was closed.
    */
   closeStep(meterId: string, step: StepInterval): Promise<StepClose | null>;
-  /** Deletes the closes of a step and of all later ones, so that they can be closed again. */
-  discardCloses(meterId: string, fromStep: number): Promise<void>;
-  /** Null: the step was not closed. */
+  /** Sets aside the closes of a step and of all later ones, so that they can be closed again. */
+  setClosesAside(meterId: string, fromStep: number): Promise<void>;
+  /** Null: the step was not closed. The close may be one that was set aside. */
   closeOf(meterId: string, step: number): Promise<StepClose | null>;
   /** The most recent close; null if there is none. */
   lastClose(meterId: string): StepClose | null;
@@ -229,7 +229,7 @@ function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore 
     readingAt: (meterId, atMs) => readingAt(holder.parts, meterId, atMs),
     readings: (meterId, range) => readingsBetween(holder.parts, meterId, range),
     closeStep: (meterId, step) => changeCloses(meterId, (parts) => closeStep(parts, meterId, step)),
-    discardCloses: (meterId, step) => changeCloses(meterId, (parts) => discardCloses(parts, meterId, step)),
+    setClosesAside: (meterId, step) => changeCloses(meterId, (parts) => setClosesAside(parts, meterId, step)),
     closeOf: (meterId, step) => closeOf(holder.parts, meterId, step),
     lastClose: (meterId) => stateOf(meterId).lastClose,
     telemetryOf: (close) => telemetryOf(holder.parts, close),

@@ -40,6 +40,8 @@ export interface StepClose {
   readonly attested: boolean;
   /** Absent in closes of earlier versions, which reported stored registers unchanged. */
   readonly anchor?: Anchor;
+  /** The node's clock was later found before this step: the close is kept as a record, and is not reported. */
+  readonly isSetAside?: true;
 }
 
 /** A refused message. */
@@ -53,6 +55,7 @@ export interface Refused {
 
 const READING = 0x72;
 const STEP = 0x73;
+const SET_ASIDE = 0x61;
 const TRACKING = 0x74;
 const REFUSED = 0x78;
 const COUNTERS = 0x63;
@@ -93,6 +96,14 @@ export const MAX_STEP = 0xffff_ffff;
 export function stepKey(meterId: string, step: number): Uint8Array {
   const { key, tail } = prefixed(STEP, meterId, 4);
   tail.setUint32(0, step);
+  return key;
+}
+
+/** A step can be closed and set aside more than once, so the key includes the close's `throughIndex`. */
+export function setAsideKey(meterId: string, step: number, throughIndex = 0): Uint8Array {
+  const { key, tail } = prefixed(SET_ASIDE, meterId, 12);
+  tail.setUint32(0, step);
+  writeUint53(tail, 4, throughIndex);
   return key;
 }
 

@@ -9,6 +9,7 @@ import {
   readingKey,
   readingsEnd,
   type StepClose,
+  setAsideKey,
   stepKey,
 } from './records.ts';
 import { findLastClose, findReading, type MeterState, type StoreParts } from './store-parts.ts';
@@ -62,9 +63,15 @@ export async function telemetryOf(parts: StoreParts, close: StepClose): Promise<
   return found;
 }
 
+/** The step's close, or else the first one that was set aside. */
 export async function closeOf(parts: StoreParts, meterId: string, step: number): Promise<StepClose | null> {
   const key = stepKey(meterId, step);
-  return decodeStep(key, await parts.db.get(key));
+  const close = decodeStep(key, await parts.db.get(key));
+  if (close !== null) return close;
+
+  const range = { gte: setAsideKey(meterId, step), lt: setAsideKey(meterId, step + 1), limit: 1 };
+  const [entry] = await parts.db.iterator(range).all();
+  return entry === undefined ? null : decodeStep(...entry);
 }
 
 /** Maximum old closes deleted with each new one; clears a year's backlog within two days. */
@@ -72,22 +79,41 @@ const EXPIRED_AT_ONCE = 256;
 
 async function expiredCloses(parts: StoreParts, meterId: string, keepFromStep: number): Promise<Op[]> {
   const { prunedThrough } = parts.stateOf(meterId);
-  const range = { gte: stepKey(meterId, 0), lt: stepKey(meterId, keepFromStep), limit: EXPIRED_AT_ONCE };
   const ops: Op[] = [];
-  for await (const [key, bytes] of parts.db.iterator(range)) {
-    if ((decodeStep(key, bytes)?.sequence ?? -1) > prunedThrough) break;
-    ops.push({ type: 'del', key });
+  for (const keyOf of prunedThrough < 0 ? [stepKey] : [stepKey, setAsideKey]) {
+    const range = { gte: keyOf(meterId, 0), lt: keyOf(meterId, keepFromStep), limit: EXPIRED_AT_ONCE };
+    for await (const [key, bytes] of parts.db.iterator(range)) {
+      if ((decodeStep(key, bytes)?.sequence ?? -1) > prunedThrough) break;
+      ops.push({ type: 'del', key });
+    }
   }
   return ops;
 }
 
-/** Deletes the closes of a step and of all later ones. Their readings stay, and count for the next close. */
-export async function discardCloses(parts: StoreParts, meterId: string, fromStep: number): Promise<void> {
-  const keys = await parts.db
-    .keys({ gte: stepKey(meterId, fromStep), lte: stepKey(meterId, MAX_STEP) })
-    .all();
-  await parts.group.commit(keys.map((key) => ({ type: 'del', key })));
+/**
+ * Sets aside the closes of a step and of all later ones; their readings count for the next close. They are not deleted,
+ * because a clock that was ahead cannot be told from one that is now behind, and the chain may have settled them.
+ */
+export async function setClosesAside(parts: StoreParts, meterId: string, fromStep: number): Promise<void> {
+  const range = { gte: stepKey(meterId, fromStep), lte: stepKey(meterId, MAX_STEP) };
+  const entries = await parts.db.iterator(range).all();
+  const ops = entries.flatMap(([key, bytes]): Op[] => {
+    const close = decodeStep(key, bytes);
+    if (close === null) return [];
+
+    const aside = setAsideKey(meterId, close.step, close.throughIndex);
+    return [
+      { type: 'put', key: aside, value: encodeStep(aside, { ...close, isSetAside: true }) },
+      { type: 'del', key },
+    ];
+  });
+
+  await parts.group.commit(ops);
   parts.stateOf(meterId).lastClose = await findLastClose(parts.db, meterId);
+  parts.log.warn(
+    { meterId, fromStep, closes: entries.length },
+    "set aside closed steps that lie in the future: this machine's clock was ahead, or is behind now",
+  );
 }
 
 /** Idempotent: closing a step again, for example after a crash, returns the first result. */
@@ -98,7 +124,7 @@ export async function closeStep(
 ): Promise<StepClose | null> {
   const state: MeterState = parts.stateOf(meterId);
   const key = stepKey(meterId, step);
-  const known = await closeOf(parts, meterId, step);
+  const known = decodeStep(key, await parts.db.get(key));
   if (known !== null) return known;
   const { lastClose } = state;
   if (lastClose !== null && step < lastClose.step) return null;

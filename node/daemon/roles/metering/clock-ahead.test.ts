@@ -91,6 +91,32 @@ it.each([
   }),
 );
 
+it.each([-120, -4320])(
+  'loses no close and no energy while wall and chain clock are both %i min off',
+  (minutes) =>
+    withMeteredMember(
+      {},
+      async (member) => {
+        const readCloses = () =>
+          Promise.all(Array.from({ length: 15 }, (_, step) => member.node().store.closeOf('m1', step)));
+        await publish(member, 0, 245);
+        const closes = await readCloses();
+        expect(closes).not.toContain(null);
+
+        member.setClockAhead(minutes, minutes);
+        await publish(member, 245, 255);
+        expect((await readCloses())[12]).toEqual({ ...closes[12], isSetAside: true });
+
+        member.setClockAhead(0);
+        await member.restart();
+        await publish(member, 255, 380);
+        expect(await readCloses()).toMatchObject(closes);
+        expect(member.billedWh()).toBe(300 * 24);
+      },
+      { version: 7 },
+    ),
+);
+
 /** A Tasmota meter at a gateway whose clock the test sets, in hours. */
 function withGateway(body) {
   return withFolder(async (dir) => {

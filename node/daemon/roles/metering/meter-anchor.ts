@@ -119,7 +119,7 @@ function couldFollow({ genesis, settled }: StepContext, reading: StoredReading):
 /** Whether the chain's registers are those that this store reported. */
 async function isSettledFromHere({ store, meter, settled }: StepContext): Promise<boolean> {
   const close = settled.nextStep === 0 ? null : await store.closeOf(meter.meterId, settled.nextStep - 1);
-  return close !== null && isWithin(close, settled, 0);
+  return close !== null && !close.isSetAside && isWithin(close, settled, 0);
 }
 
 /**

@@ -141,7 +141,7 @@ async function tryClose(
   if (step <= (store.lastClose(meterId)?.step ?? -1)) {
     const known = await store.closeOf(meterId, step);
     // A close without an anchor may hold a lifetime total.
-    return known?.anchor === undefined ? null : known;
+    return known?.anchor === undefined || known.isSetAside ? null : known;
   }
 
   const { fromMs } = readingWindow(genesis, step);
@@ -190,7 +190,7 @@ function findFirstFutureStep({ genesis, core }: StepReaderOptions): number {
 
 /**
  * A node that mines alone with its clock ahead closes steps that have not happened, and these would block the real
- * ones. Returns the first step to discard; null: none. The market clock alone proves nothing, as it also lags in a sync.
+ * ones. Returns the first step to set aside; null: none. The market clock alone proves nothing, as it also lags in a sync.
  * A close whose reading peers may still hold is kept, because the chain could settle that reading.
  */
 function findMisdatedStep(options: StepReaderOptions): number | null {
@@ -264,7 +264,7 @@ export function createStepReader(options: StepReaderOptions): StepReader {
     if (misdated !== null || reported >= findFirstFutureStep(options)) {
       reported = Math.min(reported, options.settled().nextStep - 1);
     }
-    if (misdated !== null) return store.discardCloses(meterId, misdated);
+    if (misdated !== null) return store.setClosesAside(meterId, misdated);
 
     const step = findDueStep();
     return step === null ? null : close(step);
