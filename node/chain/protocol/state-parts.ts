@@ -103,16 +103,16 @@ function decodePart(place: Place, bytes: Uint8Array): { value: unknown; node: No
   return place.decoded;
 }
 
-/** Extracts the parts of a state, omitting the members if their root equals the given one. */
+/** Extracts the parts of a state, omitting the members if their root equals the given one or none is given. */
 export function exportStateParts(
   tree: Node,
   scope: StateScope,
-  given: { block: Uint8Array; membersRoot: Uint8Array },
+  given: { block: Uint8Array; membersRoot?: Uint8Array },
 ): StateFacts {
   const places = listPlaces(scope, detectLayout(tree));
   const parts = places.map((place) => {
     const node = getNode(tree, place.gindex);
-    return place === MEMBERS && equalBytes(node.root, given.membersRoot)
+    return place === MEMBERS && equalBytes(node.root, given.membersRoot ?? node.root)
       ? new Uint8Array()
       : encodePart(place, node);
   });

@@ -9,6 +9,7 @@ import { MINUTE_MS } from '../../platform/util/time.ts';
 import { type ApplicantServer, answerApplicant } from '../setup/admission/applicant-server.ts';
 import { claimedWork, createRoster } from '../setup/admission/roster.ts';
 import { membershipSigners } from '../setup/admission/signers.ts';
+import { PACKED_FOLLOW } from '../store/light/packed-follow.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 
 /** Omitted settings keep the network's defaults. */
@@ -57,7 +58,7 @@ function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | n
     genesisBytes: Genesis.serialize(genesis),
     signers: membershipSigners(node.assembly.keys),
     work: () => claimedWork(core.chain),
-    downloadProtocols: [...PROTOCOLS, 'follow', 'checkpoint'],
+    downloadProtocols: [...PROTOCOLS, 'follow', PACKED_FOLLOW, 'checkpoint'],
     answerApplicant: (from, request) => answerApplicant(server, from, request),
   };
 }

@@ -225,6 +225,7 @@ async function assemble(assembly: Assembly): Promise<string> {
     core: chain.core,
     store: chain.store,
     network,
+    request: node.side.request,
     miner,
     log,
     wallMs: () => wallMs(node),

@@ -1,5 +1,6 @@
 /** Peer-facing topics, protocols and handlers, which differ between full and light nodes. */
 
+import type { LightCore } from '../../chain/core/light/node.ts';
 import { encode } from '../../chain/protocol/codec.ts';
 import { LIGHT_PROTOCOLS, type LightProtocol } from '../../chain/protocol/follow-wire.ts';
 import {
@@ -22,6 +23,7 @@ import {
 import { createCheckpointServer } from '../store/chain/checkpoint/bundle.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import { createLightServer, type LightServer } from '../store/light/light-server.ts';
+import { followPacked, PACKED_FOLLOW } from '../store/light/packed-follow.ts';
 import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
 
 /** Full nodes dial new peers at this interval to recover from partitions; light nodes do so far less often. */
@@ -36,6 +38,8 @@ export interface PeerSide {
   readonly options: Required<Pick<NetworkOptions, 'topics' | 'protocols' | 'askedProtocols' | 'exploreMs'>> &
     Pick<NetworkOptions, 'heartbeatMs' | 'extraOfferPeers'>;
   readonly handlers: Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' | 'onPeerIntroduced' | 'onRequest'>;
+  /** Sends a request of the core, in the most compact protocol that the peer offers. */
+  readonly request: Network['request'];
   /** Call on every new tip. */
   onTip(): void;
   stop(): void;
@@ -47,7 +51,7 @@ export const limitsOf = (name: string) => ({
   maxResponseBytes: MAX_RESPONSE_BYTES,
 });
 
-const LIGHT_LIMITS = LIGHT_PROTOCOLS.map((name) => ({
+const LIGHT_LIMITS = [...LIGHT_PROTOCOLS, PACKED_FOLLOW].map((name) => ({
   name,
   maxRequestBytes: name === 'submit' ? MAX_ANSWER_BYTES / 4 : MAX_REQUEST_BYTES,
   maxResponseBytes: MAX_RESPONSE_BYTES,
@@ -71,7 +75,7 @@ export function createPeerSide(parts: SideParts): PeerSide {
   return parts.config.roles.includes('light') ? lightSide(parts) : fullSide(parts);
 }
 
-function fullSide({ chain, log, runtime }: SideParts): PeerSide {
+function fullSide({ chain, log, runtime, network }: SideParts): PeerSide {
   const { core, store } = chain;
   const server: LightServer = createLightServer({
     core,
@@ -97,11 +101,12 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
       async onRequest({ protocol, from, bytes }) {
         if (protocol === 'checkpoint') return answerCheckpoint(bytes);
         if (protocol === FILL_PROTOCOL.name) return answerFill(core, bytes);
-        if (isLight(protocol)) return server.answer({ protocol, from, bytes });
+        if (isLight(protocol) || protocol === PACKED_FOLLOW) return server.answer({ protocol, from, bytes });
         return runtime().answer({ from, protocol: protocol as Protocol, bytes });
       },
     },
     expectFill: async (step, account) => computeFill(core, step, account),
+    request: (...args) => network().request(...args),
     onTip: server.onTip,
     stop: server.stop,
   };
@@ -110,9 +115,10 @@ function fullSide({ chain, log, runtime }: SideParts): PeerSide {
 const POLL_MS = 10_000;
 const NOTHING = encode(TransactionBatch, []);
 
-function lightSide({ config, runtime, network, log, lookMs = POLL_MS }: SideParts): PeerSide {
+function lightSide({ config, chain, runtime, network, log, lookMs = POLL_MS }: SideParts): PeerSide {
   const full = new Set<string>();
   const servingFills = new Set<string>();
+  const servingPacked = new Set<string>();
   /** Light peers can fill the peer target and stop the dialler; a request forces a connection to the seeds. */
   const look = (): void => {
     if (full.size > 0) return;
@@ -142,12 +148,14 @@ function lightSide({ config, runtime, network, log, lookMs = POLL_MS }: SidePart
       onPeerDown(peer) {
         full.delete(peer);
         servingFills.delete(peer);
+        servingPacked.delete(peer);
         runtime().dispatch({ type: 'peerDown', peer });
       },
       onPeerIntroduced(peer, protocols) {
         if (!protocols.includes('follow')) return;
         full.add(peer);
         if (protocols.includes(FILL_PROTOCOL.name)) servingFills.add(peer);
+        if (protocols.includes(PACKED_FOLLOW)) servingPacked.add(peer);
         runtime().dispatch({ type: 'peerUp', peer });
       },
       onRequest: async () => null,
@@ -155,6 +163,13 @@ function lightSide({ config, runtime, network, log, lookMs = POLL_MS }: SidePart
     async expectFill(step, account) {
       const peer = [...servingFills][step % servingFills.size];
       return peer === undefined ? null : requestFill(network(), { peer, step, account });
+    },
+    request(peer, protocol, bytes, options) {
+      if (protocol !== 'follow' || !servingPacked.has(peer))
+        return network().request(peer, protocol, bytes, options);
+      return followPacked(chain.core as LightCore, bytes, (packed) =>
+        network().request(peer, PACKED_FOLLOW, packed, options),
+      );
     },
     onTip: () => {},
     stop: () => clearInterval(timer),

@@ -23,6 +23,8 @@ export interface RuntimeParts {
   core: Core;
   store: ChainStore;
   network: Network;
+  /** Sends the core's requests; default: `network.request`. */
+  request?: Network['request'];
   miner: Miner | null;
   log: Logger;
   /** Wall clock in UTC ms, for skewing in development; default: the chain clock. */
@@ -232,11 +234,11 @@ async function request(
   runtime: RuntimeState,
   effect: Extract<Effect, { type: 'request' | 'askFull' }>,
 ): Promise<void> {
-  const { network, log } = runtime.parts;
+  const { network, log, request: send = network.request } = runtime.parts;
   let bytes: Uint8Array | null = null;
   if (deferIfDiskFull(runtime, effect)) return;
   try {
-    bytes = await network.request(effect.peer, effect.protocol, effect.bytes, {
+    bytes = await send(effect.peer, effect.protocol, effect.bytes, {
       timeoutMs: effect.timeoutMs,
       maxResponseBytes: MAX_RESPONSE_BYTES,
     });

@@ -16,6 +16,7 @@ import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '.
 import { createReader } from '../reader.ts';
 import { admissionTarget } from './admission.ts';
 import { channelTarget } from './channel.ts';
+import { packedFollowTarget } from './packed-follow.ts';
 
 const PEER = '12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
 const ADDRESSES = [
@@ -205,4 +206,5 @@ export const p2pTargets: readonly Target[] = [
   },
   channelTarget,
   admissionTarget,
+  packedFollowTarget,
 ];

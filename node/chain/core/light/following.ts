@@ -189,6 +189,7 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
   });
   Object.assign(known.execution, { state });
   known.hasState = true;
+  machine.held = { account, facts };
 
   if (parts.members !== machine.members) {
     machine.members = parts.members;

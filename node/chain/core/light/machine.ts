@@ -4,7 +4,7 @@ import type { Rng } from '../../../platform/util/rng.ts';
 import type { Execution } from '../../consensus/apply-block.ts';
 import { type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
 import type { Violation } from '../../market/violation.ts';
-import type { BlockFacts } from '../../protocol/follow-wire.ts';
+import type { BlockFacts, StateFacts } from '../../protocol/follow-wire.ts';
 import type { KnownMembers } from '../../protocol/state-parts.ts';
 import type { Block, Transaction } from '../../protocol/types.ts';
 import type { Chain } from '../chain.ts';
@@ -71,6 +71,8 @@ export interface LightMachine {
   /** Blocks for which a second peer proved transactions that the first omitted. */
   readonly corrected: LightBlock[];
   members: KnownMembers;
+  /** The state that was verified last, and the account that it was requested for. */
+  held: { account: number; facts: StateFacts } | null;
   /** This node's index among the known members; null: none yet. */
   account: number | null;
   /** The peer that was asked last. */

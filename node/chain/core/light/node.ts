@@ -8,7 +8,7 @@ import type { Rng } from '../../../platform/util/rng.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { emptyReceipts } from '../../market/context.ts';
-import type { BlockFacts } from '../../protocol/follow-wire.ts';
+import type { BlockFacts, StateFacts } from '../../protocol/follow-wire.ts';
 import type { KnownMembers } from '../../protocol/state-parts.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block, SignedHeader } from '../../protocol/types.ts';
@@ -35,7 +35,7 @@ export interface LightCoreOptions {
   /** The members of the genesis, with their root. */
   members: KnownMembers;
   archive?: HeaderArchive;
-  /** No data is stored for blocks up to this height, because the node started from a checkpoint. */
+  /** No data is stored for blocks up to this height, because the node started from a checkpoint or pruned them. */
   baseHeight?: number;
   /** The main chain as stored, after the archive's top or the genesis, oldest first. */
   headers: SignedHeader[];
@@ -52,6 +52,8 @@ export interface LightCore extends Core {
   facts(idHex: string): BlockFacts | undefined;
   /** `NO_ACCOUNT` until the node's key is known to be a member's. */
   account(): number;
+  /** The state that was verified last, if it was requested for this account. */
+  heldState(account: number): StateFacts | null;
 }
 
 /** Blocks below the tip that are kept in memory; the store has the facts of older ones. */
@@ -70,6 +72,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     mempool,
     facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
     account: () => machine.account ?? NO_ACCOUNT,
+    heldState: (account) => (machine.held?.account === account ? machine.held.facts : null),
     sync: { peerCount: () => peers.size },
     clockMs: () => clockMs(machine),
     mining: () => false,
@@ -143,6 +146,7 @@ function createMachine(options: LightCoreOptions): LightMachine {
     sending: new Map(),
     asked: new Map(),
     corrected: [],
+    held: null,
     members,
     account: index < 0 ? null : index,
     lastPeer: '',

@@ -1,4 +1,5 @@
 /** Serves light nodes: long-polls their requests until the next block and responds with proofs. */
+import type { Node } from '@chainsafe/persistent-merkle-tree';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import {
   listBlocksAfter,
@@ -15,6 +16,7 @@ import {
   FollowAnswer,
   FollowRequest,
   type LightProtocol,
+  type StateFacts,
   SubmitAnswer,
 } from '../../../chain/protocol/follow-wire.ts';
 import { exportStateParts } from '../../../chain/protocol/state-parts.ts';
@@ -25,12 +27,15 @@ import { toRealDelayMs } from '../../../platform/p2p/pacing.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { createLru } from '../../../platform/util/lru.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
+import { PACKED_FOLLOW, PackedRequest, packAnswer } from './packed-follow.ts';
 
 /** Limits on pending requests, in total and per peer. */
 const MAX_WAITING = 1024;
 const MAX_WAITING_OF_PEER = 2;
 /** Number of blocks whose proofs are cached. */
 const MAX_CACHED_BLOCKS = 128;
+/** A light node that holds the state after one of this many recent tips is sent only the changes. */
+const MAX_RECENT_STATES = 16;
 /** Delays in chain time that let a block reach the other full nodes first, then stagger the responses to light nodes. */
 const FIRST_MS = 50;
 const NEXT_MS = 10;
@@ -39,7 +44,11 @@ const RELEASED_TOGETHER = 16;
 
 export interface LightServer {
   /** Returns null if the request is malformed or too many are pending. */
-  answer(request: { protocol: LightProtocol; from: string; bytes: Uint8Array }): Promise<Uint8Array | null>;
+  answer(request: {
+    protocol: LightProtocol | typeof PACKED_FOLLOW;
+    from: string;
+    bytes: Uint8Array;
+  }): Promise<Uint8Array | null>;
   /** Call when the tip changes. */
   onTip(): void;
   stop(): void;
@@ -64,6 +73,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
   const waitMs = followWaitMs(chain.rules);
   const waiting = new Set<Waiting>();
   const servedBlocks = createLru<string, ServedBlock>(MAX_CACHED_BLOCKS);
+  const recentStates = createRecentStates(chain);
   let round: NodeJS.Timeout | null = null;
 
   const end = (entry: Waiting): void => {
@@ -93,21 +103,49 @@ export function createLightServer(parts: LightServerParts): LightServer {
   return {
     async answer({ protocol, from, bytes }) {
       if (protocol === 'submit') return submitAll(parts, bytes);
-      const asked = decode(FollowRequest, bytes);
-      if (asked === null) return null;
+
+      const packed = protocol === PACKED_FOLLOW ? decode(PackedRequest, bytes) : null;
+      const asked = protocol === 'follow' ? decode(FollowRequest, bytes) : packed?.request;
+      if (!asked) return null;
+
       if (!isNewTip(chain.tip(), asked) && asked.wantsState === 0) {
         const ofPeer = [...waiting].filter((entry) => entry.from === from).length;
         if (waiting.size >= MAX_WAITING || ofPeer >= MAX_WAITING_OF_PEER) return null;
         await waitForTip(from, asked);
       }
-      return answerFollow(parts, asked, servedBlockOf);
+
+      const answer = await answerFollow(parts, asked, servedBlockOf);
+      if (answer === null) return null;
+      if (packed === null) return encode(FollowAnswer, answer);
+      return packAnswer(
+        answer,
+        answer.state.length === 0 ? null : recentStates.exportParts(packed.held, asked.account),
+      );
     },
     onTip() {
+      recentStates.addTip();
       if (waiting.size > 0) round ??= setTimeout(releaseNext, toRealDelayMs(FIRST_MS));
     },
     stop() {
       if (round !== null) clearTimeout(round);
       for (const entry of [...waiting]) end(entry);
+    },
+  };
+}
+
+/** A light node asks its peers in turn, so this node derives the state parts that another one has sent. */
+function createRecentStates(chain: Core['chain']) {
+  const states = createLru<string, { node: HeaderNode; tree: Node }>(MAX_RECENT_STATES);
+  return {
+    addTip(): void {
+      const node = chain.tip();
+      states.set(node.idHex, { node, tree: chain.execution(node).state.tree() });
+    },
+    /** Without the members, which the light node may not have been sent. */
+    exportParts(block: Uint8Array, account: number): StateFacts | null {
+      const known = states.get(toHex(block));
+      if (known === undefined) return null;
+      return exportStateParts(known.tree, scopeAfter(chain.rules.genesis, known.node, account), { block });
     },
   };
 }
@@ -131,7 +169,7 @@ async function answerFollow(
   { core: { chain }, log }: LightServerParts,
   asked: FollowRequest,
   servedBlockOf: (node: HeaderNode) => Promise<ServedBlock | null>,
-): Promise<Uint8Array | null> {
+): Promise<FollowAnswer | null> {
   const { account } = asked;
   // Capture tip, blocks and state before any await, so that disk reads cannot mix two branches.
   const tip = chain.tip();
@@ -154,7 +192,7 @@ async function answerFollow(
     log.warn({ height: tip.height }, 'cannot serve a light node: receipts are missing');
     return null;
   }
-  return encode(FollowAnswer, {
+  return {
     tip: tip.id,
     headers: nodes.slice(0, blocks.length).map(({ signed }) => signed),
     facts: blocks.map((block) => ({ receipts: block!.receipts, own: proveOwnTransactions(block!, account) })),
@@ -162,7 +200,7 @@ async function answerFollow(
     again: again.map((block) =>
       block === null ? { isKnown: 0, own: [] } : { isKnown: 1, own: proveOwnTransactions(block, account) },
     ),
-  });
+  };
 }
 
 /** The blocks that fit in one response, at least one. */

@@ -15,6 +15,7 @@ import { SILENT } from '../../host/testing/node.ts';
 import { newsOf, viewOf } from '../../roles/member/market-events.ts';
 import { genesisAnchorOf } from '../chain/restore.ts';
 import { createLightServer } from './light-server.ts';
+import { followPacked, PACKED_FOLLOW } from './packed-follow.ts';
 import { createLightStore, loadHeaders } from './store.ts';
 import { verifyHeaders } from './verify.ts';
 
@@ -194,6 +195,33 @@ describe('a light node', () => {
 
     await vi.waitFor(() => expect(onAnswer).toHaveBeenCalled());
     expect(decode(FollowAnswer, onAnswer.mock.calls[0]![0])).toMatchObject({ headers: [], state: [] });
+  });
+
+  it('gets the same answers packed, and only the changes to a state that it has verified', async () => {
+    const { core, access } = fixture;
+    const server = createLightServer({ core, store: access.store, log: SILENT, submit: access.submit });
+    server.onTip();
+
+    const honest = await follow(openLight(), { a: null });
+    const deceived = await follow(openLight(), { a: ({ state }) => void state[0]!.hashes[0]!.fill(7) });
+    const { bytes } = honest.effects.findLast((effect) => effect.type === 'askFull')!;
+    const tip = core.chain.tip();
+    while (core.chain.tip() === tip) await fixture.run(500);
+
+    const plain = await server.answer({ protocol: 'follow', from: 'light', bytes });
+    const sizes: number[] = [];
+    for (const { light } of [honest, deceived]) {
+      const unpacked = await followPacked(light, bytes, async (packed) => {
+        const answer = await server.answer({ protocol: PACKED_FOLLOW, from: 'light', bytes: packed });
+        sizes.push(answer.length);
+        return answer;
+      });
+      expect(unpacked).toEqual(plain);
+    }
+
+    expect(sizes[0]).toBeLessThan(plain.length / 2);
+    expect(sizes[1]).toBeGreaterThan(sizes[0]);
+    expect(honest.light.heldState(MEMBER + 1)).toBeNull();
   });
 
   it('stores its headers, verifies them, and resumes from them after a restart', async () => {
