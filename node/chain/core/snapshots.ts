@@ -8,7 +8,10 @@ export const SNAPSHOT_INTERVAL = 64;
 const HELD_INTERVAL = 4096;
 
 /** The number of blocks by which the base advances, and thus the most that a node holds beyond `keepBlocks`. */
-const pruningStep = (keepBlocks: number): number => Math.min(keepBlocks, Math.max(4096, keepBlocks / 16));
+export function computePruningStride(keepBlocks: number): number {
+  const blocks = Math.min(keepBlocks, Math.max(4096, keepBlocks / 16));
+  return Math.max(1, Math.ceil(blocks / SNAPSHOT_INTERVAL)) * SNAPSHOT_INTERVAL;
+}
 
 export interface SnapshotPlan {
   write: HeaderNode[];
@@ -31,15 +34,12 @@ export interface Snapshots {
 
 /**
  * Tracks the snapshots on disk; `initial` lists those found at startup. With `keepBlocks`, at least that many blocks
- * are kept, and one state per `pruningStep` is retained until it becomes the base.
+ * are kept, and one state per stride is retained until it becomes the base.
  */
 export function createSnapshots(initial: readonly HeaderNode[], keepBlocks: number | null): Snapshots {
   let written: HeaderNode[] = [...initial];
   let holdFromMs = Number.POSITIVE_INFINITY;
-  const stride =
-    keepBlocks === null
-      ? null
-      : Math.max(1, Math.ceil(pruningStep(keepBlocks) / SNAPSHOT_INTERVAL)) * SNAPSHOT_INTERVAL;
+  const stride = keepBlocks === null ? null : computePruningStride(keepBlocks);
 
   return {
     adopt: (node) => void written.push(node),

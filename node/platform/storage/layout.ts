@@ -46,6 +46,10 @@ export const FAMILIES = {
   index: { prefix: 0x20, shape: 'term-height' },
   /** `totals/<height><block id>`: running totals of the receipts up to a block. */
   totals: { prefix: 0x21, shape: 'height-id' },
+  /** `statement/<member><step>`: a light node's own statement for a step whose blocks are pruned. */
+  statement: { prefix: 0x22, shape: 'opaque' },
+  /** `billing/<member><step>`: a copy of that record, if it has a payment, correction, admission or departure. */
+  billing: { prefix: 0x23, shape: 'opaque' },
 } as const satisfies Record<string, { prefix: number; shape: Shape }>;
 
 export type Family = keyof typeof FAMILIES;
@@ -117,6 +121,15 @@ export function abandonedKey(height: number, id: Uint8Array): Uint8Array {
 /** Key of the running totals up to a block. */
 export function totalsKey(height: number, id: Uint8Array): Uint8Array {
   return heightKey('totals', height, id);
+}
+
+/** Member and step are u32. */
+export function keptStepKey(family: 'statement' | 'billing', member: number, step: number): Uint8Array {
+  const key = new DataView(new ArrayBuffer(9));
+  key.setUint8(0, FAMILIES[family].prefix);
+  key.setUint32(1, member);
+  key.setUint32(5, step);
+  return new Uint8Array(key.buffer);
 }
 
 /** Key of an index entry; height a u32. */

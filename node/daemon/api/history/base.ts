@@ -18,10 +18,15 @@ export interface Base {
 
 const bases = new WeakMap<NodeAccess, Base>();
 
+/** The first step of which no block up to this one can hold an order or a receipt. */
+export function firstUnopenedStep(access: NodeAccess, node: HeaderNode): number {
+  return Math.max(1, openSteps(genesisOf(access), clockOf(node)).end);
+}
+
 async function readBase(access: NodeAccess, node: HeaderNode): Promise<Base> {
   if (node.height === 0) return { node, state: null, firstStep: 0 };
   const genesis = genesisOf(access);
-  const unopened = Math.max(1, openSteps(genesis, clockOf(node)).end);
+  const unopened = firstUnopenedStep(access, node);
   if (access.store.isLight) return { node, state: null, firstStep: unopened };
   const bytes = await access.store.snapshot(node.height, node.id);
   const state = bytes === null ? null : deserializeState(bytes);

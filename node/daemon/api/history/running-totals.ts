@@ -80,7 +80,7 @@ function initialTotals({ node, state }: Base): RunningTotals {
 
 /** The policy history up to a block. `policyHeights` comes from that block or a descendant. */
 export async function policiesAt(
-  { queries, base, policies }: Accumulator,
+  { queries, base, policies, atBase }: Accumulator,
   node: HeaderNode,
   policyHeights: readonly number[],
 ): Promise<PolicyHistory> {
@@ -93,7 +93,7 @@ export async function policiesAt(
     if (history !== undefined) break;
     unread.unshift(changed);
   }
-  history ??= policiesAtBase(queries, base);
+  history ??= policiesAtBase(queries, base, atBase?.origin === 0 && atBase.policyHeights.length === 0);
   for (const changed of unread) {
     history = history.copy();
     await history.follow(changed);

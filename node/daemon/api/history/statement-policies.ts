@@ -72,9 +72,9 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
   };
 }
 
-/** The history before the first stored block. */
-export function policiesAtBase(queries: Queries, { node, state }: Base): PolicyHistory {
-  if (node.height === 0) return createPolicyHistory(queries);
+/** The history before the first stored block. `isUnchanged`: no earlier block has scheduled a policy. */
+export function policiesAtBase(queries: Queries, { node, state }: Base, isUnchanged = false): PolicyHistory {
+  if (node.height === 0 || (state === null && isUnchanged)) return createPolicyHistory(queries);
   if (state === null) return createPolicyHistory(queries, { ...AT_GENESIS, unknownFromStep: 0 });
   const enacted = [{ fromStep: 0, policy: state.policy() }];
   return createPolicyHistory(queries, { ...AT_GENESIS, enacted, waiting: [...state.pendingPolicies()] });

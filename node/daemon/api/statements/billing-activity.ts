@@ -9,6 +9,7 @@ import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
 import { readEntries } from '../history/statement-entries.ts';
 import type { PolicyHistory } from '../history/statement-policies.ts';
 import type { Queries } from '../queries.ts';
+import type { KeptStep } from './kept-steps.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 
@@ -77,7 +78,27 @@ export function createActivityPage(queries: Queries, asked: Asked, members: read
   );
   const steps: StepOutcome[] = [];
   const isAsked = ({ step }: { step: number }) => step >= asked.fromStep && step < asked.untilStep;
+
+  function addActions(actions: KeptStep['actions']): void {
+    for (const { kind, member, fromStep } of actions) {
+      const account = accounts.get(member);
+      if (account && ACTION_KINDS[kind] === 'admit') account.joinedStep = fromStep;
+      if (account && (ACTION_KINDS[kind] === 'left' || ACTION_KINDS[kind] === 'expelled'))
+        account.departedStep ??= fromStep;
+    }
+  }
+
   return {
+    /** Adds a member's next pruned step to the page. */
+    addKept(member: number, kept: KeptStep): void {
+      const { posted, readings } = accounts.get(member)!;
+      posted.push(...kept.posted);
+      addActions(kept.actions);
+      if (!isAsked(kept)) return;
+
+      readings.push(...kept.readings);
+      steps.push(...kept.settled);
+    },
     /** Adds the next block to the page. */
     async add(node: HeaderNode, history: PolicyHistory): Promise<void> {
       const entries = await readEntries(queries, node, history);
@@ -86,12 +107,7 @@ export function createActivityPage(queries: Queries, asked: Asked, members: read
           if (line.step >= asked.fromStep) posted.push({ node, line });
       }
       const { settlements, actions } = entries.receipts;
-      for (const { kind, member, fromStep } of actions) {
-        const account = accounts.get(member);
-        if (account && ACTION_KINDS[kind] === 'admit') account.joinedStep = fromStep;
-        if (account && (ACTION_KINDS[kind] === 'left' || ACTION_KINDS[kind] === 'expelled'))
-          account.departedStep ??= fromStep;
-      }
+      addActions(actions);
       const settled = settlements.filter(isAsked);
       for (const line of settled) accounts.get(line.member)?.readings.push(readingOf(queries, node, line));
       if (settled.length > 0) {

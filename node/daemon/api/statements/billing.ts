@@ -15,10 +15,11 @@ import { moneyToJson } from '../../rpc/codec.ts';
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { readFinalSavings } from '../../store/chain/final-savings.ts';
+import { readBillingRecords } from '../../store/light/kept-records.ts';
 import { requireStep } from '../history/base.ts';
 import { blockAt, firstHeightOfStep } from '../history/branch.ts';
 import { memberOf } from '../history/statement-entries.ts';
-import { amountOf, combine, zeroSums } from '../history/sums.ts';
+import { amountOf, combine } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
 import { openView } from '../history/view.ts';
 import { chainName } from '../node.ts';
@@ -26,9 +27,11 @@ import { asOf, type Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
 import { createActivityPage } from './billing-activity.ts';
 import { recordedPage } from './billing-steps.ts';
+import { findFirstStatementStep, type KeptStep, readKeptStep, splitBalance } from './kept-steps.ts';
 
 /** A page covers at most `blocks`, and about `readings` settlement lines. */
 const PAGE = { blocks: 4000, readings: 3000 };
+const KEPT_STEPS_PER_PAGE = 256;
 
 function finalHeightOf({ access }: Queries, { tip, base }: View): number {
   return Math.max(base.node.height, Math.min(tip.height, access.core.chain.finalOnDisk().height));
@@ -95,35 +98,41 @@ function finalSavings(
 
 const cursorOf = ({ height, idHex }: HeaderNode): string => `${height}:${idHex}`;
 
-/** The first height of the page after a cursor. Throws BILLING_CURSOR, HISTORY_NOT_KEPT. */
-function heightAfter(chain: Chain, cursor: string): number {
-  const height = Number.parseInt(cursor, 10);
-  requireKept(chain, height + 1);
-  const node = chain.mainChainAt(height);
-  if (node !== null && cursorOf(node) === cursor) return height + 1;
-  throw new WattmeshError({
+function cursorError(): WattmeshError {
+  return new WattmeshError({
     code: 'BILLING_CURSOR',
     message: 'the chain or the node changed while the pages were read',
     remedy: 'repeat the request from the start',
   });
 }
 
+/** The first height of the page after a cursor. Throws BILLING_CURSOR, HISTORY_NOT_KEPT. */
+function heightAfter(chain: Chain, cursor: string): number {
+  const height = Number.parseInt(cursor, 10);
+  requireKept(chain, height + 1);
+  const node = chain.mainChainAt(height);
+  if (node !== null && cursorOf(node) === cursor) return height + 1;
+  throw cursorError();
+}
+
+/** A page without the fields that only the ledger knows. */
+interface Page {
+  readonly page: ReturnType<typeof createActivityPage>;
+  readonly nextCursor: string | null;
+}
+
 /** Pages end at final blocks, so they are safe from reorganisations. The last page adds activity after the period. */
-async function getActivity(
+async function readBlockPage(
   queries: Queries,
+  view: View,
   params: Params<'billing_getActivity'>,
-  limits: typeof PAGE,
-): Promise<Result<'billing_getActivity'>> {
+  { members, limits }: { members: number[]; limits: typeof PAGE },
+): Promise<Page> {
   const { access } = queries;
   const { chain } = access.core;
   const { fromStep, untilStep, cursor } = params;
-  const only = params.member === undefined ? null : memberOf(access, params.member);
-  const view = await openView(queries);
   const { tip, state } = view;
-  const finalHeight = finalHeightOf(queries, view);
-  await requireFinal(queries, view, params);
-  const end = await view.boundary(untilStep);
-  const lastHeight = Math.min(end.endHeight, finalHeight);
+  const lastHeight = Math.min((await view.boundary(untilStep)).endHeight, finalHeightOf(queries, view));
   const { stepMs, spacingMs } = genesisOf(access).params;
   const length = Math.ceil((limits.readings / state.memberCount()) * (stepMs / spacingMs));
   const from =
@@ -131,22 +140,99 @@ async function getActivity(
   const to = Math.min(lastHeight, from + Math.min(length, limits.blocks) - 1);
   const isLast = to === lastHeight;
 
-  const members = only === null ? Array.from({ length: state.memberCount() }, (_, i) => i) : [only];
   const page = createActivityPage(queries, params, members);
   const afterwards = isLast ? view.blocks('billing', to + 1, tip.height) : [];
   for (const blocks of [view.blocks('results', from, to), afterwards]) {
     for await (const node of blocks) await page.add(node, await view.policies(node));
   }
-  const later = isLast ? combine((await view.totals()).sums, end.sums, -1) : zeroSums();
+  return { page, nextCursor: isLast ? null : cursorOf(blockAt(chain, tip, to)) };
+}
+
+/** Has the form of a block's cursor: the last height that was read (0: none yet), and the next step in hex. */
+const encodePrunedCursor = (step: number, height = 0): string =>
+  `${height}:${step.toString(16).padStart(64, '0')}`;
+
+/** A period that begins in a light node's pruned steps: first pages of those, then pages of blocks. */
+async function readPrunedPage(
+  queries: Queries,
+  view: View,
+  params: Params<'billing_getActivity'>,
+  { member, limits }: { member: number; limits: typeof PAGE },
+): Promise<Page> {
+  const { raw } = queries.access.store;
+  const { firstStep } = view.base;
+  const position = params.cursor ?? encodePrunedCursor(params.fromStep);
+  const [height, fromStep] = [Number.parseInt(position, 10), Number.parseInt(position.slice(-64), 16)];
+
+  if (fromStep === firstStep && height <= view.tip.height) {
+    const cursor = height === 0 ? undefined : cursorOf(blockAt(queries.access.core.chain, view.tip, height));
+    const rest = { ...params, fromStep, untilStep: Math.max(fromStep, params.untilStep), cursor };
+    const { page, nextCursor } = await readBlockPage(queries, view, rest, { members: [member], limits });
+    return { page, nextCursor: nextCursor && encodePrunedCursor(firstStep, Number.parseInt(nextCursor, 10)) };
+  }
+
+  // If the base has moved, the blocks after the cursor no longer hold all remaining lines.
+  if (height > 0 || fromStep < params.fromStep || fromStep > firstStep) throw cursorError();
+
+  const page = createActivityPage(queries, params, [member]);
+  const untilStep = Math.min(
+    params.untilStep,
+    firstStep,
+    fromStep + Math.min(limits.readings, KEPT_STEPS_PER_PAGE),
+  );
+  for (let step = fromStep; step < untilStep; step++)
+    page.addKept(member, await readKeptStep(queries, member, step));
+  if (untilStep < params.untilStep) return { page, nextCursor: encodePrunedCursor(untilStep) };
+
+  for await (const kept of readBillingRecords<KeptStep>(
+    raw,
+    member,
+    Math.max(fromStep, untilStep),
+    firstStep,
+  ))
+    page.addKept(member, kept);
+  return { page, nextCursor: encodePrunedCursor(firstStep) };
+}
+
+/** Returns a function that gives the sum of a member's lines from a step on. */
+async function sumLaterLines(queries: Queries, view: View, step: number, only: number | null) {
+  if (only !== null) {
+    const { later } = await splitBalance(queries, view, only, step);
+    return () => later;
+  }
+
+  const sums = combine((await view.totals()).sums, (await view.boundary(step)).sums, -1);
+  return (member: number) => amountOf(sums, member);
+}
+
+async function getActivity(
+  queries: Queries,
+  params: Params<'billing_getActivity'>,
+  limits: typeof PAGE,
+): Promise<Result<'billing_getActivity'>> {
+  const { access } = queries;
+  const only = params.member === undefined ? null : memberOf(access, params.member);
+  const view = await openView(queries);
+  const { state, base } = view;
+  const firstStep = only === null ? base.firstStep : await findFirstStatementStep(queries, view, only);
+  await requireFinal(queries, { ...view, base: { ...base, firstStep } }, params);
+
+  const members = only === null ? Array.from({ length: state.memberCount() }, (_, i) => i) : [only];
+  const { page, nextCursor } =
+    only !== null && params.fromStep < base.firstStep
+      ? await readPrunedPage(queries, view, params, { member: only, limits })
+      : await readBlockPage(queries, view, params, { members, limits });
+
+  const isLast = nextCursor === null;
+  const laterOf = isLast ? await sumLaterLines(queries, view, params.untilStep, only) : () => 0n;
   const finals = isLast ? finalSavings(queries, params) : {};
   const items = (await page.items()).map((item, i) => {
     const { creditNanoEur, debitNanoEur } = state.account(members[i]!);
-    const laterNanoEur = moneyToJson(amountOf(later, members[i]!));
+    const laterNanoEur = moneyToJson(laterOf(members[i]!));
     const balanceNanoEur = moneyToJson(creditNanoEur - debitNanoEur);
     return { ...item, laterNanoEur, balanceNanoEur, final: finals[item.member] };
   });
-  const nextCursor = isLast ? null : cursorOf(blockAt(chain, tip, to));
-  return { items, genesisRoot: toHex(chain.rules.genesisRoot), nextCursor, asOf: view.asOf };
+  return { items, genesisRoot: toHex(access.core.chain.rules.genesisRoot), nextCursor, asOf: view.asOf };
 }
 
 export function billingHandlers(

@@ -15,12 +15,17 @@ import { isFinal, nameOf, type Queries } from '../queries.ts';
 type Statement = Result<'prosumer_getStatement'>;
 
 export interface Posted {
-  node: HeaderNode;
+  /** Of a pruned block, which is final, only the height and id are left. */
+  node: HeaderNode | Pick<HeaderNode, 'height' | 'idHex'>;
   line: Line;
 }
 
-function placeOf({ access }: Queries, node: HeaderNode) {
-  return { blockHeight: node.height, blockHash: node.idHex, final: isFinal(access, node) };
+function placeOf({ access }: Queries, node: Posted['node']) {
+  return {
+    blockHeight: node.height,
+    blockHash: node.idHex,
+    final: !('signed' in node) || isFinal(access, node),
+  };
 }
 
 function partsToJson(parts: TariffParts): NonNullable<Statement['totals']['tariff']> {

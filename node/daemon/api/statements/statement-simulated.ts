@@ -58,7 +58,9 @@ export async function labelSimulated(
   const readings: Reading[] = [];
   for (const reading of settled) {
     const { step, substituted } = reading;
+    // The reading of a pruned step was labelled while its transaction was stored.
     const simulated =
+      reading.simulated === true ||
       periods.some(
         ({ fromStep, untilStep }) => fromStep <= step && (untilStep === null || step < untilStep),
       ) ||

@@ -1,7 +1,6 @@
 /** `prosumer_getStatement`: a member's account, line by line, checked against the state of the ledger. */
 
 import type { StepOutcome } from '../../../chain/accounting/step-outcome.ts';
-import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { declaredLocale } from '../../access/locale.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
@@ -10,11 +9,11 @@ import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { memberBlocks } from '../history/member-blocks.ts';
 import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
 import { memberOf, readEntries } from '../history/statement-entries.ts';
-import { amountOf } from '../history/sums.ts';
 import type { View } from '../history/view.ts';
 import { clampToStoredSteps, openView } from '../history/view.ts';
 import { chainName } from '../node.ts';
 import type { Queries } from '../queries.ts';
+import { findFirstStatementStep, readKeptStep, splitBalance } from './kept-steps.ts';
 import { type Posted, readingOf, rowOf, totalsOf } from './statement-rows.ts';
 import { labelSimulated } from './statement-simulated.ts';
 
@@ -33,25 +32,14 @@ async function getStatement(
   const member = memberOf(access, asked.id);
   const { chain } = access.core;
   const view = await openView(queries);
-  const { fromStep, toStep } = clampToStoredSteps(view, asked);
-  const [start, end] = [await view.boundary(fromStep), await view.boundary(toStep + 1)];
-  const blocks = memberBlocks(chain.rules.genesis, view, member, {
-    from: start.startHeight,
-    to: end.endHeight,
-  });
-  const { lines, readings, settled } = await collect(queries, view, blocks, {
-    member,
-    fromStep,
-    toStep,
-    maxLines,
-  });
+  const firstStep = await findFirstStatementStep(queries, view, member);
+  const { fromStep, toStep } = clampToStoredSteps({ ...view, base: { ...view.base, firstStep } }, asked);
+  const { lines, readings, settled } = await collect(queries, view, { member, fromStep, toStep, maxLines });
+
   const { creditNanoEur, debitNanoEur } = view.state.account(member);
   const balance = creditNanoEur - debitNanoEur;
-  const summed = amountOf((await view.totals()).sums, member);
-  // A light node that began at a checkpoint lacks the balance there, and derives it from the proven one.
-  const carried = access.store.isLight && view.base.node.height > 0 ? balance - summed : 0n;
-  const earlier = carried + amountOf(start.sums, member);
-  const later = summed - amountOf(end.sums, member);
+  const { earlier } = await splitBalance(queries, view, member, fromStep);
+  const { later } = await splitBalance(queries, view, member, toStep + 1);
   const amount = lines.reduce((sum, { line }) => sum + line.amountNanoEur, 0n);
   const closing = balance - later;
   for (const [i, reading] of readings.entries()) reading.outcome = totalOutcome([settled[i]!]);
@@ -76,26 +64,45 @@ async function getStatement(
   };
 }
 
+function requireLineLimit(lines: readonly Posted[], maxLines: number): void {
+  if (lines.length <= maxLines) return;
+  throw limitExceeded(
+    'STATEMENT_TOO_LARGE',
+    `the statement has more than ${maxLines} lines`,
+    'request fewer steps with fromStep and toStep, or run: wattmesh prosumer statement --month YYYY-MM',
+  );
+}
+
 async function collect(
   queries: Queries,
   view: View,
-  blocks: AsyncIterable<HeaderNode>,
   { member, fromStep, toStep, maxLines }: Record<'member' | 'fromStep' | 'toStep' | 'maxLines', number>,
 ) {
   const lines: Posted[] = [];
   const readings: Statement['readings'] = [];
   const settled: StepOutcome[] = [];
-  const isAsked = ({ step }: { step: number }) => step >= fromStep && step <= toStep;
-  for await (const node of blocks) {
+  const isPruned = (step: number) => step < view.base.firstStep;
+
+  for (let step = fromStep; step <= toStep && isPruned(step); step++) {
+    const kept = await readKeptStep(queries, member, step);
+    lines.push(...kept.posted);
+    readings.push(...kept.readings);
+    settled.push(...kept.settled);
+    requireLineLimit(lines, maxLines);
+  }
+  if (isPruned(toStep)) return { lines, readings, settled };
+
+  const isAsked = ({ step }: { step: number }) => step >= fromStep && step <= toStep && !isPruned(step);
+  const from = (await view.boundary(Math.max(fromStep, view.base.firstStep))).startHeight;
+  const to = (await view.boundary(toStep + 1)).endHeight;
+  for await (const node of memberBlocks(queries.access.core.chain.rules.genesis, view, member, {
+    from,
+    to,
+  })) {
     const { linesOf, receipts } = await readEntries(queries, node, await view.policies(node));
     for (const line of linesOf(member).filter(isAsked)) lines.push({ node, line });
-    if (lines.length > maxLines) {
-      throw limitExceeded(
-        'STATEMENT_TOO_LARGE',
-        `the statement has more than ${maxLines} lines`,
-        'request fewer steps with fromStep and toStep, or run: wattmesh prosumer statement --month YYYY-MM',
-      );
-    }
+    requireLineLimit(lines, maxLines);
+
     const own = receipts.settlements.filter((line) => line.member === member && isAsked(line));
     if (own.length === 0) continue;
     readings.push(...own.map((line) => readingOf(queries, node, line)));

@@ -49,6 +49,8 @@ export interface ChainStore {
   onWaiting: RetryControl['onWaiting'];
   giveUp: RetryControl['giveUp'];
   prunedHeight: Pruning['prunedHeight'];
+  /** Light nodes only: records a new base, and deletes the receipts and transactions up to it. */
+  pruneFacts?(baseHeight: number): Promise<void>;
   readonly raw: Store;
   readonly index: BlockIndex;
   /** A light node's store has no states, and only its member's transactions. */

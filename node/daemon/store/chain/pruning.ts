@@ -24,7 +24,7 @@ const BATCH = 256;
  * The store is compacted whenever a multiple of this height is pruned: every six days at 30 s per block. Otherwise
  * LevelDB retains more deleted data than a month of blocks occupies.
  */
-const COMPACT_EVERY = 16_384;
+export const COMPACT_EVERY = 16_384;
 
 export interface Pruning {
   /**
@@ -73,7 +73,7 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
 }
 
 /** Compacts one family at a time, because closing the store waits for the running compaction. */
-async function compact(store: Store): Promise<void> {
+export async function compact(store: Store): Promise<void> {
   for (const family of Object.keys(FAMILIES) as Family[]) {
     const { from, to } = familyRange(family);
     await store.compact?.(from, to);

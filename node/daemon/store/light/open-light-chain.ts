@@ -11,14 +11,16 @@ import { openLevelStore } from '../../../platform/storage/level-store.ts';
 import { recordDamagedError } from '../../../platform/storage/store-errors.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import { loadWithArchive } from '../chain/archive/open.ts';
+import type { Extent } from '../chain/archive/records.ts';
 import { withWindow } from '../chain/archive/window.ts';
 import { readAbandoned } from '../chain/deep-fork/records.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesisText } from '../chain/open-chain.ts';
 import { type GenesisAnchor, genesisAnchorOf } from '../chain/restore.ts';
+import { PRUNING_KEY, readPruningProgress } from './pruning.ts';
 import { refetchFacts } from './refetch.ts';
-import { createLightStore, loadHeaders } from './store.ts';
+import { createLightStore, loadHeaders, type StoredHeaders } from './store.ts';
 
 const MEMBERS = State.getPathInfo(['members']).gindex;
 
@@ -30,15 +32,25 @@ type LightOptions = Pick<ReadOptions, 'rules' | 'beginning' | 'randomSeed' | 'lo
   accountKey: Uint8Array | null;
 };
 
+async function loadWindow(raw: Store, extent: Extent): Promise<StoredHeaders & { baseHeight: number }> {
+  const baseHeight = Math.max(extent.baseHeight, (await readPruningProgress(raw)).baseHeight);
+  const stored = await loadHeaders(raw, { ...extent, baseHeight });
+  if (extent.top + stored.headers.length >= baseHeight) return { ...stored, baseHeight };
+
+  // Below its checkpoint, the node could follow a branch that does not contain the checkpoint.
+  if (baseHeight === extent.baseHeight) throw recordDamagedError(tipKey());
+
+  // Headers up to the pruned height are lost, so the node fetches those blocks again.
+  await raw.write([{ type: 'del', key: PRUNING_KEY }], { sync: true });
+  return loadWindow(raw, extent);
+}
+
 export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<OpenLightChain, 'document'>> {
   const { rules, beginning, accountKey, log } = options;
   const { genesis } = rules;
   const origin = { genesis, genesisHeader: beginning.block.signedHeader };
   return loadWithArchive(raw, { ...origin, kind: 'light', log }, async (archive) => {
-    const { top, baseHeight } = archive.extent;
-    const { headers, finalHeight, sequence } = await loadHeaders(raw, archive.extent);
-    // Below its checkpoint, the node could follow a branch that does not contain the checkpoint.
-    if (top + headers.length < baseHeight) throw recordDamagedError(tipKey());
+    const { headers, finalHeight, sequence, baseHeight } = await loadWindow(raw, archive.extent);
     const core = createLightCore({
       rules,
       genesis: beginning.block,

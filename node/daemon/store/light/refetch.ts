@@ -31,7 +31,7 @@ export async function refetchFacts(
   const value = encode(BlockFacts, facts);
   // A migration skips corrupt records.
   const entries = indexEntries(height, {
-    block: { signedHeader: node.signed, transactions: facts.own.map(({ transaction }) => transaction) },
+    block: { transactions: facts.own.map(({ transaction }) => transaction) },
     receipts: executionOf(node.signed, facts, state).receipts,
   });
   await store.write([...entries, putHeader(node.signed), { type: 'put', key: receiptsKey(node.id), value }], {

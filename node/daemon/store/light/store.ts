@@ -16,6 +16,7 @@ import { EMPTY_EXTENT } from '../chain/archive/records.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
 import { deepForkOperations } from '../chain/deep-fork/records.ts';
 import { createBlockIndex } from '../chain/index/block-index.ts';
+import { pruneFacts } from './pruning.ts';
 
 /** Reads a block's stored facts. Null if absent or corrupt; they are then refetched from a full node. */
 export async function readFacts(store: Store, id: Uint8Array): Promise<BlockFacts | null> {
@@ -29,12 +30,17 @@ export function createLightStore(
   given: { sequence: bigint; recent: (idHex: string) => BlockFacts | undefined },
 ): ChainStore {
   let next = given.sequence + 1n;
+  let prunedHeight = 0;
   const factsOf = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
   const index = createBlockIndex(store);
   return {
     raw: store,
     index,
-    prunedHeight: () => 0,
+    prunedHeight: () => prunedHeight,
+    async pruneFacts(baseHeight) {
+      await pruneFacts(store, baseHeight);
+      prunedHeight = baseHeight;
+    },
     isLight: true,
     waiting: store.waiting ?? (() => null),
     onWaiting: store.onWaiting ?? (() => {}),

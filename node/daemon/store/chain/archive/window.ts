@@ -45,7 +45,7 @@ export function withWindow<S extends ChainStore>(
 
     // A header leaves memory only once it can be read from the archive.
     if (archive.extent.top > chain.archivedHeight()) chain.evictBelow(archive.top());
-    if (kind !== 'pruning') return;
+    if (kind === 'full') return;
 
     const limit = computePruneLimit(commit, store.prunedHeight());
     for (let i = 0; i < PRUNED_AT_ONCE && archive.extent.floor < limit; i++) await archive.prune();

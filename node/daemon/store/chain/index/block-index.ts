@@ -20,7 +20,7 @@ export const PROGRESS_KEY = metaKey('index');
 const EMPTY = new Uint8Array(0);
 
 interface Content {
-  block?: Block | null | undefined;
+  block?: Pick<Block, 'transactions'> | null | undefined;
   receipts?: Receipts | null | undefined;
 }
 

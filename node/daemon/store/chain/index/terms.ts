@@ -44,7 +44,7 @@ export function concernsBilling({ kind, posting }: RegulatorAction): boolean {
 
 const distinct = (values: readonly number[]): number[] => [...new Set(values)];
 
-export function termsOfBlock({ transactions }: Block): Uint8Array[] {
+export function termsOfBlock({ transactions }: Pick<Block, 'transactions'>): Uint8Array[] {
   return [
     ...transactions.map((transaction) => TERMS.id(transactionId(transaction))),
     ...distinct(transactions.map(({ body }) => body.step)).map(TERMS.transactionsOfStep),

@@ -1,10 +1,11 @@
 /** Keeps the running totals near the tip in the background, so that queries have few blocks left to sum. */
 
-import { pacedSteps } from '../../../platform/time/launcher-link.ts';
-import type { NodeAccess } from '../../access/node-access.ts';
-import { queriesOf } from '../queries.ts';
-import { TOTALS_INTERVAL } from './running-totals.ts';
-import { openView } from './view.ts';
+import { pacedSteps } from '../../platform/time/launcher-link.ts';
+import type { NodeAccess } from '../access/node-access.ts';
+import { TOTALS_INTERVAL } from './history/running-totals.ts';
+import { openView } from './history/view.ts';
+import { queriesOf } from './queries.ts';
+import { pruneLightNode } from './statements/light-pruning.ts';
 
 type Log = Record<'info' | 'warn', (fields: object, message: string) => void>;
 
@@ -17,7 +18,8 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
   // Catching up with peers has priority.
   const isSyncing = () => chain.bestHeader().height > chain.tip().height + TOTALS_INTERVAL;
   // A paced run is short, and few of its many light nodes are ever asked. A query sums what is missing.
-  const isOnDemand = access.store.isLight === true && pacedSteps() !== undefined;
+  const isOnDemand =
+    access.store.isLight === true && pacedSteps() !== undefined && access.config.chain.keepBlocks === null;
   let attempted = 0;
   let isRunning = false;
   let isStopped = false;
@@ -28,6 +30,11 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
     await view.totals(tipHeight, (height) => {
       if (height % PROGRESS_BLOCKS === 0)
         log.info({ height, tipHeight }, `summing receipts: ${height} of ${tipHeight} blocks`);
+    });
+
+    // Pruning follows summing, because the totals continue from their record at the base.
+    await pruneLightNode(queriesOf(access), view).catch((error: unknown) => {
+      if (!isStopped) log.warn({ err: error }, 'cannot prune old blocks');
     });
   }
 

@@ -1,0 +1,139 @@
+/** A pruning light node gives its member the same statements as one that keeps everything. */
+import { describe, expect, it, vi } from 'vitest';
+import { createGenesisState } from '../../../chain/consensus/genesis.ts';
+import { accountSigner, decree } from '../../../chain/market/testing/helpers.ts';
+import { POSTING_KINDS } from '../../../chain/protocol/membership.ts';
+import { readActivity } from '../../../outputs/billing/activity.ts';
+import { familyRange, keptStepKey, tipKey } from '../../../platform/storage/layout.ts';
+import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
+import type { NodeAccess } from '../../access/node-access.ts';
+import { deletionsOf } from '../../store/chain/pruning.ts';
+import { serving, syncTo } from '../../store/chain/testing/long-chain.ts';
+import { readLightChain } from '../../store/light/open-light-chain.ts';
+import { verifyHeaders } from '../../store/light/verify.ts';
+import { queriesOf } from '../queries.ts';
+import { callersOf } from '../testing/access.ts';
+import { plannedChain } from '../testing/planned-chain.ts';
+import { createTotalsUpdater } from '../updater.ts';
+import { billingHandlers } from './billing.ts';
+
+const STEPS = 48;
+const MEMBER = 1;
+const id = 'p-0001';
+
+function payment(step: number, sequence: number) {
+  const kind = POSTING_KINDS.indexOf('payment');
+  const period = { fromStep: 1, untilStep: 2, importWh: 0, exportWh: 0 };
+  const entry = { kind, account: MEMBER, amountNanoEur: 50_000_000n, reference: BigInt(step), ...period };
+  return decree('post', { step, sequence }, { entries: [entry] });
+}
+
+describe.each([5, 7])('on protocol %i', (version) => {
+  const decrees = version === 5 ? [] : [payment(12, 0), payment(45, 1)];
+  const steps = Array.from({ length: STEPS }, (_, step) => ({
+    flowsWh: [-700, step % 3 === 0 ? -404 : 1045 + step, 300],
+    bodies: step === 0 ? decrees : [],
+    silent: step % 7 === 5 ? [MEMBER] : [],
+  }));
+  const full = plannedChain(steps, { version }).access;
+  const { chain } = full.core;
+
+  async function start(keepBlocks: number | null, raw = createMemoryStore(new Map())) {
+    const block = { signedHeader: chain.genesis.signed, transactions: [] };
+    const signer = accountSigner(MEMBER);
+    const opened = await readLightChain(raw, {
+      rules: chain.rules,
+      beginning: { block, state: createGenesisState(chain.rules.genesis) },
+      accountKey: signer.publicKey,
+      randomSeed: 1n,
+    });
+    opened.store.index.enable();
+
+    const ask = serving(full);
+    const hasState = () => 'market' in opened.core.chain.execution(opened.core.chain.tip()).state;
+    const isSynced = () => opened.core.chain.tip().idHex === chain.tip().idHex && hasState();
+    await syncTo(opened, Number.POSITIVE_INFINITY, async (...args) => (isSynced() ? null : ask(...args)));
+
+    const config = { ...full.config, chain: { keepBlocks } };
+    const access = { ...full, ...opened, signer, config } as NodeAccess;
+    const warn = vi.fn();
+    await createTotalsUpdater(access, { info() {}, warn }).update();
+    return { ...opened, ...callersOf(access), access, raw, warn };
+  }
+
+  async function readStatements(node, ranges: number[][]) {
+    const { billing_getActivity } = billingHandlers(queriesOf(node.access), { blocks: 9, readings: 5 });
+    const inSmallPages = { call: (_, params) => billing_getActivity(params, { access: 'read' }) };
+
+    const results = [await node.call('prosumer_getStatement', { id })];
+    for (const [fromStep, untilStep] of ranges) {
+      results.push(await node.call('prosumer_getStatement', { id, fromStep, toStep: untilStep - 1 }));
+      for (const client of [node, inSmallPages]) {
+        const [account] = (await readActivity(client, { member: id, fromStep, untilStep, detail: 'lines' }))
+          .accounts;
+        account.lines.sort((a, b) => a.step - b.step);
+        account.totals.kinds.sort((a, b) => a.kind.localeCompare(b.kind));
+        results.push(account);
+      }
+    }
+    return results;
+  }
+
+  it('deletes old blocks, and keeps every statement through restarts and a second pruning', async () => {
+    const whole = await start(null);
+    const first = await start(128);
+    const second = await start(64, first.raw);
+    const baseHeight = second.core.chain.baseHeight();
+    expect([first.warn.mock.calls, second.warn.mock.calls]).toEqual([[], []]);
+    expect(first.core.chain.baseHeight()).toBeGreaterThan(0);
+    expect(baseHeight).toBeGreaterThan(first.core.chain.baseHeight());
+
+    const count = async (node, family) => (await deletionsOf(node.raw, familyRange(family))).length;
+    expect(await count(second, 'receipts')).toBe(chain.tip().height - baseHeight);
+    expect(await count(second, 'index')).toBeLessThan((await count(whole, 'index')) / 2);
+
+    const { data } = await second.fail('market_listTrades', { step: 3 });
+    expect(data.reason).toBe('HISTORY_NOT_KEPT');
+
+    const edge = await count(second, 'statement');
+    const ranges = [
+      [0, 4],
+      [3, edge],
+      [edge - 1, edge + 1],
+      [edge, edge + 2],
+      [2, STEPS - 2],
+    ];
+    const expected = await readStatements(whole, ranges);
+    expect(expected[0]).toMatchObject({ fromStep: 0, residualNanoEur: '0', readings: { length: STEPS } });
+
+    const restarted = await start(null, first.raw);
+    for (const node of [second, restarted]) expect(await readStatements(node, ranges)).toEqual(expected);
+    expect(restarted.core.chain.baseHeight()).toBe(baseHeight);
+    expect(await verifyHeaders(restarted, { to: chain.tip().height, account: MEMBER })).toMatchObject({
+      ok: true,
+    });
+  });
+
+  it('deletes nothing if the statement cannot be stored', async () => {
+    const raw = createMemoryStore(new Map());
+    const isStatement = ({ key }) => key[0] === keptStepKey('statement', 0, 0)[0];
+    const write = (ops, options) =>
+      ops.some(isStatement) ? Promise.reject(new Error('EIO')) : raw.write(ops, options);
+
+    const node = await start(64, { ...raw, write });
+    expect(node.warn).toHaveBeenCalledWith(expect.anything(), 'cannot prune old blocks');
+    expect(await deletionsOf(raw, familyRange('receipts'))).toHaveLength(chain.tip().height);
+  });
+
+  it('refuses a statement with a lost step, and syncs again after losing its commit record', async () => {
+    const { raw, call, fail } = await start(64);
+    const expected = await call('prosumer_getStatement', { id });
+
+    await raw.write(
+      [keptStepKey('statement', MEMBER, 4), tipKey()].map((key) => ({ type: 'del', key })),
+      { sync: true },
+    );
+    expect((await fail('prosumer_getStatement', { id })).data.reason).toBe('HISTORY_NOT_KEPT');
+    expect(await (await start(64, raw)).call('prosumer_getStatement', { id })).toEqual(expected);
+  });
+});
