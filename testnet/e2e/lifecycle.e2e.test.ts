@@ -61,7 +61,9 @@ it('lets flags outrank WATTMESH_RPC', async () => {
 });
 
 it('ends a read-only command with 0 when its reader leaves', async () => {
-  expect(await runIntoHead('stdout', 'testnet', 'logs', '--follow')).toBe(0);
+  const { child, exit } = launchWattmesh('testnet', 'logs', '--follow');
+  child.stdout!.destroy();
+  expect(await exit).toBe(0);
 });
 
 it('shows stopped meters, and a bare up restarts them', async () => {
@@ -76,7 +78,11 @@ it('shows stopped meters, and a bare up restarts them', async () => {
 
 it('leaves the original running when its copy is stopped, and names it', async () => {
   const copy = `${dir}-copy`;
-  cpSync(dir, copy, { recursive: true, filter: (path) => !path.endsWith('.tmp') });
+  // Only the files that the running processes never delete.
+  cpSync(dir, copy, {
+    recursive: true,
+    filter: (path) => /(?:net|nodes|meters|n\d+|token|\.json)$/.test(path),
+  });
 
   const { code, out } = await wattmesh('testnet', 'down', '--dir', copy);
   expect(code).toBe(0);
@@ -154,4 +160,15 @@ it('fails a run whose reader leaves, and cleans only its folder', async () => {
 
   await wattmesh('testnet', 'clean', '--yes');
   expect([existsSync(run), existsSync(dir), currentTestnet()]).toEqual([false, true, null]);
+});
+
+it('gives a development node neighbours, and leaves nothing behind', async () => {
+  const { child, exit } = launchWattmesh('dev', '--prosumers', '2', '--rpc-port', '0', '--json');
+  const started = JSON.parse(String(await once(child.stdout!, 'data')));
+  expect(await ask('rpc', 'net_peers', '--rpc', started.url)).toHaveLength(2);
+
+  child.kill('SIGINT');
+  expect(await exit).toBe(0);
+  expect(existsSync(started.dir)).toBe(false);
+  for (const { pid } of started.nodes) expect(birthOf(pid)).toBeNull();
 });

@@ -27,7 +27,7 @@ import { finalityWarnings } from './finality.ts';
 import { type MeterWarning, meteringWarnings, trackRefusals } from './gateway.ts';
 import { trackNetwork } from './network.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
-import { reviewReport } from './review.ts';
+import { reviewHealth, reviewReport } from './review.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
 import { trackSplit } from './split.ts';
 import { storageWarnings } from './storage.ts';
@@ -196,11 +196,12 @@ export async function startWarningMonitor(
 export function withWarnings(handlers: RpcHandlers, { report, network }: WarningMonitor): RpcHandlers {
   return {
     ...handlers,
-    node_health: async (...call) => ({
-      ...(await handlers.node_health(...call)),
-      network: network(),
-      ...report(),
-    }),
+    node_health: async (...call) =>
+      reviewHealth({
+        ...(await handlers.node_health(...call)),
+        network: network(),
+        ...report(),
+      }),
     meters_list: async (...call) => ({ ...(await handlers.meters_list(...call)), ...report() }),
   };
 }

@@ -1,4 +1,5 @@
 /** The warnings of a node that shows a stopped testnet. */
+import type { Result } from '../rpc/schema/methods.ts';
 import type { WarningReport } from '../rpc/schema/warnings.ts';
 
 /** Such a node has no peers, meters or feeds, so only the warnings that follow from the chain are true. */
@@ -18,4 +19,12 @@ export function reviewReport({ warnings, notices }: WarningReport): WarningRepor
       ...notices,
     ],
   };
+}
+
+/** A stopped testnet is ready to be read without peers. Any other node's health is returned unchanged. */
+export function reviewHealth(health: Result<'node_health'>): Result<'node_health'> {
+  if (!health.notices?.some(({ code }) => code === 'TESTNET_ENDED')) return health;
+
+  const checks = health.checks.filter(({ name }) => name !== 'peers' && name !== 'readiness');
+  return { ...health, checks, ready: checks.every(({ ok }) => ok) };
 }

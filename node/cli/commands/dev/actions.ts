@@ -1,4 +1,5 @@
 /** Implements `wattmesh dev`; loaded on demand. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -11,10 +12,12 @@ import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { nodeScriptPath } from '../../../platform/files/node-script.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { withInterrupt } from '../../interrupt.ts';
+import { checkCount } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 
 export interface DevArguments {
   preset: string;
+  prosumers?: number | undefined;
   dataDir: string | undefined;
   rpcPort: number | undefined;
   for: number | undefined;
@@ -60,12 +63,20 @@ async function waitForBlock(url: string, signal: AbortSignal): Promise<void> {
   while ((await client.call('chain_getInfo')).height === 0) await setTimeout(WAIT_MS, undefined, { signal });
 }
 
-/** Runs one node, in a temporary folder that is deleted on exit unless `dataDir` is given. */
+/** Runs one node and any neighbours, in a temporary folder that is deleted on exit unless `dataDir` is given. */
 export async function dev(args: DevArguments): Promise<void> {
+  const prosumers = checkCount(args.prosumers, '--prosumers', 0);
   const kept = args.dataDir === undefined ? null : resolve(args.dataDir);
   const dataDir = kept ?? mkdtempSync(join(tmpdir(), 'wattmesh-dev-'));
   try {
     const rpcPort = args.rpcPort ?? (await freePort(USUAL_PORT));
+    if (prosumers) {
+      const { runWithNeighbours } = await import('./neighbours.ts');
+      return await withInterrupt((signal) =>
+        runWithNeighbours(dataDir, { ...args, prosumers, rpcPort }, signal),
+      );
+    }
+
     const metering = { port: await freePort(USUAL_BROKER_PORT) };
     await initNode({ preset: args.preset, dataDir, rpcPort, p2pPort: 0, p2pHost: '127.0.0.1', metering });
     await withInterrupt((signal) => run(dataDir, args, signal));

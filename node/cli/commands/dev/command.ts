@@ -8,6 +8,11 @@ export function devCommand(y: Argv): Argv {
     (options) =>
       options
         .option('preset', { type: 'string', default: 'demo', describe: 'Chain parameter preset' })
+        .option('prosumers', {
+          type: 'number',
+          requiresArg: true,
+          describe: 'Number of simulated neighbours to trade with (default: 0)',
+        })
         .option('data-dir', {
           type: 'string',
           describe: 'New data directory to keep (default: temporary)',
@@ -18,7 +23,8 @@ export function devCommand(y: Argv): Argv {
         })
         .option('for', { type: 'number', describe: 'Run time in seconds (default: until Ctrl-C)' })
         .option('json', { type: 'boolean', default: false, describe: 'Print the URL and directory as JSON' })
-        .example('$0 dev', 'Start a node and print its dashboard URL'),
+        .example('$0 dev', 'Start a node and print its dashboard URL')
+        .example('$0 dev --prosumers 4', 'Add four neighbours'),
     async (args) => (await import('./actions.ts')).dev(args),
   );
 }
