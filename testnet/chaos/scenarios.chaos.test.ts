@@ -38,6 +38,26 @@ describe('chaos', () => {
   );
 
   it(
+    'fails a split during which the user stops four miners',
+    async () => {
+      const dir = join(home, 'six-miners');
+      const { child, exit } = launchWattmesh('testnet', 'chaos', 'split-5-5', '--quick', '--dir', dir);
+      let seen = '';
+      child.stdout!.on('data', (part) => {
+        seen += part;
+      });
+      await expect.poll(() => seen, { timeout: LIMIT_MS }).toContain('  partition ');
+
+      const stop = (name) => wattmesh('mine', 'stop', '--node', name, '--dir', dir);
+      await Promise.all(['n04', 'n05', 'n06', 'n10'].map(stop));
+
+      expect(await exit).toBe(7);
+      expect(seen).toContain('6 miners are mining, and finality needs 7');
+    },
+    LIMIT_MS,
+  );
+
+  it(
     'leaves no process behind when its launcher is killed, paused nodes included',
     async () => {
       const dir = join(home, 'launcher');
@@ -46,7 +66,7 @@ describe('chaos', () => {
       child.stdout!.on('data', (part) => {
         seen += part;
       });
-      await until('a miner is paused', () => seen.includes('  pause '));
+      await expect.poll(() => seen, { timeout: LIMIT_MS }).toContain('  pause ');
       const pids = readdirSync(join(dir, 'nodes')).flatMap((name) => {
         const path = join(dir, 'nodes', name, 'process.json');
         return existsSync(path) ? [(JSON.parse(readFileSync(path, 'utf8')) as { pid: number }).pid] : [];

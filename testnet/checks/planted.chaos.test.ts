@@ -1,0 +1,75 @@
+/** Every check fails on real processes with its planted fault. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, it } from 'vitest';
+import { EXIT } from '../../node/cli/exit-codes.ts';
+import { makeTestnetHome } from '../testing/testnet.ts';
+import { EDITS, LIVE_FAULTS } from './testing/live-faults.ts';
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const LIMIT_MS = 1_800_000;
+const SMALL = ['--miners', '3', '--prosumers', '0', '--warm-up-days', '0'];
+
+const { dir: copy, remove } = makeTestnetHome();
+afterAll(remove);
+
+beforeAll(() => {
+  for (const path of [
+    'node',
+    'testnet',
+    'scripts',
+    'docs',
+    'package.json',
+    'package-lock.json',
+    'tsconfig.json',
+  ]) {
+    cpSync(join(ROOT, path), join(copy, path), { recursive: true });
+  }
+  symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
+
+  for (const [path, from, to] of EDITS) {
+    writeFileSync(join(copy, path), readFileSync(join(ROOT, path), 'utf8').replace(from, to));
+  }
+  execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: copy });
+}, LIMIT_MS);
+
+it.concurrent.for(LIVE_FAULTS)(
+  '$plant fails $fails',
+  { timeout: LIMIT_MS },
+  async (fault, { expect, onTestFinished }) => {
+    const { plant, fails, scenario, options = [] } = fault;
+    const dir = join(copy, `net-${LIVE_FAULTS.indexOf(fault)}`);
+    const testnet = async (...argv) => {
+      const env = { ...process.env, PLANT: plant };
+      const child = spawn(process.execPath, ['dist/cli.mjs', 'testnet', ...argv, '--dir', dir], {
+        cwd: copy,
+        env,
+      });
+      const [out, err, [code]] = await Promise.all([
+        text(child.stdout),
+        text(child.stderr),
+        once(child, 'close'),
+      ]);
+      return { out, err, code };
+    };
+
+    if (scenario !== undefined) {
+      writeFileSync(`${dir}.mjs`, `export default { name: 'planted', async run(net) { ${scenario} } };`);
+      onTestFinished(() => testnet('down'));
+      await testnet('up', ...SMALL);
+    }
+    const command = scenario === undefined ? ['run', ...SMALL, '--steps', '4'] : ['chaos', `${dir}.mjs`];
+    const { out, err, code } = await testnet(...command, ...options, '--json');
+
+    expect(code, err).toBe(EXIT.checkFailed);
+    const failed = JSON.parse(out).checks.filter(({ status }) => status === 'failed');
+    expect(
+      fails.filter((part) => !failed.some(({ name }) => name.includes(part))),
+      err,
+    ).toEqual([]);
+  },
+);
