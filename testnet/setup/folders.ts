@@ -66,6 +66,21 @@ const turned = <T>(list: readonly T[], by: number): T[] => [
   ...list.slice(0, by % list.length),
 ];
 
+function configureMetering(
+  { community }: Manifest,
+  { member, meter, mqttPort }: ManifestNode,
+): object | null {
+  if (mqttPort === null) return null;
+  // A real battery must not follow a simulated main meter.
+  if (meter) return { port: mqttPort, meters: [meter] };
+
+  const hasBattery = member !== null && (community?.homes[member]?.batteryWh ?? 0) > 0;
+  return {
+    port: mqttPort,
+    ...(community?.file.mainMeter && hasBattery && { mainMeter: { id: 'building' } }),
+  };
+}
+
 export function configOf(
   manifest: Manifest,
   node: ManifestNode,
@@ -102,7 +117,7 @@ export function configOf(
           ...presetOf(manifest).household,
           ...(manifest.agents === false && { trading: false }),
         },
-    metering: node.mqttPort === null ? null : { port: node.mqttPort, meters: node.meter ? [node.meter] : [] },
+    metering: configureMetering(manifest, node),
     log: {},
     ...(manifest.policyFile && node.roles.includes('regulator') && { policyFile: manifest.policyFile }),
     ...(manifest.protectMembers === false && node.roles.includes('regulator') && { protectMembers: false }),

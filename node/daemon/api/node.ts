@@ -1,11 +1,10 @@
 /** Handlers of `node_*`. */
 
-import { followsWholesale } from '../../chain/market/tariff.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { describeGenesisWait } from '../access/genesis-wait.ts';
 import { declaredLocale } from '../access/locale.ts';
 import type { NodeAccess } from '../access/node-access.ts';
-import { genesisOf, tipState } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
 import { protocolStatusOf } from '../access/protocol-status.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { memberName, type Queries } from './queries.ts';
@@ -58,16 +57,6 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
   };
 }
 
-/** Empty where wholesale prices play no part in the home's plans. */
-function describePlannedPrices(access: NodeAccess): Pick<Result<'node_info'>, 'pricesPublishedUntilMs'> {
-  const untilMs = access.agent?.publishedUntilMs?.();
-  if (untilMs === undefined) return {};
-
-  const hasOwnTariff = access.config.household?.tariffFile !== undefined;
-  const isUsed = hasOwnTariff || followsWholesale(tipState(access).policy().tariff);
-  return isUsed ? { pricesPublishedUntilMs: untilMs } : {};
-}
-
 export function nodeHandlers({ access }: Queries): NodeHandlers {
   const { config, network, core } = access;
   return {
@@ -87,7 +76,7 @@ export function nodeHandlers({ access }: Queries): NodeHandlers {
       dataDir: access.dataDir,
       pid: process.pid,
       startedMs: access.startedMs,
-      ...describePlannedPrices(access),
+      pricesPublishedUntilMs: access.agent?.publishedUntilMs?.(),
     }),
     node_health: () => healthOf(access),
     node_shutdown() {

@@ -22,6 +22,7 @@ function homeWith(storedWh: number | null, change: Partial<HomePlannerOptions> =
     community: {
       at: () => ({ prices, demandWh: 2000 }),
       batteryDemandWh: () => 2000,
+      storageShare: () => 1,
       hasOneMember: () => false,
     },
     ...change,
@@ -89,7 +90,12 @@ describe('battery control', () => {
 
   it('bids for a surplus although it has a little charge left to offer', () => {
     const batteryDemandWh = (step: number) => (step % 24 < 6 ? -2000 : 2000);
-    const community = { at: () => ({ prices, demandWh: 0 }), batteryDemandWh, hasOneMember: () => false };
+    const community = {
+      at: () => ({ prices, demandWh: 0 }),
+      batteryDemandWh,
+      storageShare: () => 1,
+      hasOneMember: () => false,
+    };
     const home = homeWith(4, { community });
     for (let step = 1; step < 50; step++) home.learn({ step, ...IDLE, storedWh: 4 });
     expect(home.plan(50).offer).toMatchObject({ side: 'bid', energyWh: 2000 });
@@ -159,6 +165,7 @@ describe('battery control', () => {
     const community = {
       at: () => ({ prices, demandWh: 0 }),
       batteryDemandWh: (step) => (step % 24 < 6 ? -2000 : 0),
+      storageShare: () => 1,
       hasOneMember: () => false,
     };
     const home = homeWith(5000, {

@@ -1,30 +1,38 @@
 /** A member's battery over time: its charge, its plans, its open offers, and the set-points that deliver its trades. */
 
 import { stepAt } from '../../chain/market/windows.ts';
-import type { Genesis } from '../../chain/protocol/types.ts';
-import { getOrInsert } from '../../platform/util/maps.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { type Battery, type BatteryBounds, greedyBattery } from '../household/battery.ts';
-import { type BatteryValues, type PlanOptions, valueBattery } from './battery-values.ts';
+import {
+  agreedWhOf,
+  type BatteryControlOptions,
+  bookingOf,
+  type Control,
+  computeAllowanceWh,
+  computeProbeWh,
+  guideOf,
+  limitGridWh,
+  MAX_REPORT_AGE,
+  type PlanningHorizon,
+  projectWh,
+  run,
+  SIDES,
+  type Side,
+} from './battery-state.ts';
+import { valueBattery } from './battery-values.ts';
 import { createCompliance } from './compliance.ts';
-import type { HomeEnergy } from './home-forecast.ts';
+import { createFollowing } from './following.ts';
 import type {
   BatteryGuide,
   BatteryObstacle,
   ChainNews,
   Decision,
+  Following,
   MarketView,
   MeteredStep,
 } from './interface.ts';
-import { type BatteryPlan, type Dispatcher, planBattery, type Quote } from './planning.ts';
+import { type BatteryPlan, planBattery, type Quote } from './planning.ts';
 import type { StepForecast } from './price-ladder.ts';
 
-const SIDES = ['bid', 'ask'] as const;
-type Side = (typeof SIDES)[number];
-
-const KEPT_STEPS = 256;
-/** The battery does not trade on a charge report older than this many steps. */
-const MAX_REPORT_AGE = 3;
 /** An offer is this multiple of the battery's share of the demand, as other batteries may be empty or full. */
 const OFFER_SHARES = 3;
 /**
@@ -32,8 +40,6 @@ const OFFER_SHARES = 3;
  * plentiful surplus gains nothing, and a cloud would make it charge from the grid.
  */
 const FILLING_RESERVE = 1.4;
-/** Share of the capacity per hour offered where no demand is forecast, and on probation. */
-const PROBE_SHARE = 0.05;
 /** Share of the capacity that a charge sensor is trusted to resolve. */
 const RESOLUTION_SHARE = 0.03;
 /** Hours of offers over which their success is averaged. */
@@ -44,25 +50,6 @@ const RECOVERY_HOURS = 48;
 const UNTRAINED_HOURS = 20;
 const TRAINING_HOURS = 12;
 
-export interface BatteryControlOptions {
-  readonly genesis: Genesis;
-  readonly account: number;
-  readonly battery: Battery & { readonly initialWh?: number };
-  readonly dispatcher: Dispatcher;
-  /** Null: the battery serves its own home only. */
-  readonly trading: { readonly reserveWh: number } | null;
-  /** The home's expected load, flexible devices included, and PV. */
-  readonly energyAt: (step: number) => HomeEnergy;
-}
-
-/** The coming day, from the next step to be planned. */
-export interface PlanningHorizon extends Pick<PlanOptions, 'limits' | 'isTariffKnown' | 'currencyScale'> {
-  readonly firstStep: number;
-  /** Number of steps planned from this outlook before the next one replaces it. */
-  readonly validSteps: number;
-  readonly day: readonly StepForecast[];
-}
-
 /** A step that the battery plans. */
 export interface PlannedStep {
   readonly prospects: PlanningHorizon;
@@ -70,6 +57,8 @@ export interface PlannedStep {
   readonly forecast: StepForecast;
   /** How the member reaches its neighbours: by orders, through the pool alone, or not at all. */
   readonly access: 'market' | 'pool' | 'none';
+  /** The battery's part of the community's storage, 0..1. */
+  readonly share: number;
 }
 
 export interface StepPlan
@@ -81,6 +70,7 @@ export interface StepPlan
 }
 
 export interface BatteryControl {
+  readonly following: Following;
   /** Call once per step, in order. Without `planned`, the battery only serves its home. */
   plan(step: number, view: MarketView, planned: PlannedStep | null): StepPlan;
   guide(step: number): BatteryGuide | null;
@@ -89,41 +79,6 @@ export interface BatteryControl {
   expectFill(step: number, filledWh: number): void;
   learn(delivered: MeteredStep): void;
   news(news: ChainNews): void;
-}
-
-/** Energies are purchases minus sales. */
-interface Booking {
-  bounds: BatteryBounds | null;
-  offeredWh: number;
-  /** The part of an ask that the forecast expects to sell, >= 0. */
-  expectedWh: number;
-  contractedWh: number;
-  /** The auction's result if it cleared now. */
-  filledWh: number;
-  /** The flow planned whether or not neighbours trade it. */
-  gridWh: number;
-  /** Null until the step has cleared. */
-  clearedWh: number | null;
-  /** The forecast load less PV, once the step is planned. */
-  netLoadWh?: number;
-}
-
-interface Control extends BatteryControlOptions {
-  readonly reserveWh: number;
-  readonly isEnabled: boolean;
-  readonly bookings: Map<number, Booking>;
-  /** Tracked per direction, as an inverter may be allowed to charge from the grid but not to export, or the reverse. */
-  readonly compliance: Record<Side, ReturnType<typeof createCompliance>>;
-  /** The charge before `nextStep`; null if the home does not report it. */
-  storedWh: number | null;
-  nextStep: number;
-  /** Load less PV in the step before `nextStep`. */
-  netLoadWh: number;
-  /** The latest step that was planned. */
-  plannedStep: number;
-  trainedHours: number;
-  salesShare: number;
-  valued: { readonly prospects: PlanningHorizon; readonly values: BatteryValues } | null;
 }
 
 export function createBatteryControl(options: BatteryControlOptions): BatteryControl {
@@ -150,6 +105,7 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
     }
   };
   return {
+    following: createFollowing(control),
     plan: (step, view, planned) => planStep(control, step, view, planned),
     guide(step) {
       const guide = guideOf(control, step, agreedWhOf(control, step));
@@ -170,47 +126,6 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
   };
 }
 
-function bookingOf({ bookings }: Control, step: number): Booking {
-  if (bookings.size > KEPT_STEPS) bookings.delete(bookings.keys().next().value!);
-  return getOrInsert(bookings, step, () => ({
-    bounds: null,
-    offeredWh: 0,
-    expectedWh: 0,
-    contractedWh: 0,
-    filledWh: 0,
-    gridWh: 0,
-    clearedWh: null,
-  }));
-}
-
-function agreedWhOf({ bookings }: Control, step: number): number {
-  const booking = bookings.get(step);
-  if (booking === undefined) return 0;
-  const tradedWh = booking.clearedWh ?? booking.contractedWh + booking.filledWh;
-  if (booking.gridWh === 0) return tradedWh;
-  return booking.gridWh > 0 ? Math.max(booking.gridWh, tradedWh) : Math.min(booking.gridWh, tradedWh);
-}
-
-/** A trade overrides the bound that would hinder its delivery. */
-function guideOf(control: Control, step: number, gridWh: number): BatteryGuide | null {
-  const { capacityWh } = control.battery;
-  const bounds = control.bookings.get(step)?.bounds ?? null;
-  if (gridWh === 0 || control.storedWh === null) return bounds;
-  return gridWh < 0
-    ? { floorWh: control.reserveWh, capWh: bounds?.capWh ?? capacityWh, gridWh }
-    : { floorWh: bounds?.floorWh ?? 0, capWh: capacityWh, gridWh };
-}
-
-function run(control: Control, { loadWh, pvWh }: HomeEnergy, storedWh: number, guide: BatteryGuide | null) {
-  const { powerW, efficiencyBps } = control.battery;
-  const capacityWh = control.storedWh === null ? 0 : control.battery.capacityWh;
-  const durationMs = control.genesis.params.stepNominalMs;
-  return greedyBattery(
-    { netLoadWh: loadWh - pvWh, storedWh, capacityWh, powerW, efficiencyBps, durationMs },
-    guide,
-  );
-}
-
 function learn(control: Control, delivered: MeteredStep): void {
   const { step } = delivered;
   const { storedWh, nextStep } = control;
@@ -228,7 +143,11 @@ function learn(control: Control, delivered: MeteredStep): void {
     });
   }
 
-  const expectedWh = control.bookings.get(step)?.expectedWh ?? 0;
+  // A day's value curves are large, and a delivered step no longer needs them.
+  const booking = control.bookings.get(step);
+  if (booking !== undefined) booking.basis = null;
+
+  const expectedWh = booking?.expectedWh ?? 0;
   const hours = control.genesis.params.stepNominalMs / HOUR_MS;
   const success = expectedWh > 0 ? Math.min(2, Math.max(0, -agreedWh) / expectedWh) : 1;
   const weight = hours / (expectedWh > 0 ? SALES_HOURS : RECOVERY_HOURS);
@@ -237,19 +156,6 @@ function learn(control: Control, delivered: MeteredStep): void {
   control.storedWh = measured;
   control.netLoadWh = delivered.loadWh - delivered.pvWh;
   control.nextStep = step + 1;
-}
-
-/** The charge before a step if all open offers of one sign are filled, so that nothing is offered twice. */
-function projectWh(control: Control, steps: { from: number; until: number }, sign: -1 | 0 | 1): number {
-  let storedWh = control.storedWh ?? 0;
-  if (control.battery.capacityWh === 0) return 0;
-  for (let step = steps.from; step < steps.until; step++) {
-    const booking = control.bookings.get(step);
-    const isOpen = booking?.clearedWh === null && sign * booking.offeredWh > 0;
-    const guide = guideOf(control, step, isOpen ? booking.offeredWh : agreedWhOf(control, step));
-    storedWh = run(control, control.energyAt(step), storedWh, guide).storedWh;
-  }
-  return storedWh;
 }
 
 function findObstacles(control: Control, currentStep: number): BatteryObstacle[] {
@@ -275,28 +181,6 @@ function describeObstacle(obstacle: BatteryObstacle, step: number): string {
       ? `does not ${verb} before step ${obstacle.retryStep}`
       : `${verb}s only a little`;
   return `the battery ${limit}: it did not follow its set-points`;
-}
-
-function computeProbeWh({ battery, genesis }: Control): number {
-  return (PROBE_SHARE * battery.capacityWh * genesis.params.stepNominalMs) / HOUR_MS;
-}
-
-/** What the battery may add to the home's own flow: nothing during a pause, and a probe after it. */
-function computeAllowanceWh(control: Control, side: Side, step: number): number {
-  const compliance = control.compliance[side];
-  if (step < compliance.pausedUntil()) return 0;
-  return compliance.isOnProbation(step) ? Math.floor(computeProbeWh(control)) : Number.POSITIVE_INFINITY;
-}
-
-/** The part of a planned flow that the battery is trusted with; 0: no set-point. */
-function limitGridWh(control: Control, step: number, gridWh: number, netLoadWh: number): number {
-  const sign = Math.sign(gridWh);
-  const allowedWh = computeAllowanceWh(control, sign > 0 ? 'bid' : 'ask', step);
-  if (allowedWh === 0) return 0;
-
-  // A probe is smaller than a forecast's error, and tests nothing unless it exceeds the home's real flow.
-  const ownWh = Math.max(0, sign * netLoadWh, sign * control.netLoadWh);
-  return sign * Math.min(sign * gridWh, ownWh + allowedWh);
 }
 
 function lookAhead(
@@ -394,6 +278,12 @@ function planStep(control: Control, step: number, view: MarketView, planned: Pla
     // Bounds are set only where they are expected to bind, so that forecast errors go to the battery first.
     if (flow.storedWh !== greedy.storedWh) booking.bounds = plan.bounds;
     booking.netLoadWh = energy.loadWh - energy.pvWh;
+    // Only netting settles a flow that differs from the trades.
+    if (access !== 'none' && view.isNetted(step)) {
+      const { prospects, forecast, share } = planned;
+      booking.basis = { values: control.valued!.values, index: step - prospects.firstStep, forecast, share };
+    }
+
     const wantedWh = plan.gridWh(storedBeforeWh) || (access === 'pool' ? plan.pooledWh(storedBeforeWh) : 0);
     const gridWh = limitGridWh(control, step, wantedWh, booking.netLoadWh);
     if (gridWh !== 0) {

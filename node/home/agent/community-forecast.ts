@@ -22,6 +22,8 @@ export interface CommunityForecast {
   batteryDemandWh(step: number, view: MarketView, account: number, capacityWh: number): number;
   /** The same for a member's cars and water heaters. */
   deviceDemandWh(step: number, view: MarketView, account: number): number;
+  /** A battery's part of the registered storage, 0..1. */
+  storageShare(capacityWh: number): number;
   /** Whether the registry has exactly one active member. */
   hasOneMember(): boolean;
 }
@@ -142,11 +144,13 @@ export function createCommunityForecast(given: CommunityForecastOptions): Commun
     });
   const ownWh = ({ usual, persistence }: Expected, account: number): number =>
     (usual.membersWh[account] ?? 0) + persistence * (latest.errors.membersWh[account] ?? 0);
+  const storageShare = (capacityWh: number): number => capacityWh / Math.max(capacityWh, registry.storageWh);
 
   for (const [i, { netImportsWh }] of history.entries()) learn(i - history.length, netImportsWh);
 
   return {
     at,
+    storageShare,
     wholesaleMicroEurPerKwh: outlook.wholesaleMicroEurPerKwh,
     observe(settled) {
       cache.clear();
@@ -159,7 +163,7 @@ export function createCommunityForecast(given: CommunityForecastOptions): Commun
     },
     batteryDemandWh(step, view, account, capacityWh) {
       const expected = at(step, view);
-      const share = capacityWh / Math.max(capacityWh, registry.storageWh);
+      const share = storageShare(capacityWh);
       return Math.round(share * demandOf(expected.passiveWh, expected.totalWh - ownWh(expected, account)));
     },
     // A member may keep its usual flow plus a share of the remainder, so that members do not overshoot together.

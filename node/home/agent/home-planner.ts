@@ -6,13 +6,8 @@ import { currencyScale } from '../../chain/protocol/currency-scale.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { powerLimitWh } from '../household/battery.ts';
-import {
-  type BatteryControlOptions,
-  createBatteryControl,
-  type PlannedStep,
-  type PlanningHorizon,
-  type StepPlan,
-} from './battery-control.ts';
+import { createBatteryControl, type PlannedStep, type StepPlan } from './battery-control.ts';
+import type { BatteryControlOptions, PlanningHorizon } from './battery-state.ts';
 import type { CommunityForecast } from './community-forecast.ts';
 import {
   createEffectivePricing,
@@ -53,7 +48,7 @@ export interface HomePlannerOptions
   readonly isAlone?: boolean;
 }
 
-export interface HomePlanner extends Pick<Agent, 'guide' | 'flexibleWh'> {
+export interface HomePlanner extends Pick<Agent, 'guide' | 'flexibleWh' | 'following'> {
   batteryObstacles(step: number): BatteryObstacle[];
   expectFill(step: number, filledWh: number): void;
   /** Call once per step, in order. */
@@ -170,6 +165,7 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
   return {
     isAlone,
     guide: control.guide,
+    following: control.following,
     batteryObstacles: control.obstacles,
     expectFill: control.expectFill,
     flexibleWh: (step) => devices?.wantedWh(step) ?? null,
@@ -188,6 +184,7 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
         prospects,
         forecast: latest,
         access: accessOf(planner, step, view, rates.band),
+        share: community.storageShare(battery.capacityWh),
       });
     },
     prices(step, view) {

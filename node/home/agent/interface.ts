@@ -180,7 +180,38 @@ export type AgentEffect =
   | { type: 'send'; to: number; message: NegotiationMessage }
   | { type: 'contract'; body: TransactionBody; signatures: [seller: Uint8Array, buyer: Uint8Array] };
 
+/** What is known of a home during a step; the agent's forecast stands in for the rest. */
+export interface LiveHome {
+  /** Load less PV over the whole step. */
+  readonly netLoadWh?: number | undefined;
+  /** At the start of the step. */
+  readonly storedWh?: number;
+}
+
+/** The set-points that pay a battery's owner in a step, as import minus export. */
+export interface Leeway {
+  readonly plannedWh: number;
+  readonly leastWh: number;
+  readonly mostWh: number;
+  /** The load less PV that these assume. */
+  readonly netLoadWh: number;
+  /** The battery's part of the community's storage, 0..1. */
+  readonly share: number;
+  guideAt(gridWh: number): BatteryGuide | null;
+  /** The home's flow under a set-point, which the battery may be unable to hold. */
+  predictFlowWh(gridWh: number): number;
+}
+
+/** Lets a battery follow the community's main meter. */
+export interface Following {
+  /** Null: the battery must keep to its plan. */
+  findLeeway(step: number, live: LiveHome): Leeway | null;
+  /** Replaces the step's planned flow; null restores it. */
+  follow(step: number, gridWh: number | null): void;
+}
+
 export interface Agent {
+  readonly following?: Following;
   step(event: AgentEvent): AgentEffect[];
   /** How the battery should behave in a step that is about to be delivered. */
   guide(step: number): BatteryGuide | null;
@@ -190,8 +221,8 @@ export interface Agent {
   flexibleWh(step: number): readonly number[] | null;
   /** Prices for the coming day; null before the first tip. */
   prices(step: number): EffectivePrices | null;
-  /** Plans use published wholesale prices until this instant, and a forecast after it; null: only the forecast. */
-  publishedUntilMs?(): number | null;
+  /** Plans use published wholesale prices until this instant; null: only a forecast; undefined: they need neither. */
+  publishedUntilMs?(): number | null | undefined;
   /** Forecast PV minus load, without the battery and flexible devices; 0 if the load is larger. */
   surplusWh(step: number): number;
   /** Time of the next tick, on the clock of the agent's events; null if none is needed before the next event. */

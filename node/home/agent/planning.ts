@@ -38,6 +38,8 @@ export interface BatteryPlan {
   gridWh(storedWh: number): number;
   /** The same at the pool's price, up to the neighbours' forecast flow: for a member that cannot trade. */
   pooledWh(storedWh: number): number;
+  /** The most that pays to export, and to import, at the pool's price. */
+  poolRange(storedWh: number): { exportWh: number; importWh: number };
 }
 
 /** Moves the limit from the usual towards the most aggressive one, only as far as needed to offer `wantedWh`. */
@@ -78,6 +80,13 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
     Math.min(limits.exportWh, Math.max(0, -meterWh(curve, storedWh, income, reserveWh)));
   const boughtWh = (storedWh: number, cost: number): number =>
     Math.min(limits.importWh, Math.max(0, meterWh(buyingCurve, storedWh, cost, 0)));
+  const poolRange: BatteryPlan['poolRange'] = (storedWh) => {
+    const pool = priceAt(rates.band, POOL_POSITION);
+    return {
+      exportWh: soldWh(storedWh, localIncome(rates, pool)),
+      importWh: boughtWh(storedWh, localCost(rates, pool)),
+    };
+  };
   const caution = CAUTION_MICRO_EUR_PER_KWH * currencyScale;
   const keptAbove = rates.buy - wear + caution;
   // Importing in order to keep the charge is a purchase, and is judged like one.
@@ -92,11 +101,10 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
       const exportWh = isTariffKnown ? soldWh(storedWh, rates.sell - gridMargin) : 0;
       return exportWh > Math.max(0, -netWh) ? -exportWh : 0;
     },
+    poolRange,
     pooledWh(storedWh) {
-      const pool = priceAt(rates.band, POOL_POSITION);
-      return demandWh > 0
-        ? 0 - Math.min(demandWh, soldWh(storedWh, localIncome(rates, pool)))
-        : Math.min(0 - demandWh, boughtWh(storedWh, localCost(rates, pool)));
+      const { exportWh, importWh } = poolRange(storedWh);
+      return demandWh > 0 ? 0 - Math.min(demandWh, exportWh) : Math.min(0 - demandWh, importWh);
     },
     ask(storedWh, wantedWh) {
       const energyAt = (limit: number) => soldWh(storedWh, localIncome(rates, limit));

@@ -4,6 +4,7 @@
  */
 
 import { ASK, BID } from '../../chain/market/clearing/interface.ts';
+import { followsWholesale } from '../../chain/market/tariff.ts';
 import { openSteps, sendWindow } from '../../chain/market/windows.ts';
 import { createBody } from '../../chain/protocol/codec.ts';
 import type { Rng } from '../../platform/util/rng.ts';
@@ -120,10 +121,11 @@ export function createProsumer(options: ProsumerOptions): Agent {
   return {
     step: (event) => onEvent(prosumer, event),
     guide: trader.guide,
+    following: trader.following,
     batteryObstacles: trader.batteryObstacles,
     flexibleWh: trader.flexibleWh,
     prices: (step) => (prosumer.view === null ? null : trader.prices(step, prosumer.view)),
-    publishedUntilMs: outlook.publishedUntilMs,
+    publishedUntilMs: () => (needsWholesale(prosumer) ? outlook.publishedUntilMs() : undefined),
     surplusWh(step) {
       const { loadWh, pvWh } = forecast.forecast(step);
       return Math.max(0, pvWh - loadWh);
@@ -138,6 +140,10 @@ export function createProsumer(options: ProsumerOptions): Agent {
     hasRoomFor: (step, what) => prosumer.bargaining?.hasRoomFor(step, what) ?? false,
     contractedWh: (step) => prosumer.bargaining?.contractedWh(step) ?? 0,
   };
+}
+
+function needsWholesale({ view, options }: Prosumer): boolean {
+  return view !== null && (followsWholesale(view.policy.tariff) || options.supplierPrices !== undefined);
 }
 
 function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {

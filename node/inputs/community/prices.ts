@@ -5,7 +5,6 @@ import { MAX_WHOLESALE_MICRO_EUR_PER_KWH } from '../../chain/market/observations
 import { calendarMs } from '../../chain/market/windows.ts';
 import { DEFAULT_LOCALE, localeOf } from '../../chain/protocol/locale.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
-import type { PublishedPrices } from '../../home/agent/outlook.ts';
 import { localDateAt, localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { firstInstantAt, offsetMsAt } from '../../platform/time/time-zone.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -33,7 +32,8 @@ export interface PriceReplay {
   readonly source: NonNullable<Manifest['prices']>;
   /** Mean price of the step that starts at `calendarMs`, in integer microEUR/kWh; null outside the file's range. */
   stepPriceAt(calendarMs: number): number | null;
-  readonly publishedPrices: PublishedPrices;
+  /** The same, but null until the price is published. */
+  publishedPrices(calendarMs: number, nowMs: number): number | null;
 }
 
 /**
@@ -122,7 +122,7 @@ export async function loadRunPrices(preset: Preset, given: RunPriceOptions): Pro
 export async function loadPublishedPrices(
   { params, policy }: Pick<Preset, 'params' | 'policy'>,
   { prices, community }: Manifest,
-): Promise<PublishedPrices | undefined> {
+): Promise<PriceReplay['publishedPrices'] | undefined> {
   if (prices === null) return undefined;
 
   const { timeZone } = localeOf(policy);

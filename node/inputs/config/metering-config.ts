@@ -194,6 +194,10 @@ export const MeteringConfig = z.strictObject({
       description:
         "Meters; the first is the member's. Empty: one meter named after the member, such as p-0003.",
     }),
+  mainMeter: MeterConfig.optional().meta({
+    description:
+      "The meter of a grid connection that all members share, which the home's battery follows; absent: none.",
+  }),
   keepDays: z.int().min(1).max(3650).default(31).meta({ description: 'Retention period of readings, days.' }),
   homeAssistant: z
     .string()

@@ -38,6 +38,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   BATTERY_NOT_REPORTING: 'battery',
   BATTERY_NOT_FOLLOWING: 'battery',
   BATTERY_NOT_STEERED: 'battery',
+  MAIN_METER_SILENT: 'battery',
   METER_LOGIN_REFUSED: 'meter',
 };
 

@@ -82,7 +82,7 @@ async function createSender(
     signer,
     onBattery: bound,
     onCharging: follow,
-    spoolFile: state === undefined ? null : join(state, `${meterId}.spool`),
+    spoolFile: state === undefined ? null : join(state, `${home.spoolName ?? meterId}.spool`),
     nowMs: Date.now,
     log: {
       info: () => {},

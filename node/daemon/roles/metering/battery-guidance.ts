@@ -6,6 +6,7 @@ import type { Agent, Home } from '../../../home/agent/interface.ts';
 import type { BatteryCommand, BatteryGuide } from '../../../home/household/battery.ts';
 import type { Reading } from '../../../home/metering/reading.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
+import type { MainMeterControl } from './main-meter-control.ts';
 import { createTradeProgress, type Progress } from './trade-progress.ts';
 
 /** A smaller change of the set-point is not published. */
@@ -32,6 +33,8 @@ export interface GuidanceOptions {
   readonly exportLimitW?: number | undefined;
   /** Minimum time between two changes, expiry included; default: a minute. */
   readonly intervalMs?: number | undefined;
+  /** Absent: the community has no main meter. */
+  readonly mainMeter?: Pick<MainMeterControl, 'steer' | 'findSentGuide'> | undefined;
   /** The community's calendar. */
   readonly nowMs: () => number;
   readonly publish: (command: BatteryCommand | null) => void;
@@ -98,11 +101,15 @@ export function createBatteryGuidance(options: GuidanceOptions): BatteryGuidance
     changedMs = Math.min(changedMs, atMs);
     const step = progress.stepOf(atMs + LEAD_MS);
     const untilMs = calendarMs(genesis, step + 1);
-    const guide = step < 0 ? null : agent.guide(step);
-    const due = { progress: progress.at(step, atMs), leftMs: untilMs - atMs };
-    const next = guide && { ...setPointOf(guide, due, options), untilMs };
     // The end of the step is a change too, so none may come in the interval before it.
     const mayChange = atMs - changedMs >= intervalMs && atMs + intervalMs <= untilMs - LEAD_MS;
+
+    const due = { progress: progress.at(step, atMs), leftMs: untilMs - atMs };
+    const steered = options.mainMeter?.steer(step, { atMs, progress: due.progress, mayChange });
+    const guide = step < 0 ? null : agent.guide(step);
+    const setPoint = steered ?? (guide && setPointOf(guide, due, options));
+    const next = setPoint && { ...setPoint, untilMs };
+
     const isChange = !isAlike(sent ?? null, next);
     if (isChange && mayChange) {
       changedMs = atMs;
@@ -118,11 +125,14 @@ export function createBatteryGuidance(options: GuidanceOptions): BatteryGuidance
     },
     update,
     sentIn(step) {
+      const askedWh = progress.requestedWh(calendarMs(genesis, step), calendarMs(genesis, step + 1));
+      const steered = options.mainMeter?.findSentGuide(step, Math.round(askedWh));
+      if (steered) return steered;
+
       const guide = agent.guide(step);
       if (!guide?.gridWh) return null;
 
       // Corrections can ask for more than the trade, which the battery is not held to.
-      const askedWh = progress.requestedWh(calendarMs(genesis, step), calendarMs(genesis, step + 1));
       const share = Math.max(0, Math.min(1, askedWh / guide.gridWh));
       return { floorWh: guide.floorWh, capWh: guide.capWh, gridWh: Math.round(share * guide.gridWh) };
     },

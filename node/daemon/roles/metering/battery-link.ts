@@ -9,6 +9,7 @@ import type { Warning } from '../../rpc/schema/warnings.ts';
 import { createBatteryGuidance } from './battery-guidance.ts';
 import { checkBattery } from './battery-warnings.ts';
 import { createLoadAndPvEstimator, createStepDeltas, MAX_INTERPOLATED_MS } from './load-and-pv.ts';
+import { linkMainMeter } from './main-meter-link.ts';
 import type { Metering } from './metering.ts';
 import { createSensorCheck } from './sensor-check.ts';
 
@@ -17,7 +18,7 @@ export interface BatteryLinkOptions {
   readonly home: Home;
   readonly exportLimitW?: number | undefined;
   readonly agent: Agent;
-  readonly metering: Pick<Metering, 'meterId' | 'nowMs' | 'guideBattery'>;
+  readonly metering: Pick<Metering, 'meterId' | 'mainMeterId' | 'nowMs' | 'guideBattery'>;
   /** The battery's strategy, if the settings ask it to trade. */
   readonly trading?: 'look-ahead' | 'greedy' | undefined;
   /** The registered battery may be a simulation's invention, so nothing is missed until the home has reported. */
@@ -33,6 +34,7 @@ export interface BatteryLinkOptions {
 export interface BatteryLink {
   onHome(figures: HomeFigures): void;
   onReading(reading: Reading): void;
+  onMainReading(reading: Reading): void;
   /** Call every second, and when the agent's target may have changed. */
   update(): void;
   warnings(): Warning[];
@@ -44,7 +46,9 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
   let report: HomeFigures | null = null;
   let pvMissingSinceMs: number | null = null;
 
+  const main = linkMainMeter(options, startedMs);
   const guidance = createBatteryGuidance({
+    mainMeter: main?.control,
     genesis,
     agent,
     home,
@@ -87,6 +91,7 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
       reportMs: report?.atMs ?? null,
       pvMissingSinceMs,
       isMeterSilent: guidance.isMeterSilent(),
+      silentMainMeterId: main?.isOverdue() ? metering.mainMeterId : undefined,
       conflict: trading === 'greedy' ? trading : registration,
     });
   }
@@ -97,11 +102,13 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
       pvMissingSinceMs =
         figures.pvWh === undefined && home.pvWp > 0 ? (pvMissingSinceMs ?? figures.atMs) : null;
       recordFigures(figures);
+      main?.control.onHome(sensors.warnings().length === 0 ? figures : null);
     },
     onReading(reading) {
       estimateLoadAndPv(reading);
       guidance.onReading(reading);
     },
+    onMainReading: (reading) => main?.onReading(reading),
     update: guidance.update,
     warnings: () => [...checkSteering(), ...sensors.warnings()],
   };

@@ -17,7 +17,7 @@ import { openReadingStore, type ReadingStore } from '../../../home/metering/read
 import type { RefusedLogin } from '../../../home/metering/refused-logins.ts';
 import { type BrokerTls, readBrokerTls } from '../../../home/metering/tls.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import type { MeteringConfig } from '../../../inputs/config/metering-config.ts';
+import type { MeterConfig, MeteringConfig } from '../../../inputs/config/metering-config.ts';
 import type { NodeConfig, NodeKeys } from '../../../inputs/config/node-config.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
@@ -34,6 +34,8 @@ export interface Metering {
   readonly gateway: Gateway;
   /** The member's own meter. */
   readonly meterId: string;
+  /** The meter of the connection that all members share; absent: there is none. */
+  readonly mainMeterId?: string | undefined;
   /** The URL that meters connect to; with an external broker, the URL that this node connects to. */
   readonly url: string;
   isConnected(): boolean;
@@ -88,7 +90,7 @@ export interface MeteringOptions {
 
 const MAX_AHEAD_MS = 120_000;
 const DELAYED_MS = 60_000;
-/** Scales the spike filter of the feeder's meter: a large distribution transformer. */
+/** Scales the spike filter of the feeder's meter and of a main meter: a large distribution transformer. */
 const FEEDER_CONNECTION_W = 2_500_000;
 const PRUNE_EVERY_MS = 600_000;
 
@@ -115,23 +117,37 @@ const PLAIN = {
 
 /**
  * The configured meters, or one default meter named after the member or else the node. The network operator's node also
- * reads the feeder meter.
+ * reads the feeder meter, and a battery's node the main meter. Throws CONFIG_INVALID.
  */
 export function meterSources(
   config: Pick<NodeConfig, 'name' | 'member' | 'roles'>,
-  { meters }: Pick<MeteringConfig, 'meters'>,
+  { meters, mainMeter }: Pick<MeteringConfig, 'meters' | 'mainMeter'>,
   ownKey: Uint8Array | null,
 ): MeterSource[] {
   const own = config.member === null ? config.name : accountName(config.member);
-  const named = meters.map(({ id, payload, key, ...rest }) => ({
+  const toSource = (
+    { id, payload, key, ...rest }: MeterConfig,
+    defaultKey: Uint8Array | null,
+  ): MeterSource => ({
     ...rest,
     meterId: id,
     map: rest.mapping === null ? payload : ('custom' as const),
     hasOwnKey: key !== null,
     isFeeder: id === FEEDER_METER && config.roles.includes('network-operator'),
-    meterKey: key === null ? ownKey : fromHex(key),
-  }));
-  const sources = named.length > 0 ? named : [{ ...PLAIN, meterId: own, meterKey: ownKey }];
+    meterKey: key === null ? defaultKey : fromHex(key),
+  });
+  const named = meters.map((meter) => toSource(meter, ownKey));
+  const sources: MeterSource[] = named.length > 0 ? named : [{ ...PLAIN, meterId: own, meterKey: ownKey }];
+
+  if (sources.some(({ meterId }) => meterId === mainMeter?.id)) {
+    throw new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `metering.mainMeter has the id of another meter, "${mainMeter?.id}"`,
+      remedy: 'give it an id of its own, such as "building"',
+    });
+  }
+  if (mainMeter) sources.push(toSource(mainMeter, null));
+
   const isFed = sources.some(({ meterId }) => meterId === FEEDER_METER);
   if (isFed || !config.roles.includes('network-operator')) return sources;
   return [...sources, { ...PLAIN, meterId: FEEDER_METER, meterKey: null, isFeeder: true }];
@@ -226,6 +242,8 @@ async function openGateway(options: MeteringOptions, meters: readonly MeterSourc
     delayedMs: DELAYED_MS * speed,
   });
   gateway.setConnection(FEEDER_METER, FEEDER_CONNECTION_W);
+  const mainMeter = options.config.metering?.mainMeter;
+  if (mainMeter) gateway.setConnection(mainMeter.id, FEEDER_CONNECTION_W);
   return gateway;
 }
 
@@ -275,6 +293,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     store,
     gateway,
     meterId: ids[0]!,
+    mainMeterId: metering.mainMeter?.id,
     url: transport.url,
     isConnected: () => ('isUp' in transport ? transport.isUp() : true),
     connectionError: () => ('lastError' in transport ? transport.lastError() : null),

@@ -59,6 +59,7 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
   const stopTicks = repeatEvery(GUIDANCE_TICK_MS, update);
   const endHome = metering.onHome(battery.onHome);
   const endReadings = metering.onReading((reading) => {
+    if (reading.meterId === metering.mainMeterId) battery.onMainReading(reading);
     if (reading.meterId !== metering.meterId) return;
     battery.onReading(reading);
     updateCharging?.(reading.atMs);

@@ -51,6 +51,7 @@ export const WARNING_CODES = [
   'BATTERY_NOT_REPORTING',
   'BATTERY_NOT_FOLLOWING',
   'BATTERY_NOT_STEERED',
+  'MAIN_METER_SILENT',
 ] as const;
 
 /** Conditions that may be intended, such as simulated input, so they are kept apart from warnings. */

@@ -99,6 +99,7 @@ const marketKeys = (file: CommunityFile): string[] => [
   ...present({
     policy: file.policy !== 'none',
     grant: file.grant,
+    mainMeter: file.mainMeter,
     creditLimit: file.creditLimit !== undefined,
   }),
   ...memberKeys(file, ({ creditLimit }) => ({ creditLimit: creditLimit !== undefined })),
@@ -134,6 +135,10 @@ const WARNINGS: Record<Use, (file: CommunityFile) => string[]> = {
   ],
   founding: (file) => [
     ...tariffWarnings(file.tariff, 'tariff'),
+    ...unused(
+      present({ mainMeter: file.mainMeter }),
+      "on a founded chain: set metering.mainMeter on each battery's node",
+    ),
     ...unused(
       memberKeys(file, (member) => ({ ...simulatedKeys(member), tariff: member.tariff })),
       "on a founded chain: a member's devices are settings of its own node, and the chain has one tariff",

@@ -34,6 +34,8 @@ export interface SimulateMetersPorts {
 /** A home, with its own broker if it has one. */
 export type ConnectedHome = Pick<SimulatedMeter, 'meterId'> & {
   readonly broker?: HomeBroker;
+  /** Names the file of unsent readings, for a meter that publishes to several brokers; default: its id. */
+  readonly spoolName?: string;
   /** Receives the battery bounds from the home's node. */
   readonly bound: HomeMeter['bound'];
   /** Receives the node's plan for cars and water heaters; absent: the home has none. */

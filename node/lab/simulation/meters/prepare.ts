@@ -3,10 +3,17 @@
 import { dirname, resolve } from 'node:path';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { type SimulatedMeter, simulatedMeters } from './homes.ts';
-import type { ConnectedHome, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
+import type { SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
 import { homesKey, loadMetersState, type MetersState, saveMetersState } from './state.ts';
 import { createStepNotes } from './steps.ts';
-import { GENESIS_KEY_PREFIX, type HomeBroker, type NodeHomes, nodeHome, testnetHomes } from './testnet.ts';
+import {
+  GENESIS_KEY_PREFIX,
+  type HomeBroker,
+  type NodeHome,
+  type NodeHomes,
+  nodeHome,
+  testnetHomes,
+} from './testnet.ts';
 
 const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -94,7 +101,7 @@ function prepareNodes(
 }
 
 interface Prepared {
-  readonly meters: readonly (SimulatedMeter & Pick<ConnectedHome, 'broker'>)[];
+  readonly meters: readonly (SimulatedMeter & Partial<NodeHome>)[];
   readonly feeder: HomeBroker | null;
   readonly clock: Clock;
   readonly intervalMs: number;

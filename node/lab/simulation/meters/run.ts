@@ -47,7 +47,7 @@ function homeFiguresOf({
   return { atMs, loadWh, pvWh, storedWh, ...extras, simulated: true };
 }
 
-/** Reading of the feeder meter that serves these homes, assuming no line losses. */
+/** Reading of the feeder meter or main meter that serves these homes, assuming no line losses. */
 function feederFigures(atMs: number, homes: readonly HomeReading[]): MeterFigures {
   const sum = (of: (reading: HomeReading) => number) => homes.reduce((total, home) => total + of(home), 0);
   return {
@@ -60,8 +60,8 @@ function feederFigures(atMs: number, homes: readonly HomeReading[]): MeterFigure
 
 interface Fleet {
   readonly meters: readonly (SimulatedMeter & { readonly port: MeterPort })[];
-  /** Null: the feeder meter is not read. */
-  readonly feeder: MeterPort | null;
+  /** The feeder meter, and the main meter at each node that follows it. */
+  readonly shared: readonly MeterPort[];
   readonly clock: Clock;
   readonly intervalMs: number;
   /** Simulated times of the first and the last reading. */
@@ -116,7 +116,8 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       port.publishHome?.(homeFiguresOf(reading));
       return reading;
     });
-    fleet.feeder?.publish(feederFigures(nextMs, homes));
+    const total = feederFigures(nextMs, homes);
+    for (const port of fleet.shared) port.publish(total);
     progress.readings += meters.length;
     progress.lastMs = nextMs;
     nextMs += intervalMs;
@@ -170,11 +171,16 @@ export async function runMeters(
     return hasChanged;
   };
   const { feeder: broker } = prepared;
-  const feeder =
-    broker === null ? null : await ports.connect({ meterId: FEEDER_METER, broker, bound: () => {} });
-  const all = [...meters.map(({ port }) => port), ...(feeder === null ? [] : [feeder])];
+  const feeder = broker === null ? [] : [{ meterId: FEEDER_METER, broker }];
+  const mains = meters.flatMap(({ meterId, mainMeter }) =>
+    mainMeter ? { ...mainMeter, spoolName: `${meterId}-main` } : [],
+  );
+  const shared = await Promise.all(
+    [...feeder, ...mains].map((meter) => ports.connect({ ...meter, bound: () => {} })),
+  );
+  const all = [...meters.map(({ port }) => port), ...shared];
   ports.onOpened?.(all);
-  const fleet = { ...prepared, meters, feeder, takeBoundsChanged };
+  const fleet = { ...prepared, meters, shared, takeBoundsChanged };
   const { intervalMs, firstMs, clock } = fleet;
   ports.note(
     `${meters.length} ${meters.length === 1 ? 'meter' : 'meters'} from ${timeText(firstMs)}, every ${intervalMs / 1000} s, ` +

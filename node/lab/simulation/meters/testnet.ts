@@ -41,6 +41,8 @@ export interface HomeBroker {
 
 export interface NodeHome extends SimulatedMeter {
   readonly broker: HomeBroker;
+  /** Where the home's node expects the main meter's readings; absent: it follows none. */
+  readonly mainMeter?: { readonly meterId: string; readonly broker: HomeBroker } | undefined;
 }
 
 export interface NodeHomes {
@@ -101,7 +103,12 @@ function openHome(root: string, genesis: Genesis): NodeHome | null {
   );
   const meterId = accountName(index);
   const signer = signerFromSeed(fromHex(keys.meter)!);
-  return { meterId, meter, broker: { ...brokerOf(metering, keys, meterId), signer } };
+  const main = metering.mainMeter;
+  const mainMeter = main && {
+    meterId: main.id,
+    broker: { ...brokerOf(metering, keys, main.id), signer: null },
+  };
+  return { meterId, meter, mainMeter, broker: { ...brokerOf(metering, keys, meterId), signer } };
 }
 
 function brokerOf({ broker, host, port }: MeteringConfig, keys: NodeKeys, meterId: string) {
@@ -144,7 +151,8 @@ export function nodeHome(dataDir: string, url: string): NodeHomes {
   }
   return {
     key: `${deriveKey(genesis)}:${home.meterId}`,
-    homes: [{ ...home, broker: { ...home.broker, url } }],
+    // One home's flow is not the main meter's.
+    homes: [{ ...home, mainMeter: undefined, broker: { ...home.broker, url } }],
     feeder: null,
     ...calendarOf(genesis),
   };

@@ -5,7 +5,7 @@ import type { Payloads } from '../../../chain/protocol/types.ts';
 import type { HomeEnergy } from '../../../home/agent/home-forecast.ts';
 import type { ChainNews, MarketView } from '../../../home/agent/interface.ts';
 import type { Dispatcher } from '../../../home/agent/planning.ts';
-import { createSimulatedHome } from '../../../home/agent/simulated-home.ts';
+import { createSimulatedHome, type SimulatedHome } from '../../../home/agent/simulated-home.ts';
 import type { TraderOptions } from '../../../home/agent/trader.ts';
 import type { StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts';
 import { DEFAULT_EFFICIENCY_BPS } from '../../../home/household/battery.ts';
@@ -36,6 +36,8 @@ export interface StudyMember {
   order(step: number, view: MarketView): Payloads['order'] | null;
   /** Runs the home through the next step. */
   deliver(step: number, realised: HomeEnergy): StudyFlow;
+  /** Absent for a former member. */
+  readonly preview?: SimulatedHome['preview'] | undefined;
   news(news: ChainNews): void;
   /** The present state of the stores that this member simulates. */
   stores(): Partial<Pick<WarmStart, 'stores' | 'standAlone' | 'uncontrolled'>>;
@@ -45,6 +47,7 @@ export function createStudyMember(options: TraderOptions): StudyMember {
   const home = createSimulatedHome(options);
   return {
     news: home.news,
+    preview: home.preview,
     stores: () => ({ stores: home.stores() }),
     order(step, view) {
       const { side, energyWh, limitMicroEurPerKwh } = home.decide(step, view);
@@ -70,6 +73,7 @@ export function createComparedMember(options: TraderOptions, model: HomeModel | 
   const alone = createStandAloneHome(options, forecast && { ...options, forecast: forecast.alone, past: [] });
   return {
     news: member.news,
+    preview: member.preview,
     stores: () => ({ ...member.stores(), ...alone.stores() }),
     order(step, view) {
       forecast?.reset();

@@ -3,23 +3,21 @@
 import type { RegulatedLine } from '../../../chain/accounting/member-step.ts';
 import { executeBody, isViolation } from '../../../chain/consensus/apply-block.ts';
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
-import { expectedIncentives } from '../../../chain/market/incentives.ts';
-import { forecastReference } from '../../../chain/market/observations.ts';
 import { postedNanoEur } from '../../../chain/market/postings.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
-import { calendarMs, openSteps, stepsPerDay } from '../../../chain/market/windows.ts';
+import { calendarMs, stepsPerDay } from '../../../chain/market/windows.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { ClearingReceipt, Receipts, SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
 import type { OrderEntry } from '../../../chain/protocol/state.ts';
 import { bufferState } from '../../../chain/protocol/state-buffer.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { Genesis, Member } from '../../../chain/protocol/types.ts';
-import { rulesOfStep } from '../../../chain/protocol/versions.ts';
 import { clearedNews, homesOf } from '../../../daemon/roles/member/market-events.ts';
 import { PRIORS } from '../../../daemon/roles/member/priors.ts';
 import { type CommunityForecast, createCommunityForecast } from '../../../home/agent/community-forecast.ts';
 import { createDeviceSteps } from '../../../home/agent/flexible-control.ts';
 import type { MarketView, PrivateTerms } from '../../../home/agent/interface.ts';
+import { followMainMeter } from '../../../home/agent/main-meter-model.ts';
 import { createOutlook, type Outlook } from '../../../home/agent/outlook.ts';
 import type { PricingStrategy } from '../../../home/agent/pricing.ts';
 import type { SizingName } from '../../../home/agent/sizing.ts';
@@ -61,6 +59,7 @@ import {
   runBlocks,
   type StudyBlock,
 } from './runner.ts';
+import { memberView, viewOf } from './view.ts';
 
 export interface StudyOptions {
   readonly genesis: Genesis;
@@ -224,36 +223,17 @@ function privateTermsOf({ genesis, exogenous, models, source }: StudyOptions, ho
   };
 }
 
-/** The market view before a block; `memberView` adds each member's factors and suspension. */
-function viewOf({ options, state }: Study, clockMs: number, height: number): MarketView {
-  const { genesis } = options;
-  const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
-  const references = new Map<number, number>();
-  const { first, end } = openSteps(genesis, clockMs);
-  for (let step = first; step < end; step++) {
-    // All oracles of a study report the same values.
-    const [report] = state.observations(step);
-    const price = forecastReference({ state, genesis }, step) ?? report?.wholesaleMicroEurPerKwh;
-    if (price !== undefined) references.set(step, price);
-  }
-  return {
-    clockMs,
-    height,
-    wholesaleMicroEurPerKwh,
-    temperatureCentiC,
-    references,
-    incentives: expectedIncentives(genesis, state, references),
-    policy: state.policy(),
-    isNetted: (step) => rulesOfStep(state, step).settlesOnDelivery,
-    bonusBps: 0,
-    penaltyBps: 0,
-    suspendedUntilStep: 0,
-  };
-}
+function deliverStep({ members, roster, options }: Study, step: number): HouseFlow[] {
+  const realised = members.map((_, account) =>
+    roster.isMember(account, step) ? energyAt(options.exogenous, roster.homeOf(account), step) : null,
+  );
 
-function memberView({ state }: Study, view: MarketView, account: number): MarketView {
-  const { bonusBps, penaltyBps } = state.account(account);
-  return { ...view, bonusBps, penaltyBps, suspendedUntilStep: state.member(account).suspendedUntilStep };
+  if (options.source?.plan.file.mainMeter) {
+    const homes = realised.flatMap((energy, i) => (energy && members[i]!.preview?.(step, energy)) ?? []);
+    followMainMeter(step, homes);
+  }
+
+  return realised.map((energy, i) => (energy === null ? NO_FLOW : members[i]!.deliver(step, energy)));
 }
 
 function participantsOf(study: Study): Participants {
@@ -263,7 +243,7 @@ function participantsOf(study: Study): Participants {
   return {
     steps: exogenous.steps,
     beforeBlock(clockMs, parentHeight) {
-      view = viewOf(study, clockMs, parentHeight);
+      view = viewOf(study.options.genesis, study.state, clockMs, parentHeight);
       outlook.observe(view);
     },
     observation: (step) => ({
@@ -273,15 +253,10 @@ function participantsOf(study: Study): Participants {
     orders(step) {
       study.options.onView?.(view);
       return members.map((member, account) =>
-        roster.isMember(account, step) ? member.order(step, memberView(study, view, account)) : null,
+        roster.isMember(account, step) ? member.order(step, memberView(study.state, view, account)) : null,
       );
     },
-    deliver: (step) =>
-      members.map((member, account) =>
-        roster.isMember(account, step)
-          ? member.deliver(step, energyAt(exogenous, roster.homeOf(account), step))
-          : NO_FLOW,
-      ),
+    deliver: (step) => deliverStep(study, step),
     isMember: roster.isMember,
     regulator: study.options.regulator,
     skipsMemberPredictions: study.options.skipsMemberPredictions ?? study.options.onReceipts === undefined,
