@@ -49,13 +49,6 @@ it('covers a load that was not traded', async () => {
     const readings = await Promise.all(['p-0001', 'p-0002'].map((id) => fetchReading(id, step)));
     exportsWh.push(readings.map((reading) => reading!.exportWh - reading!.importWh));
   }
-  console.log(
-    exportsWh,
-    JSON.stringify((await clientOf({ url: nodes[0]!.rpc }).call('chain_getInfo')).step),
-    (await wattmesh('status', '--data-dir', nodes[1]!.dataDir)).out,
-    (await wattmesh('meters', 'list', '--data-dir', nodes[1]!.dataDir)).out,
-    (await wattmesh('prosumer', 'statement', '--data-dir', nodes[0]!.dataDir)).out,
-  );
   expect(exportsWh.some(isCovered), JSON.stringify(exportsWh)).toBe(true);
 
   const { out } = await wattmesh('status', '--data-dir', nodes[1]!.dataDir);

@@ -156,9 +156,9 @@ export function createMainMeterControl(options: ControlOptions): MainMeterContro
     const { plannedWh, share } = leeway;
     const last = held?.move;
 
-    // A step starts from its trades, which can become known late.
+    // An idle battery starts from its trades, which can become known late. A running one knows the present flow better.
     if (last?.step !== step || (last.gridW === 0 && last.plannedWh !== plannedWh)) {
-      const gridW = plannedWh === 0 ? (last?.gridW ?? 0) : toWatts(plannedWh);
+      const gridW = last?.gridW && last.gridW * plannedWh >= 0 ? last.gridW : toWatts(plannedWh);
       return { step, atMs, plannedWh, gridW, errorW: 0, lastedMoves: 0, boost: 1 };
     }
 
