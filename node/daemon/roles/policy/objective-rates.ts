@@ -81,14 +81,30 @@ const maximiseP2pWithinGains: RateRule = (period) => {
 };
 
 /**
- * Levies all unshared energy, and spends the proceeds on sharing and trading. The reward on shared energy and the bonus
- * for trading have a common cap, so each gets half of it.
+ * The period's expected surplus over its shortage at which the levy of `maximise-p2p` begins, and at which it is full.
+ * Neighbours take up a smaller surplus anyway.
+ */
+const LEVY_COVERAGE = { from: 0.25, full: 0.5 };
+
+/** From 0 to 1. */
+function weighSurplus({ steps }: ExpectedPeriod): number {
+  const surplusWh = meanBy(steps, ({ demandWh }) => Math.max(0, -demandWh));
+  const shortageWh = meanBy(steps, ({ demandWh }) => Math.max(0, demandWh));
+  const { from, full } = LEVY_COVERAGE;
+  return Math.max(0, Math.min(1, (surplusWh / Math.max(1, shortageWh) - from) / (full - from)));
+}
+
+/**
+ * Levies unshared export, and spends the proceeds on sharing and trading. The reward on shared energy and the bonus for
+ * trading have a common cap, so each gets half of it.
+ *
+ * A levy on import would lower trade: it raises a stored kWh's worth at home above the tariff, where all bids stop.
  */
 const maximiseP2p: RateRule = (period) => {
   if (period.protectMembers !== false) return maximiseP2pWithinGains(period);
 
-  const levy = strongLevy(period);
-  return (step) => ({ importLevy: levy, exportLevy: levy, sharedReward: step.rewardCapMicroEurPerKwh / 2 });
+  const exportLevy = weighSurplus(period) * strongLevy(period);
+  return (step) => ({ exportLevy, sharedReward: step.rewardCapMicroEurPerKwh / 2 });
 };
 
 /** Without a surplus, all solar energy is used already and levies would only move money. */

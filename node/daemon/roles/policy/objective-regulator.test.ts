@@ -147,14 +147,23 @@ describe('the levy of maximise-p2p', () => {
   });
 });
 
-it('levies a quarter of the purchase price on all unshared energy if members are not protected', () => {
-  const prices = { buyMicroEurPerKwh: 160_000, sellMicroEurPerKwh: 150_000, chargesMicroEurPerKwh: 0 };
-  const step = { prices, demandWh: 500, rewardCapMicroEurPerKwh: 2000 };
-  const period = { steps: [step], members: null, protectMembers: false };
+it.each([
+  [0, 0],
+  [250, 0],
+  [375, 20_000],
+  [500, 40_000],
+  [3000, 40_000],
+])(
+  'without protection, levies only export: for %i Wh of surplus per kWh of shortage, %i',
+  (surplusWh, levy) => {
+    const prices = { buyMicroEurPerKwh: 160_000, sellMicroEurPerKwh: 150_000, chargesMicroEurPerKwh: 0 };
+    const steps = [1000, -surplusWh].map((demandWh) => ({ prices, demandWh, rewardCapMicroEurPerKwh: 2000 }));
+    const period = { steps, members: null, protectMembers: false };
 
-  expect(objectiveRates('maximise-p2p', period, 1_000_000)(step)).toEqual({
-    importLevyMicroEurPerKwh: 40_000,
-    exportLevyMicroEurPerKwh: 40_000,
-    sharedRewardMicroEurPerKwh: 1000,
-  });
-});
+    expect(objectiveRates('maximise-p2p', period, 1_000_000)(steps[0])).toEqual({
+      importLevyMicroEurPerKwh: 0,
+      exportLevyMicroEurPerKwh: levy,
+      sharedRewardMicroEurPerKwh: 1000,
+    });
+  },
+);
