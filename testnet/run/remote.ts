@@ -10,6 +10,7 @@ import { copyForPublic } from '../../node/inputs/community/file/testnet-copy.ts'
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { parseManifest } from '../../node/inputs/community/manifest-file.ts';
+import { formatStartDate } from '../../node/inputs/community/run-start.ts';
 import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
@@ -212,7 +213,9 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const { manifest, addresses, steps: described, unknownTariffs, stopped } = await findTestnet(options);
   const preset = presetOf(manifest);
   const steps = options.steps ?? described ?? preset.steps;
-  output.line(`Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps; seed ${manifest.seed}`);
+  output.line(
+    `Testnet ${preset.name}: ${addresses.length} nodes, ${steps} steps from ${formatStartDate(preset)}; seed ${manifest.seed}`,
+  );
 
   const run: FinishedRun = {
     testnet: { dir, manifest },

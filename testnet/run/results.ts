@@ -5,6 +5,7 @@ import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
 import { memberNames } from '../../node/inputs/community/file/plan.ts';
 import { loadPublishedPrices } from '../../node/inputs/community/prices.ts';
+import { formatStartDate } from '../../node/inputs/community/run-start.ts';
 import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
 import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-baseline.ts';
 import {
@@ -149,6 +150,7 @@ export async function judge(run: FinishedRun, ending: Ending): Promise<Summary> 
     preset: preset.name,
     seed: manifest.seed,
     steps,
+    date: formatStartDate(preset),
     warmUpDays: manifest.warmUpDays,
     verdict: { nodes, checks },
     data,

@@ -3,6 +3,7 @@
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
+import { formatStartDate } from '../../node/inputs/community/run-start.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { raceSignal } from '../checks/patient-call.ts';
@@ -57,7 +58,7 @@ function introduction(testnet: Testnet, preset: Preset, steps: number, speed: nu
   const { nodes } = testnet.manifest;
   const miners = nodes.filter((node) => node.roles.includes('miner')).length;
   return [
-    `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them ${miners === 1 ? 'a miner' : 'miners'}, ${steps} steps; seed ${testnet.manifest.seed}`,
+    `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them ${miners === 1 ? 'a miner' : 'miners'}, ${steps} steps from ${formatStartDate(preset)}; seed ${testnet.manifest.seed}`,
     `Expected wall time: ${duration}`,
     `Folder: ${testnet.dir}`,
   ];

@@ -1,9 +1,10 @@
 /** How a simulation or testnet begins: its local date and hour, and the days that its homes have lived before. */
 
 import { calendarMs } from '../../chain/market/windows.ts';
+import { localeOf } from '../../chain/protocol/locale.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
 import { solarPosition } from '../../home/forecast/solar.ts';
-import { localDayStartUtcMs } from '../../platform/time/local-time.ts';
+import { localDateAt, localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { usageError } from '../../platform/util/usage-error.ts';
 import { FIRST_YEAR } from '../config/seed-config.ts';
 import { CONFIGURED_PRESET } from './configured.ts';
@@ -63,6 +64,11 @@ export function chooseStart(
     date: run.community ? undefined : date,
     startHour,
   };
+}
+
+/** The local date of step 0, YYYY-MM-DD. */
+export function formatStartDate({ params, policy }: Pick<Preset, 'params' | 'policy'>): string {
+  return localDateAt(params.calendarStartMs, localeOf(policy).timeZone);
 }
 
 /** Below this elevation, roofs produce next to nothing. */

@@ -109,6 +109,37 @@ it('keeps the last member', async () => {
   });
 });
 
+describe('expelling the importers', () => {
+  // At night, with empty batteries, every home imports its whole load, inside the community or not.
+  const night = { ...RUN, steps: 8, date: '2025-01-15', startHour: 20, effect: true };
+  const study = { ...night, forecast: undefined, sizing: undefined, battery: undefined, replay: false };
+
+  async function simulateTwice() {
+    const baseline = await simulateCommunity({ ...night, policyFile: undefined }, signal);
+    return (await simulateCommunity({ ...night, baseline }, signal)).summary;
+  }
+
+  it.each([
+    ['market-only', () => summariseStudy(studyCommunity(study), study, signal)],
+    ['full', simulateTwice],
+  ])(
+    'wins nothing in a %s simulation',
+    async (_, simulate) => {
+      decide.mockImplementation(({ step, members }) => ({
+        expulsions: step > 0 ? [] : members.slice(3).map(({ id }) => ({ member: id })),
+      }));
+      const { date, regulator } = await simulate();
+      const { withPolicy, withoutPolicy } = regulator!.effect!;
+
+      expect(date).toBe('2025-01-15');
+      expect(withPolicy.expelledImportWh).toBeGreaterThan(0.1 * withoutPolicy.gridImportWh);
+      expect(withPolicy.gridImportWh / withoutPolicy.gridImportWh).toBeCloseTo(1, 1);
+      expect(withPolicy.costNanoEur / withoutPolicy.costNanoEur).toBeCloseTo(1, 1);
+    },
+    240_000,
+  );
+});
+
 describe('incentives in a policy', () => {
   it.each([
     ['market-only', () => marketOnly(8)],

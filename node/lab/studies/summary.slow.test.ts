@@ -37,6 +37,17 @@ it.each([5, 6])('streams rows that balance and add up to the outcome under proto
     basis: 'own-home',
     savingsNanoEur: String(total('saving_nano_eur')),
   });
+  const netted = parse<Record<string, number>>(files.get('savings.csv')!.join(''), {
+    columns: true,
+    cast: true,
+    bom: true,
+  });
+  expect(netted.reduce((sum, row) => sum + row.netted_cost!, 0)).toBeCloseTo(
+    Number(summary.savings.nettedCostNanoEur) / 1e9,
+    6,
+  );
+  // The pool price lies between the supplier's prices, so plain sharing costs nobody anything.
+  for (const row of netted) expect(row.netted_cost).toBeLessThanOrEqual(row.uncontrolled_cost!);
   // Greedy batteries are the stand-alone baseline.
   expect(summary.kpis.standAloneCostNanoEur).toBe(summary.kpis.gridOnlyCostNanoEur);
   for (const { balance } of figures.steps)

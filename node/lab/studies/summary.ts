@@ -19,6 +19,7 @@ import {
 } from '../../home/analytics/kpi/settled-step.ts';
 import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../inputs/community/prices.ts';
+import { formatStartDate } from '../../inputs/community/run-start.ts';
 import { type Outcome, outcomeOf, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
 import { type PolicyReport, policyWarnings } from '../../outputs/reports/policy.ts';
 import { type RegulatorReport, regulatorReportOf } from '../../outputs/reports/regulator.ts';
@@ -63,6 +64,8 @@ export interface MarketOnlySummary {
   members: number;
   /** Missing in summaries of earlier releases, which had no warm-up. */
   warmUpDays?: number;
+  /** Local date of step 0; missing in summaries of earlier releases. */
+  date?: string;
   /** Present with `--prices`. */
   priceSource?: PriceReplay['source'];
   forecast: 'own' | 'perfect';
@@ -202,6 +205,7 @@ export async function summariseStudy(
     seed,
     steps,
     members: genesis.members.length,
+    date: formatStartDate(genesis),
     warmUpDays: community.warmUpDays,
     forecast,
     sizing,

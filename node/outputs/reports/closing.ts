@@ -3,10 +3,11 @@
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
 import { summariseChecks } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
-import { computeLocalShare, type EffectSource, shareText } from './effect.ts';
+import { computeLocalShare, type EffectSource, includeExpelled, shareText } from './effect.ts';
 import { kwhText } from './format.ts';
 import type { Outcome } from './outcome.ts';
 import { amountText, regulatorLines } from './regulator.ts';
+import { describeStrategy } from './strategy.ts';
 
 export interface RunResult extends Pick<Summary, 'preset' | 'regulator'> {
   readonly outcome?: Outcome | null;
@@ -51,10 +52,14 @@ function describeOutcome(result: RunResult, flows: EffectSource['metered']): str
   ];
 }
 
-/** Such as "24 steps after 1 warm-up day". */
-export function periodText({ steps, warmUpDays = 0 }: Pick<Summary, 'steps' | 'warmUpDays'>): string {
-  const warmUp = warmUpDays === 0 ? '' : ` after ${warmUpDays} warm-up day${warmUpDays === 1 ? '' : 's'}`;
-  return `${steps} step${steps === 1 ? '' : 's'}${warmUp}`;
+/** Such as "24 steps from 2025-08-15, after 1 warm-up day". */
+export function periodText({
+  steps,
+  date,
+  warmUpDays = 0,
+}: Pick<Summary, 'steps' | 'date' | 'warmUpDays'>): string {
+  const warmUp = warmUpDays === 0 ? '' : `, after ${warmUpDays} warm-up day${warmUpDays === 1 ? '' : 's'}`;
+  return `${steps} step${steps === 1 ? '' : 's'}${date ? ` from ${date}` : ''}${warmUp}`;
 }
 
 /** The outcome and the regulator. `tradedWh` is the energy of P2P trades and of auction fills. */
@@ -68,7 +73,7 @@ export function resultLines(
     ...(tradedWh.auction > 0 ? [`${kwhText(tradedWh.auction, { decimals: 1 })} kWh by auction`] : []),
   ];
   const sentences = [
-    ...describeOutcome(result, flows),
+    ...describeOutcome(result, includeExpelled(flows, result.regulator)),
     `Traded between members: ${parts.join(' and ') || 'nothing'}.`,
   ];
 
@@ -83,6 +88,7 @@ export function closingLines(summary: Summary, chainNotes: readonly string[] = [
 
   return [
     ...resultLines(summary, regulator?.metered, { p2p: tiers.P2P.energyWh, auction: tiers.AUCTION.energyWh }),
+    ...describeStrategy(summary.strategy),
     `Chain: ${blocks} final blocks by ${miners} miner${miners === 1 ? '' : 's'}${spacing}; stale rate ${shareText(staleRate)}`,
     ...chainNotes,
     ...summariseChecks(checks),

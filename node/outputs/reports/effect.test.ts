@@ -85,3 +85,12 @@ it('explains a small effect of the default policy, and an expulsion', () => {
     expect.stringContaining('--no-protect-members'),
   ]);
 });
+
+it.each([
+  [0, 'no surplus to move'],
+  [9999, 'little surplus to move'],
+  [10_000, '--no-protect-members'],
+])('explains a small effect at an export of %i Wh', (gridExportWh, text) => {
+  const run = between(flows(100, 50, { gridExportWh }), flows(99, 50));
+  expect(explainEffect(run)).toEqual([expect.stringContaining(text)]);
+});

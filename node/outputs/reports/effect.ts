@@ -32,6 +32,8 @@ export interface EffectSource {
 const MAX_SHARED_GAP = 0.1;
 /** A smaller relative change of grid import counts as no effect. */
 const SMALL_EFFECT = 0.05;
+/** An export below this share of the import leaves a policy little to store or shift. */
+const LITTLE_SURPLUS = 0.1;
 /** Grid import is too small for a percentage below this energy, or this share of the shared energy. */
 const LEAST_BASE = { wh: 1000, share: 0.02 };
 
@@ -70,7 +72,9 @@ function findContradiction({ effect, metered }: EffectSource): string | null {
     return `the estimate shares ${kwh(withPolicy.sharedWh)}, more than ${100 * MAX_SHARED_GAP} % from this run's ${kwh(metered.sharedWh)}`;
   }
 
-  const gapWh = ({ gridImportWh }: CommunityFlows) => Math.abs(gridImportWh - metered.gridImportWh);
+  // The run's meters do not cover expelled homes.
+  const gapWh = ({ gridImportWh, expelledImportWh = 0 }: CommunityFlows) =>
+    Math.abs(gridImportWh - expelledImportWh - metered.gridImportWh);
   if (isSmall(effect) || gapWh(withPolicy) <= gapWh(withoutPolicy)) return null;
   return `this run's grid import of ${kwh(metered.gridImportWh)} is closer to the estimate without the policy than with it`;
 }
@@ -164,6 +168,39 @@ export function tabulateEffect(source: EffectSource): Table | null {
   };
 }
 
+function explainExpulsions(source: EffectSource, { withPolicy, withoutPolicy }: PolicyEffect): string[] {
+  const expelled = (withoutPolicy.members ?? 0) - (withPolicy.members ?? 0);
+  if (expelled <= 0) return [];
+
+  // Earlier releases did not follow a home after its expulsion.
+  const counted =
+    withPolicy.expelledImportWh === undefined
+      ? `Not like for like: the policy's figures omit expelled members (${expelled}) once they have left.`
+      : `The table counts expelled homes (${expelled}) as stand-alone; after leaving they import ${kwh(withPolicy.expelledImportWh)}.`;
+  return isEstimate(source)
+    ? [`The estimate makes sanctions of its own; --baseline full uses those of the run. ${counted}`]
+    : [counted];
+}
+
+function explainSurplus({ gridExportWh, gridImportWh }: CommunityFlows): string[] {
+  if (gridExportWh === undefined || gridExportWh >= LITTLE_SURPLUS * gridImportWh) return [];
+
+  const amount = kwh(gridExportWh) === kwh(0) ? 'no' : 'little';
+  return [
+    `There is ${amount} surplus to move: without the policy, the community exports ${kwh(gridExportWh)} and imports ${kwh(gridImportWh)}.`,
+  ];
+}
+
+/** The run's flows with those of its expelled homes, where the run itself measured them. */
+export function includeExpelled<Flows>(
+  flows: Flows,
+  source: EffectSource | undefined,
+): Flows | CommunityFlows {
+  return source?.effect?.withPolicy.expelledImportWh && !isEstimate(source)
+    ? source.effect.withPolicy
+    : flows;
+}
+
 /** The sentences that follow the table, or replace it. */
 export function explainEffect(source: EffectSource): string[] {
   const { effect, policy, metered } = source;
@@ -179,14 +216,8 @@ export function explainEffect(source: EffectSource): string[] {
       ? []
       : [`No effect is stated: ${contradiction}. Measure it with simulate run --baseline full.`];
 
-  const expelled = (withoutPolicy.members ?? 0) - (withPolicy.members ?? 0);
-  if (expelled > 0 && contradiction === null) {
-    sentences.push(
-      isEstimate(source)
-        ? 'The estimate makes sanctions of its own, and omits the members that it expels; --baseline full uses those of the run.'
-        : `Not like for like: the policy's figures omit expelled members (${expelled}) once they have left.`,
-    );
-  }
+  const surplus = explainSurplus(withoutPolicy);
+  if (contradiction === null) sentences.push(...explainExpulsions(source, effect), ...surplus);
 
   // A ceiling of zero usually rests on energy stored before the run, and says nothing about a policy.
   const hasCeiling = leastGridImportWh !== undefined && kwh(leastGridImportWh) !== kwh(0);
@@ -199,6 +230,7 @@ export function explainEffect(source: EffectSource): string[] {
   if (
     policy === 'maximise-p2p' &&
     source.protectMembers !== false &&
+    surplus.length === 0 &&
     (isSmall(effect) || contradiction !== null)
   ) {
     sentences.push(

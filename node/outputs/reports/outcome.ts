@@ -139,11 +139,13 @@ export function outcomeSentences(outcome: Outcome | null): string[] {
     `${moneyText(nanoEur.replace('-', ''))} ${outcome.locale.currency}`;
   const bill = (nanoEur: string): string => `${isNegative(nanoEur) ? 'earned' : 'paid'} ${amount(nanoEur)}`;
   const saved = (nanoEur: string): string => `${isNegative(nanoEur) ? 'lost' : 'saved'} ${amount(nanoEur)}`;
+  const loss = (nanoEur: string): string =>
+    amount(nanoEur) === amount('0') ? `under 0.0001 ${outcome.locale.currency}` : amount(nanoEur);
   const worseOff = ({
     membersWorseOff,
     leastSavingNanoEur: least,
   }: Pick<Outcome, 'membersWorseOff' | 'leastSavingNanoEur'>): string =>
-    `${membersWorseOff} of ${outcome.members} members (${isNegative(least) ? 'largest loss' : 'smallest saving'} ${amount(least)})`;
+    `${membersWorseOff} of ${outcome.members} members (${isNegative(least) ? `largest loss ${loss(least)}` : `smallest saving ${amount(least)}`})`;
   const stored = outcome.storedDifferenceWh;
   const { incentiveNanoEur: incentive = '0', ownDevicesGainNanoEur: own } = outcome;
   const received = incentive === '0' ? '' : ` and received an incentive of ${amount(incentive)}`;

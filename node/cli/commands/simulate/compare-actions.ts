@@ -17,6 +17,7 @@ import {
 } from '../../../lab/studies/compare/table.ts';
 import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
+import { periodText } from '../../../outputs/reports/closing.ts';
 import { notebookFigures } from '../../../outputs/reports/html/figures.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -123,6 +124,7 @@ export async function compare(args: CompareArguments): Promise<void> {
   });
   const print = args.json ? printNote : printLine;
   for (const line of [
+    `Comparison ${document.preset}: ${document.members} members, ${periodText(document)}`,
     ...tableOf(document),
     'Savings and members worse off count the energy in stores at both ends of the run.',
     ...paths.slice(0, 4),

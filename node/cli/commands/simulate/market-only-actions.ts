@@ -5,7 +5,7 @@ import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import { jsonText } from '../../../lab/studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../lab/studies/market/prediction-accuracy.ts';
 import { simulateMarket } from '../../../lab/studies/market/simulate.ts';
-import { savingsLines } from '../../../lab/studies/savings/text.ts';
+import { describeGainsOverNetted, savingsLines } from '../../../lab/studies/savings/text.ts';
 import type { MarketOnlyOptions, MarketOnlySummary } from '../../../lab/studies/summary.ts';
 import { periodText, resultLines } from '../../../outputs/reports/closing.ts';
 import { priceText, withKwh } from '../../../outputs/reports/format.ts';
@@ -75,7 +75,7 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   ];
 }
 
-function closingLines(summary: MarketOnlySummary): string[] {
+function closingLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   const { preset, members, seed, kpis, blocks, replayedBlocks } = summary;
   const { sharedWh, energy } = summary.savings;
   const flows = { sharedWh, gridImportWh: energy.importWh - sharedWh };
@@ -87,6 +87,7 @@ function closingLines(summary: MarketOnlySummary): string[] {
       p2p: Number(kpis.boughtContractWh),
       auction: Number(kpis.boughtAuctionWh),
     }),
+    ...(isPreset ? [] : describeGainsOverNetted(summary.savings)),
     `Chain: ${blocks} blocks without mining; transactions refused: ${refused.join(', ') || 'none'}`,
     ...(replayedBlocks > 0 ? [`Checks: ${replayedBlocks} blocks re-executed with the same state roots`] : []),
   ];
@@ -109,7 +110,9 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   paths.push(...(await writeEffectChart(args.out, summary)));
 
   const print = args.json ? printNote : printLine;
-  const lines = args.verbose ? [...detailLines(summary, isPreset), ...paths] : closingLines(summary);
+  const lines = args.verbose
+    ? [...detailLines(summary, isPreset), ...paths]
+    : closingLines(summary, isPreset);
   for (const line of lines) print(line);
 
   const { writeReport } = await import('../report/actions.ts');

@@ -2,6 +2,7 @@
 
 import { readConfig } from '../../../inputs/community/configured.ts';
 import { compareObjectives, type ObjectivesDocument } from '../../../lab/studies/objectives/compare.ts';
+import { periodText } from '../../../outputs/reports/closing.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -91,8 +92,10 @@ export async function objectives(args: ObjectivesArguments): Promise<void> {
   const document = await withInterrupt((signal) => objectivesDocument(args, signal));
   if (args.json) printJson(document);
   else {
-    const { members, steps, seeds } = document;
-    printLine(`${members} members, ${steps} steps, ${seeds.length} seeds; each objective against no policy`);
+    const { members, seeds } = document;
+    printLine(
+      `${members} members, ${periodText(document)}, ${seeds.length} seeds; each objective against no policy`,
+    );
     for (const line of [...tableOf(document), '', ...sideEffectsOf(document)]) printLine(line);
   }
 }

@@ -3,6 +3,7 @@
 import type { Argv } from 'yargs';
 import { type ArgumentsOf, checkSeed, JSON_OPTION, SEED_CONFIG_OPTION } from '../../options.ts';
 import { PROTECT_MEMBERS_OPTION } from '../../policy-option.ts';
+import { START_OPTIONS } from '../../start-options.ts';
 import { PROTOCOL_OPTION } from './protocol-option.ts';
 
 export function withObjectivesOptions(y: Argv) {
@@ -14,6 +15,8 @@ export function withObjectivesOptions(y: Argv) {
     .option('protocol', PROTOCOL_OPTION)
     .option('protect-members', PROTECT_MEMBERS_OPTION)
     .option('config', SEED_CONFIG_OPTION)
+    .options(START_OPTIONS)
+    .describe('warm-up-days', 'Days that the homes run before step 0, up to 7 (default: 0)')
     .option('seeds', { type: 'number', default: 30, describe: 'Number of communities' })
     .option('first-seed', {
       type: 'string',

@@ -22,9 +22,13 @@ const RUN: ObjectiveRun = {
 };
 
 describe('a row of the experiment', () => {
-  const none = [0.4, 0.5, 0.6].map((wh) => ({ ...RUN, sharedWh: wh, tradedWh: wh }));
+  const none = [0.4, 0.5, 0.6].map((wh) => ({ ...RUN, meteredLocalShare: wh, tradedWh: wh }));
   const moved = (by: readonly number[]) =>
-    none.map((run, i) => ({ ...run, sharedWh: run.sharedWh + by[i]!, tradedWh: run.tradedWh + by[i]! }));
+    none.map((run, i) => ({
+      ...run,
+      meteredLocalShare: run.meteredLocalShare + by[i]!,
+      tradedWh: run.tradedWh + by[i]!,
+    }));
 
   it('pairs the seeds: their own spread does not widen the interval', () => {
     const row = rowOf('maximise-p2p', { runs: moved([0.1, 0.11, 0.09]), none });

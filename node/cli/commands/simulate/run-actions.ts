@@ -4,22 +4,22 @@ import { setFlagsFromString } from 'node:v8';
 import { OBJECTIVES } from '../../../chain/market/regulator.ts';
 import { accountFromName } from '../../../chain/protocol/accounts.ts';
 import { loadSimulatedStrategy } from '../../../daemon/roles/member/strategy-file.ts';
-import type { CommunityFlows } from '../../../home/analytics/kpi/regulation.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';
 import { requireChecks } from '../../../lab/studies/community/checks.ts';
 import {
-  type MemberStrategy,
   noMember,
   type SimulatedBooks,
   type SimulationOptions,
   type SimulationSummary,
   simulateCommunity,
 } from '../../../lab/studies/community/run.ts';
+import type { MemberStrategy } from '../../../lab/studies/community/strategy-effect.ts';
 import { makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { savingsLines } from '../../../lab/studies/savings/text.ts';
 import { formatCheck } from '../../../outputs/reports/chain/check.ts';
 import { summaryLines } from '../../../outputs/reports/chain/summary.ts';
 import { closingLines, periodText } from '../../../outputs/reports/closing.ts';
+import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -45,8 +45,17 @@ function strategyOf({ strategy, strategyMember }: SimulateRunArguments): MemberS
   if (strategy === undefined) return null;
   const member = strategyMember === undefined ? null : accountFromName(strategyMember);
   if (strategyMember !== undefined && member === null) throw noMember(strategyMember);
-  const onSwitchedOff = (reason: string) => printNote(`${strategy} is disabled: ${reason}`);
-  return { use: loadSimulatedStrategy({ path: strategy, onSwitchedOff }), member };
+
+  let isDisabled = false;
+  const onSwitchedOff = (reason: string) => {
+    isDisabled = true;
+    printNote(`${strategy} is disabled: ${reason}`);
+  };
+  return {
+    use: loadSimulatedStrategy({ path: strategy, onSwitchedOff }),
+    member,
+    isDisabled: () => isDisabled,
+  };
 }
 
 /** Each simulation loads the strategy afresh. */
@@ -61,7 +70,7 @@ async function simulate(args: SimulateRunArguments, options: SimulationOptions):
 async function measureBaseline(
   args: SimulateRunArguments,
   options: SimulationOptions,
-): Promise<CommunityFlows> {
+): Promise<SimulationOptions['baseline']> {
   const { policy } = presetOf({
     ...options,
     config: options.config ?? null,
@@ -72,9 +81,9 @@ async function measureBaseline(
 
   printNote('Running the baseline without the policy, then the run itself');
   const unregulated = { ...options, objective: 'none', policyFile: undefined, optimum: false };
-  const { summary, flows } = await simulate(args, unregulated);
+  const { summary, flows, settled } = await simulate(args, unregulated);
   requireChecks(summary);
-  return flows;
+  return { flows, settled };
 }
 
 /** `simulate run`. Throws CHECK_FAILED after the files are written, OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
@@ -89,6 +98,7 @@ export async function run(args: SimulateRunArguments): Promise<void> {
   const startedMs = performance.now();
   const given = { ...args, ...input, steps, strategy: null, baseline: undefined };
   const baseline = args.baseline === 'full' ? await measureBaseline(args, given) : undefined;
+  if (args.strategy !== undefined) printNote('Running with the strategy, then without it');
   const { summary, files } = await simulate(args, { ...given, baseline, effect: true });
   const print = args.json ? printNote : printLine;
   const paths = [...writeOutFiles(folder, files), ...(await writeEffectChart(folder, summary))];
@@ -124,6 +134,7 @@ function detailLines(summary: SimulationSummary): string[] {
   const { traceHash, hashes, hashesPerSecond } = summary.simulation;
   return [
     ...summaryLines(summary),
+    ...describeStrategy(summary.strategy),
     `Proof of work: ${hashes} hashes; combined rate ${hashesPerSecond} per second of virtual time`,
     'Checks',
     ...summary.checks.map(formatCheck),

@@ -6,14 +6,15 @@ import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import type { HomeModel } from '../../household/model.ts';
-import { communityCostNanoEur, createBillTotals } from './bills.ts';
+import { communityCostNanoEur, createBillTotals, type MemberBill } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
 import { energyTotals } from './energy-kpis.ts';
+import { sumExpelled } from './expelled.ts';
 import { netExchangeWh } from './power-kpis.ts';
 import type { SettledStep } from './settled-step.ts';
 import { communityStepOf } from './settled-step.ts';
 import { sharingKpis } from './sharing-kpis.ts';
-import { createStoreTally } from './stores.ts';
+import { createStoreTally, type StoreTally } from './stores.ts';
 
 /** Levies and penalties go into the fund; the others come out of it. */
 export interface RegulatorPayments<Amount = bigint> {
@@ -58,7 +59,7 @@ export function addPayments(
   }
 }
 
-/** A simulated community's metered flows. */
+/** A simulated community's metered flows. Expelled homes count as stand-alone where their flows are known. */
 export interface CommunityFlows {
   sharedWh: number;
   /** The community's net import, summed over the steps in which it is positive. */
@@ -82,11 +83,21 @@ export interface CommunityFlows {
   peakImportWh?: number;
   /** Agreed between members, by contract or auction. */
   tradedWh?: number;
+  /** The members' net export, summed over the steps in which it is positive. */
+  gridExportWh?: number;
+  /** The part of `gridImportWh` that homes imported after their expulsion. */
+  expelledImportWh?: number;
 }
 
 export interface FlowTally {
   add(settled: SettledStep, step: CommunityStep): void;
   flows(): CommunityFlows;
+}
+
+function countWorseOff(bills: readonly MemberBill[], stores: StoreTally): number {
+  return bills.filter(
+    ({ member, savingsNanoEur }) => savingsNanoEur + stores.gain(member).storedDifferenceNanoEur < 0n,
+  ).length;
 }
 
 export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]): FlowTally {
@@ -96,44 +107,44 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
   const bills = createBillTotals();
   const stores = createStoreTally(genesis, models);
   const batteryGainsWh = new Map<number, number>();
+  const energy = { peakImportWh: 0, tradedWh: 0, gridExportWh: 0, expelledImportWh: 0 };
   let chargedAheadWh = 0;
   let importWh = 0;
-  let members = 0;
-  let peakImportWh = 0;
-  let tradedWh = 0;
+  let last: SettledStep | undefined;
 
   const gainedWh = () => [...batteryGainsWh.values()].reduce((total, wh) => total + wh, chargedAheadWh);
-  const countWorseOff = () =>
-    bills
-      .result()
-      .filter(
-        ({ member, savingsNanoEur }) => savingsNanoEur + stores.gain(member).storedDifferenceNanoEur < 0n,
-      ).length;
 
   return {
     add(settled, step) {
       const netWh = netExchangeWh([step])[0]!;
       const { ownUseWh, pvWh } = energyTotals([step]);
       const hour = hours[clock(calendarMs(genesis, step.step)).hour]!;
-      hour.netWh += netWh;
+      const expelled = sumExpelled(settled, last);
+      const gridImportWh = Math.max(0, netWh) + expelled.importWh;
+      last = settled;
+
+      hour.netWh += netWh + expelled.netWh;
       hour.steps++;
       sum.steps++;
       sum.sharedWh += Number(sharingKpis([step]).sharedWh);
-      sum.gridImportWh += Math.max(0, netWh);
-      peakImportWh = Math.max(peakImportWh, netWh);
-      sum.ownUseWh += Number(ownUseWh);
-      sum.pvWh += Number(pvWh);
+      sum.gridImportWh += gridImportWh;
+      sum.ownUseWh += Number(ownUseWh) + expelled.ownUseWh;
+      sum.pvWh += Number(pvWh) + expelled.pvWh;
       sum.feedIn += step.gridSellMicroEurPerKwh;
-      sum.costNanoEur += communityCostNanoEur([step]);
+      sum.costNanoEur += communityCostNanoEur([step]) + expelled.costNanoEur;
+      energy.peakImportWh = Math.max(energy.peakImportWh, gridImportWh);
+      energy.gridExportWh += Math.max(0, -netWh);
+      energy.expelledImportWh += expelled.importWh;
+      chargedAheadWh += expelled.storedWh;
+      importWh += expelled.importWh;
 
       bills.add(step);
       stores.add(settled);
-      members = step.members.length;
       for (const line of step.members) {
         const initialWh = models[line.member]?.start?.stores.storedWh ?? 0;
         batteryGainsWh.set(line.member, (settled.flows[line.member]?.storedWh ?? initialWh) - initialWh);
         chargedAheadWh += line.loadWh - (settled.flows[line.member]?.standAlone?.loadWh ?? line.loadWh);
-        tradedWh += line.boughtContractWh + line.boughtAuctionWh;
+        energy.tradedWh += line.boughtContractWh + line.boughtAuctionWh;
         if (!line.inexact) importWh += Math.max(0, line.importWh - line.exportWh);
       }
     },
@@ -146,10 +157,9 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
       ),
       netImportByHourWh: hours.map(({ netWh, steps }) => (steps === 0 ? null : Math.round(netWh / steps))),
       localShare: importWh === 0 ? null : sum.sharedWh / importWh,
-      membersWorseOff: countWorseOff(),
-      members,
-      peakImportWh,
-      tradedWh,
+      membersWorseOff: countWorseOff(bills.result(), stores),
+      members: last?.lines.length ?? 0,
+      ...energy,
     }),
   };
 }

@@ -10,6 +10,7 @@ import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
 import { communityCostNanoEur, type MemberBill, memberBills } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
+import { sumExpelled } from './expelled.ts';
 import { type KpiReferences, type KpiTable, kpisOf } from './kpi-table.ts';
 import type { PricePair } from './quality-kpis.ts';
 import { netLoadsOf, referencesOf, storedAfter } from './references.ts';
@@ -31,7 +32,17 @@ export interface SchemeResult {
   readonly bills: readonly MemberBill[];
   /** By bill: the value that the member's stores gained beyond stand-alone. Absent: none. */
   readonly storeGainsNanoEur?: readonly bigint[];
+  /** What homes imported after their expulsion, which the KPIs omit. */
+  readonly expelledImportWh?: number;
 }
+
+/** An expelled home adds the same amount to each, so it saves nothing. */
+const COST_KPIS = [
+  'membersCostNanoEur',
+  'communityCostNanoEur',
+  'standAloneCostNanoEur',
+  'gridOnlyCostNanoEur',
+] as const;
 
 /** The common reference for all schemes of a community. */
 export interface SchemeReference {
@@ -111,13 +122,19 @@ export function schemeOfRun(
   const communitySteps = steps.map(communityStepOf);
   const quality = emptyTradeQuality();
   for (const step of steps) addTradeQuality(quality, step.trades, breakEvenPrices(genesis, step));
-  const withPolicyNanoEur = -communityCostNanoEur(communitySteps);
+
+  const expelled = steps.map((settled) => sumExpelled(settled));
+  const expelledNanoEur = expelled.reduce((sum, { costNanoEur }) => sum + costNanoEur, 0n);
+  const expelledImportWh = expelled.reduce((sum, { importWh }) => sum + importWh, 0);
+
+  const withPolicyNanoEur = -communityCostNanoEur(communitySteps) - expelledNanoEur;
   const kpis = kpisOf(communitySteps, {
     ...referencesOf(genesis, steps),
     priceForecasts,
     regulation: { withoutPolicyNanoEur: -yardstick.referenceCostNanoEur, withPolicyNanoEur },
   });
-  return { kpis: labelKpis(genesis, kpis), quality, bills: memberBills(communitySteps) };
+  for (const key of COST_KPIS) kpis[key] = BigInt(kpis[key]!) + expelledNanoEur;
+  return { kpis: labelKpis(genesis, kpis), quality, bills: memberBills(communitySteps), expelledImportWh };
 }
 
 /** A baseline on the metered net loads of a run. Pool trades have no individual price, so trade quality is omitted. */

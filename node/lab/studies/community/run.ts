@@ -5,18 +5,18 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
-import type { FileStrategy } from '../../../daemon/roles/member/strategy-file.ts';
 import { createSyntheticObservations } from '../../../daemon/roles/oracle/oracle.ts';
+import { restoreExpelled } from '../../../home/analytics/kpi/expelled.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import { type CommunityFlows, tallyFlows } from '../../../home/analytics/kpi/regulation.ts';
-import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
+import { communityStepOf, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import { hashesPerSecondFor } from '../../../inputs/community/difficulty.ts';
 import { type LoadedCommunity, memberNames } from '../../../inputs/community/file/plan.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
-import type { RunStart } from '../../../inputs/community/run-start.ts';
+import { formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
 import { blockchainCsv, listPowers } from '../../../outputs/reports/chain/blockchain-csv.ts';
 import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
 import { type ChainData, collectFrom } from '../../../outputs/reports/chain/collect.ts';
@@ -44,9 +44,10 @@ import { modelsOf, withBaseline } from '../savings/chain-baseline.ts';
 import { createSavingsReporter } from '../savings/reporter.ts';
 import { savingsFiles } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
-import { checksOf, type RunLimits, verdictsOf } from './checks.ts';
+import { checksOf, type RunLimits, requireChecks, verdictsOf } from './checks.ts';
 import { runRegulated } from './regulated-run.ts';
 import { type Community, communityOf } from './simulated-community.ts';
+import { compareStrategy, type MemberStrategy } from './strategy-effect.ts';
 
 /** A testnet run's summary plus the simulation-only fields. */
 export interface SimulationSummary extends Summary {
@@ -71,12 +72,6 @@ export interface SimulationSummary extends Summary {
 /** Fraction of a spacing before the next block is allowed, and the hash rate as a multiple of what the floor needs. */
 const SPACING_LEFT = 0.9;
 const ABOVE_FLOOR = 2;
-
-export interface MemberStrategy {
-  readonly use: FileStrategy;
-  /** Null: every member. */
-  readonly member: number | null;
-}
 
 export function noMember(name: string | number): WattmeshError {
   return usageError(
@@ -143,6 +138,7 @@ export interface SimulatedBooks {
   summary: SimulationSummary;
   kpis: KpiTable;
   flows: CommunityFlows;
+  settled: readonly SettledStep[];
   /** Contents by file name. */
   files: Record<string, string>;
 }
@@ -159,10 +155,10 @@ export interface SimulationOptions extends PolicyChoice, RunStart, Pick<RunLimit
   community?: LoadedCommunity | null;
   /** Default: true. */
   optimum?: boolean | undefined;
-  /** Also studies the homes with and without the policy. Default: false. */
+  /** Also studies the homes without the policy, and without the strategy. Default: false. */
   effect?: boolean | undefined;
-  /** The flows of a full run without the policy, which take the place of that study. */
-  baseline?: CommunityFlows | undefined;
+  /** A full run without the policy, which takes the place of that study. */
+  baseline?: Pick<SimulatedBooks, 'flows' | 'settled'> | undefined;
 }
 
 /** The homes' flows with their stand-alone baselines. */
@@ -243,10 +239,36 @@ async function inspectChain(
 async function findEffect(
   { baseline, effect }: SimulationOptions,
   study: CompanionStudy,
-  metered: CommunityFlows,
+  { genesis, models }: { genesis: Genesis; models: readonly HomeModel[] },
+  settled: readonly SettledStep[],
 ): Promise<PolicyEffect | null> {
-  if (baseline !== undefined) return { baseline: 'full', withPolicy: metered, withoutPolicy: baseline };
-  return effect ? study.measureEffect() : null;
+  if (baseline === undefined) return effect ? study.measureEffect() : null;
+
+  const withPolicy = tallyFlows(genesis, models, restoreExpelled(settled, baseline.settled));
+  return { baseline: 'full', withPolicy, withoutPolicy: baseline.flows };
+}
+
+function measureSimulator({ simulation, hashes }: HouseholdRun) {
+  return {
+    durationMs: simulation.nowMs(),
+    traceHash: simulation.traceHash(),
+    hashes: hashes(),
+    executions: simulation.counts(),
+  };
+}
+
+/** Repeats the run without its custom strategy. Throws CHECK_FAILED. */
+async function measureStrategy(
+  given: SimulationOptions,
+  savings: SavingsReport,
+  signal: AbortSignal,
+): Promise<Pick<Summary, 'strategy'>> {
+  if (!given.strategy || !given.effect) return {};
+
+  const plain = { ...given, strategy: null, effect: false, optimum: false, baseline: undefined };
+  const { summary } = await simulateCommunity(plain, signal);
+  requireChecks(summary);
+  return { strategy: compareStrategy(given.strategy, savings, summary.savings) };
 }
 
 /** Simulates a preset's community until its steps are settled and final. Deterministic for given arguments. */
@@ -276,7 +298,7 @@ export async function simulateCommunity(
   const measured = runKpis(data, { ...homes, references });
   const settled = pricedSteps(data, homes);
   const metered = tallyFlows(homes.genesis, homes.models, settled);
-  const effect = await findEffect(given, study, metered);
+  const effect = await findEffect(given, study, homes, settled);
   const savings = await savingsOf(preset.name, data, homes, { ...given, steps });
   const summary: SimulationSummary = {
     ...summarise({
@@ -297,6 +319,7 @@ export async function simulateCommunity(
       preset: preset.name,
       seed: given.seed,
       steps,
+      date: formatStartDate(preset),
       warmUpDays: given.warmUpDays,
       verdict,
       data,
@@ -304,22 +327,16 @@ export async function simulateCommunity(
       blocksStale: miners.stale,
     }),
     ...(given.prices && { priceSource: given.prices.source }),
+    ...(await measureStrategy(given, savings, signal)),
     savings,
-    simulation: {
-      durationMs: run.simulation.nowMs(),
-      traceHash: run.simulation.traceHash(),
-      hashesPerSecond,
-      hashes: run.hashes(),
-      executions: run.simulation.counts(),
-      residualWh,
-      residualNanoEur,
-    },
+    simulation: { ...measureSimulator(run), hashesPerSecond, residualWh, residualNanoEur },
   };
   summary.savings.warnings.push(...policyWarnings(customPolicy));
   return {
     summary,
     kpis: measured.kpis,
     flows: metered,
+    settled,
     files: {
       'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
       'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {

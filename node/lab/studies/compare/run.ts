@@ -15,6 +15,7 @@ import {
 import type { StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts';
 import { createStoreTally } from '../../../home/analytics/kpi/stores.ts';
 import { policyChoiceOf } from '../../../inputs/community/policy-choice.ts';
+import { formatStartDate } from '../../../inputs/community/run-start.ts';
 import type { FigureData } from '../../../outputs/reports/html/data.ts';
 import type { PolicyReport } from '../../../outputs/reports/policy.ts';
 import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
@@ -84,6 +85,7 @@ export interface Comparison {
   readonly schemes: readonly SchemeRuns[];
   /** Figure data from the reference run of the first seed. */
   readonly figures: FigureData;
+  readonly date: string;
   readonly steps: number;
   readonly members: number;
   readonly pricing: string;
@@ -251,6 +253,7 @@ export async function runComparison(
   return {
     schemes,
     figures: figureDataOf({ genesis, preset: community.preset, seed: community.seed }, steps, title),
+    date: formatStartDate(genesis),
     steps: community.exogenous.steps,
     members: genesis.members.length,
     pricing: pricingOf(community, choice.pricing).name,

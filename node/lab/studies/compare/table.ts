@@ -7,6 +7,7 @@ import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_CATALOGUE, KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import { type Summary, summarise, summarisePairs } from '../../../home/analytics/kpi/statistics.ts';
 import { numberText } from '../../../outputs/charts/text.ts';
+import { periodText } from '../../../outputs/reports/closing.ts';
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { DispatcherName } from '../market/community.ts';
@@ -67,13 +68,14 @@ const EFFECT_MEASURES: readonly Measure[] = [
     key: 'gridImportWh',
     unit: 'Wh',
     better: 'lower',
-    of: ({ kpis }) => Number(kpis.importWh) - Number(kpis.sharedWh),
+    of: ({ kpis, expelledImportWh = 0 }) => Number(kpis.importWh) + expelledImportWh - Number(kpis.sharedWh),
   },
   {
     key: 'meteredLocalShare',
     unit: 'share',
     better: 'higher',
-    of: ({ kpis }) => share(Number(kpis.sharedWh), Number(kpis.importWh)),
+    of: ({ kpis, expelledImportWh = 0 }) =>
+      share(Number(kpis.sharedWh), Number(kpis.importWh) + expelledImportWh),
   },
   {
     key: 'savingsWithStoresNanoEur',
@@ -141,6 +143,8 @@ export interface CompareDocument {
   members: number;
   /** Missing in comparisons of earlier releases, which had no warm-up. */
   warmUpDays?: number;
+  /** Local date of step 0; missing in comparisons of earlier releases. */
+  date?: string;
   forecast: 'own' | 'perfect';
   sizing: SizingName;
   battery: DispatcherName;
@@ -205,6 +209,7 @@ export function compareDocument(
   const reference = resultsOf(REFERENCE_RULE);
   return {
     kind: 'compare',
+    date: comparison.date,
     warmUpDays: given.warmUpDays ?? 0,
     ...(given.community && { currency: given.community.plan.file.currency }),
     preset: given.community?.plan.file.name ?? given.preset,
@@ -346,13 +351,13 @@ function worseOffTable({ schemes, seeds, members }: CompareDocument): string[] {
 
 /** The comparison as Markdown: one row per measure, one column per scheme. */
 export function compareMarkdown(document: CompareDocument): string {
-  const { preset, seeds, steps, members, forecast, sizing, battery, pricing, reference, study } = document;
+  const { preset, seeds, members, forecast, sizing, battery, pricing, reference, study } = document;
   const title = preset.replace(/[\\`*_[\]<>&]/g, '\\$&');
   const range = `${seeds[0]} to ${seeds.at(-1)}`;
   return `${[
     `# ${title}: ${document.schemes.length} schemes on ${seeds.length} communities`,
     '',
-    `${members} members, ${steps} steps; seeds ${range}; forecasts ${forecast}, orders ${sizing}, batteries ${battery}, pricing ${pricing}; the fund starts at zero.`,
+    `${members} members, ${periodText(document)}; seeds ${range}; forecasts ${forecast}, orders ${sizing}, batteries ${battery}, pricing ${pricing}; the fund starts at zero.`,
     ...(study === null ? [] : [`Study mode "${study}": not available on real nodes.`]),
     'Mean over the seeds ± half of its 95 % confidence interval (Student). Cells marked n/a are explained below the table.',
     '"Baseline" schemes trade the metered net loads of the reference run; off-chain rules clear the same orders.',

@@ -3,9 +3,11 @@
 import { findPreset } from '../../../chain/protocol/presets/presets.ts';
 import { type Summary, summarise } from '../../../home/analytics/kpi/statistics.ts';
 import { CONFIGURED_PRESET } from '../../../inputs/community/configured.ts';
+import { chooseStart, formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
 import { POLICY_NAMES, type StudyChoice, studyCommunity } from '../market/community.ts';
 import { type ObjectiveRun, runObjective } from './run.ts';
+import { warmUp } from './warm-up.ts';
 
 /** Up to this many member-steps, the objectives share one stand-alone baseline in memory. */
 const MAX_RECORDED_FLOWS = 200_000;
@@ -15,7 +17,7 @@ export const OWN_KPI = {
   'maximise-p2p': { kpi: 'tradedWh', intended: 'higher' },
   'maximise-renewables': { kpi: 'selfConsumptionShare', intended: 'higher' },
   'maximise-community-profit': { kpi: 'communityCostNanoEur', intended: 'lower' },
-  'maximum-chaos': { kpi: 'sharedWh', intended: 'lower' },
+  'maximum-chaos': { kpi: 'meteredLocalShare', intended: 'lower' },
 } as const satisfies Record<string, { kpi: keyof ObjectiveRun; intended: 'higher' | 'lower' }>;
 
 /** Paired differences to no policy: mean over the seeds and its 95 % interval (Student). */
@@ -36,6 +38,9 @@ export interface ObjectivesDocument {
   /** A preset, or 'model': 30 homes under the terms of turin-100. */
   community: string;
   seeds: readonly string[];
+  /** Local date of step 0. */
+  date: string;
+  warmUpDays: number;
   steps: number;
   members: number;
   /** Echoes the option; it has no effect. */
@@ -62,6 +67,7 @@ const KEYS: readonly (keyof ObjectiveRun)[] = [
   'leviesNanoEur',
   'rewardsNanoEur',
   'tradedWh',
+  'meteredLocalShare',
 ];
 
 const meanOf = (runs: readonly ObjectiveRun[], key: keyof ObjectiveRun): number =>
@@ -86,7 +92,7 @@ export function rowOf(
 }
 
 /** The communities of the experiment, one per seed: the model, or the homes of a preset. */
-export interface ObjectivesStudy {
+export interface ObjectivesStudy extends RunStart {
   preset: string | undefined;
   /** Text of a configuration file. */
   config: string | null;
@@ -105,16 +111,19 @@ function communityOf({ preset, config }: ObjectivesStudy): Pick<StudyChoice, 'pr
 async function runAll(
   args: ObjectivesStudy,
   signal: AbortSignal,
-): Promise<{ runs: Map<string, ObjectiveRun[]>; members: number; steps: number }> {
+): Promise<{ runs: Map<string, ObjectiveRun[]>; members: number; steps: number; date: string }> {
   const { seeds, steps = DEFAULT_STEPS, protectMembers } = args;
   const choice = communityOf(args);
   // A configuration file alone would select the rules of the Prosumers project.
   const protocol = args.protocol ?? (choice === MODEL ? findPreset(MODEL.preset)!.protocol : undefined);
   const runs = new Map<string, ObjectiveRun[]>(POLICY_NAMES.map((name) => [name, []]));
+  const start = chooseStart({ ...args, warmUpDays: args.warmUpDays ?? 0 }, choice);
   let members = 0;
+  let date = '';
   for (const [done, seed] of seeds.entries()) {
-    const community = studyCommunity({
+    let community = studyCommunity({
       ...choice,
+      ...start,
       seed,
       protocol,
       steps,
@@ -122,13 +131,15 @@ async function runAll(
       keepsLoadModel: choice === MODEL,
     });
     members = community.genesis.members.length;
+    date = formatStartDate(community.genesis);
     const standAlone = members * steps <= MAX_RECORDED_FLOWS ? [] : undefined;
     for (const objective of POLICY_NAMES) {
+      community = await warmUp(community, { objective }, signal);
       runs.get(objective)!.push(await runObjective(community, objective, signal, standAlone));
     }
     args.onProgress(`seed ${seed}: ${done + 1} of ${seeds.length} communities`);
   }
-  return { runs, members, steps };
+  return { runs, members, steps, date };
 }
 
 export async function compareObjectives(
@@ -136,12 +147,14 @@ export async function compareObjectives(
   signal: AbortSignal,
 ): Promise<ObjectivesDocument> {
   const { seeds } = args;
-  const { runs, members, steps } = await runAll(args, signal);
+  const { runs, members, steps, date } = await runAll(args, signal);
   const none = runs.get('none')!;
   const community = communityOf(args);
   return {
     community: community === MODEL ? 'model' : community.preset,
     seeds,
+    date,
+    warmUpDays: args.warmUpDays ?? 0,
     steps,
     members,
     patience: args.patience,

@@ -26,6 +26,8 @@ export interface ObjectiveRun {
   membersSavingsNanoEur: number;
   /** Bought from members / all bought. */
   localShare: number;
+  /** Shared energy over the members' net imports. */
+  meteredLocalShare: number;
   /** PV used inside the community / PV generated; what is still stored at the end does not count. */
   selfConsumptionShare: number;
   /** See `CommunityFlows.costNanoEur`. */
@@ -100,13 +102,14 @@ export async function runObjective(
   };
   await runUnderPolicy({ ...community, genesis }, { objective, onStep, onReceipts, standAlone }, signal);
   const kpis = kpisOfTotals(totals, {});
-  const { sharedWh, tradedWh = 0, gridImportWh, costNanoEur } = tally.flows();
+  const { sharedWh, tradedWh = 0, gridImportWh, costNanoEur, localShare } = tally.flows();
   return {
     sharedWh,
     tradedWh,
     gridImportWh,
     membersSavingsNanoEur: Number(kpis.membersSavingsNanoEur),
     localShare: Number(kpis.localShare),
+    meteredLocalShare: localShare ?? 0,
     selfConsumptionShare: Number(kpis.selfConsumptionShare),
     communityCostNanoEur: costNanoEur,
     participationShare: Number(kpis.participationShare),

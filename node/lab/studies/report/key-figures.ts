@@ -4,7 +4,13 @@ import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { escapeText } from '../../../outputs/charts/text.ts';
 import { countStores, type RunResult } from '../../../outputs/reports/closing.ts';
-import { computeLocalShare, findOwnChange, isEstimate, shareText } from '../../../outputs/reports/effect.ts';
+import {
+  computeLocalShare,
+  findOwnChange,
+  includeExpelled,
+  isEstimate,
+  shareText,
+} from '../../../outputs/reports/effect.ts';
 import { kwhText } from '../../../outputs/reports/format.ts';
 import { type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
 import { amountText } from '../../../outputs/reports/regulator.ts';
@@ -60,7 +66,7 @@ export function keyFiguresHtml(
   const card = (value: string, label: string) =>
     `<p><b>${escapeText(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeText(label)}</p>`;
   const { savingsNanoEur, membersWorseOff, members, locale } = countStores(outcome);
-  const flows = regulator?.metered ?? sumFlows(data);
+  const flows = includeExpelled(regulator?.metered ?? sumFlows(data), regulator);
   const own = regulator && findOwnChange(regulator);
   const estimate = regulator && isEstimate(regulator) ? ` (${say('estimate')})` : '';
 

@@ -22,6 +22,7 @@ import {
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
 import { type RegulatorReport, regulatorSentences } from '../../../outputs/reports/regulator.ts';
 import { tabulateSanctions } from '../../../outputs/reports/sanctions.ts';
+import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { compareFigures } from '../compare/figures.ts';
 import {
@@ -36,7 +37,7 @@ import { effectFigures } from '../objectives/figure.ts';
 import { energyTables } from '../savings/balance.ts';
 import { sharedEnergyFigures, withNames } from '../savings/figures.ts';
 import { firstPageOf } from '../savings/first-page.ts';
-import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
+import { describeGainsOverNetted, savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
 import { figureHtml, foldHtml, tableHtml } from './elements.ts';
 import { paragraphs, reportDocument } from './first-page/html.ts';
@@ -138,9 +139,9 @@ function schemeSentence(scheme: SchemeTable, { seeds, members }: CompareDocument
 }
 
 function compareSentences(document: CompareDocument, data: FigureData): string[] {
-  const { preset, seeds, steps, members, schemes, forecast, sizing, pricing } = document;
+  const { preset, seeds, members, schemes, forecast, sizing, pricing } = document;
   return [
-    `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${steps} steps; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
+    `Preset ${preset}: ${schemes.length} schemes on ${seeds.length} communities of ${members} members over ${periodText(document)}; forecasts ${forecast}, orders ${sizing}, pricing ${pricing}, no grant to the fund. Intervals are 95 % confidence intervals of the mean.`,
     ...schemes.map((scheme) => schemeSentence(scheme, document, data)),
   ];
 }
@@ -256,6 +257,7 @@ function leadSentences(input: RunInput): string[] {
   return [
     `All figures are for the run's ${periodText(summary)}.${counted}`,
     ...explainSeedLosses(summary),
+    ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),
     ...failed.map(
       ({ name, status, detail }) =>
         `${status === 'inconclusive' ? 'Inconclusive' : 'Failed'} check: ${name}: ${detail}`,
@@ -301,7 +303,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
 
   const sections = [
     keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),
-    paragraphs(leadSentences(input)),
+    paragraphs([...leadSentences(input), ...(savings && isStudy ? describeGainsOverNetted(savings) : [])]),
     show(drawTiers(data)),
     regulatorHtml(regulator, data, show),
     sanctionsHtml(input),

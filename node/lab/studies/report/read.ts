@@ -7,6 +7,7 @@ import { chainFigures, parseCsv } from '../../../outputs/reports/html/chain.ts';
 import { damaged, type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
 import type { Outcome } from '../../../outputs/reports/outcome.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
+import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { CompareDocument } from '../compare/table.ts';
@@ -22,6 +23,9 @@ export interface RunSummary {
   regulator?: RegulatorReport;
   /** Only simulations have it. */
   savings?: SavingsReport;
+  strategy?: StrategyReport;
+  /** Missing in summaries of earlier releases. */
+  date?: string;
   preset: string;
   seed: string;
   steps: number;

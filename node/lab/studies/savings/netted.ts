@@ -3,35 +3,47 @@
 import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import { isInverted } from '../../../chain/market/tariff.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
-import { createExactSum } from '../../../home/analytics/kpi/community-step.ts';
+import { createExactSum, type ExactSum } from '../../../home/analytics/kpi/community-step.ts';
 import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { IncentiveSpec } from '../../../inputs/tariffs/schema.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { createSchemeTally } from './off-chain.ts';
+import { shareProRata } from './pro-rata.ts';
 
 const uncontrolledWh = (line: SettledStep['lines'][number], { flows }: SettledStep): number =>
   flows[line.member]?.standAlone?.uncontrolledWh ?? line.importWh - line.exportWh;
 
 export function createNettedCost(genesis: Genesis, spec: IncentiveSpec | undefined) {
-  const cost = createExactSum();
+  const costs = new Map<number, ExactSum>();
   const incentive = spec && createSchemeTally(genesis, spec, uncontrolledWh);
   return {
     add(settled: SettledStep): void {
       const { prices, lines, flows } = settled;
-      let [importWh, exportWh] = [0, 0];
-      for (const line of lines) {
-        const netWh = uncontrolledWh(line, settled);
-        if (netWh > 0) importWh += netWh;
-        else exportWh -= netWh;
-        const offChain = flows[line.member]?.offChain;
+      const { poolMicroEurPerKwh, chargesMicroEurPerKwh } = computePoolPrices(genesis.policy.tariff, prices);
+      const netsWh = lines.map((line) => uncontrolledWh(line, settled));
+      const sharesWh = isInverted(prices) ? [] : shareProRata(netsWh);
+
+      for (const [i, { member }] of lines.entries()) {
+        const cost = getOrInsert(costs, member, createExactSum);
+        const [netWh, sharedWh] = [netsWh[i]!, sharesWh[i] ?? 0];
+        if (netWh > 0) {
+          cost.addProduct(netWh - sharedWh, prices.buyMicroEurPerKwh);
+          cost.addProduct(sharedWh, poolMicroEurPerKwh + chargesMicroEurPerKwh);
+        } else {
+          cost.addProduct(netWh + sharedWh, prices.sellMicroEurPerKwh);
+          cost.addProduct(-sharedWh, poolMicroEurPerKwh);
+        }
+
+        const offChain = flows[member]?.offChain;
         if (offChain) cost.addBig(offChain.nettedNanoEur);
       }
-      const sharedWh = isInverted(prices) ? 0 : Math.min(importWh, exportWh);
-      cost.addProduct(importWh - sharedWh, prices.buyMicroEurPerKwh);
-      cost.addProduct(sharedWh - exportWh, prices.sellMicroEurPerKwh);
-      cost.addProduct(sharedWh, computePoolPrices(genesis.policy.tariff, prices).chargesMicroEurPerKwh);
       incentive?.add(settled);
     },
     /** Net of the incentive on these flows. */
-    costNanoEur: (): bigint => cost.total() - (incentive?.result().totalNanoEur ?? 0n),
+    costNanoEur: (): bigint =>
+      [...costs.values()].reduce((sum, cost) => sum + cost.total(), 0n) -
+      (incentive?.result().totalNanoEur ?? 0n),
+    memberCostNanoEur: (member: number): bigint =>
+      costs.get(member)!.total() - (incentive?.result().byMemberNanoEur[member] ?? 0n),
   };
 }

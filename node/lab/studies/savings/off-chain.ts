@@ -69,7 +69,7 @@ export function createOffChainBook(
       (home, member) =>
         home && {
           ...home,
-          offChain: { ...(own[member] ?? NONE), incentiveNanoEur: incentives[member] ?? 0n },
+          offChain: { ...NONE, ...own[member], incentiveNanoEur: incentives[member] ?? 0n },
         },
     );
     return { ...settled, flows };

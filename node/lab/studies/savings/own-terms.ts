@@ -12,8 +12,9 @@ import { policyOfStep, type SettledStep } from '../../../home/analytics/kpi/sett
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { supplierOf } from '../../../inputs/community/file/suppliers.ts';
 import { createSupplierBill, type SupplierTerms, supplierTermsOf } from '../../../inputs/tariffs/supplier.ts';
+import { shareProRata } from './pro-rata.ts';
 
-type OwnCosts = Omit<OffChain, 'incentiveNanoEur'>;
+type OwnCosts = Partial<Omit<OffChain, 'incentiveNanoEur'>>;
 
 /** A member's cost above the chain's prices for one series of flows. `sharedWh` is a magnitude. */
 function createDifference(terms: SupplierTerms) {
@@ -25,14 +26,6 @@ function createDifference(terms: SupplierTerms) {
     billedNanoEur = bill.result().totalNanoEur;
     return billedNanoEur - before - netCostNanoEur(netWh - Math.sign(netWh) * sharedWh, prices);
   };
-}
-
-/** The shared part of each net flow under the dynamic key. */
-function proRata(netsWh: readonly number[]): number[] {
-  const side = (sign: number) => netsWh.reduce((sum, wh) => sum + Math.max(0, sign * wh), 0);
-  const [importWh, exportWh] = [side(1), side(-1)];
-  const sharedWh = Math.min(importWh, exportWh);
-  return netsWh.map((wh) => (wh === 0 ? 0 : Math.round((sharedWh * wh) / (wh > 0 ? importWh : -exportWh))));
 }
 
 /** Null if all members use the chain's tariff. Otherwise takes the settled steps in order; results are by member. */
@@ -62,7 +55,7 @@ export function createOwnTerms(
     const uncontrolledWh = lines.map(
       ({ member, importWh, exportWh }) => flows[member]?.standAlone?.uncontrolledWh ?? importWh - exportWh,
     );
-    const nettedWh = isInverted(settled.prices) ? lines.map(() => 0) : proRata(uncontrolledWh);
+    const nettedWh = isInverted(settled.prices) ? lines.map(() => 0) : shareProRata(uncontrolledWh);
     const costs: (OwnCosts | undefined)[] = [];
     for (const [i, { member, importWh, exportWh, sharing }] of lines.entries()) {
       const own = members[member];
@@ -75,6 +68,12 @@ export function createOwnTerms(
         uncontrolledNanoEur: own.uncontrolled(settled, simpleWh),
         nettedNanoEur: own.netted(settled, simpleWh, nettedWh[i]) + seasonal(simpleWh, nettedWh[i]!),
       };
+    }
+
+    // An expelled home has no line, but still pays its supplier.
+    for (const [member, own] of members.entries()) {
+      const alone = flows[member]?.standAlone;
+      if (own && alone) costs[member] ??= { standAloneNanoEur: own.alone(settled, alone.netWh) };
     }
     return costs;
   };

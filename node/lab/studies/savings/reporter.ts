@@ -154,6 +154,7 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
     id: accountName(account.member),
     name: file?.members[account.member]?.name ?? accountName(account.member),
     ...rowOf([account]),
+    nettedCostNanoEur: String(netted.memberCostNanoEur(account.member)),
     equipment: equipmentOf(options, account.member),
     supplierPrices: suppliers.of(account.member),
     sharedByMonthWh: account.sharedByMonthWh,

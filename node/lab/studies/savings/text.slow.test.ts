@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { savingsSentences } from './text.ts';
+import { describeGainsOverNetted, savingsSentences, savingsTable } from './text.ts';
 
 const member = (name, savingCents, storedDifferenceWh) => ({
   name,
@@ -21,4 +21,26 @@ it('names the members whose result depends on the final charge of their battery'
     'Show a loss only because their stores gained energy: B (0.05 EUR, but 1.0 kWh more in its stores, worth 0.10 EUR).',
     'Avoid a loss only because their stores lost energy: C (0.05 EUR, but 1.0 kWh less in its stores, worth 0.10 EUR).',
   ]);
+});
+
+it('names who gains and loses against plain sharing, incentives included', () => {
+  const members = [
+    { name: 'Store', nettedCostNanoEur: '5000000000', costNanoEur: '2000000000', incentiveNanoEur: '0' },
+    {
+      name: 'Flat',
+      nettedCostNanoEur: '4000000000',
+      costNanoEur: '4500000000',
+      incentiveNanoEur: '1000000000',
+    },
+    { name: 'Roof', nettedCostNanoEur: '-7000000000', costNanoEur: '-6000000000', incentiveNanoEur: '0' },
+    { name: 'Shed', nettedCostNanoEur: '0', costNanoEur: '40', incentiveNanoEur: '0' },
+  ];
+  expect(describeGainsOverNetted({ members, currency: 'EUR' })[0]).toContain(
+    '2 members gain 3.50 EUR (Store 3.00, Flat 0.50); Roof loses 1.00 EUR.',
+  );
+});
+
+it('does not print a small loss as zero', () => {
+  const row = { ...member('A', -0.1, 0), incentiveNanoEur: null, receivedWh: 0, suppliedWh: 0 };
+  expect(savingsTable({ members: [row], total: row }).rows[0]).toContain('loss < 0.01');
 });

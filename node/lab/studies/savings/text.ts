@@ -9,6 +9,9 @@ import type { MemberSavings, SavingsReport, SavingsRow } from './types.ts';
 const money = (nanoEur: string): string => (Number(nanoEur) / 1e9).toFixed(2).replace('-0.00', '0.00');
 const isCent = (nanoEur: string | undefined): boolean => money(nanoEur ?? '0') !== '0.00';
 const printable = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
+/** A member who counts as worse off never shows a saving of zero. */
+const formatSaving = (nanoEur: string): string =>
+  nanoEur.startsWith('-') && !isCent(nanoEur) ? 'loss < 0.01' : money(nanoEur);
 
 /** One row per member, then the total. */
 export function savingsTable({ members, total, currency }: SavingsReport): Table {
@@ -20,10 +23,10 @@ export function savingsTable({ members, total, currency }: SavingsReport): Table
     ...(total.incentiveNanoEur !== null && {
       [`incentive ${currency}`]: (row: SavingsRow) => money(row.incentiveNanoEur!),
     }),
-    [`saving ${currency}`]: (row) => money(row.savingNanoEur),
+    [`saving ${currency}`]: (row) => formatSaving(row.savingNanoEur),
     ...(isCent(total.storedDifferenceNanoEur) && {
       'with stores': (row: SavingsRow) =>
-        money(String(BigInt(row.savingNanoEur) + BigInt(row.storedDifferenceNanoEur))),
+        formatSaving(String(BigInt(row.savingNanoEur) + BigInt(row.storedDifferenceNanoEur))),
     }),
     ...(members.some((member) => isCent(member.ownDevicesGainNanoEur)) && {
       [`own devices ${currency}`]: (row: SavingsRow) => money(row.ownDevicesGainNanoEur),
@@ -78,6 +81,40 @@ function loserSentences({ members, currency }: SavingsReport, most: number): str
   ];
 }
 
+/** What planning, trading and the policy add to plain sharing; null in the results of earlier releases. */
+function computeGainOverNetted({
+  nettedCostNanoEur,
+  costNanoEur,
+  incentiveNanoEur,
+}: MemberSavings): bigint | null {
+  if (nettedCostNanoEur === undefined) return null;
+  return BigInt(nettedCostNanoEur) - BigInt(costNanoEur) + BigInt(incentiveNanoEur ?? 0);
+}
+
+const NAMED_MEMBERS = 3;
+
+/** Who gains and who loses against plain sharing, the largest amounts first. */
+export function describeGainsOverNetted({ members, currency }: SavingsReport): string[] {
+  if (members.some(({ nettedCostNanoEur }) => nettedCostNanoEur === undefined)) return [];
+
+  const describeSide = (sign: bigint, verb: string): string => {
+    const side = members
+      .map((member) => ({ name: member.name, amount: sign * computeGainOverNetted(member)! }))
+      .filter(({ amount }) => amount > 0n && isCent(String(amount)))
+      .sort((a, b) => Number(b.amount - a.amount));
+    if (side.length === 0) return `nobody ${verb}s`;
+
+    const total = `${money(String(side.reduce((sum, { amount }) => sum + amount, 0n)))} ${currency}`;
+    if (side.length === 1) return `${side[0]!.name} ${verb}s ${total}`;
+
+    const named = side.slice(0, NAMED_MEMBERS).map(({ name, amount }) => `${name} ${money(String(amount))}`);
+    return `${side.length} members ${verb} ${total} (${side.length > NAMED_MEMBERS ? 'most: ' : ''}${named.join(', ')})`;
+  };
+  return [
+    `Bills against plain sharing, without planning or trading: ${describeSide(1n, 'gain')}; ${describeSide(-1n, 'lose')}.`,
+  ];
+}
+
 function flexibilitySentences(report: SavingsReport): string[] {
   const { optimum, capture, currency, total, nettedCostNanoEur, actualCostNanoEur } = report;
   const bound = optimum?.isLowerBound ? 'at least ' : '';
@@ -125,7 +162,7 @@ export function savingsSentences(report: SavingsReport, mostLosers = Infinity): 
       `Stores gained ${sign} energy than stand-alone; at the mean pool price that would ${value} the saving by ${amount} ${currency}.`,
     );
   }
-  sentences.push(...flexibilitySentences(report));
+  sentences.push(...describeGainsOverNetted(report), ...flexibilitySentences(report));
   if (total.incentiveNanoEur !== null) {
     const counted = 'days' in report ? 'included in' : 'in addition to';
     sentences.push(
@@ -178,6 +215,8 @@ const SAVINGS_COLUMNS = [
   'stored_difference_kwh',
   'curtailed_kwh',
   'stored_difference_value',
+  'netted_cost',
+  'gain_over_netted',
 ];
 
 /** Contents by file name. */
@@ -196,6 +235,9 @@ export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport)
     kwhText(row.storedDifferenceWh),
     kwhText(row.curtailedWh),
     eurText(BigInt(row.storedDifferenceNanoEur)),
+    ...[row.nettedCostNanoEur, computeGainOverNetted(row)].map((amount) =>
+      amount == null ? null : eurText(BigInt(amount)),
+    ),
   ]);
   const shared = sharedEnergy.flatMap(({ month, byHourWh }) =>
     byHourWh.map((wh, hour) => [month, hour, kwhText(wh)]),

@@ -38,6 +38,8 @@ export interface SavingsRow {
 export interface MemberSavings extends SavingsRow {
   id: string;
   name: string;
+  /** The member's part of the report's netted cost, at the pool price. Missing in the results of earlier releases. */
+  nettedCostNanoEur?: string;
   equipment: Equipment;
   supplierPrices: SupplierPrices;
   /** Received plus supplied, in the order of `sharedEnergy` and by local hour. */

@@ -56,6 +56,11 @@ export function OutcomeNotes(subject: Subject) {
 
 /** Smaller losses are shown, but not as an alarm: an invoice rounds them to zero. */
 const HALF_CENT_NANO_EUR = 5_000_000;
+/** The smallest amount that `money` shows. */
+const LEAST_SHOWN_NANO_EUR = 100_000;
+
+const formatLoss = (nanoEur: string): string =>
+  Number(nanoEur) < LEAST_SHOWN_NANO_EUR ? `< ${money(String(LEAST_SHOWN_NANO_EUR))}` : money(nanoEur);
 
 function WorseOff({
   outcome: { membersWorseOff, members },
@@ -66,7 +71,7 @@ function WorseOff({
     <Figure
       label={text.worseOff}
       value={text.of(count(membersWorseOff), count(members))}
-      hint={membersWorseOff === 0 ? text.worseOffHint : text.largestLoss(money(largestLossNanoEur))}
+      hint={membersWorseOff === 0 ? text.worseOffHint : text.largestLoss(formatLoss(largestLossNanoEur))}
       bad={Number(largestLossNanoEur) >= HALF_CENT_NANO_EUR}
     />
   );

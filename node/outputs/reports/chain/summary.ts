@@ -12,6 +12,7 @@ import { type FigureForecast, listForecasts } from '../html/data.ts';
 import { type Outcome, outcomeLines } from '../outcome.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
 import { type RegulatorReport, regulatorLines } from '../regulator.ts';
+import type { StrategyReport } from '../strategy.ts';
 import { tableLines } from '../terminal/table.ts';
 import type { Check } from './check.ts';
 import type { BlockSeen, ChainData } from './collect.ts';
@@ -56,6 +57,10 @@ export interface Summary {
   members: number;
   /** Missing in summaries of earlier releases, which had no warm-up. */
   warmUpDays?: number;
+  /** Local date of step 0; missing in summaries of earlier releases. */
+  date?: string;
+  /** Present in a simulation with `--strategy`. */
+  strategy?: StrategyReport;
   checks: Check[];
   nodes: Omit<NodeVerdict, 'problem' | 'failedHeight'>[];
   tiers: Record<TradeKind, TierSummary>;
@@ -140,6 +145,7 @@ export interface SummaryInput {
   preset: string;
   seed: string;
   steps: number;
+  date: string;
   warmUpDays?: number | undefined;
   priceForecasts?: readonly PricePair[] | undefined;
   verdict: Verdict;
@@ -177,6 +183,7 @@ export function summarise(input: SummaryInput): Summary {
     seed: input.seed,
     steps: input.steps,
     members: data.prosumers.length,
+    date: input.date,
     warmUpDays: input.warmUpDays ?? 0,
     checks,
     nodes: verdict.nodes.map(({ problem: _, failedHeight: __, ...node }) => node),
