@@ -1,15 +1,19 @@
 /** A testnet's node, made from a community file whose private fields are marked. */
+
 import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { findMethod, METHOD_NAMES } from '../../node/daemon/rpc/schema/methods.ts';
+import { isMeasured } from '../../node/home/household/model.ts';
 import { loadCommunity } from '../../node/inputs/community/file/load.ts';
 import {
   SECRET_MARKS,
   TOKEN_MARKS,
   writeMarkedCommunity,
 } from '../../node/inputs/community/file/testing/marked.ts';
+import { askRecords } from '../checks/records.ts';
 import { startDaemon } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { ask } from '../testing/testnet.ts';
@@ -81,6 +85,16 @@ it('neither stores nor serves private fields, also from a folder of an earlier r
   stored.urls.fill(node.url);
   writeFileSync(path, JSON.stringify(stored));
   await expectNoMarkServed(node.url);
+
+  // A report has no token, and completes the home from its own manifest.
+  const manifest = { ...stored.manifest, nodes: stored.manifest.nodes.slice(0, 1) };
+  const { nodes } = await askRecords(
+    { manifest, fromStep: 0, steps: 1 },
+    [{ name: 'n01', url: node.url }],
+    (url) => callOf({ url, timeoutMs: 60_000 }),
+  );
+  expect(nodes[0].model.supplier.tariff.buyPerKwh).toBe(0.4173);
+  expect(isMeasured(nodes[0].model)).toBe(true);
 
   // Release 0.3.0 stored the whole file.
   stored.manifest.community = loadCommunity(community).plan;

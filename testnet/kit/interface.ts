@@ -43,6 +43,8 @@ export interface TestnetOptions {
   dir?: string | undefined;
   /** Default: free ports. */
   portBase?: number | undefined;
+  /** False: starts a testnet that seems too large for this machine. */
+  sizeCheck?: boolean | undefined;
   /** The highest rate of the clock. Default: as fast as the nodes keep up. */
   speed?: number | undefined;
   /** The clock never stands, and `advance` only waits. */

@@ -40,6 +40,7 @@ async function openNetwork(
       ...clock,
       dir,
       portBase,
+      sizeCheck: options.sizeCheck,
       fresh: true,
     });
     return { opened, network: ownNetwork(opened.testnet, { start, pacing: realTime ? null : { speed } }) };

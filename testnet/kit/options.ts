@@ -36,6 +36,7 @@ const Options = z
     warmUpDays: z.int().min(0),
     steps: z.int().min(1),
     dir: text,
+    sizeCheck: z.boolean(),
     portBase: z.int().min(1).max(65_535),
     speed: z.number().min(0.1),
     realTime: z.boolean(),
