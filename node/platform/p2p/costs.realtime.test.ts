@@ -3,7 +3,7 @@ import { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { toHex } from '../util/bytes.ts';
 import { hashMessage } from './gossip.ts';
-import { flushWrites } from './joined-writes.ts';
+import { flushWrites } from './muxer.ts';
 import { bytesOf, createTestCluster, type TestNode, type TestOptions, until } from './testing/nodes.ts';
 
 const cluster = createTestCluster();

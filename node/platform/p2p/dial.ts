@@ -34,5 +34,5 @@ export function dialEntry(
 
   // `node.dial` would not hand `lookup` on to the socket.
   const options = { signal, maxOutboundStreams: 1, lookup: lookUpAdvertisedName };
-  return node.services.internals.transportManager.dial(multiaddr(address.text), options);
+  return node.services.components.transportManager.dial(multiaddr(address.text), options);
 }

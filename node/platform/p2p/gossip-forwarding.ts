@@ -4,10 +4,10 @@
  * the skipped peers are offered the message's id a little later.
  */
 import type { RPC } from '@chainsafe/libp2p-gossipsub/message';
-import type { PeerId } from '@libp2p/interface';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { getOrInsert } from '../util/maps.ts';
-import { GOSSIP_THRESHOLD, type GossipRouter, hashMessage } from './gossip.ts';
+import { GOSSIP_THRESHOLD, hashMessage } from './gossip.ts';
+import { type GossipRouter, hookSending } from './internals/gossip-router.ts';
 import { toRealDelayMs } from './pacing.ts';
 
 /** Mean delays in chain time. Each varies by half, so that the first node to act spares the others. */
@@ -23,19 +23,6 @@ const RECIPIENTS_TOPIC = 'sent-to';
 const TAG_CHARS = 4;
 const MAX_TAGS = 64;
 
-/** The router's private methods that this module calls or replaces. */
-interface Router extends GossipRouter {
-  handleReceivedRpc(from: PeerId, rpc: RPC): Promise<void>;
-  validateReceivedMessage(from: PeerId, message: RPC.Message): Promise<{ msgIdStr?: string }>;
-  forwardMessage(id: string, message: RPC.Message, source: string, senders?: Set<string>): void;
-  sendRpc(peerId: string, rpc: RPC): boolean;
-  sendRpcInBatch(peerIds: Set<string>, rpc: RPC): void;
-  emitGossip(candidatesByTopic: Map<string, Set<string>>): void;
-  /** The subscribers of each topic. */
-  readonly topics: ReadonlyMap<string, ReadonlySet<string>>;
-  readonly idontwants: ReadonlyMap<string, ReadonlyMap<string, number>>;
-}
-
 interface Entry {
   readonly id: string;
   readonly message: RPC.Message;
@@ -46,13 +33,15 @@ interface Entry {
 }
 
 interface Forwarding {
-  readonly router: Router;
+  readonly router: GossipRouter;
   readonly maxBatchBytes: number;
   readonly extraOfferPeers: number;
   /** Messages whose id has not been offered yet. */
   readonly entries: Map<string, Entry>;
   /** Those of them that have not been forwarded yet. */
   readonly batch: Entry[];
+  /** The recipient list that came with a message. */
+  readonly lists: WeakMap<RPC.Message, Uint8Array | undefined>;
   batchBytes: number;
   forwardTimer: NodeJS.Timeout | undefined;
   offerTimer: NodeJS.Timeout | undefined;
@@ -78,7 +67,7 @@ function schedule(meanMs: number, run: () => void): NodeJS.Timeout {
   return setTimeout(run, toRealDelayMs(meanMs * (0.5 + Math.random())));
 }
 
-const holds = (router: Router, peerId: string, { id, holders }: Entry): boolean =>
+const holds = (router: GossipRouter, peerId: string, { id, holders }: Entry): boolean =>
   holders.has(peerId) || router.idontwants.get(peerId)?.has(id) === true;
 
 /** Sends each mesh peer one frame with the messages that it probably lacks. */
@@ -107,9 +96,10 @@ function forwardBatch(state: Forwarding): void {
 function pickOfferPeers({ router, extraOfferPeers }: Forwarding, topic: string): string[] {
   const isTrusted = (peerId: string): boolean => router.getScore(peerId) >= GOSSIP_THRESHOLD;
   const mesh = router.getMeshPeers(topic).filter(isTrusted);
-  const others = [...(router.topics.get(topic) ?? [])].filter(
-    (peerId) => !mesh.includes(peerId) && isTrusted(peerId),
-  );
+  const others = router
+    .getSubscribers(topic)
+    .map(String)
+    .filter((peerId) => !mesh.includes(peerId) && isTrusted(peerId));
 
   while (others.length > extraOfferPeers) others.splice(Math.floor(Math.random() * others.length), 1);
   return [...mesh, ...others];
@@ -161,32 +151,24 @@ function addToBatch(state: Forwarding, entry: Entry): void {
   else state.forwardTimer ??= schedule(FORWARD_MS, () => forwardBatch(state));
 }
 
-/** Learns from offers and duplicates who holds a message. Returns the recipient lists of the messages received. */
-function watchArrivals({ router, entries }: Forwarding): WeakMap<RPC.Message, Uint8Array | undefined> {
-  const lists = new WeakMap<RPC.Message, Uint8Array | undefined>();
+/** Keeps a frame's recipient lists, and learns from its offers and duplicates who holds a message. */
+function noteFrame({ entries, lists }: Forwarding, from: string, { messages, control }: RPC): void {
+  for (const [i, message] of messages.entries()) {
+    const { topic, data } = message;
+    if (topic === RECIPIENTS_TOPIC || data === undefined) continue;
 
-  const handleRpc = router.handleReceivedRpc.bind(router);
-  router.handleReceivedRpc = (from, rpc) => {
-    for (const [i, { topic, data }] of rpc.messages.entries()) {
-      if (topic === RECIPIENTS_TOPIC && i > 0) lists.set(rpc.messages[i - 1]!, data);
-    }
-    for (const { messageIDs } of rpc.control?.ihave ?? []) {
-      for (const id of messageIDs.slice(0, MAX_OFFERED)) entries.get(toHex(id))?.holders.add(from.toString());
-    }
-    return handleRpc(from, rpc);
-  };
+    const next = messages[i + 1];
+    if (next?.topic === RECIPIENTS_TOPIC) lists.set(message, next.data);
 
-  const validate = router.validateReceivedMessage.bind(router);
-  router.validateReceivedMessage = async (from, message) => {
-    const result = await validate(from, message);
-    const known = entries.get(result.msgIdStr ?? '');
-    if (known !== undefined) {
-      known.holders.add(from.toString());
-      addRecipients(known, lists.get(message));
-    }
-    return result;
-  };
-  return lists;
+    const known = entries.get(toHex(hashMessage({ topic, data })));
+    if (known === undefined) continue;
+    known.holders.add(from);
+    addRecipients(known, lists.get(message));
+  }
+
+  for (const { messageIDs } of control?.ihave ?? []) {
+    for (const id of messageIDs.slice(0, MAX_OFFERED)) entries.get(toHex(id))?.holders.add(from);
+  }
 }
 
 interface ForwardingOptions {
@@ -198,54 +180,51 @@ interface ForwardingOptions {
   offersOnly(): boolean;
 }
 
-/** Takes over the forwarding of some topics. Returns the function that discards what is pending. */
+/** Takes over the forwarding of some topics. `onFrame` must see each frame before the router does. */
 export function batchForwarding(
-  gossip: GossipRouter,
+  router: GossipRouter,
   { topics, maxBatchBytes, extraOfferPeers, offersOnly }: ForwardingOptions,
-): () => void {
-  const router = gossip as Router;
+): { onFrame(from: string, rpc: RPC): void; stop(): void } {
   const state: Forwarding = {
     router,
     maxBatchBytes,
     extraOfferPeers,
     entries: new Map(),
     batch: [],
+    lists: new WeakMap(),
     batchBytes: 0,
     forwardTimer: undefined,
     offerTimer: undefined,
   };
-  const lists = watchArrivals(state);
   let isStopped = false;
 
-  const forward = router.forwardMessage.bind(router);
-  router.forwardMessage = (id, message, source, senders) => {
-    const isBatched = topics.has(message.topic);
-    if (isStopped || !(isBatched || offersOnly())) return forward(id, message, source, senders);
+  hookSending(router, {
+    unofferedTopics: topics,
+    takeOver(id, message, senders) {
+      const isBatched = topics.has(message.topic);
+      if (isStopped || !(isBatched || offersOnly())) return false;
 
-    const entry = track(state, id, message, [source, ...(senders ?? [])]);
-    addRecipients(entry, lists.get(message));
-    if (isBatched) addToBatch(state, entry);
-  };
+      const entry = track(state, id, message, senders);
+      addRecipients(entry, state.lists.get(message));
+      if (isBatched) addToBatch(state, entry);
+      return true;
+    },
+    extendFrame(rpc, peerIds) {
+      const [message] = rpc.messages;
+      if (isStopped || message?.data === undefined || !topics.has(message.topic)) return rpc;
 
-  const publish = router.sendRpcInBatch.bind(router);
-  router.sendRpcInBatch = (peerIds, rpc) => {
-    const [message] = rpc.messages;
-    if (isStopped || message?.data === undefined || !topics.has(message.topic)) return publish(peerIds, rpc);
+      const id = toHex(hashMessage({ topic: message.topic, data: message.data }));
+      const reachable = [...peerIds].filter((peerId) => router.streamsOutbound.has(peerId));
+      return { ...rpc, messages: [message, encodeRecipients(track(state, id, message, reachable))] };
+    },
+  });
 
-    const id = toHex(hashMessage({ topic: message.topic, data: message.data }));
-    const reachable = [...peerIds].filter((peerId) => router.streamsOutbound.has(peerId));
-    publish(peerIds, { ...rpc, messages: [message, encodeRecipients(track(state, id, message, reachable))] });
-  };
-
-  const emitGossip = router.emitGossip.bind(router);
-  router.emitGossip = (candidatesByTopic) => {
-    for (const topic of topics) candidatesByTopic.delete(topic);
-    emitGossip(candidatesByTopic);
-  };
-
-  return () => {
-    isStopped = true;
-    clearTimeout(state.forwardTimer);
-    clearTimeout(state.offerTimer);
+  return {
+    onFrame: (from, rpc) => noteFrame(state, from, rpc),
+    stop() {
+      isStopped = true;
+      clearTimeout(state.forwardTimer);
+      clearTimeout(state.offerTimer);
+    },
   };
 }

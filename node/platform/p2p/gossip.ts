@@ -1,9 +1,9 @@
 import '../util/polyfill.ts';
 import { createHash } from 'node:crypto';
-import type { GossipSub, GossipSubComponents } from '@chainsafe/libp2p-gossipsub';
+import type { GossipSubComponents } from '@chainsafe/libp2p-gossipsub';
 import { gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub';
-import type { Connection, PeerId } from '@libp2p/interface';
 import { toHex } from '../util/bytes.ts';
+import type { GossipRouter } from './internals/gossip-router.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
 
@@ -15,20 +15,6 @@ export const GOSSIP_THRESHOLD = -40;
 /** Computes a message's id. It covers the topic, so that a block sent as a transaction does not mark the block as seen. */
 export const hashMessage = ({ topic, data }: { topic: string; data: Uint8Array }): Uint8Array =>
   createHash('sha256').update(`${topic}\0`).update(data).digest();
-
-/** The router with the methods its exported type lacks. */
-export interface GossipRouter extends GossipSub {
-  reportMessageValidationResult(messageId: string, from: string, verdict: string): void;
-  getMeshPeers(topic: string): string[];
-  /** Opens the gossip stream to a peer that has none. */
-  onPeerConnected(peerId: PeerId, connection: Connection): void;
-  onPeerDisconnected(peerId: PeerId): void;
-  readonly mesh: ReadonlyMap<string, ReadonlySet<string>>;
-  getScore(peerId: string): number;
-  readonly streamsOutbound: ReadonlyMap<string, { readonly rawStream: { readonly status: string } }>;
-  /** Stopping replaces this object and leaves the old one's timer running. */
-  readonly status: { readonly heartbeatTimeout?: NodeJS.Timeout };
-}
 
 /**
  * Gossipsub without signatures (payloads carry their own); message id = SHA-256 of topic and payload; forwarded only after an

@@ -252,7 +252,7 @@ function followEvents(parts: LinkParts, state: LinkState): void {
       return;
     }
     if (!result.protocols.includes(peersProtocol)) {
-      settings.log('warn', 'peer of another chain', { peerId, agent: printable(result.agentVersion) });
+      settings.log('warn', 'peer of another chain', { peerId, agent: printable(result.agentVersion), missingProtocol: peersProtocol });
       book.foreign(peerId);
       state.cut(peerId, 'another chain');
       return;
@@ -288,7 +288,12 @@ function followEvents(parts: LinkParts, state: LinkState): void {
     const link = state.links.get(peerId);
     state.links.delete(peerId);
     link?.introduced.resolve();
-    if (link?.up !== true) return;
+    if (link?.up !== true) {
+      // libp2p keeps a record of everyone who opens a stream, so strangers could fill the memory.
+      node.peerStore.delete(detail).catch((error: unknown) => settings.log('debug', 'peer record not deleted', { peerId, error }));
+      return;
+    }
+
     settings.log('info', 'peer down', { peerId });
     parts.onDown(peerId);
   });

@@ -1,6 +1,7 @@
 /** Pings silent connections and closes dead ones. It uses the muxer's ping, which needs no stream. */
 import type { Connection } from '@libp2p/interface';
 import { asError } from './frames.ts';
+import { pingMuxer, watchPackets } from './internals/connection.ts';
 import type { Node } from './node.ts';
 
 /** Silence is counted in rounds, not by the clock, so that a process that was paused does not blame its peers. */
@@ -16,11 +17,6 @@ const PROBE_AFTER_SECONDS = 10;
 /** Once a peer's new connection has answered, its older ones get this long, plus a few round trips. */
 const REPLACE_AFTER_MS = 1_000;
 
-/** Internals of libp2p's connection and its yamux. */
-interface MuxedConnection extends Connection {
-  readonly muxer: { ping(): Promise<number>; onData(data: unknown): void };
-}
-
 interface Counts {
   rounds: number;
   silentRounds: number;
@@ -28,13 +24,13 @@ interface Counts {
   lastPacket: number;
 }
 
-type Watched = Map<MuxedConnection, Counts>;
+type Watched = Map<Connection, Counts>;
 
 const isDialled = ({ direct, direction }: Connection): boolean => direct && direction === 'outbound';
 
 /** Resolves when the ping has been answered or the connection has failed. */
-function ping(connection: MuxedConnection): Promise<void> {
-  return connection.muxer.ping().then(
+function ping(connection: Connection): Promise<void> {
+  return pingMuxer(connection).then(
     (rttMs) => {
       connection.rtt = rttMs;
     },
@@ -66,7 +62,7 @@ function probeLine(watched: Watched): void {
  * closed if it stays silent while the new one answers.
  */
 function replaceIfDead(
-  earlier: MuxedConnection,
+  earlier: Connection,
   counts: Counts,
   later: Connection,
   answered: Promise<void>,
@@ -91,17 +87,14 @@ export function watchLiveness(node: Node): void {
   let packets = 0;
   let quietSeconds = 0;
 
-  node.addEventListener('connection:open', ({ detail }) => {
-    const connection = detail as MuxedConnection;
+  node.addEventListener('connection:open', ({ detail: connection }) => {
     const counts: Counts = { rounds: 0, silentRounds: 0, lastPacket: packets };
-    const onData = connection.muxer.onData.bind(connection.muxer);
 
-    connection.muxer.onData = (data) => {
+    watchPackets(connection, () => {
       counts.silentRounds = 0;
       counts.lastPacket = ++packets;
       if (isDialled(connection)) quietSeconds = 0;
-      onData(data);
-    };
+    });
     // Yamux sizes its windows by the round-trip time.
     const answered = ping(connection);
 
@@ -111,7 +104,7 @@ export function watchLiveness(node: Node): void {
     }
     watched.set(connection, counts);
   });
-  node.addEventListener('connection:close', ({ detail }) => void watched.delete(detail as MuxedConnection));
+  node.addEventListener('connection:close', ({ detail }) => void watched.delete(detail));
 
   node.addEventListener('start', () => {
     const countSecond = (): void => {

@@ -1,10 +1,10 @@
 import type { GossipsubMessage } from '@chainsafe/libp2p-gossipsub';
 import { WattmeshError } from '../util/errors.ts';
 import { batchForwarding } from './gossip-forwarding.ts';
-import { watchGossipFrames } from './gossip-frames.ts';
 import type { Network, NetworkHandlers } from './interface.ts';
-import { flushWrites } from './joined-writes.ts';
+import { watchGossipFrames } from './internals/gossip-frames.ts';
 import type { Links } from './links.ts';
+import { flushWrites } from './muxer.ts';
 import type { Names } from './names.ts';
 import type { Node } from './node.ts';
 import { POINTS } from './penalties.ts';
@@ -30,13 +30,13 @@ export interface MessageParts {
 export function createMessages(parts: MessageParts): Messages {
   const { settings, names, node, links } = parts;
   const { gossip } = node.services;
-  watchGossipFrames(gossip, links, settings.log);
-  const stop = batchForwarding(gossip, {
+  const { onFrame, stop } = batchForwarding(gossip, {
     topics: new Set(settings.batchedTopics.map(names.id)),
     maxBatchBytes: settings.maxMessageBytes,
     extraOfferPeers: settings.extraOfferPeers,
     offersOnly: () => isBehindRouter(parts),
   });
+  watchGossipFrames(gossip, links, settings.log, onFrame);
 
   const report: Messages['report'] = (messageId, from, verdict) => {
     gossip.reportMessageValidationResult(messageId, from, verdict);

@@ -33,7 +33,7 @@ import { createRequests, type Requests } from './requests.ts';
 import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL, settingsOf } from './settings.ts';
 import { guardStreams } from './stream-guard.ts';
-import { createTrafficCounter } from './traffic.ts';
+import { createWire } from './wire.ts';
 
 interface Parts {
   settings: Settings;
@@ -96,9 +96,10 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   const connections = () => node.getConnections().length;
   const gate = createGate({ penalties, policy, admits, maxConnections, connections, log });
   const faults = settings.linkFaults ? (await loadFaults()).createLinkFaults(gate.shape) : null;
-  const traffic = createTrafficCounter();
+  const wire = createWire(faults);
   const relay = await loadRelay(settings);
-  const node = await createNode(settings, { names, penalties, gater: gate.gater, traffic, faults, relay });
+  const node = await createNode(settings, { names, penalties, gater: gate.gater, wire, relay });
+  if (faults !== null) node.addEventListener('connection:open', faults.onOpen);
   const admission = await restrictToMembers({ settings, names, node, stopping }, (...offence) =>
     links.penalise(...offence),
   );
@@ -157,7 +158,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
     dialer,
     messages,
     bans: penalties.bans,
-    traffic: traffic.total,
+    traffic: wire.traffic,
     heal: faults?.heal,
   });
 }
@@ -222,9 +223,7 @@ function lifeCycle(
         await starting?.catch(() => undefined);
         await dialer.stop();
         messages.stop();
-        const router = node.services.gossip.status;
         await node.stop();
-        clearTimeout(router.heartbeatTimeout);
       })();
       return stopped;
     },

@@ -1,36 +1,27 @@
 import '../util/polyfill.ts';
-import { isIP } from 'node:net';
+import { noise } from '@chainsafe/libp2p-noise';
 import type { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
 import type { Identify } from '@libp2p/identify';
 import { identify } from '@libp2p/identify';
-import type { Connection, ConnectionGater, Libp2p, StreamMiddleware } from '@libp2p/interface';
+import type { Connection, ConnectionGater, Libp2p, Logger } from '@libp2p/interface';
 import type { Ping } from '@libp2p/ping';
 import { ping } from '@libp2p/ping';
+import { tcp } from '@libp2p/tcp';
 import type { UPnPNATComponents } from '@libp2p/upnp-nat';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { batchingYamux } from './batched-window-updates.ts';
-import type { LinkFaults } from './faulty-transport.ts';
-import type { GossipRouter } from './gossip.ts';
 import { gossipService } from './gossip.ts';
-import { chooseLogger, createNoise, skipUnusedPeerData } from './handshake-costs.ts';
 import { decodePrivateKey } from './identity.ts';
-import { joinSocketWrites } from './joined-writes.ts';
+import type { GossipRouter } from './internals/gossip-router.ts';
+import { createMuxerFactory } from './muxer.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
 import type { PortMapping } from './port-mapping.ts';
 import type { Settings } from './settings.ts';
-import type { TrafficCounter } from './traffic.ts';
-import { watchedTcp } from './watched-tcp.ts';
-
-interface AllowList {
-  allow: { contains(host: string): boolean }[];
-}
+import type { Wire } from './wire.ts';
 
 /** Components that libp2p hands only to services. */
-interface Internals {
-  registrar: { getMiddleware(protocol: string): StreamMiddleware[] };
-  connectionManager: object;
+interface Components {
   transportManager: {
     getAddrs(): Multiaddr[];
     dial(
@@ -49,23 +40,20 @@ export type Node = Libp2p<{
   identify: Identify;
   ping: Ping;
   gossip: GossipRouter;
-  internals: Internals;
+  components: Components;
   portMapping?: PortMapping;
 }>;
 
 /** Long enough for a machine that runs dozens of nodes on two cores. */
 const TIMEOUT_MS = 30_000;
 
-/** libp2p's allow lists throw for a host name, with which the address of a circuit through a named relay begins. */
-function tolerateNames(internals: Internals): void {
-  const connectionManager = internals.connectionManager as AllowList & { connectionPruner: AllowList };
-
-  for (const list of [connectionManager, connectionManager.connectionPruner]) {
-    list.allow = list.allow.map((range) => ({
-      contains: (host) => isIP(host) !== 0 && range.contains(host),
-    }));
-  }
-}
+/** libp2p's own log is off without `DEBUG`, yet it builds several loggers for each stream. */
+const SILENT: Logger = Object.assign(() => {}, {
+  error() {},
+  trace() {},
+  enabled: false,
+  newScope: () => SILENT,
+});
 
 async function loadPortMapping(settings: Settings) {
   if (settings.upnp === null) return {};
@@ -79,48 +67,42 @@ function reportMissingIpv6(node: Node, { listen, log }: Settings): void {
   const hasIpv6 = (addresses: readonly unknown[]) =>
     addresses.some((address) => String(address).startsWith('/ip6/'));
 
-  if (hasIpv6([listen ?? []].flat()) && !hasIpv6(node.services.internals.transportManager.getAddrs())) {
+  if (hasIpv6([listen ?? []].flat()) && !hasIpv6(node.services.components.transportManager.getAddrs())) {
     log('warn', 'cannot listen on IPv6: using IPv4 only', { listen });
   }
 }
 
-/** The libp2p node, not yet started. Loopback is exempt from inbound limits (the gater still counts connections). */
+/** The libp2p node, not yet started. */
 export async function createNode(
   settings: Settings,
   parts: {
     names: Names;
     penalties: Penalties;
     gater: ConnectionGater;
-    traffic: TrafficCounter;
-    faults: LinkFaults | null;
+    wire: Wire;
     relay: RelayModules | null;
   },
 ): Promise<Node> {
-  const { names, penalties, gater, traffic, faults, relay } = parts;
-  const transport = watchedTcp((connection) => {
-    joinSocketWrites(connection);
-    // Must precede the faults, so that bytes discarded by a fault do not count as sent.
-    traffic.watch(connection);
-    faults?.watch(connection);
-  });
+  const { names, penalties, gater, wire, relay } = parts;
   const node = (await createLibp2p({
     start: false,
-    ...chooseLogger(),
+    ...(process.env.DEBUG ? {} : { logger: { forComponent: () => SILENT } }),
     privateKey: decodePrivateKey(settings.privateKey),
     nodeInfo: { name: 'wattmesh', userAgent: settings.agent },
     addresses: {
       listen: [settings.listen ?? []].flat(),
       announce: [...settings.announce],
     },
-    transports: relay === null ? [transport] : [transport, relay.transport],
-    connectionEncrypters: [createNoise()],
-    streamMuxers: [batchingYamux()],
+    transports: relay === null ? [tcp()] : [tcp(), relay.transport],
+    connectionProtector: () => wire,
+    connectionEncrypters: [noise()],
+    streamMuxers: [createMuxerFactory],
     connectionGater: gater,
     connectionManager: {
-      allow: ['/ip4/127.0.0.0/ipcidr/8', '/ip6/::1/ipcidr/128'],
-      maxConnections: settings.maxConnections,
-      inboundConnectionThreshold: 32,
-      maxIncomingPendingConnections: 64,
+      // The gater applies these three limits.
+      maxConnections: Number.MAX_SAFE_INTEGER,
+      inboundConnectionThreshold: Number.MAX_SAFE_INTEGER,
+      maxIncomingPendingConnections: Number.MAX_SAFE_INTEGER,
       maxParallelDials: 8,
       dialTimeout: TIMEOUT_MS,
       addressDialTimeout: TIMEOUT_MS,
@@ -133,11 +115,7 @@ export async function createNode(
     services: {
       ...relay?.services,
       ...(await loadPortMapping(settings)),
-      internals: ({ registrar, connectionManager, transportManager }: Internals) => ({
-        registrar,
-        connectionManager,
-        transportManager,
-      }),
+      components: ({ transportManager }: Components) => ({ transportManager }),
       identify: identify({ timeout: TIMEOUT_MS, runOnConnectionOpen: settings.membership === null }),
       ping: ping({ timeout: TIMEOUT_MS }),
       gossip: gossipService({
@@ -151,12 +129,9 @@ export async function createNode(
       }),
     },
   })) as Node;
-  if (faults !== null) node.addEventListener('connection:open', faults.onOpen);
 
-  skipUnusedPeerData(node);
-  tolerateNames(node.services.internals);
   node.addEventListener('start', () => reportMissingIpv6(node, settings));
-  // libp2p tells the router only if the peer's record lists gossip, and a record that is not rewritten expires.
+  // libp2p tells the router later, and only if the peer's record lists gossip.
   node.addEventListener('peer:disconnect', ({ detail }) => node.services.gossip.onPeerDisconnected(detail));
   return node;
 }

@@ -7,6 +7,7 @@ import { relayedAddress } from './addresses.ts';
 import type { Admission } from './admission.ts';
 import { dialEntry } from './dial.ts';
 import { asError, withDeadline } from './frames.ts';
+import { type ClientStore, getClientStore, repairRenewals } from './internals/relay-stores.ts';
 import type { Node, RelayModules } from './node.ts';
 import type { Settings } from './settings.ts';
 
@@ -28,13 +29,6 @@ export interface RelayClient {
   failure(): { count: number; error: string } | null;
 }
 
-/** The transport's store of reservations. The library's own search tries each relay only once. */
-interface ReservationStore {
-  hasReservation(relay: PeerId): boolean;
-  getReservation(relay: PeerId): { expire: bigint } | undefined;
-  addRelay(relay: PeerId, type: 'configured'): Promise<unknown>;
-}
-
 interface ClientParts {
   settings: Settings;
   node: Node;
@@ -49,7 +43,7 @@ interface Relay extends RelayModules {
 }
 
 export function createRelay({ servesRelay, maxConnections }: Settings): Relay {
-  let store: ReservationStore;
+  let store: ClientStore;
   const server = circuitRelayServer({
     // The defaults (15 clients, 128 KiB and two minutes per circuit) suit hole punching, not lasting links.
     reservations: { applyDefaultLimit: false, maxReservations: 2 * maxConnections },
@@ -59,37 +53,12 @@ export function createRelay({ servesRelay, maxConnections }: Settings): Relay {
   return {
     transport(components) {
       const transport = circuitRelayTransport({ reservationCompletionTimeout: TIMEOUT_MS })(components);
-      store = (transport as unknown as { reservationStore: ReservationStore }).reservationStore;
+      store = getClientStore(transport);
       return transport;
     },
-    services: servesRelay ? { relay: (components) => withRenewals(server(components)) } : {},
+    services: servesRelay ? { relay: (components) => repairRenewals(server(components)) } : {},
     createClient: (parts) => createClient(parts, store),
   };
-}
-
-/** The private store of the relay server. */
-interface ServerStore {
-  get(peer: PeerId): { signal: { clear(): void } } | undefined;
-  reserve(peer: PeerId, ...rest: unknown[]): unknown;
-  removeReservation(peer: PeerId): void;
-}
-
-/**
- * Makes a renewal replace the reservation. The library resets its timer instead, and `retimeable-signal` 1.0.1 cannot
- * cancel a timer that was reset: the reservation would end two hours after its first renewal.
- */
-function withRenewals<Server>(server: Server): Server {
-  const store = (server as { reservationStore: ServerStore }).reservationStore;
-  const [reserve, remove] = [store.reserve.bind(store), store.removeReservation.bind(store)];
-  store.removeReservation = (peer) => {
-    store.get(peer)?.signal.clear();
-    remove(peer);
-  };
-  store.reserve = (peer, ...rest) => {
-    store.removeReservation(peer);
-    return reserve(peer, ...rest);
-  };
-  return server;
 }
 
 interface Slot {
@@ -98,7 +67,7 @@ interface Slot {
   renewAtMs: number;
 }
 
-function keepSlot({ settings }: ClientParts, store: ReservationStore, relay: PeerId, slot: Slot): void {
+function keepSlot({ settings }: ClientParts, store: ClientStore, relay: PeerId, slot: Slot): void {
   const reservation = store.getReservation(relay);
   if (settings.now() < (reservation === undefined ? slot.nextTryMs : slot.renewAtMs)) return;
 
@@ -114,7 +83,7 @@ function keepSlot({ settings }: ClientParts, store: ReservationStore, relay: Pee
   );
 }
 
-function createClient(parts: ClientParts, store: ReservationStore): RelayClient {
+function createClient(parts: ClientParts, store: ClientStore): RelayClient {
   const { settings, node, book, admission, stopping } = parts;
   const relays = new Map<Connection, Slot>();
   /** Open circuits, oldest first, and when they opened. */
@@ -191,7 +160,7 @@ async function openCircuit(
   }
   await admission.settled(relay);
   // `node.dial` would queue behind a direct dial to the same peer, which times out if the peer is behind a router.
-  return node.services.internals.transportManager.dial(
+  return node.services.components.transportManager.dial(
     relay.remoteAddr.encapsulate(`/p2p-circuit/p2p/${peerId}`),
     { signal, maxOutboundStreams: settings.maxConnections },
   );

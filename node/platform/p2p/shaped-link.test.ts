@@ -96,13 +96,7 @@ describe('a shaped link', () => {
     expect(state.rooms).toBe(1);
   });
 
-  it('flushes in order, and clears without sending', () => {
-    const flushed = bench({ delayMs: 1000 });
-    flushed.send('a');
-    flushed.send('b');
-    flushed.link.flush();
-    expect(flushed.sent.map(({ text }) => text)).toEqual(['a', 'b']);
-    expect(flushed.timers).toEqual([]);
+  it('clears without sending', () => {
     const cleared = bench({ delayMs: 1000 });
     cleared.send('a');
     cleared.link.clear();

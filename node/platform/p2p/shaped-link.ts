@@ -11,8 +11,6 @@ export interface ShapedLink {
   isBusy(): boolean;
   /** Whether bytes were discarded, which corrupts the connection's byte stream beyond repair. */
   hasHole(): boolean;
-  /** Sends all queued bytes immediately. */
-  flush(): void;
   /** Discards all queued bytes. */
   clear(): void;
 }
@@ -50,17 +48,17 @@ export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
     blocked = false;
     parts.onRoom();
   };
-  const pump = (untilMs: number): void => {
+  const pump = (): void => {
     timer?.cancel();
     timer = null;
-    while (queue.length > 0 && queue[0]!.dueMs <= untilMs) {
+    while (queue.length > 0 && queue[0]!.dueMs <= parts.nowMs()) {
       const { bytes } = queue.shift()!;
       waitingBytes -= bytes.length;
       parts.deliver(bytes);
     }
     const [next] = queue;
     if (next !== undefined)
-      timer = parts.after(Math.max(1, next.dueMs - parts.nowMs()), () => pump(parts.nowMs()));
+      timer = parts.after(Math.max(1, next.dueMs - parts.nowMs()), pump);
     room();
   };
   const dueOf = (shape: LinkShape | null, length: number): number => {
@@ -85,13 +83,12 @@ export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
       queue.push({ bytes, dueMs: lastDueMs });
       waitingBytes += bytes.length;
       if (queue.length === 1)
-        timer = parts.after(Math.max(1, lastDueMs - parts.nowMs()), () => pump(parts.nowMs()));
+        timer = parts.after(Math.max(1, lastDueMs - parts.nowMs()), pump);
       blocked = waitingBytes >= MAX_WAITING_BYTES;
       return !blocked;
     },
     isBusy: () => queue.length > 0,
     hasHole: () => hole,
-    flush: () => pump(Number.POSITIVE_INFINITY),
     clear() {
       timer?.cancel();
       timer = null;

@@ -24,6 +24,5 @@ export function guardStreams(node: Node, admission: Admission, downloadIds: read
     }
     next(stream, connection);
   };
-  // `node.use` covers only named protocols, and libp2p appends a handler to its array for every inbound stream.
-  node.services.internals.registrar.getMiddleware = () => [guard];
+  node.use(guard);
 }

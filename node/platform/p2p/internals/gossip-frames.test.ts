@@ -1,6 +1,6 @@
 import type { Stream } from '@libp2p/interface';
 import { afterEach, describe, expect, it } from 'vitest';
-import { createTestCluster, type TestNode, until } from './testing/nodes.ts';
+import { createTestCluster, type TestNode, until } from '../testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -1,10 +1,14 @@
-/** Penalises the senders of undecodable frames, which gossipsub drops without reporting the sender. */
+/**
+ * Replaces gossipsub's `pipePeerReadStream`, which drops recipient lists, and undecodable frames without naming their
+ * sender.
+ */
+import type { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import type { PeerId } from '@libp2p/interface';
-import { asError } from './frames.ts';
-import type { GossipRouter } from './gossip.ts';
-import type { Log } from './interface.ts';
-import type { Links } from './links.ts';
-import { POINTS } from './penalties.ts';
+import { asError } from '../frames.ts';
+import type { Log } from '../interface.ts';
+import type { Links } from '../links.ts';
+import { POINTS } from '../penalties.ts';
+import type { GossipRouter } from './gossip-router.ts';
 
 interface Frame {
   subarray(): Uint8Array;
@@ -17,8 +21,8 @@ interface InboundStream {
 /** The router's methods for reading a peer's stream, which its exported type omits. */
 interface FrameReader {
   /** Throws for an invalid frame, or one with more entries than our limits allow. */
-  decodeRpc(bytes: Uint8Array): unknown;
-  handleReceivedRpc(peerId: PeerId, rpc: unknown): Promise<void>;
+  decodeRpc(bytes: Uint8Array): RPC;
+  handleReceivedRpc(peerId: PeerId, rpc: RPC): Promise<void>;
   pipePeerReadStream(peerId: PeerId, stream: InboundStream): Promise<void>;
   handlePeerReadStreamError(error: Error, peerId: PeerId, stream: InboundStream): void;
 }
@@ -37,6 +41,7 @@ export function watchGossipFrames(
   router: GossipRouter,
   links: Pick<Links, 'penalise' | 'cut'>,
   log: Log,
+  onFrame: (from: string, rpc: RPC) => void,
 ): void {
   const reader = router as unknown as FrameReader;
 
@@ -49,9 +54,9 @@ export function watchGossipFrames(
 
   const readFrame = (peerId: PeerId, frame: Frame): void => {
     try {
-      reader
-        .handleReceivedRpc(peerId, reader.decodeRpc(frame.subarray()))
-        .catch((error: unknown) => logFailure(peerId, error));
+      const rpc = reader.decodeRpc(frame.subarray());
+      onFrame(peerId.toString(), rpc);
+      reader.handleReceivedRpc(peerId, rpc).catch((error: unknown) => logFailure(peerId, error));
     } catch (error) {
       if (LIMIT_ERRORS.has(asError(error).name)) return;
       links.penalise(peerId.toString(), POINTS.malformedFrame, 'undecodable gossip frame');
