@@ -1,5 +1,4 @@
 /** esbuild plug-ins for the programs whose compiled code is cached, and the entry files that the build writes. */
-import { readFileSync } from 'node:fs';
 
 const importFile = {
   name: 'import-file',
@@ -10,16 +9,7 @@ const importFile = {
     })),
 };
 
-/** This dependency of UPnP reads its manifest at run time, by a path that a bundle does not have. */
-const ssdpManifest = {
-  name: 'ssdp-manifest',
-  setup: (build) =>
-    build.onLoad({ filter: /[\\/]ssdp[\\/]dist[\\/]src[\\/]ssdp\.js$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8').replace("req('../../package", "require('../../package"),
-    })),
-};
-
-export const CACHED_PLUGINS = [importFile, ssdpManifest];
+export const CACHED_PLUGINS = [importFile];
 
 /** The command line as a program of its own, for processes that start others without a checkout around them. */
 export const CLI_BOOT = `import { main } from './wattmesh.mjs';

@@ -1,9 +1,7 @@
 /** Founded communities behind NAT routers, in network namespaces, with names as seeds. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, type TestContext } from 'vitest';
+import { GATEWAY_URL, listForwards, PUBLIC_LINE, startUpnp } from './testing/miniupnpd.ts';
 import {
   canUseNamespaces,
   changeAddress,
@@ -15,7 +13,6 @@ import {
 } from './testing/namespaces.ts';
 import { createHome, foundCommunity, type Home, openLab, waitUntil } from './testing/routed-community.ts';
 
-const UPNP_ROUTER = fileURLToPath(new URL('testing/upnp-router.ts', import.meta.url));
 const publicAddress = (n: number): string => `${PUBLIC_V4}.${10 + n}`;
 const NAMES = {
   'home0.homes.test': [publicAddress(0), `${PUBLIC_V6}:10`],
@@ -100,42 +97,33 @@ async function expectQuickReturn(homes: RoutedHome[], hub: Home): Promise<void> 
   expect(seconds).toBeLessThanOrEqual(15);
 }
 
-/** The member announces a name and asks for UPnP, which its router refuses at first. */
-async function becomeReachable({ dir }: Lab, home: RoutedHome): Promise<void> {
-  const permission = join(dir, 'upnp-allowed');
-  const gateway = `http://${LAN.router}:5000/description.xml`;
-  home.router.start(
-    process.execPath,
-    '--import',
-    'tsx',
-    UPNP_ROUTER,
-    permission,
-    LAN.router,
-    publicAddress(1),
-  );
-  await home.machine.run(
-    'curl',
-    '--silent',
-    '--retry',
-    '120',
-    '--retry-delay',
-    '1',
-    '--retry-connrefused',
-    gateway,
-  );
+/** The node's own port differs from the announced one. */
+const UPNP = ['p2p.host=*', 'p2p.port=4002', `p2p.announce=["${ADDRESSES[1]}"]`, 'p2p.upnp=true'];
+const FORWARD = `4001 to ${LAN.home}:4002`;
 
-  // The node's own port differs from the announced one.
-  const listening = ['p2p.host=*', 'p2p.port=4002', `p2p.announce=["${ADDRESSES[1]}"]`];
-  await home.start(...listening, 'p2p.upnp=true', `p2p.gateways=["${gateway}"]`);
+/** The member announces a name, and its node searches for the router. */
+async function becomeReachable({ dir }: Lab, home: RoutedHome, ...routerSettings: string[]): Promise<void> {
+  await startUpnp(dir, home.router, PUBLIC_LINE, ...routerSettings);
+  await home.start(...UPNP);
 
-  const findWarning = async () =>
-    (await home.call('node_health')).warnings.find(({ code }) => code === 'PORT_MAPPING_FAILED');
-  await waitUntil('a warning of the refusal', async () =>
-    JSON.stringify((await findWarning()) ?? '').includes('Action not authorized'),
-  );
+  await waitUntil('the port is mapped', () => home.readLog().includes('port mapped by the router'));
+  expect(await listForwards(home.router)).toEqual([FORWARD]);
+}
 
-  writeFileSync(permission, '');
-  await waitUntil('the end of the warning', async () => (await findWarning()) === undefined);
+/** Waits until the warning about port mapping, with its remedy, matches. No warning is an empty text. */
+async function waitForMappingWarning(home: Home, pattern: RegExp): Promise<void> {
+  await waitUntil(`a warning like ${pattern}`, async () => {
+    const { warnings } = await home.call('node_health');
+    return pattern.test(JSON.stringify(warnings.find(({ code }) => code === 'PORT_MAPPING_FAILED')) ?? '');
+  });
+}
+
+/** A public host and one home, neither started. */
+async function foundPair(context: TestContext) {
+  const lab = await openLab(context, NAMES);
+  const { hub, homes } = await buildStreet(lab, 2);
+  await foundCommunity(lab.dir, ADDRESSES.slice(0, 1), {});
+  return { lab, hub, home: homes[0] };
 }
 
 /**
@@ -178,7 +166,7 @@ async function measureTraffic(homes: Home[], hub: Home): Promise<number> {
 
 describe
   .skipIf(!canUseNamespaces())
-  .concurrent('homes behind routers (needs root, nftables, conntrack and dnsmasq)', () => {
+  .concurrent('homes behind routers (needs root, nftables, conntrack, dnsmasq and miniupnpd)', () => {
     it('negotiate through a relay, survive a new address, and follow a new reachable node', async (context) => {
       const lab = await openLab(context, NAMES);
       const { hub, homes } = await buildStreet(lab, 9);
@@ -243,5 +231,70 @@ describe
       expect(megabytes).toBeLessThanOrEqual(0.4);
 
       await expectQuickReturn(others, hub);
+    });
+
+    it('map a port with IGD 1 on a crowded machine, and leave no other port open', async (context) => {
+      const { lab, home } = await foundPair(context);
+      // Another program holds SSDP's port, and an IPv6 address cannot be bound yet.
+      home.machine.start(process.execPath, '--eval', "dgram.createSocket('udp4').bind(1900)");
+      await home.machine.shell(`
+        echo 1000 > /proc/sys/net/ipv6/conf/wan/dad_transmits
+        echo 0 > /proc/sys/net/ipv6/conf/wan/disable_ipv6
+        ip addr add fd00::10/64 dev wan`);
+      await becomeReachable(lab, home, 'force_igd_desc_v1=yes');
+
+      const restartAt = async (address: string): Promise<void> => {
+        await home.machine.shell(`ip -4 addr flush dev wan; ip addr add ${address}/24 dev wan`);
+        await home.start(...UPNP);
+      };
+
+      // After a power cut, the machine has another address.
+      await home.stop('SIGKILL');
+      await restartAt('192.168.1.11');
+      await waitForMappingWarning(home, /forwards port 4001 to 192.168.1.10:4002.*reserve a fixed address/);
+      await home.stop('SIGTERM');
+      expect(await listForwards(home.router)).toEqual([FORWARD]);
+
+      await restartAt(LAN.home);
+      await waitUntil(
+        'the port is mapped again',
+        () => home.readLog().match(/port mapped by/g)?.length === 2,
+      );
+      await home.stop('SIGTERM');
+      expect(await listForwards(home.router)).toEqual([]);
+    });
+
+    it("learn why a port is not mapped: no UPnP, a provider's NAT, a refusal", async (context) => {
+      const { lab, home } = await foundPair(context);
+      await home.start(...UPNP);
+      await waitForMappingWarning(home, /no router answered the search.*allow UPnP/);
+
+      const stopBehindNat = await startUpnp(lab.dir, home.router);
+      await waitForMappingWarning(home, /behind another NAT.*ask the provider/);
+      await stopBehindNat();
+
+      const stopRefusing = await startUpnp(
+        lab.dir,
+        home.router,
+        PUBLIC_LINE,
+        'deny 0-65535 0.0.0.0/0 0-65535',
+      );
+      await home.start(...UPNP, `p2p.gateways=["${GATEWAY_URL}"]`);
+      await waitForMappingWarning(home, /Action not authorized.*allow UPnP/);
+      await stopRefusing();
+
+      await startUpnp(lab.dir, home.router, PUBLIC_LINE);
+      await waitForMappingWarning(home, /^$/);
+      expect(await listForwards(home.router)).toEqual([FORWARD]);
+    });
+
+    it('are refused by a node at its connection limit, which says so', async (context) => {
+      const { hub, home } = await foundPair(context);
+      await hub.start('p2p.maxConnections=1', 'p2p.targetPeers=1');
+      await home.start();
+      await waitForMesh([home], hub);
+
+      await expect(home.machine.run('curl', '--silent', `http://${publicAddress(0)}:4001`)).rejects.toThrow();
+      await waitUntil('the warning', () => hub.readLog().includes('raise p2p.maxConnections'));
     });
   });

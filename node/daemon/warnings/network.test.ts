@@ -92,9 +92,12 @@ it('warns about three failed relayed dials in a row, and about a failed port map
   const node = track({});
   expect(node.at(0, { relayFailure: { count: 2, error: 'Invalid ip' } })).toEqual([]);
   expect(
-    node.at(0, { relayFailure: { count: 3, error: 'Invalid ip' }, portMappingFailure: 'no router' }),
+    node.at(0, {
+      relayFailure: { count: 3, error: 'Invalid ip' },
+      portMappingFailure: { cause: 'no router', remedy: 'allow UPnP' },
+    }),
   ).toMatchObject([
     { code: 'RELAY_FAILING', message: expect.stringContaining('Invalid ip') },
-    { code: 'PORT_MAPPING_FAILED', message: expect.stringContaining('no router') },
+    { code: 'PORT_MAPPING_FAILED', message: expect.stringContaining('no router'), remedy: 'allow UPnP' },
   ]);
 });

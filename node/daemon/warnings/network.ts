@@ -91,8 +91,8 @@ function checkRoutes({ relayFailure, portMappingFailure }: NetworkDiagnosis): Wa
   if (portMappingFailure !== null) {
     warnings.push({
       code: 'PORT_MAPPING_FAILED',
-      message: `the router does not forward the announced port by UPnP: ${portMappingFailure.slice(0, 300)}`,
-      remedy: 'allow UPnP in the router, or forward the port by hand and turn p2p.upnp off',
+      message: `the router does not forward the announced port by UPnP: ${portMappingFailure.cause.slice(0, 300)}`,
+      remedy: portMappingFailure.remedy,
     });
   }
   return warnings;

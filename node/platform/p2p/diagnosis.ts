@@ -9,6 +9,7 @@ import type { Links } from './links.ts';
 import type { Node } from './node.ts';
 import type { RelayClient } from './relay.ts';
 import type { Settings } from './settings.ts';
+import type { PortMapping } from './upnp/port-mapping.ts';
 
 interface DiagnosisParts {
   settings: Settings;
@@ -16,6 +17,7 @@ interface DiagnosisParts {
   gate: Gate;
   admission: Admission;
   relays: RelayClient | null;
+  portMapping: PortMapping | null;
   links: Links;
   book: AddressBook;
 }
@@ -51,6 +53,6 @@ export function diagnoseNetwork(parts: DiagnosisParts): NetworkDiagnosis {
     announced: settings.announce,
     isDialled: direct.some(({ direction }) => direction === 'inbound'),
     relayFailure: relays?.failure() ?? null,
-    portMappingFailure: node.services.portMapping?.failure() ?? null,
+    portMappingFailure: parts.portMapping?.failure() ?? null,
   };
 }

@@ -34,7 +34,8 @@ export const DIAL_RESULTS = {
   },
   'handshake-failed': {
     text: 'the host answers, but not as a node',
-    remedy: 'check that the port is the peer port (p2p.port), and that the node there admits this one and is not full (p2p.maxConnections)',
+    remedy:
+      'check that the port is the peer port (p2p.port), and that the node there admits this one and is not full (p2p.maxConnections)',
   },
   'other-chain': {
     text: 'a node of another chain',

@@ -2,13 +2,13 @@ import type { Libp2pEvents, MultiaddrConnection } from '@libp2p/interface';
 import type { LinkShape } from './interface.ts';
 import { createShapedLink, type ShapedLink } from './shaped-link.ts';
 
-/** Returns false if the writer must pause. */
+/** Returns false if the writer must pause until `drain`. */
 type Write = (bytes: Uint8Array) => boolean;
 
 /** Injects faults into outgoing bytes below encryption, so they affect gossip, requests and pings alike. */
 export interface LinkFaults {
-  /** Puts a shaped link before `send`. It calls `onRoom` when a writer that it has paused may continue. */
-  shapeWrites(connection: MultiaddrConnection, send: Write, onRoom: () => void): Write;
+  /** Puts a shaped link before `send`. */
+  shapeWrites(connection: MultiaddrConnection, send: Write): Write;
   /** Records the peer id, which for an inbound connection is known only after the handshake. */
   onOpen(event: Libp2pEvents['connection:open']): void;
   /** Aborts connections that lost bytes and are no longer set to discard them. */
@@ -25,7 +25,7 @@ interface Watched {
 export function createLinkFaults(shape: (peerId: string) => LinkShape | null): LinkFaults {
   const watched = new Set<Watched>();
   return {
-    shapeWrites(connection, send, onRoom) {
+    shapeWrites(connection, send) {
       const findShape = (): LinkShape | null => (entry.peerId === null ? null : shape(entry.peerId));
       const link = createShapedLink({
         shape: findShape,
@@ -33,7 +33,7 @@ export function createLinkFaults(shape: (peerId: string) => LinkShape | null): L
         deliver(bytes) {
           if (connection.status === 'open') send(bytes);
         },
-        onRoom,
+        onRoom: () => void connection.dispatchEvent(new Event('drain')),
         nowMs: () => performance.now(),
         random: Math.random,
         after(delayMs, run) {

@@ -7,7 +7,11 @@ afterEach(() => void vi.useRealTimers());
 
 function createLimits(connections = 0) {
   const warnings: string[] = [];
-  const gater = limitInbound({ maxConnections: 5, connections: () => connections, log: (_, text) => void warnings.push(text) });
+  const gater = limitInbound({
+    maxConnections: 5,
+    connections: () => connections,
+    log: (_, text) => void warnings.push(text),
+  });
 
   /** Returns the sockets that were let in. */
   const dial = (host: string, times: number) =>
@@ -17,12 +21,15 @@ function createLimits(connections = 0) {
   return { gater, warnings, dial };
 }
 
-test.each(['/ip4/127.0.0.1', '/ip4/192.0.2.1', '/dns4/relay.test'])('a full node refuses %s, and says so once', (host) => {
-  const { dial, warnings } = createLimits(5);
+test.each(['/ip4/127.0.0.1', '/ip4/192.0.2.1', '/dns4/relay.test'])(
+  'a full node refuses %s, and says so once',
+  (host) => {
+    const { dial, warnings } = createLimits(5);
 
-  expect(dial(host, 3)).toEqual([]);
-  expect(warnings).toEqual([expect.stringContaining('raise p2p.maxConnections')]);
-});
+    expect(dial(host, 3)).toEqual([]);
+    expect(warnings).toEqual([expect.stringContaining('raise p2p.maxConnections')]);
+  },
+);
 
 test('a host may dial 32 times a second, and loopback without limit', () => {
   const { dial, warnings } = createLimits();

@@ -50,6 +50,11 @@ export interface Traffic {
   sentBytes: number;
 }
 
+export interface PortMappingFailure {
+  cause: string;
+  remedy: string;
+}
+
 export interface NetworkDiagnosis {
   seeds: SeedStatus[];
   peers: number;
@@ -59,7 +64,7 @@ export interface NetworkDiagnosis {
   isDialled: boolean;
   /** The relayed dials that failed since one last succeeded, and the last error. */
   relayFailure: { count: number; error: string } | null;
-  portMappingFailure: string | null;
+  portMappingFailure: PortMappingFailure | null;
 }
 
 export interface NetworkHandlers {

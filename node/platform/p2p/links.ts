@@ -252,7 +252,11 @@ function followEvents(parts: LinkParts, state: LinkState): void {
       return;
     }
     if (!result.protocols.includes(peersProtocol)) {
-      settings.log('warn', 'peer of another chain', { peerId, agent: printable(result.agentVersion), missingProtocol: peersProtocol });
+      settings.log('warn', 'peer of another chain', {
+        peerId,
+        agent: printable(result.agentVersion),
+        missingProtocol: peersProtocol,
+      });
       book.foreign(peerId);
       state.cut(peerId, 'another chain');
       return;
@@ -290,7 +294,9 @@ function followEvents(parts: LinkParts, state: LinkState): void {
     link?.introduced.resolve();
     if (link?.up !== true) {
       // libp2p keeps a record of everyone who opens a stream, so strangers could fill the memory.
-      node.peerStore.delete(detail).catch((error: unknown) => settings.log('debug', 'peer record not deleted', { peerId, error }));
+      node.peerStore
+        .delete(detail)
+        .catch((error: unknown) => settings.log('debug', 'peer record not deleted', { peerId, error }));
       return;
     }
 

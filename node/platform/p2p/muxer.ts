@@ -2,7 +2,7 @@
 import type { MessageStream, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 import { asError } from './frames.ts';
-import { type ByteList, StreamLayer } from './stream-layer.ts';
+import { listPieces, type OutgoingData, StreamLayer } from './stream-layer.ts';
 
 export type Muxer = ReturnType<ReturnType<ReturnType<typeof yamux>>['createStreamMuxer']>;
 
@@ -24,7 +24,7 @@ export function flushWrites(): void {
 }
 
 /** Returns a writer that makes the frames of one task a single encrypted packet. */
-function joinFrames(connection: MessageStream): (frame: ByteList, isUrgent: boolean) => boolean {
+function joinFrames(connection: MessageStream): (frame: OutgoingData, isUrgent: boolean) => boolean {
   const pieces: Uint8Array[] = [];
   let bytes = 0;
 
@@ -42,7 +42,7 @@ function joinFrames(connection: MessageStream): (frame: ByteList, isUrgent: bool
   };
 
   return (frame, isUrgent) => {
-    for (const piece of frame) pieces.push(piece);
+    for (const piece of listPieces(frame)) pieces.push(piece);
     bytes += frame.byteLength;
     if (isUrgent || bytes >= MAX_JOINED_BYTES || connection.writableNeedsDrain) return flush();
 
@@ -56,24 +56,24 @@ function joinFrames(connection: MessageStream): (frame: ByteList, isUrgent: bool
 const withheldBytes = new WeakMap<object, number>();
 
 /**
- * Withholds a window update, or adds the withheld ones to it. The library sends one after every frame, which doubles
- * the packets when messages are small.
+ * Withholds a window update (null), or adds the withheld ones to it. The library sends one after every frame, which
+ * doubles the packets when messages are small.
  */
-function withholdWindowUpdate({ streams }: Muxer, frame: ByteList): boolean {
-  if (frame.byteLength !== HEADER.bytes) return false;
+function batchWindowUpdate({ streams }: Muxer, frame: OutgoingData): OutgoingData | null {
+  if (frame.byteLength !== HEADER.bytes) return frame;
 
-  const header = Buffer.concat([...frame]);
-  if (header.readUInt32BE() !== PLAIN_WINDOW_UPDATE) return false;
+  const header = Buffer.concat(listPieces(frame));
+  if (header.readUInt32BE() !== PLAIN_WINDOW_UPDATE) return frame;
 
   const id = header.readUInt32BE(HEADER.streamIdAt);
   const stream = streams.find(({ streamId }) => streamId === id);
-  if (stream === undefined) return true;
+  if (stream === undefined) return null;
 
   const total = header.readUInt32BE(HEADER.lengthAt) + (withheldBytes.get(stream) ?? 0);
   const isWithheld = total < UPDATE_THRESHOLD_BYTES;
   withheldBytes.set(stream, isWithheld ? total : 0);
-  if (!isWithheld) frame.setUint32(HEADER.lengthAt, total);
-  return isWithheld;
+  header.writeUInt32BE(total, HEADER.lengthAt);
+  return isWithheld ? null : header;
 }
 
 /** Compatible with any other yamux. */
@@ -85,8 +85,10 @@ export function createMuxerFactory(): StreamMuxerFactory {
     protocol: factory.protocol,
     createStreamMuxer(connection) {
       const join = joinFrames(connection);
-      const write = (frame: ByteList): boolean =>
-        withholdWindowUpdate(muxer, frame) || join(frame, muxer.status !== 'open');
+      const write = (frame: OutgoingData): boolean => {
+        const due = batchWindowUpdate(muxer, frame);
+        return due === null || join(due, muxer.status !== 'open');
+      };
 
       const muxer: Muxer = factory.createStreamMuxer(new StreamLayer(connection, write));
       return muxer;

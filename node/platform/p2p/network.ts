@@ -33,6 +33,7 @@ import { createRequests, type Requests } from './requests.ts';
 import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL, settingsOf } from './settings.ts';
 import { guardStreams } from './stream-guard.ts';
+import type { PortMapping } from './upnp/port-mapping.ts';
 import { createWire } from './wire.ts';
 
 interface Parts {
@@ -43,6 +44,7 @@ interface Parts {
   gate: Gate;
   admission: Admission;
   relays: RelayClient | null;
+  portMapping: PortMapping | null;
   links: Links;
   requests: Requests;
   book: AddressBook;
@@ -55,6 +57,10 @@ const loadFaults = () => import('./faulty-transport.ts');
 async function loadRelay(settings: Settings) {
   const isNeeded = settings.servesRelay || settings.usesRelays || settings.membership !== null;
   return isNeeded ? (await import('./relay.ts')).createRelay(settings) : null;
+}
+
+async function loadPortMapping(settings: Settings): Promise<PortMapping | null> {
+  return settings.upnp === null ? null : (await import('./upnp/port-mapping.ts')).createPortMapping(settings);
 }
 
 async function restrictToMembers(
@@ -139,6 +145,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
     gate,
     admission,
     relays,
+    portMapping: await loadPortMapping(settings),
     links,
     requests,
     book,
@@ -201,7 +208,7 @@ function exposeNetwork(parts: Parts, { dialer, messages, bans, traffic, heal }: 
 }
 
 function lifeCycle(
-  { settings, node, stopping }: Parts,
+  { settings, node, portMapping, stopping }: Parts,
   dialer: Dialer,
   messages: Messages,
 ): Pick<Network, 'start' | 'stop'> {
@@ -213,6 +220,7 @@ function lifeCycle(
         if (stopping.signal.aborted) return;
         messages.start();
         dialer.start();
+        portMapping?.start();
       });
       return starting;
     },
@@ -223,7 +231,7 @@ function lifeCycle(
         await starting?.catch(() => undefined);
         await dialer.stop();
         messages.stop();
-        await node.stop();
+        await Promise.all([node.stop(), portMapping?.stop()]);
       })();
       return stopped;
     },

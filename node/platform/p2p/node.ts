@@ -7,7 +7,6 @@ import type { Connection, ConnectionGater, Libp2p, Logger } from '@libp2p/interf
 import type { Ping } from '@libp2p/ping';
 import { ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
-import type { UPnPNATComponents } from '@libp2p/upnp-nat';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { gossipService } from './gossip.ts';
@@ -16,7 +15,6 @@ import type { GossipRouter } from './internals/gossip-router.ts';
 import { createMuxerFactory } from './muxer.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
-import type { PortMapping } from './port-mapping.ts';
 import type { Settings } from './settings.ts';
 import type { Wire } from './wire.ts';
 
@@ -41,7 +39,6 @@ export type Node = Libp2p<{
   ping: Ping;
   gossip: GossipRouter;
   components: Components;
-  portMapping?: PortMapping;
 }>;
 
 /** Long enough for a machine that runs dozens of nodes on two cores. */
@@ -54,13 +51,6 @@ const SILENT: Logger = Object.assign(() => {}, {
   enabled: false,
   newScope: () => SILENT,
 });
-
-async function loadPortMapping(settings: Settings) {
-  if (settings.upnp === null) return {};
-
-  const { createPortMapping } = await import('./port-mapping.ts');
-  return { portMapping: (components: UPnPNATComponents) => createPortMapping(components, settings) };
-}
 
 /** libp2p starts without a word if it can listen only on IPv4. */
 function reportMissingIpv6(node: Node, { listen, log }: Settings): void {
@@ -114,7 +104,6 @@ export async function createNode(
     connectionMonitor: { enabled: false },
     services: {
       ...relay?.services,
-      ...(await loadPortMapping(settings)),
       components: ({ transportManager }: Components) => ({ transportManager }),
       identify: identify({ timeout: TIMEOUT_MS, runOnConnectionOpen: settings.membership === null }),
       ping: ping({ timeout: TIMEOUT_MS }),

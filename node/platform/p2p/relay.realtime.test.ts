@@ -136,7 +136,9 @@ test('a home renews its slot after an hour of its monotonic clock', async () => 
 
 test('a request reports when its circuit starts to open and when it is open, and only then', async () => {
   const relay = await cluster.node(relayOptions());
-  const [a, b] = await Promise.all([startHome('a', [relay]), startHome('b', [relay])]);
+  // A large answer to the request that times out would reset the channel, and so fail the next request.
+  const brief: TestOptions = { onRequest: async () => bytesOf('b') };
+  const [a, b] = await Promise.all([startHome('a', [relay]), startHome('b', [relay], brief)]);
   const events: string[] = [];
   const dial = { timeoutMs: 60_000, onStart: () => events.push('start'), onOpen: () => events.push('open') };
   const ask = (timeoutMs: number) =>

@@ -57,8 +57,7 @@ export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
       parts.deliver(bytes);
     }
     const [next] = queue;
-    if (next !== undefined)
-      timer = parts.after(Math.max(1, next.dueMs - parts.nowMs()), pump);
+    if (next !== undefined) timer = parts.after(Math.max(1, next.dueMs - parts.nowMs()), pump);
     room();
   };
   const dueOf = (shape: LinkShape | null, length: number): number => {
@@ -82,8 +81,7 @@ export function createShapedLink(parts: ShapedLinkParts): ShapedLink {
       lastDueMs = dueOf(shape, bytes.length);
       queue.push({ bytes, dueMs: lastDueMs });
       waitingBytes += bytes.length;
-      if (queue.length === 1)
-        timer = parts.after(Math.max(1, lastDueMs - parts.nowMs()), pump);
+      if (queue.length === 1) timer = parts.after(Math.max(1, lastDueMs - parts.nowMs()), pump);
       blocked = waitingBytes >= MAX_WAITING_BYTES;
       return !blocked;
     },

@@ -1,15 +1,18 @@
 import type { AbortOptions, MessageStream } from '@libp2p/interface';
 import { AbstractMessageStream, type SendResult } from '@libp2p/utils';
 
-export type ByteList = Parameters<AbstractMessageStream['sendData']>[0];
+export type OutgoingData = Parameters<MessageStream['send']>[0];
+
+export const listPieces = (data: OutgoingData): Uint8Array[] =>
+  data instanceof Uint8Array ? [data] : [...data];
 
 /** A stream on top of another, which hands its outgoing bytes to `write` and passes everything else through. */
 export class StreamLayer extends AbstractMessageStream {
   readonly #below: MessageStream;
-  readonly #write: (data: ByteList) => boolean;
+  readonly #write: (data: OutgoingData) => boolean;
 
   /** `write` takes all bytes, and returns false to pause the writer until the next `drain`. */
-  constructor(below: MessageStream, write: (data: ByteList) => boolean) {
+  constructor(below: MessageStream, write: (data: OutgoingData) => boolean) {
     const { log, direction, inactivityTimeout, maxReadBufferLength } = below;
     super({ log, direction, inactivityTimeout, maxReadBufferLength });
     this.#below = below;
@@ -24,7 +27,12 @@ export class StreamLayer extends AbstractMessageStream {
     });
   }
 
-  sendData(data: ByteList): SendResult {
+  /** Skips this stream's write buffer, because the one below has its own. */
+  override send(data: OutgoingData): boolean {
+    return this.#write(data);
+  }
+
+  sendData(data: OutgoingData): SendResult {
     return { sentBytes: data.byteLength, canSendMore: this.#write(data) };
   }
 

@@ -2,7 +2,7 @@
 import type { ConnectionProtector, MultiaddrConnection } from '@libp2p/interface';
 import type { LinkFaults } from './faulty-transport.ts';
 import type { Traffic } from './interface.ts';
-import { StreamLayer } from './stream-layer.ts';
+import { listPieces, StreamLayer } from './stream-layer.ts';
 
 /** A protector is libp2p's hook at this layer. This one leaves the bytes as they are. */
 export interface Wire extends ConnectionProtector {
@@ -19,6 +19,7 @@ export function createWire(faults: LinkFaults | null): Wire {
       // A circuit's bytes pass through the connection to its relay.
       if (socket.remoteAddr.toString().includes('/p2p-circuit')) return socket;
 
+      // With a listener, the socket no longer keeps bytes between the steps of the handshake; the layer does.
       socket.addEventListener('message', ({ data }) => {
         receivedBytes += data.byteLength;
       });
@@ -27,10 +28,9 @@ export function createWire(faults: LinkFaults | null): Wire {
         return socket.send(bytes);
       };
 
-      const write = faults?.shapeWrites(socket, send, () => layer.safeDispatchEvent('drain')) ?? send;
+      const write = faults?.shapeWrites(socket, send) ?? send;
       // A packet's length, ciphertext and tag would otherwise take a system call each.
-      const layer: StreamLayer = new StreamLayer(socket, (data) => write(Buffer.concat([...data])));
-      return layer;
+      return new StreamLayer(socket, (data) => write(Buffer.concat(listPieces(data))));
     },
   };
 }

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 const ENV = { PATH: `${process.env.PATH}:/usr/sbin:/sbin`, NO_COLOR: '1' };
-const PROGRAMS = ['conntrack', 'curl', 'dnsmasq', 'ip', 'nft', 'nsenter', 'setpriv'];
+const PROGRAMS = ['conntrack', 'curl', 'dnsmasq', 'ip', 'miniupnpd', 'nft', 'nsenter', 'setpriv'];
 const UNSHARE = ['--net', '--mount', '--propagation', 'private'];
 
 /** Both are reserved for documentation. */

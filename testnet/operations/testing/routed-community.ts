@@ -30,6 +30,8 @@ export interface Home {
   peerId(): string;
   /** Starts the node, after stopping it if it runs. Settings are `NAME=VALUE`. */
   start(...settings: string[]): Promise<void>;
+  stop(signal: NodeJS.Signals): Promise<void>;
+  readLog(): string;
   call<Name extends MethodName>(method: Name, params?: object): Promise<Result<Name>>;
 }
 
@@ -127,6 +129,8 @@ export function createHome(dir: string, n: number, machine: Machine): Home {
         200,
       );
     },
+    stop: (signal) => stopProgram(daemon!, signal),
+    readLog: () => readFileSync(join(dataDir, 'node.log'), 'utf8'),
     async call(method, params = {}) {
       const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
       const options = [...CURL_OPTIONS, '--header', 'content-type: application/json'];

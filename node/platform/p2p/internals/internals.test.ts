@@ -2,14 +2,15 @@
  * This folder uses private members of libp2p, which a patch release may change. If this test fails after an upgrade,
  * compare the method with its use here, and then record the new fingerprint.
  */
+
+import { createHash } from 'node:crypto';
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
 import { yamux } from '@libp2p/yamux';
-import { getClientStore } from './relay-stores.ts';
-import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { gossipService } from '../gossip.ts';
 import { createNames } from '../names.ts';
 import { watchGossipFrames } from './gossip-frames.ts';
+import { getClientStore } from './relay-stores.ts';
 
 /** The start of the SHA-256 of each method's source. */
 const FINGERPRINTS = {
@@ -29,7 +30,8 @@ const FINGERPRINTS = {
 
 const log = Object.assign(() => {}, { error() {}, trace() {}, newScope: () => log });
 const components = { logger: { forComponent: () => log }, events: new EventTarget() };
-const fingerprint = (method: unknown): string => createHash('sha256').update(String(method)).digest('hex').slice(0, 12);
+const fingerprint = (method: unknown): string =>
+  createHash('sha256').update(String(method)).digest('hex').slice(0, 12);
 
 function createRouter() {
   const options = { names: createNames('test'), topics: [], maxMessageBytes: 1_000, heartbeatMs: 1_000 };
@@ -39,9 +41,9 @@ function createRouter() {
 test('the private methods of gossipsub are the ones that were reviewed', () => {
   const router = createRouter();
 
-  expect(Object.fromEntries(Object.keys(FINGERPRINTS).map((name) => [name, fingerprint(router[name])]))).toEqual(
-    FINGERPRINTS,
-  );
+  expect(
+    Object.fromEntries(Object.keys(FINGERPRINTS).map((name) => [name, fingerprint(router[name])])),
+  ).toEqual(FINGERPRINTS);
 });
 
 test("the relay's stores are the ones that were reviewed", () => {
