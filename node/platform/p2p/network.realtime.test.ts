@@ -236,7 +236,8 @@ describe('links', () => {
     const a = await cluster.node();
     const dials = await Promise.allSettled(Array.from({ length: 40 }, () => cluster.raw(a)));
     expect(dials.filter(({ status }) => status === 'rejected')).toEqual([]);
-    await until('all up', () => a.upPeers().length === 40);
+    // These peers do not gossip, so on a busy machine the first are cut off before the last are up.
+    await until('all up', () => new Set(a.ups).size === 40);
   });
 
   it('refuses inbound connections over the limit', async () => {

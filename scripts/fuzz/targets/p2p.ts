@@ -17,6 +17,7 @@ import { createReader } from '../reader.ts';
 import { admissionTarget } from './admission.ts';
 import { channelTarget } from './channel.ts';
 import { packedFollowTarget } from './packed-follow.ts';
+import { upnpTarget } from './upnp.ts';
 
 const PEER = '12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
 const ADDRESSES = [
@@ -206,5 +207,6 @@ export const p2pTargets: readonly Target[] = [
   },
   channelTarget,
   admissionTarget,
+  upnpTarget,
   packedFollowTarget,
 ];
