@@ -47,6 +47,7 @@ export interface ChaosResult {
 
 /** In block spacings, beyond the finality depth. */
 const FIRST_FINAL_LIMIT_SPACINGS = 150;
+const PREPARED = 'transactions were final before the first fault';
 const POLL_MS = 500;
 const MAX_QUOTED_LOGS = 4;
 
@@ -101,6 +102,7 @@ function createContext(network: Network, run: Run): ChaosContext {
       figures.notBack = figures.notBack.filter((name) => !times.has(name));
       return times;
     },
+    restartAfterwards: network.faults.restartOnUndo,
     topHeight: async () => (await findLeader(network)).info.height,
     bar: (bar) => void run.bars.push(bar),
     conclude: (name, findings) => void run.checks.push(concludeCheck(name, findings)),
@@ -121,7 +123,12 @@ async function awaitFinalTransactions(network: Network, { print }: Run): Promise
   }
 
   const detail = final > 0 ? `${final} transactions` : `none within ${limitMs / 1000} s`;
-  return checkThat('transactions were final before the first fault', final > 0, detail);
+  return checkThat(PREPARED, final > 0, detail);
+}
+
+/** Programs know this check's violation by another name. */
+function restoreReleasedName(check: Check): Check {
+  return check.name === PREPARED ? { ...check, name: 'transactions are confirmed' } : check;
 }
 
 /** What a user's scenario throws, such as an assertion, fails the run. So does a network that has broken down. */
@@ -165,7 +172,7 @@ async function observeScenario(network: Network, run: Run): Promise<ChaosResult>
     durationMs: performance.now() - run.startMs,
     observation: verdict.observation,
     checks: [...checks, ...verdict.checks],
-    violations: [...listViolations(checks), ...verdict.violations],
+    violations: [...listViolations(checks.map(restoreReleasedName)), ...verdict.violations],
     bars: run.bars,
     figures: { ...figures, notBack: figures.notBack.filter((name) => !isBack(name)) },
     calibration: calibrate(),
@@ -182,6 +189,23 @@ async function observeScenario(network: Network, run: Run): Promise<ChaosResult>
   return { report: { ...report, logFiles, logLines }, timeline: { samples, events: [...run.events] } };
 }
 
+/** An error outside the scenario's promise would end the process with its faults in place, so it aborts the run instead. */
+function catchStrayErrors({ name }: Scenario): { signal: AbortSignal; release(): void } {
+  const controller = new AbortController();
+  const abort = (cause: unknown): void =>
+    controller.abort(
+      new WattmeshError({
+        code: 'CHECK_FAILED',
+        message: `an uncaught error ended the scenario ${name}: ${cause}`,
+        remedy: 'await every call in run(), and assert nothing in a timer',
+        cause,
+      }),
+    );
+
+  process.on('uncaughtException', abort);
+  return { signal: controller.signal, release: () => void process.off('uncaughtException', abort) };
+}
+
 /** Runs the scenario. However it ends, a testnet created for it is stopped, and any other is rid of its faults. */
 export async function runChaos(
   scenario: Scenario,
@@ -196,8 +220,10 @@ export async function runChaos(
 
   const figures: Figures = { notBack: [], faults: {}, backAtTipMs: [], oneTipMs: [] };
   const run: Run = { scenario, options, print, startMs: 0, events: [], figures, bars: [], checks: [] };
+  const strays = catchStrayErrors(scenario);
   const start: StartOptions = {
     ...options.start,
+    signal: AbortSignal.any([options.start.signal, strays.signal]),
     bound: opened !== null,
     // A testnet that still runs stays the default of the other commands.
     isPrivate: findRunning(currentTestnet()) !== null,
@@ -213,7 +239,7 @@ export async function runChaos(
     }
     return await observeScenario(network, run);
   } finally {
-    const left = (await network.close())?.left ?? [];
+    const left = (await network.close().finally(strays.release))?.left ?? [];
     if (left.length > 0) print(`still running: pid ${left.map(({ pid }) => pid).join(', ')}`);
   }
 }

@@ -43,6 +43,8 @@ export interface ChaosContext {
   log(text: string): void;
   /** Waits for a common tip and returns each node's time. Nodes that time out are a violation. */
   waitOneTip: Watch['waitOneTip'];
+  /** For a node that runs with a temporary setting. */
+  restartAfterwards(name: string): void;
   topHeight(): Promise<number>;
   bar(bar: TimingTarget): void;
   /** Adds a check of the scenario's own. */

@@ -44,9 +44,17 @@ export function createExplain(
   { manifest, nodes, stopped, lines, data }: Evidence,
   genesis: Genesis,
 ): Explain {
-  const disturbances = nodes.flatMap(({ node, activity }) =>
+  const recorded = nodes.flatMap(({ node, activity }) =>
     (activity?.disturbances ?? []).map((disturbance) => ({ node, ...disturbance })),
   );
+  // A stopped node cannot be asked since when; its last block shows that it still ran.
+  const absences = manifest.nodes
+    .filter(({ name }) => stopped.includes(name))
+    .map((node) => {
+      const last = data.blocks.findLast(({ author }) => findOwner(author, [node]) !== undefined);
+      return { node, cause: 'down' as const, fromMs: last?.timestampMs ?? 0, untilMs: null };
+    });
+  const disturbances = [...recorded, ...absences];
   const lastMeteredStep = lines.at(-1)?.step ?? -1;
 
   return ({ kind, step, parties = [] }) => {
@@ -57,10 +65,11 @@ export function createExplain(
         ? manifest.nodes.filter(({ oracle }) => oracle !== null)
         : parties.flatMap((account) => findOwner(account, manifest.nodes) ?? []);
 
-    const absent = owners.find(({ name }) => stopped.includes(name));
-    if (absent !== undefined) return `${absent.name} was stopped`;
     // The meters record a step before they publish its last reading.
     if (isReading && stopped.includes(METERS) && step >= lastMeteredStep) return 'the meters were stopped';
+    // Earlier faults of a stopped node are in its journal, which cannot be read.
+    const absent = owners.find(({ name }) => stopped.includes(name));
+    if (absent !== undefined) return `${absent.name} was stopped`;
     if (disturbances.length === 0) return null;
 
     // The market clock lags, so a window is open until a block closes it.
@@ -74,10 +83,10 @@ export function createExplain(
         (each.untilMs ?? Number.POSITIVE_INFINITY) >= fromMs,
     );
 
-    // Link faults and wrong clocks fork the chain for everybody, and a light node depends on the full node it follows.
+    // A full node's links or clock can fork the chain for everybody, and a light node depends on the full node it follows.
     const cause =
       during.find(({ node }) => owners.some(({ name }) => name === node.name)) ??
-      during.find((each) => each.cause === 'links' || each.cause === 'clock') ??
+      during.find((each) => !isLight(each.node) && (each.cause === 'links' || each.cause === 'clock')) ??
       during.find((each) => each.cause !== 'meter' && !isLight(each.node) && owners.some(isLight));
     return cause === undefined ? null : describeDisturbance(cause.node.name, cause);
   };

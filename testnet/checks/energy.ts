@@ -63,7 +63,7 @@ export function checkTotals(evidence: MarketEvidence): Check {
       exportWh += line.exportWh;
       const { importRegisterWh, exportRegisterWh } =
         delivered.get(step) ?? counters.get(step)?.[member] ?? {};
-      if (importRegisterWh === undefined) return [];
+      if (importRegisterWh === undefined || step < evidence.fromStep) return [];
 
       const isEqual = importWh === importRegisterWh && exportWh === exportRegisterWh;
       const text = `${node.name} has ${importWh} Wh import and ${exportWh} Wh export by step ${step} (meter: ${importRegisterWh} and ${exportRegisterWh})`;

@@ -14,6 +14,8 @@ export interface Subject {
   steps: number;
   /** The nodes, and `meters`, that a command has stopped or paused. */
   stopped: readonly string[];
+  /** The market is read at least up to this block, on which the nodes have agreed; default: the final one. */
+  height?: number | undefined;
 }
 
 export interface Evidence extends Subject, RunRecords {
@@ -39,9 +41,9 @@ const NO_DATA: ChainData = {
 
 async function readChain(
   source: { url: string; call: RpcCall },
-  { manifest, fromStep, steps, nodes, verification }: Omit<Evidence, 'data' | 'missing'>,
+  { manifest, fromStep, steps, nodes, verification, height = 0 }: Omit<Evidence, 'data' | 'missing'>,
 ): Promise<Pick<Evidence, 'data' | 'missing'>> {
-  const data = await collectFrom(source, { height: verification.height, steps });
+  const data = await collectFrom(source, { height: Math.max(height, verification.height), steps });
   const expired = listExpired(nodes).filter(({ step }) => step >= fromStep);
   const hasPolicyFile = manifest.policyFile !== undefined;
   return { data, missing: await findMissing(source.call, expired, { ...data, hasPolicyFile }) };

@@ -6,6 +6,8 @@ import { type Check, concludeCheck } from '../../node/outputs/reports/chain/chec
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { ignoreSilence, listSome, mapNodes, raceSignal } from './patient-call.ts';
 
+export const FINALITY = 'finality returns';
+
 /** With a bare quorum, finality waits twice for the weakest miner. In block spacings, beyond the finality depth. */
 const LIMIT_SPACINGS = 200;
 /** The wait ends early once too few miners have been mining, or only silent nodes have been left, for this long. */
@@ -25,6 +27,8 @@ export interface FinalityEvidence {
   afterHeight: number;
   nodes: NodeFinality[];
   waitedMs: number;
+  /** The caller's limit ended the wait before the chain had had its time. */
+  wasCutShort?: boolean;
 }
 
 export interface FinalityWait {
@@ -84,7 +88,8 @@ export async function awaitFinality(wait: FinalityWait, hadFault: boolean): Prom
     if (isBehind && describeShortage(nodes) === null) hopeMs = nowMs();
     const isHopeless = nowMs() - hopeMs > HOPELESS_SPACINGS * params.spacingMs;
     const isLate = evidence.waitedMs > chainLimitMs && performance.now() - realStartMs > LEAST_REAL_MS;
-    if (isHopeless || isLate || evidence.waitedMs > limitMs) return evidence;
+    if (isHopeless || isLate) return evidence;
+    if (evidence.waitedMs > limitMs) return { ...evidence, wasCutShort: true };
 
     await raceSignal(delay(POLL_MS), signal);
   }
@@ -101,7 +106,11 @@ export function checkFinality(evidence: FinalityEvidence): Check {
   const where = behind.length === nodes.length ? '' : ` on ${listSome(names)}`;
   const failure = `no block above ${afterHeight} became final${where} within ${Math.round(waitedMs / 1000)} s`;
 
-  return concludeCheck('finality returns', {
+  if (evidence.wasCutShort && behind.length > 0 && shortage === null) {
+    return concludeCheck(FINALITY, { unread: `${failure}; wait longer with --wait-seconds` });
+  }
+
+  return concludeCheck(FINALITY, {
     observed: nodes.length,
     evidence: `block ${finalHeight} is final on ${nodes.length} nodes, and was mined after any fault`,
     failure: behind.length > 0 && (shortage === null ? failure : `${failure}: ${shortage}`),

@@ -10,10 +10,12 @@ import { checkReadings } from './readings.ts';
 import { recordsCheck } from './records.ts';
 import { judgeVerification } from './verify.ts';
 
-/** Limits the evidence to the steps that final blocks have settled, and adds the causes. */
+/** Limits the evidence to the steps that the chain has settled or closed as empty, and adds the causes. */
 export function prepareEvidence(evidence: Evidence): MarketEvidence {
   const genesis = buildGenesis(evidence.manifest);
-  const steps = (evidence.data.settlements.at(-1)?.step ?? -1) + 1;
+  const { settlements, emptyRanges } = evidence.data;
+  const closed = Math.max((settlements.at(-1)?.step ?? -1) + 1, emptyRanges.at(-1)?.endStep ?? 0);
+  const steps = Math.min(evidence.steps, closed);
   const missing = evidence.missing.filter(({ step }) => step < steps);
 
   return { ...evidence, steps, missing, genesis, explain: createExplain(evidence, genesis) };

@@ -104,6 +104,11 @@ describe('planted faults', () => {
     expect(judge(silence).get(FEEDER).status).toBe('skipped');
   });
 
+  it('include a market so dead that the chain closes its steps as empty', () => {
+    const close = set(({ data }) => data, { settlements: [], emptyRanges: [{ firstStep: 0, endStep: 9 }] });
+    expect(judge(dropOrders, close).named('failed')).toEqual([ORDERS, READINGS]);
+  });
+
   it('include a feeder that never reports, and an agent that throws', () => {
     expect(judge(set(({ data }) => data, { feederChecks: [] })).named('failed')).toEqual([FEEDER]);
 

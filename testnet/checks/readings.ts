@@ -1,5 +1,7 @@
 /** Checks that the homes reported their readings, and states why any was estimated. */
+
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
+import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { BLOCK_GAP, countCauses, isBarred, isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
@@ -8,6 +10,8 @@ import { listSimulatedHomes } from './records.ts';
 
 const NAME = 'every undisturbed home reported every step';
 
+type Line = Pick<Settlement, 'member' | 'step' | 'substituted'>;
+
 function findCause({ genesis, data, explain }: MarketEvidence, member: string, step: number): string | null {
   const sent = { kind: 'reading' as const, step, parties: [member] };
 
@@ -15,13 +19,26 @@ function findCause({ genesis, data, explain }: MarketEvidence, member: string, s
   return explain(sent) ?? (isInBlockGap(genesis, data.blocks, sent) ? BLOCK_GAP : null);
 }
 
+/** A step without any order or reading is closed without settlements, and lacks the reading of every home. */
+function listEmptyLines({ data, fromStep, steps }: MarketEvidence, homes: ReadonlySet<string>): Line[] {
+  const lines: Line[] = [];
+  for (const { firstStep, endStep } of data.emptyRanges) {
+    for (let step = Math.max(firstStep, fromStep); step < Math.min(endStep, steps); step++) {
+      for (const member of homes) lines.push({ member, step, substituted: true });
+    }
+  }
+  return lines;
+}
+
 export function checkReadings(evidence: MarketEvidence): Check {
   const { manifest, nodes, data, fromStep, problems } = evidence;
   if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
 
-  // A node of an earlier release does not record what disturbed it.
+  // Without a node's activity, a fault cannot be told from a disturbance.
   const homes = listSimulatedHomes(nodes.filter(({ activity }) => activity !== null));
-  const lines = data.settlements.filter(({ member, step }) => homes.has(member) && step >= fromStep);
+  const lines = [...data.settlements, ...listEmptyLines(evidence, homes)].filter(
+    ({ member, step }) => homes.has(member) && step >= fromStep,
+  );
   const estimated = lines
     .filter(({ substituted }) => substituted)
     .map(({ member, step }) => ({ member, step, cause: findCause(evidence, member, step) }));
@@ -40,7 +57,7 @@ export function checkReadings(evidence: MarketEvidence): Check {
       silent.length > 0 &&
       `no reading, and no observed cause: ${listNames(silent.map(({ node, step }) => `${node} in step ${step}`))}`,
     unread: problems[0],
-    skip: lines.length === 0 ? 'no step of a simulated home is final' : summary,
+    skip: lines.length === 0 ? 'no simulated home has a record of a settled step' : summary,
     nodes: silent.map(({ node }) => node),
   });
 }

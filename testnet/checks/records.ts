@@ -30,7 +30,7 @@ export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'hou
   /** The settings that shape the home are the node's; the others are those of a new folder. */
   config: NodeConfig;
   model: HomeModel | undefined;
-  /** Null for a node of an earlier release. */
+  /** Null if the node keeps none: it runs an earlier release, or its journal is full. */
   activity: Result<'lab_getActivity'> | null;
 }
 
@@ -112,10 +112,13 @@ export function combineFlows({ manifest, nodes, lines }: RunRecords): FlowsOf {
 }
 
 function askActivity(call: RpcCall, range: StepRange): Promise<NodeRecord['activity']> {
-  return call('lab_getActivity', range).catch((error: unknown) => {
-    if (error instanceof WattmeshError && error.code === 'RPC_METHOD_NOT_FOUND') return null;
-    throw error;
-  });
+  return call('lab_getActivity', range).then(
+    (activity) => (activity.isFull ? null : activity),
+    (error: unknown) => {
+      if (error instanceof WattmeshError && error.code === 'RPC_METHOD_NOT_FOUND') return null;
+      throw error;
+    },
+  );
 }
 
 /** Of the nodes that answer. */

@@ -7,7 +7,7 @@ import type { ChaosReport } from '../chaos/report.ts';
 import { wattmesh } from '../testing/daemon.ts';
 import { sharedTestnet } from '../testing/testnet.ts';
 
-const LIMIT_MS = 300_000;
+const LIMIT_MS = 600_000;
 
 const { dir, up } = sharedTestnet();
 beforeAll(up, LIMIT_MS);

@@ -62,6 +62,12 @@ it("undoes an interrupted scenario's faults, and keeps the user's", async () => 
   }
 });
 
+it('undoes the faults of a scenario that forgets to await', async () => {
+  const path = writeScenario("await net.pause('n02'); net.kill('typo');");
+  expect((await wattmesh('testnet', 'chaos', path, '--dir', dir)).code).toBe(EXIT.checkFailed);
+  expect((await call('n02', 'node_info')).name).toBe('n02');
+});
+
 it('fails a scenario that throws and leaves too few miners, and says why', async () => {
   const path = writeScenario("await net.node('n03').call('mining_stop'); throw new Error('my assertion');");
   const { code, out } = await wattmesh('testnet', 'chaos', path, '--dir', dir, '--json');

@@ -4,13 +4,12 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { DAY_MS } from '../../node/platform/util/time.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { copyTestnet } from '../launcher/copy.ts';
 import { startBase } from '../launcher/start-base.ts';
-import { faultsPath, findTestnet, readClock, writeClock } from '../launcher/state.ts';
+import { findTestnet, readClock, writeClock } from '../launcher/state.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
 import { advance } from '../network/advance.ts';
 import { type Network, ownNetwork } from '../network/network.ts';
@@ -56,7 +55,7 @@ async function openNetwork(
 }
 
 async function save(network: Network, target: string): Promise<void> {
-  const { dir, manifest } = network.testnet;
+  const { dir } = network.testnet;
   if (existsSync(target) && readdirSync(target).length > 0) {
     throw new WattmeshError({
       code: 'TESTNET_EXISTS',
@@ -65,10 +64,10 @@ async function save(network: Network, target: string): Promise<void> {
     });
   }
   // The restart would end the faults unasked.
-  if (existsSync(faultsPath(dir)) || listStopped(dir, manifest.nodes).length > 0) {
+  if (network.faults.isActive()) {
     throw usageError(
-      'cannot save a testnet that has a fault',
-      'first undo it with heal, start, resume or skew',
+      'cannot save a testnet that has a fault or a stopped node',
+      'first undo it with heal, start, resume, skew or mining_start',
     );
   }
 

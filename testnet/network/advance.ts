@@ -13,7 +13,8 @@ import { listSides } from './faults.ts';
 import { listExited } from './injector.ts';
 import { listRunning, type NetworkParts, sleep } from './parts.ts';
 
-export type Goal = { steps: number } | { blocks: number } | { seconds: number };
+type ChainGoal = { steps: number } | { blocks: number } | { settledStep: number };
+export type Goal = ChainGoal | { seconds: number };
 
 /** Synchronising needs the chain's timers, and a tie needs a block; at this rate neither overshoots the goal by much. */
 export const CATCH_UP_RATE = 2;
@@ -79,11 +80,8 @@ async function hasSettled(genesis: Genesis, leader: Tip, step: number): Promise<
 
 type IsReached = (leader: Tip) => Promise<boolean> | boolean;
 
-async function defineGoal(
-  genesis: Genesis,
-  from: Tip,
-  goal: { steps: number } | { blocks: number },
-): Promise<IsReached> {
+async function defineGoal(genesis: Genesis, from: Tip, goal: ChainGoal): Promise<IsReached> {
+  if ('settledStep' in goal) return (leader) => hasSettled(genesis, leader, goal.settledStep);
   if ('blocks' in goal) return ({ info }) => info.height >= from.info.height + goal.blocks;
 
   let lastSettled = Math.max(-1, stepAt(genesis, from.info.marketClockMs));

@@ -1,6 +1,7 @@
 /** Injects faults into a testnet's processes, and remembers them so that they can be undone. */
+import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { type Faults, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { type Faults, faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { clearStopMark, listStopped, markStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -48,6 +49,10 @@ export interface Injector {
   skew(name: string, skewMs: number): Promise<void>;
   /** Keeps trying to send the stored faults to nodes that did not respond. */
   insist(names: readonly string[]): Promise<void>;
+  /** Has `undo` restart a node that runs with a temporary setting. */
+  restartOnUndo(name: string): void;
+  /** Whether a fault of this injector, or of anybody else, is still in effect. */
+  isActive(): boolean;
   /** Removes this injector's faults, and brings back those that it replaced. Ignores an interruption. */
   undo(): Promise<void>;
 }
@@ -58,6 +63,7 @@ interface State extends Pick<NetworkParts, 'testnet' | 'start'> {
   down: Set<string>;
   paused: Set<string>;
   idle: Set<string>;
+  altered: Set<string>;
   changes: { before: Faults; after: Faults }[];
 }
 
@@ -90,12 +96,13 @@ export function listExited({ dir, manifest }: Testnet): string[] {
 }
 
 /** The mark comes first, so that nobody takes the exit for a crash. */
-function prepareStop({ testnet, down, paused }: State, name: string): void {
+function prepareStop({ testnet, down, paused, idle }: State, name: string): void {
   if (!hasProcess(testnet, name)) throw notRunning(name);
 
   markStopped(processFolder(testnet.dir, name));
   down.add(name);
   paused.delete(name);
+  idle.delete(name);
 }
 
 async function stopNode(state: State, name: string): Promise<void> {
@@ -237,6 +244,7 @@ async function undoFaults(interrupted: State): Promise<void> {
   const { resume, start, setMining } = createProcessFaults(state);
   const runs = (name: string): boolean => hasProcess(testnet, name);
 
+  await Promise.all([...state.altered].filter(runs).map((name) => stopNode(state, name)));
   const results = await Promise.allSettled([
     ...[...paused].filter(runs).map(resume),
     changes.length > 0 &&
@@ -258,12 +266,18 @@ export function createInjector(
     down: new Set(),
     paused: new Set(),
     idle: new Set(),
+    altered: new Set(),
     changes: [],
   };
   return {
     ...createProcessFaults(state),
     ...createStoredFaults(state),
     insist: (names) => insist(state, names),
+    restartOnUndo: (name) => void state.altered.add(name),
+    isActive: () =>
+      state.idle.size > 0 ||
+      existsSync(faultsPath(testnet.dir)) ||
+      [...listStopped(testnet.dir, testnet.manifest.nodes), ...listExited(testnet)].length > 0,
     undo: () => undoFaults(state),
   };
 }

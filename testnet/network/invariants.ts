@@ -2,7 +2,7 @@
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
 import { findOwner } from '../checks/causes.ts';
-import { checkFinality, type FinalityEvidence } from '../checks/finality.ts';
+import { checkFinality, FINALITY, type FinalityEvidence } from '../checks/finality.ts';
 import type { Accounts, Held, TransactionOutside, Violation } from './ledger.ts';
 import type { Outcome } from './outcomes.ts';
 
@@ -157,9 +157,7 @@ export function judgeObservation(
     return concludeCheck(name, { ...findings, ...mergePlaces(violations), failure });
   });
   const final =
-    finality === null
-      ? concludeCheck('finality returns', { skip: 'the nodes share no tip' })
-      : checkFinality(finality);
+    finality === null ? concludeCheck(FINALITY, { skip: 'the nodes share no tip' }) : checkFinality(finality);
 
   return {
     checks: [...checks, final],

@@ -21,7 +21,7 @@ export interface HeightSample {
 }
 
 export interface Observer {
-  /** Polls the full nodes now and reads their new blocks. Returns those that responded, the highest first. */
+  /** Polls the full nodes now and reads their new blocks. Returns those that responded, by final block and then tip, the highest first. */
   look(): Promise<string[]>;
   /** The heights of each round, at `performance.now()`; null for a node that did not respond. */
   readonly samples: readonly HeightSample[];
@@ -32,6 +32,7 @@ interface State {
   listRunning(): readonly NodeAddress[];
   ledger: Ledger;
   heights: Map<string, number>;
+  finals: Map<string, number>;
   /** The lowest height that is read; the first answer sets it. */
   floor: number | null;
   isStopped: boolean;
@@ -46,6 +47,7 @@ async function readChain(state: State, address: NodeAddress): Promise<void> {
   const call = callAt(address);
   const info = await call('chain_getInfo', {});
   state.heights.set(name, info.height);
+  state.finals.set(name, info.finalHeight);
   if (address.isLight) return;
 
   state.floor ??= Math.max(0, info.finalHeight - HISTORY_BLOCKS);
@@ -113,8 +115,15 @@ export function startObserver(
   listRunning: State['listRunning'],
   ledger: Ledger,
 ): Observer {
-  const state: State = { listRunning, ledger, heights: new Map(), floor: null, isStopped: false };
-  const { heights } = state;
+  const state: State = {
+    listRunning,
+    ledger,
+    heights: new Map(),
+    finals: new Map(),
+    floor: null,
+    isStopped: false,
+  };
+  const { heights, finals } = state;
   const samples: HeightSample[] = [];
   const errors: unknown[] = [];
 
@@ -155,7 +164,7 @@ export function startObserver(
       if (errors.length > 0) throw errors[0];
 
       const answered = full.flatMap(({ name }) => (heights.has(name) ? name : []));
-      return answered.sort((a, b) => heights.get(b)! - heights.get(a)!);
+      return answered.sort((a, b) => finals.get(b)! - finals.get(a)! || heights.get(b)! - heights.get(a)!);
     },
     stop() {
       state.isStopped = true;

@@ -1,20 +1,22 @@
 /** Watches a network during its faults. Afterwards it waits for one tip, finality and every transaction, and judges. */
-import { stepAt } from '../../node/chain/market/windows.ts';
+
+import { openSteps, stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { processFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import type { Check } from '../../node/outputs/reports/chain/check.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { gatherEvidence } from '../checks/evidence.ts';
-import { awaitFinality } from '../checks/finality.ts';
+import { awaitFinality, checkFinality } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import { askDisturbances } from '../checks/records.ts';
 import { outputPath } from '../launcher/launcher.ts';
 import { tailOf } from '../launcher/log-lines.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { CATCH_UP_RATE } from './advance.ts';
+import { advance, CATCH_UP_RATE, findLeader } from './advance.ts';
 import { listSides } from './faults.ts';
 import { type FaultEvent, listExited } from './injector.ts';
 import { judgeObservation, listViolations, type Observation, type Question } from './invariants.ts';
@@ -27,6 +29,9 @@ import { waitForOneTip } from './tips.ts';
 const ONE_TIP_LIMIT_MS = 60_000;
 const OUTCOME_LIMIT_MS = 120_000;
 const POLL_MS = 250;
+/** A node notes its recovery at its next heartbeat. */
+const RECOVERY_NOTE_MS = 2000;
+const FORKING_FAULTS = ['attack', 'partition', 'one-way', 'pause', 'slow', 'skew'];
 const LOG_LINES = 8;
 /** The steps just before the watch began are judged too: a fault may leave no other undisturbed. */
 const EARLIER_STEPS = 8;
@@ -121,7 +126,23 @@ async function askOutcomes(
   }
 }
 
-async function observeRecovery(state: State): Promise<Observation> {
+/**
+ * Until the nodes have recovered, a fault excuses what they miss. So one whole step after that must show that the homes
+ * trade and report again. Returns a height at which it is settled; undefined if the network stalls, which fails the verdict.
+ */
+async function tradeAgain(state: State): Promise<number | undefined> {
+  const { genesis, clock } = state;
+  try {
+    await advance(state, { settledStep: openSteps(genesis, clock.nowMs() + RECOVERY_NOTE_MS).end });
+    return (await findLeader(state)).info.height;
+  } catch (error) {
+    if (!(error instanceof WattmeshError) || error.code !== 'TESTNET_STALLED') throw error;
+    state.splits.push({ invariant: 'the chain goes on', nodes: [], heights: [], detail: error.message });
+    return undefined;
+  }
+}
+
+async function observeRecovery(state: State): Promise<Observation & { height: number | undefined }> {
   const { testnet, clock, genesis, ledger, faults } = state;
   const { signal } = state.start;
 
@@ -144,8 +165,16 @@ async function observeRecovery(state: State): Promise<Observation> {
   const causes = disturbances.flatMap(({ cause, untilMs }) =>
     untilMs === null || untilMs > state.beganMs ? cause : [],
   );
-  const couldFork = faults.has('attack') || causes.some((cause) => cause !== 'down' && cause !== 'meter');
-  const hadRestarts = causes.includes('down') || listRunning(testnet).length < testnet.manifest.nodes.length;
+  const couldFork =
+    FORKING_FAULTS.some((fault) => faults.has(fault)) ||
+    causes.some((cause) => cause !== 'down' && cause !== 'meter');
+  const hadRestarts =
+    causes.includes('down') ||
+    ['kill', 'stop', 'corrupt'].some((fault) => faults.has(fault)) ||
+    listRunning(testnet).length < testnet.manifest.nodes.length;
+
+  const hasRecovered = finality !== null && checkFinality(finality).ok;
+  const height = hasRecovered && (couldFork || hadRestarts) ? await tradeAgain(state) : undefined;
 
   const limitMs = splits.length > 0 ? 0 : OUTCOME_LIMIT_MS;
   return {
@@ -157,6 +186,7 @@ async function observeRecovery(state: State): Promise<Observation> {
     splits: [...state.splits, ...splits],
     finality,
     finalBeforeFault: state.finalBeforeFault,
+    height,
     couldFork,
     hadRestarts,
   };
@@ -165,11 +195,12 @@ async function observeRecovery(state: State): Promise<Observation> {
 async function judge(state: State): Promise<Verdict> {
   const { testnet, genesis, clock, start } = state;
   const { dir, manifest } = testnet;
-  const observation = await observeRecovery(state);
+  const { height, ...observation } = await observeRecovery(state);
   const watched = judgeObservation(observation, manifest.nodes);
 
   const subject = {
     manifest,
+    height,
     fromStep: Math.max(0, stepAt(genesis, state.beganMs) - EARLIER_STEPS),
     steps: Math.max(0, stepAt(genesis, clock.nowMs())),
     stopped: listStopped(dir, manifest.nodes),

@@ -18,7 +18,7 @@ import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import { explainUnknownTariffs } from '../../node/outputs/reports/outcome.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
-import { ignoreSilence, listSome, mapNodes } from '../checks/patient-call.ts';
+import { ignoreSilence, listSome, mapNodes, raceSignal } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
 import { askPolicyComplete, ranOnly } from './policy.ts';
 import { awaitRecovery, type FinishedRun, judge } from './results.ts';
@@ -59,7 +59,7 @@ async function waitFor<T>(
 ): Promise<Polled<T>> {
   let shown = '';
   for (;;) {
-    const polled = await poll();
+    const polled = await raceSignal(poll(), signal);
     if ('value' in polled || Date.now() >= untilMs) return polled;
 
     if (polled.awaited !== shown) output.line(`Waiting for ${polled.awaited}`);
@@ -86,7 +86,6 @@ async function findTestnet(options: RemoteOptions): Promise<{
   addresses: NodeAddress[];
   steps: number | null;
   unknownTariffs: number;
-  stopped: string[];
 }> {
   const { url, waitMs = FIRST_NODE_LIMIT_MS } = options;
   const poll = async () => {
@@ -111,9 +110,7 @@ async function findTestnet(options: RemoteOptions): Promise<{
 
   const unknownTariffs = options.community ? 0 : found.value.withheldTariffs;
   for (const line of explainUnknownTariffs({ unknownTariffs })) options.output.line(`warning: ${line}`);
-  // Nodes of earlier releases do not say what was stopped.
-  const { steps, stopped = [] } = found.value;
-  return { manifest, addresses, steps, unknownTariffs, stopped };
+  return { manifest, addresses, steps: found.value.steps, unknownTariffs };
 }
 
 /** Searches back to `closeMs`, the end of the step's readings: a full block leaves the settlement to a later one. */
@@ -178,14 +175,24 @@ function createCatchUpPoll(addresses: readonly NodeAddress[], height: number): (
   };
 }
 
+/** What a command has stopped, according to the first full node that answers. Those of earlier releases name nothing. */
+async function askStopped({ addresses, startOptions: { signal } }: FinishedRun): Promise<string[]> {
+  for (const node of addresses.filter(({ isLight }) => !isLight)) {
+    const answer = await raceSignal(callOf(node)('lab_getTestnet', {}).catch(ignoreSilence), signal);
+    if (answer !== null) return answer.stopped ?? [];
+  }
+  return [];
+}
+
 async function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOptions): Promise<Check> {
   const name = `step ${run.steps - 1} settled and final`;
   const final = await waitFor(createFinalityPoll(run), untilMs, options);
   if ('awaited' in final) return checkThat(name, false, `gave up waiting for ${final.awaited}`);
 
   // A node that stays behind fails the verification, which names it.
+  const stopped = await askStopped(run);
   const catchUp = createCatchUpPoll(
-    run.addresses.filter(({ name }) => !run.listStopped().includes(name)),
+    run.addresses.filter(({ name }) => !stopped.includes(name)),
     final.value,
   );
   await waitFor(catchUp, Math.min(untilMs, Date.now() + RESTART_LIMIT_MS), options);
@@ -210,7 +217,8 @@ async function measureOwnEffect(run: FinishedRun, options: RemoteOptions): Promi
 export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
   const { dir, output, signal, waitMs } = options;
   const beganMs = Date.now();
-  const { manifest, addresses, steps: described, unknownTariffs, stopped } = await findTestnet(options);
+  const { manifest, addresses, steps: described, unknownTariffs } = await findTestnet(options);
+  const stopped: string[] = [];
   const preset = presetOf(manifest);
   const steps = options.steps ?? described ?? preset.steps;
   output.line(
@@ -233,6 +241,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
       ? Math.max(Date.now(), manifest.timeMs) + 2 * expectedMs(preset, steps) + RESTART_LIMIT_MS
       : beganMs + waitMs;
   const finished = await waitUntilFinal(run, untilMs, options);
+  stopped.push(...(await askStopped(run)));
   const finality = await awaitRecovery(run, { nowMs: Date.now, limitMs: untilMs - Date.now() });
 
   const restartLimitMs = Math.min(RESTART_LIMIT_MS, Math.max(0, untilMs - Date.now()));

@@ -4,6 +4,7 @@ import { localeOf } from '../../node/chain/protocol/locale.ts';
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
 import { memberNames } from '../../node/inputs/community/file/plan.ts';
+import { METERS } from '../../node/inputs/community/folder.ts';
 import { loadPublishedPrices } from '../../node/inputs/community/prices.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
 import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
@@ -39,7 +40,7 @@ import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import { awaitFinality, type FinalityEvidence, type FinalityWait } from '../checks/finality.ts';
 import { prepareEvidence } from '../checks/judge.ts';
-import { createPatientCalls, mapNodes } from '../checks/patient-call.ts';
+import { createPatientCalls, listSome, mapNodes } from '../checks/patient-call.ts';
 import { describeReadings } from '../checks/readings.ts';
 import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';
@@ -232,8 +233,12 @@ function writeBooks(
   };
   const paths = writeOutFiles(testnet.dir, files);
 
+  const absent = books.stopped.filter((name) => name !== METERS);
   const notes = [
     ...(data.complete ? [describeReadings(books)] : []),
+    ...(absent.length > 0
+      ? [`Stopped, so not verified, and with savings from metered energy alone: ${listSome(absent)}`]
+      : []),
     `Clock: ${summary.clockRate?.toFixed(1)} times real time`,
   ];
   const lines = output.isVerbose ? detailLines(summary, notes, paths) : closingLines(summary, notes);

@@ -27,14 +27,14 @@ function createDevControls({ clock, journal, assembly }: LiveNode, network: Netw
     links: () => rules,
     setLinks(next) {
       rules = next;
-      journal?.setFault('links', next.length > 0);
+      journal?.setLinks(next);
       network.setLinkPolicy(policyOf(next));
       log.warn({ rules: next }, 'development link rules set');
     },
     clockSkewMs: () => clock.skewMs,
     setClockSkew(ms) {
       clock.skewMs = ms;
-      journal?.setFault('clock', ms !== 0);
+      journal?.setSkew(ms);
       log.warn({ skewMs: ms }, 'clock skewed');
     },
   };

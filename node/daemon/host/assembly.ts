@@ -52,7 +52,7 @@ export interface LiveNode {
   member: LiveMember;
   history: ReturnType<typeof createHistory>;
   /** Null outside a testnet. */
-  journal: (Journal & Pick<DisturbanceWatch, 'setFault'>) | null;
+  journal: (Journal & Omit<DisturbanceWatch, 'stop'>) | null;
   repair: Repair;
   /** For callbacks only: the runtime is created after the network and miner that call it. */
   readonly runtime: () => Runtime;

@@ -159,9 +159,9 @@ function startJournal(
 
   clearStopMark(folder.root);
   const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
-  const { setFault, stop } = watchDisturbances(journal, core, metering);
+  const { stop, ...faults } = watchDisturbances(journal, core, metering);
   stack.push({ name: 'journal', stop });
-  return { ...journal, setFault };
+  return { ...journal, ...faults };
 }
 
 function openHousehold({ folder }: Assembly, journal: Journal | null): HouseholdFile {

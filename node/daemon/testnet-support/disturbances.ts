@@ -2,6 +2,7 @@
 
 import type { Core } from '../../chain/core/node.ts';
 import { deliveryStartMs } from '../../chain/market/windows.ts';
+import type { LinkRule } from '../../platform/p2p/link-rules.ts';
 import { chainClock, repeatEvery } from '../../platform/time/clock.ts';
 import { reportMeterDelay } from '../../platform/time/launcher-link.ts';
 import type { Metering } from '../roles/metering/metering.ts';
@@ -13,11 +14,18 @@ const HEARTBEAT_MS = 2000;
 const MAX_SILENCE_MS = 5000;
 /** Readings are due every 2 s. From 5 s of delay, the meters skip some and a step may close on an older one. */
 const MAX_METER_SILENCE_MS = 7000;
+/** Any real network has this much, so it excuses nothing. */
+const ORDINARY_DELAY_MS = 20;
+const ORDINARY_SKEW_MS = 500;
 
 export interface DisturbanceWatch {
-  /** Call it whenever a fault is set or removed. */
-  setFault(cause: 'links' | 'clock', isSet: boolean): void;
+  setLinks(rules: readonly LinkRule[]): void;
+  setSkew(skewMs: number): void;
   stop(): void;
+}
+
+function isDisturbing({ drop, swallow, delayMs, jitterMs, kbitPerSecond }: LinkRule): boolean {
+  return drop || swallow || kbitPerSecond !== null || delayMs + jitterMs > ORDINARY_DELAY_MS;
 }
 
 function watchMeter(journal: Journal, { chain }: Core, { store, meterId }: Metering): () => void {
@@ -64,16 +72,19 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
   });
   const stopMeter = metering && watchMeter(journal, core, metering);
 
+  const setFault = (cause: 'links' | 'clock', isSet: boolean): void => {
+    if (isSet === faults.has(cause)) return;
+
+    lastFaultMs = chainClock.wallMs();
+    if (!isSet) return void faults.delete(cause);
+
+    faults.add(cause);
+    journal.note({ event: 'disturbed', cause, fromMs: lastFaultMs, untilMs: null });
+  };
+
   return {
-    setFault(cause, isSet) {
-      if (isSet === faults.has(cause)) return;
-
-      lastFaultMs = chainClock.wallMs();
-      if (!isSet) return void faults.delete(cause);
-
-      faults.add(cause);
-      journal.note({ event: 'disturbed', cause, fromMs: lastFaultMs, untilMs: null });
-    },
+    setLinks: (rules) => setFault('links', rules.some(isDisturbing)),
+    setSkew: (skewMs) => setFault('clock', Math.abs(skewMs) > ORDINARY_SKEW_MS),
     stop() {
       stopBeats();
       stopMeter?.();

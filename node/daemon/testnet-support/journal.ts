@@ -110,6 +110,8 @@ export interface JournalContent {
   /** Beyond `MAX_TIPS`, only the last tip of each start, for its counters. */
   readonly entries: readonly JournalEntry[];
   readonly damagedLines: number;
+  /** Nothing more is recorded. */
+  readonly isFull: boolean;
 }
 
 /** Returns a function that parses only the lines added since its last call, and lets the node work between chunks. */
@@ -142,7 +144,7 @@ export function createJournalReader(dataDir: string): () => Promise<JournalConte
         else keep(entry);
       }
 
-      if (isLast) return { entries, damagedLines };
+      if (isLast) return { entries, damagedLines, isFull: offset >= MAX_BYTES };
       await setImmediate();
     }
   };

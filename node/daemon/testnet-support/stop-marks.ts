@@ -13,8 +13,9 @@ export function clearStopMark(folder: string): void {
   rmSync(join(folder, MARK), { force: true });
 }
 
-/** The marked nodes of the testnet in `dir`, and `meters` if they are marked. */
+/** The marked or removed nodes of the testnet in `dir`, and `meters` if they are marked. */
 export function listStopped(dir: string, nodes: readonly { name: string }[]): string[] {
   const names = [...nodes.map(({ name }) => name), METERS];
-  return names.filter((name) => existsSync(join(processFolder(dir, name), MARK)));
+  const isRemoved = (name: string): boolean => name !== METERS && !existsSync(processFolder(dir, name));
+  return names.filter((name) => isRemoved(name) || existsSync(join(processFolder(dir, name), MARK)));
 }

@@ -15,12 +15,13 @@ const POLL_MS = 500;
 
 const folderOf = ({ testnet }: ChaosContext, name: string) => dataFolder(nodeFolder(testnet.dir, name));
 
-/** The setting lasts until the node is next started from outside. */
 async function restartWithShortDepth(net: ScenarioNet, context: ChaosContext, name: string): Promise<void> {
   const path = folderOf(context, name).config;
   const original = readFileSync(path, 'utf8');
   const config = JSON.parse(original) as { chain?: object };
   await net.stop(name);
+  context.restartAfterwards(name);
+
   writeFileAtomic(path, JSON.stringify({ ...config, chain: { ...config.chain, reorgDepth: REORG_DEPTH } }));
   try {
     await net.start(name);

@@ -11,7 +11,7 @@ function changeAnswers(handlers: RpcHandlers, changes: Changes): RpcHandlers {
     method,
     async (...call: unknown[]) => {
       const answer = await Reflect.get(handlers, method)(...call);
-      return { ...answer, ...change(answer) };
+      return { ...answer, ...(change as (answer: unknown) => object)(answer) };
     },
   ]);
   return { ...handlers, ...Object.fromEntries(changed) };

@@ -88,7 +88,7 @@ function readRecord(
 
 function readActivity(
   { core }: NodeAccess,
-  { entries }: JournalContent,
+  { entries, isFull }: JournalContent,
   range: StepRange,
 ): Result<'lab_getActivity'> {
   // A sealed order stays secret until its step has cleared.
@@ -99,6 +99,7 @@ function readActivity(
     decided: entries.flatMap((entry) => (entry.event === 'decided' ? entry.trade : [])).filter(isServed),
     refused: entries.flatMap((entry) => (entry.event === 'refused' ? entry.refusal : [])).filter(isServed),
     disturbances: listDisturbances(entries),
+    isFull,
   };
 }
 

@@ -44,6 +44,7 @@ export const labActivityMethods = {
           )
           .describe('transactions that this node refused or dropped; without parties, its own'),
         disturbances: z.array(disturbance()).describe('of all steps'),
+        isFull: z.boolean().describe('the journal has reached 32 MiB, and records nothing more'),
       }),
     example: () => ({
       params: { steps: 1 },
@@ -51,6 +52,7 @@ export const labActivityMethods = {
         decided: [{ kind: 'order' as const, step: 0, energyWh: 750 }],
         refused: [],
         disturbances: [],
+        isFull: false,
       },
     }),
   }),

@@ -124,7 +124,7 @@ export function lostCheck(
   const mined = blocks.reduce((sum, { transactions }) => sum + transactions, 0);
   return concludeCheck(name, {
     observed: mined + expired.length,
-    evidence: `${mined} in final blocks; expired: ${countCauses(causes.filter((cause) => cause !== null)) || 'none'}`,
+    evidence: `${mined} in blocks; expired: ${countCauses(causes.filter((cause) => cause !== null)) || 'none'}`,
     failure:
       lost.length > 0 && `${lost.length} expired although blocks were mined in time: ${ids.join(', ')}`,
     skip: 'no transaction is final yet',
