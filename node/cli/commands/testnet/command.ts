@@ -5,7 +5,7 @@ import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
 import { JSON_OPTION, withTestnetOptions } from '../../options.ts';
 import { VERBOSE_OPTION } from '../../start-options.ts';
 import type { LaunchArguments } from './actions.ts';
-import { withDescriptionOptions } from './description-options.ts';
+import { describesTestnet, withDescriptionOptions } from './description-options.ts';
 import { faultCommands, NODE_NAME } from './faults.ts';
 import { folderCommand } from './folder.ts';
 import { reportCommand } from './report.ts';
@@ -79,7 +79,10 @@ function upCommand(y: Argv): Argv {
         .example('$0 testnet up', 'Start the demo, or the stopped nodes of a running testnet')
         .example('$0 testnet up --meter n03=tasmota:kitchen', 'n03 reads tele/kitchen/SENSOR')
         .example('$0 testnet up --preset demo --dir ./net --json', 'Print JSON for scripts'),
-    async (args) => (await import('./actions.ts')).up(args),
+    async (args) => {
+      if (!describesTestnet(args)) args.dir ??= (await import('./inventory-actions.ts')).findResumable();
+      await (await import('./actions.ts')).up(args);
+    },
   );
 }
 

@@ -29,6 +29,19 @@ const GROUPS = {
   Processes: ['nodes-per-process'],
 };
 
+/** Whether an option was given that shapes the testnet. */
+export function describesTestnet(args: DescriptionArguments): boolean {
+  const shaping = [
+    ...Object.values(GROUPS).flat(),
+    'policy',
+    'protect-members',
+    'prices',
+    'meter',
+    'port-base',
+  ];
+  return Object.entries(args).some(([name, value]) => value !== undefined && shaping.includes(name));
+}
+
 export function withDescriptionOptions<T>(y: Argv<T>): Argv<T & DescriptionArguments> {
   const community = withDetailGroups(y, GROUPS)
     .option('preset', {

@@ -15,7 +15,7 @@ import {
   openedFolder,
   resolveLinks,
 } from '../../../../testnet/launcher/locate.ts';
-import { findTestnet } from '../../../../testnet/launcher/state.ts';
+import { findTestnet, livingSupervisor } from '../../../../testnet/launcher/state.ts';
 import { STOP_GRACE_MS } from '../../../../testnet/launcher/up.ts';
 import { downLine } from '../../../../testnet/run/run.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -74,6 +74,14 @@ export async function clean({ yes }: { yes: boolean }): Promise<void> {
     rmSync(dir, { recursive: true });
   }
   printLine(`Deleted ${unused.length} ${unused.length === 1 ? 'testnet' : 'testnets'}.`);
+}
+
+/** The most recent testnet, if it runs in the background. */
+export function findResumable(): string | undefined {
+  const dir = currentTestnet();
+  if (dir === null || livingSupervisor(dir) !== null) return undefined;
+
+  return inspectTestnet(dir).state === 'running' ? dir : undefined;
 }
 
 /** A line for each testnet besides `dir` that has a process. */
