@@ -5,6 +5,7 @@ import type { BlockInput } from '../market/context.ts';
 import { executeBlock } from '../market/pipeline.ts';
 import { checkSupported } from '../market/upgrade.ts';
 import { type Violation, violation } from '../market/violation.ts';
+import { computeRoot } from '../protocol/batched-roots.ts';
 import {
   blockId,
   compareTransactions,
@@ -75,7 +76,7 @@ function computeRoots(
     state,
     receipts,
     transactionsRoot: transactionsRoot(transactions),
-    receiptsRoot: Receipts.hashTreeRoot(receipts),
+    receiptsRoot: computeRoot(Receipts, receipts),
     stateRoot: state.root(),
     minersRoot: state.minersRoot(),
   };

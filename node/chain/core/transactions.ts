@@ -1,5 +1,5 @@
 /** Transactions from peers and from this node's own clients. */
-import { decode, encode, transactionIdHex } from '../protocol/codec.ts';
+import { decode, encode, prepareIds, transactionIdHex } from '../protocol/codec.ts';
 import type { Transaction } from '../protocol/types.ts';
 import { MAX_BATCH, TransactionBatch } from '../protocol/wire.ts';
 import { admit, emit, type Machine, penalise } from './machine.ts';
@@ -17,6 +17,7 @@ export function onTransactionGossip(
   const batch = decode(TransactionBatch, message.bytes);
   let verdict: 'accept' | 'ignore' | 'reject' = batch === null || batch.length === 0 ? 'reject' : 'ignore';
 
+  prepareIds(batch ?? []);
   for (const transaction of batch ?? []) {
     const admission = admit(machine, transaction);
     if (admission.outcome === 'invalid') {

@@ -2,8 +2,9 @@
 import { digest64 } from '@chainsafe/as-sha256';
 import type { Node } from '@chainsafe/persistent-merkle-tree';
 import type { CompositeType } from '@chainsafe/ssz';
-import { ListCompositeType } from '@chainsafe/ssz';
+import { ContainerType, ListCompositeType } from '@chainsafe/ssz';
 import { concatBytes, equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { computeRoot, computeRoots } from './batched-roots.ts';
 import {
   Bytes32,
   Header,
@@ -112,7 +113,7 @@ export function blockId(header: Header): Uint8Array {
   const known = blockIds.get(header);
   if (known !== undefined) return known;
 
-  const id = Header.hashTreeRoot(header);
+  const id = computeRoot(Header, header);
   blockIds.set(header, id);
   return id;
 }
@@ -138,7 +139,7 @@ export function bodyRoot(body: TransactionBody): Uint8Array {
   const known = bodyRoots.get(body);
   if (known !== undefined) return known;
 
-  const root = TransactionBody.hashTreeRoot(body);
+  const root = computeRoot(TransactionBody, body);
   bodyRoots.set(body, root);
   return root;
 }
@@ -152,6 +153,28 @@ export function transactionId(transaction: Transaction): Uint8Array {
   const id = digest64(concatBytes(bodyRoot(transaction.body), signaturesRoot));
   transactionIds.set(transaction, id);
   return id;
+}
+
+/** Has the root of the transaction whose body has this root. */
+const SignedRoot = new ContainerType({ body: Bytes32, signatures: Transaction.fields.signatures });
+
+/** Computes the missing ids of a batch together, which is faster than one by one. */
+export function prepareIds(transactions: readonly Transaction[]): void {
+  const due = transactions.filter((transaction) => !transactionIds.has(transaction));
+  if (due.length < 2) return;
+
+  const roots = computeRoots(
+    TransactionBody,
+    due.map(({ body }) => body),
+  );
+  const ids = computeRoots(
+    SignedRoot,
+    due.map(({ signatures }, i) => ({ body: roots[i]!, signatures })),
+  );
+  for (const [i, transaction] of due.entries()) {
+    bodyRoots.set(transaction.body, roots[i]!);
+    transactionIds.set(transaction, ids[i]!);
+  }
 }
 
 /** The id in hex, cached because it is the key of every transaction map. */
@@ -169,6 +192,7 @@ export function transactionsRoot(transactions: readonly Transaction[]): Uint8Arr
   const known = transactionsRoots.get(transactions);
   if (known !== undefined) return known;
 
+  prepareIds(transactions);
   const root = TransactionIds.hashTreeRoot(transactions.map(transactionId));
   transactionsRoots.set(transactions, root);
   return root;

@@ -27,7 +27,7 @@ export type Extensible<F extends Fields, X extends Fields> = CompositeType<
   isExtendedTree(node: Node): boolean;
 };
 
-class ExtensibleContainer extends ContainerType<Fields> {
+export class ExtensibleContainer extends ContainerType<Fields> {
   readonly base: ContainerType<Fields>;
   readonly extended: ContainerType<Fields>;
   override readonly fixedSize = null;
@@ -52,7 +52,7 @@ class ExtensibleContainer extends ContainerType<Fields> {
     const spare = getNode(node, this.extended.getPropertyGindex(this.added)!);
     return !spare.isLeaf() || spare.root.some((byte) => byte !== 0);
   }
-  private ofValue(value: unknown) {
+  ofValue(value: unknown) {
     return (value as Value | null)?.[this.added] === undefined ? this.base : this.extended;
   }
   private ofTree(node: Node) {

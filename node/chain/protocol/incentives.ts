@@ -1,5 +1,6 @@
 /** SSZ types of announced levies and rewards; from version 7 (docs/protocol/incentives.md). */
-import { ContainerNodeStructType, ContainerType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
+import { ContainerType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
+import { StructType } from './batched-roots.ts';
 import { Uint32, Uint64 } from './ssz-basic.ts';
 
 /** The most steps that can be announced at once: two days of one-minute steps. */
@@ -13,10 +14,7 @@ const RATES = {
   sharedRewardMicroEurPerKwh: Uint32,
 };
 
-export const AnnouncedStep = new ContainerNodeStructType(
-  { step: Uint32, ...RATES },
-  { typeName: 'AnnouncedStep' },
-);
+export const AnnouncedStep = new StructType({ step: Uint32, ...RATES }, { typeName: 'AnnouncedStep' });
 
 export const AnnouncePayload = new ContainerType(
   { entries: new ListCompositeType(AnnouncedStep, MAX_ANNOUNCED_STEPS) },
@@ -24,7 +22,7 @@ export const AnnouncePayload = new ContainerType(
 );
 
 /** The highest levies announced since a member's last reading, and the amount it has paid on estimates since then. */
-const OpenLevy = new ContainerNodeStructType(
+const OpenLevy = new StructType(
   { member: Uint32, importLevyMicroEurPerKwh: Uint32, exportLevyMicroEurPerKwh: Uint32, paidNanoEur: Uint64 },
   { typeName: 'OpenLevy' },
 );

@@ -1,6 +1,7 @@
 /** Parameters of the chain's price prediction, in genesis (docs/protocol.md, section 11.2). */
 import type { ValueOf } from '@chainsafe/ssz';
-import { ContainerNodeStructType, ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
+import { ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
+import { StructType } from './batched-roots.ts';
 import { Int32, Uint8, Uint16 } from './ssz-basic.ts';
 
 /** Steps that a prediction looks ahead. */
@@ -11,10 +12,7 @@ export const MAX_PRICE_ROWS = 2048;
 export const FORECAST_RING = 64;
 
 /** The last band whose `from` is at most the value applies; below the first band the factor is 1.00. */
-export const FactorBand = new ContainerNodeStructType(
-  { from: Int32, factorBps: Uint16 },
-  { typeName: 'FactorBand' },
-);
+export const FactorBand = new StructType({ from: Int32, factorBps: Uint16 }, { typeName: 'FactorBand' });
 const FactorBands = new ListCompositeType(FactorBand, 16);
 
 /** White-box factors. A value missing from a table has the factor 1.00. */

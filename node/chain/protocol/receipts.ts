@@ -1,7 +1,8 @@
 /** Receipts: the results of executing a block, under `receiptsRoot`. */
 
 import type { ValueOf } from '@chainsafe/ssz';
-import { ContainerNodeStructType, ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
+import { ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
+import { StructType } from './batched-roots.ts';
 import { extensible, extensibleList } from './extensible.ts';
 import { SettledIncentives } from './incentives.ts';
 import { PostingReceipt } from './membership.ts';
@@ -52,7 +53,7 @@ export const ClearingReceipt = new ContainerType(
     /** Sealed orders that were not revealed. */
     unrevealed: Uint32,
     zonePrices: new ListCompositeType(
-      new ContainerNodeStructType({ zone: Uint8, priceMicroEurPerKwh: Int32 }, { typeName: 'ZonePrice' }),
+      new StructType({ zone: Uint8, priceMicroEurPerKwh: Int32 }, { typeName: 'ZonePrice' }),
       MAX_ZONES,
     ),
   },
@@ -122,7 +123,7 @@ export const SettlementLine = extensible(
 );
 
 /** Comparison of the sum of the members' meters with the feeder meter. */
-export const FeederCheck = new ContainerNodeStructType(
+export const FeederCheck = new StructType(
   {
     step: Uint32,
     feederImportWh: Uint53,
@@ -245,7 +246,7 @@ export const Receipts = new ContainerType(
     actions: extensibleList(RegulatorAction, MAX_ACTIONS),
     /** Steps closed as an outage, as [first, end). */
     emptyRanges: new ListCompositeType(
-      new ContainerNodeStructType({ first: Uint32, end: Uint32 }, { typeName: 'StepRange' }),
+      new StructType({ first: Uint32, end: Uint32 }, { typeName: 'StepRange' }),
       8,
     ),
     predictionInputs: new ListCompositeType(PredictionInputs, 8),

@@ -2,6 +2,7 @@
 import { type ByteViews, ContainerType, type Type, type ValueOf } from '@chainsafe/ssz';
 import { equalBytes } from '../../platform/util/bytes.ts';
 import { createLru, type Lru } from '../../platform/util/lru.ts';
+import { computeRoot } from './batched-roots.ts';
 
 type Fields = Record<string, Type<unknown>>;
 type Value<F extends Fields> = ValueOf<ContainerType<F>>;
@@ -59,7 +60,7 @@ export class SharedContainerType<F extends Fields> extends ContainerType<F> {
   }
 
   override hashTreeRoot(value: Value<F>): Uint8Array {
-    const root = this.roots.get(value) ?? super.hashTreeRoot(value);
+    const root = this.roots.get(value) ?? computeRoot(this, value);
     this.roots.set(value, root);
     return root;
   }

@@ -7,6 +7,7 @@
 import type { CompositeViewDU, ValueOf } from '@chainsafe/ssz';
 import { SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import type { Authorities } from './authority-types.ts';
+import { hashTree } from './batched-roots.ts';
 import { encodeTree, memoiseByBytes } from './codec.ts';
 import type { AnnouncedStep } from './incentives.ts';
 import { FORECAST_RING, PREDICTION_STEPS } from './prediction-params.ts';
@@ -333,7 +334,7 @@ function wrap(view: StateView, known: Known = { ...NOTHING_KNOWN }): StateStore 
     },
     root() {
       view.commit();
-      return view.hashTreeRoot();
+      return hashTree(view.node);
     },
     serialize() {
       view.commit();

@@ -2,7 +2,6 @@
 
 import type { ValueOf } from '@chainsafe/ssz';
 import {
-  ContainerNodeStructType,
   ContainerType,
   ListBasicType,
   ListCompositeType,
@@ -10,6 +9,7 @@ import {
   VectorCompositeType,
 } from '@chainsafe/ssz';
 import { Authorities, MAX_ORACLES } from './authority-types.ts';
+import { StructType } from './batched-roots.ts';
 import { extensible } from './extensible.ts';
 import { IncentiveState } from './incentives.ts';
 import { MeterRecord, PostingState } from './membership.ts';
@@ -34,12 +34,12 @@ import {
 export const REVEAL_AUTHORS = 3;
 
 /** Balance is credit minus debit; both only grow. */
-export const Balance = new ContainerNodeStructType(
+export const Balance = new StructType(
   { creditNanoEur: Uint64, debitNanoEur: Uint64 },
   { typeName: 'Balance' },
 );
 
-export const Account = new ContainerNodeStructType(
+export const Account = new StructType(
   {
     creditNanoEur: Uint64,
     debitNanoEur: Uint64,
@@ -68,20 +68,20 @@ export const Account = new ContainerNodeStructType(
   { typeName: 'Account' },
 );
 
-export const OrderEntry = new ContainerNodeStructType(
+export const OrderEntry = new StructType(
   { account: Uint32, sequence: Uint16, side: Uint8, energyWh: Uint32, limitMicroEurPerKwh: Int32 },
   { typeName: 'OrderEntry' },
 );
-export const ObservationEntry = new ContainerNodeStructType(
+export const ObservationEntry = new StructType(
   { oracle: Uint8, temperatureCentiC: Int32, wholesaleMicroEurPerKwh: Int32 },
   { typeName: 'ObservationEntry' },
 );
-export const ReadingEntry = new ContainerNodeStructType(
+export const ReadingEntry = new StructType(
   { account: Uint32, importRegisterWh: Uint53, exportRegisterWh: Uint53 },
   { typeName: 'ReadingEntry' },
 );
 /** A contract on chain, before delivery. */
-export const ContractEntry = new ContainerNodeStructType(
+export const ContractEntry = new StructType(
   {
     seller: Uint32,
     /** The contract's sequence numbers for the seller and the buyer. */
@@ -96,12 +96,12 @@ export const ContractEntry = new ContainerNodeStructType(
   { typeName: 'ContractEntry' },
 );
 /** A sealed order that was not revealed yet. */
-export const SealedEntry = new ContainerNodeStructType(
+export const SealedEntry = new StructType(
   { account: Uint32, sequence: Uint16, commitment: Bytes32 },
   { typeName: 'SealedEntry' },
 );
 /** A member's agreed trades with other members in a step. */
-export const Position = new ContainerNodeStructType(
+export const Position = new StructType(
   {
     account: Uint32,
     boughtWh: Uint53,
@@ -144,7 +144,7 @@ export const PendingPolicy = new ContainerType(
   { fromStep: Uint32, policy: Policy },
   { typeName: 'PendingPolicy' },
 );
-export const PendingChange = new ContainerNodeStructType(
+export const PendingChange = new StructType(
   {
     fromStep: Uint32,
     /** A value of `CHANGE`. */
@@ -161,13 +161,10 @@ export const PendingChange = new ContainerNodeStructType(
 /** Maximum offences recorded per miner; more would add no information. */
 export const MAX_OFFENCES_PER_MINER = 8;
 /** A proven equivocation: two blocks by one author on the same parent. */
-export const Offence = new ContainerNodeStructType(
-  { author: Uint32, parent: Bytes32 },
-  { typeName: 'Offence' },
-);
+export const Offence = new StructType({ author: Uint32, parent: Bytes32 }, { typeName: 'Offence' });
 
 /** Scalars of the market that are not part of one step. */
-export const MarketScalars = new ContainerNodeStructType(
+export const MarketScalars = new StructType(
   {
     nextToClear: Uint32,
     nextToSettle: Uint32,
@@ -186,7 +183,7 @@ export const MarketScalars = new ContainerNodeStructType(
 );
 
 /** The price prediction's record of a settled step. */
-export const PriceRow = new ContainerNodeStructType(
+export const PriceRow = new StructType(
   {
     /** 0: the row is empty. */
     stepPlus1: Uint32,
@@ -227,7 +224,7 @@ export const VersionSchedule = new ContainerType(
 export const NO_UPGRADES: Readonly<VersionSchedule> = { activated: [], pending: [] };
 
 /** A cleared contract or auction fill; the buyer's price includes fees. */
-const Agreement = new ContainerNodeStructType(
+const Agreement = new StructType(
   {
     seller: Uint32,
     buyer: Uint32,
@@ -237,7 +234,7 @@ const Agreement = new ContainerNodeStructType(
   },
   { typeName: 'Agreement' },
 );
-const Offer = new ContainerNodeStructType({ seller: Uint32, energyWh: Uint32 }, { typeName: 'Offer' });
+const Offer = new StructType({ seller: Uint32, energyWh: Uint32 }, { typeName: 'Offer' });
 
 /** The terms of a step as they were at clearing, kept until it settles. */
 export const ClearedStep = new ContainerType(

@@ -8,13 +8,13 @@ import {
   BooleanType,
   ByteListType,
   ByteVectorType,
-  ContainerNodeStructType,
   ContainerType,
   ListBasicType,
   ListCompositeType,
   UnionType,
 } from '@chainsafe/ssz';
 import { AuthorityChange, MAX_ORACLES, MAX_REGULATORS } from './authority-types.ts';
+import { StructType } from './batched-roots.ts';
 import { extensible } from './extensible.ts';
 import { AnnouncePayload } from './incentives.ts';
 import { LocalTerms } from './local-terms.ts';
@@ -76,7 +76,7 @@ export const SignedHeader = new ContainerType(
 
 // ── Members and policy ──────────────────────────────────────────────────────────────────────────────────────────────
 
-export const Member = new ContainerNodeStructType(
+export const Member = new StructType(
   {
     key: Bytes32,
     meterKey: Bytes32,
@@ -99,16 +99,13 @@ export const Member = new ContainerNodeStructType(
   { typeName: 'Member' },
 );
 
-export const Miner = new ContainerNodeStructType({ member: Uint32, key: Bytes32 }, { typeName: 'Miner' });
+export const Miner = new StructType({ member: Uint32, key: Bytes32 }, { typeName: 'Miner' });
 export const Miners = new ListCompositeType(Miner, MAX_MINERS);
 
-export const Tier = new ContainerNodeStructType(
-  { threshold: Uint32, factorBps: Uint16 },
-  { typeName: 'Tier' },
-);
+export const Tier = new StructType({ threshold: Uint32, factorBps: Uint16 }, { typeName: 'Tier' });
 
 /** The retail price of energy in part of the week, in local time. */
-export const TariffBand = new ContainerNodeStructType(
+export const TariffBand = new StructType(
   {
     /** Bit 0 Monday .. bit 6 Sunday. */
     weekdays: Uint8,

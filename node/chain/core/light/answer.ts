@@ -3,6 +3,7 @@
 import { Tree } from '@chainsafe/persistent-merkle-tree';
 import { toHex } from '../../../platform/util/bytes.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
+import { computeRoot } from '../../protocol/batched-roots.ts';
 import {
   type BlockFacts,
   MAX_FOLLOWED,
@@ -32,7 +33,7 @@ export function prepareServedBlock(given: {
   const { fields } = Receipts;
   const facts = {
     ...receipts,
-    predictionsRoot: fields.predictions.hashTreeRoot(predictions),
+    predictionsRoot: computeRoot(fields.predictions, predictions),
     predictionInputsRoot: fields.predictionInputs.hashTreeRoot(predictionInputs),
   };
 

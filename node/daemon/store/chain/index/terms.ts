@@ -1,5 +1,6 @@
 /** The terms under which a block is indexed (docs/adr/0038-indexes-and-running-totals.md). */
 import { ACTION_KINDS } from '../../../../chain/protocol/action-kinds.ts';
+import { computeRoots } from '../../../../chain/protocol/batched-roots.ts';
 import { transactionId } from '../../../../chain/protocol/codec.ts';
 import { type Receipts, RegulatorAction, Trade } from '../../../../chain/protocol/receipts.ts';
 import type { Block } from '../../../../chain/protocol/types.ts';
@@ -62,7 +63,7 @@ export function termsOfReceipts(receipts: Receipts): Uint8Array[] {
     ...distinct([...clearings, ...settlements].map(({ step }) => step)).map(TERMS.step),
     ...distinct(traders).map(TERMS.account),
     ...distinct(trades.map(({ kind }) => kind)).map(TERMS.tradeKind),
-    ...trades.map((trade) => TERMS.id(Trade.hashTreeRoot(trade))),
+    ...computeRoots(Trade, trades).map(TERMS.id),
     ...actions.flatMap((action) => [RegulatorAction.hashTreeRoot(action), action.transaction].map(TERMS.id)),
   ];
 }
