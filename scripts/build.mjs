@@ -30,6 +30,7 @@ import {
   TESTNET_ON_DEMAND,
 } from './bundle-plugins.mjs';
 import { licencesText, packageOf } from './licences.mjs';
+import { sharedShapes } from './shared-shapes.mjs';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 export const DIST = join(ROOT, 'dist');
@@ -49,7 +50,12 @@ const PROGRAMS = {
   'exogenous-worker': 'node/lab/studies/market/exogenous-worker.ts',
   'holiday-program': 'node/inputs/tariffs/holiday-program.ts',
 };
-const BUILD_SCRIPTS = ['scripts/build.mjs', 'scripts/bundle-plugins.mjs', 'scripts/licences.mjs'];
+const BUILD_SCRIPTS = [
+  'scripts/build.mjs',
+  'scripts/bundle-plugins.mjs',
+  'scripts/licences.mjs',
+  'scripts/shared-shapes.mjs',
+];
 /** Every bundle depends on these. */
 const BUILD_INPUTS = ['package.json', 'package-lock.json', ...BUILD_SCRIPTS];
 /** In dist/: the licences of the packages that are in the bundles. */
@@ -153,7 +159,7 @@ const cachedOptions = {
   lineLimit: 500,
   alias: { 'string-width': './node/cli/help-width.ts' },
   supported: { 'dynamic-import': false },
-  plugins: CACHED_PLUGINS,
+  plugins: [...CACHED_PLUGINS, sharedShapes],
 };
 
 /** esbuild leaves other characters in regular expressions. A single one doubles the memory that V8 needs for the file. */
@@ -179,6 +185,7 @@ async function bundle(name, entry, options) {
     chunkNames: 'part-[hash]',
     write: false,
     metafile: true,
+    plugins: [sharedShapes],
     ...options,
   });
   return {
