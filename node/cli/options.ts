@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { holdsUser } from '../platform/util/addresses.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
+import { MAX_RUN_STEPS } from '../platform/util/time.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 
 type CamelCase<Name> = Name extends `${infer Head}-${infer Rest}`
@@ -71,13 +72,13 @@ export function checkSeed(seed: string): string {
   throw usageError(`invalid seed "${seed}"`, 'use a non-negative integer, for example --seed 42');
 }
 
-/** Returns `steps` unchanged. Throws USAGE unless it is undefined or a positive integer. */
+/** Returns `steps` unchanged. Throws USAGE unless it is undefined or a possible length of a run. */
 export function checkSteps(steps: number | undefined): number | undefined {
-  if (steps === undefined || (Number.isInteger(steps) && steps >= 1)) return steps;
-  throw usageError(`invalid --steps ${steps}`, 'use an integer of at least 1');
+  if (steps === undefined || (Number.isInteger(steps) && steps >= 1 && steps <= MAX_RUN_STEPS)) return steps;
+  throw usageError(`invalid --steps ${steps}`, `use an integer from 1 to ${MAX_RUN_STEPS}`);
 }
 
-/** Like `checkSteps`, for any other count option. */
+/** Like `checkSteps`, for a count without a maximum. */
 export function checkCount(count: number | undefined, option: string, least = 1): number | undefined {
   if (count === undefined || (Number.isInteger(count) && count >= least)) return count;
   throw usageError(`invalid ${option} ${count}`, `use an integer of at least ${least}`);

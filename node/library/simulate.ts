@@ -1,5 +1,6 @@
 /** `wattmesh simulate run` as a function. The simulator is loaded on the first call. */
 import * as z from 'zod';
+import { MAX_RUN_STEPS } from '../platform/util/time.ts';
 import type { SavingsReport } from '../lab/studies/savings/types.ts';
 import { checkOptions } from './check-options.ts';
 import type { SimulateOptions } from './simulate-options.ts';
@@ -10,7 +11,7 @@ const Options = z
     variant: z.string().min(1),
     preset: z.string(),
     marketOnly: z.boolean(),
-    steps: z.int().min(1),
+    steps: z.int().min(1).max(MAX_RUN_STEPS),
     warmUpDays: z.int().min(0),
     date: z.string(),
     startHour: z.int().min(0),

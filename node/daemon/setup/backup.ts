@@ -1,5 +1,5 @@
 /** Backs up and restores what peers cannot supply: keys, settings, the register and the billing folder. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
@@ -7,7 +7,14 @@ import { awaitsAdmission, type DataFolder } from '../../inputs/config/data-folde
 import { readJsonFile } from '../../inputs/config/json-file.ts';
 import { readNodeConfig } from '../../inputs/config/layers.ts';
 import { createFiles } from '../../platform/files/atomic-write.ts';
-import { decodeText, MAX_BYTES, MIB, readFileLimited, readTextFile } from '../../platform/files/read-file.ts';
+import {
+  decodeText,
+  MAX_BYTES,
+  MIB,
+  readFileLimited,
+  readTextFile,
+  rethrowTooLarge,
+} from '../../platform/files/read-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { closedMonths } from '../store/closed-months.ts';
 import { type Digests, digestOf, isInside, listFiles, recordBackup, relativeName } from './backup-record.ts';
@@ -179,7 +186,54 @@ function unpackBilling(folder: DataFolder, backupPath: string, billing: Record<s
   });
 }
 
-/** JSON5 is too slow for years of statements, so it only reads edited files and explains invalid ones. */
+/** JSON5's parser needs about 45 bytes of memory for each byte. */
+const MAX_JSON5_BYTES = MIB;
+/** What an edit by hand leaves: lines that are commented out, and a comma before a closing bracket. */
+const COMMENT_LINES = /\n[ \t]*\/\/[^\n]*/g;
+const TRAILING_COMMAS = /,(?=[ \t\r]*\n\s*[}\]])/g;
+
+function readTail(path: string): string {
+  const tail = Buffer.alloc(4096);
+  const file = openSync(path, 'r');
+  try {
+    readSync(file, tail, { position: statSync(path).size - tail.length });
+  } finally {
+    closeSync(file);
+  }
+  // An editor may have saved the file as UTF-16.
+  return tail.toString('latin1').replaceAll('\0', '');
+}
+
+function readLargeBackup(path: string): z.infer<typeof Backup> {
+  const refuse = (reason: string) =>
+    new WattmeshError({
+      code: 'CONFIG_INVALID',
+      message: `${path}: ${reason}`,
+      remedy: 'copy the backup again, or restore another one',
+    });
+
+  // A copy that was cut short is refused without loading it. One above the size limit is refused for that, below.
+  if (statSync(path).size <= MAX_BYTES.records && !/\n\}|\}\s*$/.test(readTail(path)))
+    throw refuse('the backup is incomplete: its end is missing');
+
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(
+      readTextFile(path, MAX_BYTES.records).replace(COMMENT_LINES, '').replace(TRAILING_COMMAS, ''),
+    );
+  } catch (cause) {
+    rethrowTooLarge(cause, 'CONFIG_INVALID');
+    // The parser's message would quote the text around the error, which may contain a secret key.
+    throw cause instanceof SyntaxError
+      ? refuse('not JSON; only a backup of up to 1 MiB may be JSON5')
+      : cause;
+  }
+
+  const { data, error } = Backup.safeParse(parsed);
+  if (error) throw refuse(`${error.issues[0]!.path.join('.')}: ${error.issues[0]!.message}`);
+  return data;
+}
+
 function readBackup(path: string): z.infer<typeof Backup> {
   if (!existsSync(path)) {
     throw new WattmeshError({
@@ -188,11 +242,10 @@ function readBackup(path: string): z.infer<typeof Backup> {
       remedy: 'specify the file that "wattmesh data backup" wrote',
     });
   }
-  try {
-    return Backup.parse(JSON.parse(readTextFile(path, MAX_BYTES.records)));
-  } catch {
-    return readJsonFile(path, Backup, MAX_BYTES.records);
-  }
+
+  return statSync(path).size > MAX_JSON5_BYTES
+    ? readLargeBackup(path)
+    : readJsonFile(path, Backup, MAX_BYTES.records);
 }
 
 const inUse = (message: string): WattmeshError =>

@@ -6,7 +6,7 @@ import { BPS_ONE } from '../../chain/protocol/units.ts';
 import { localDayStartUtcMs } from '../../platform/time/local-time.ts';
 import { editDistance } from '../../platform/util/edit-distance.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { COMMUNITY_TIME_ZONE, HOUR_MS } from '../../platform/util/time.ts';
+import { COMMUNITY_TIME_ZONE, HOUR_MS, MAX_RUN_STEPS } from '../../platform/util/time.ts';
 import { findLongString, isObject, LONG_STRING, linesOfKeys } from './json-text.ts';
 import { MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
 
@@ -15,7 +15,6 @@ const MAX_UINT16 = 65_535;
 const STEP_MINUTES = [5, 15, 60];
 /** Italy's current daylight saving rules date from 1996. */
 export const FIRST_YEAR = 1996;
-const MAX_STEPS = 1_000_000;
 
 /** A parsed Prosumers configuration; omitted keys take that project's defaults. */
 export interface SeedConfig {
@@ -262,7 +261,7 @@ export function parseSeedConfig(text: string): SeedConfig {
   const stepMinutes = settingOf(source, 'step_minutes');
   if (!STEP_MINUTES.includes(stepMinutes as number)) failAt(source, 'step_minutes', 'expected 5, 15 or 60');
   const stepsPerHour = 60 / (stepMinutes as number);
-  const steps = amount(source, 'hours', { scale: stepsPerHour, min: 1, max: MAX_STEPS });
+  const steps = amount(source, 'hours', { scale: stepsPerHour, min: 1, max: MAX_RUN_STEPS });
   const difficulty = count(source, 'blockchain.difficulty', 0, 64);
   const price = settingOf(source, 'price_forecaster.price_type');
   if (price !== 'PUN' && price !== 'NORD') {

@@ -29,3 +29,6 @@ export function addMonths(month: string, count: number): string {
   const index = 12 * Number(month.slice(0, 4)) + Number(month.slice(5)) - 1 + count;
   return `${Math.floor(index / 12)}-${String((index % 12) + 1).padStart(2, '0')}`;
 }
+
+/** The longest study or testnet run: 28 years of 15-minute steps. */
+export const MAX_RUN_STEPS = 1_000_000;

@@ -119,6 +119,23 @@ it('restores a node from a backup, into an empty folder only', async () => {
   expect(await data('again', 'delete', 'everything', '--yes')).toMatchObject({ code: 4 });
 });
 
+it('refuses a large backup that is cut short or broken, and restores one that was edited by hand', async () => {
+  await data('node', 'backup', '--out', at('saved'));
+  const genesis = `{"a": [1,\n], "b": "${'x'.repeat(2_000_000)}",\n// c\n}`;
+  const text = JSON.stringify({ ...JSON.parse(readFileSync(at('saved'), 'utf8')), genesis }, null, 2);
+  const restore = (content: string) => {
+    writeFileSync(at('copy'), content);
+    return data('again', 'restore', at('copy'));
+  };
+
+  expect((await restore(text.slice(0, 1_500_000))).err).toContain('its end is missing');
+  expect((await restore(text.replace('"keys":', '"keys"'))).err).toMatch(/^(?!.*secret).*not JSON/s);
+  expect(existsSync(at('again'))).toBe(false);
+
+  expect(await restore(text.replace(/\n}$/, ',\n  // "deleted": 1\n}'))).toMatchObject({ code: 0 });
+  expect(readFileSync(at('again/genesis.json'), 'utf8') === genesis).toBe(true);
+});
+
 it('exports from a damaged readings folder, and deletes the copy that its recovery kept', async () => {
   const store = await openStore(at('node'), ['m1']);
   await store.add(readingOf(1), ARRIVAL);

@@ -16,7 +16,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { loadCommunityOption } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { checkAddress, checkCount, checkSteps } from '../../options.ts';
+import { checkAddress, checkCount } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { checkPolicyOption, printPolicyWarnings } from '../../policy-actions.ts';
 import { writeReport } from '../report/actions.ts';
@@ -125,7 +125,7 @@ export function concludeRun(
 }
 
 export async function report(args: ReportArguments): Promise<void> {
-  const steps = checkSteps(args.steps);
+  const steps = checkCount(args.steps, '--steps');
   const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds', 0);
   const target = chooseTarget(args);
   const copy = await loadCommunityOption({ community: args.community, prices: args.prices });
