@@ -48,14 +48,12 @@ const PROGRAMS = {
   'strategy-worker': 'node/daemon/roles/member/strategy-worker.ts',
   'price-worker': 'node/daemon/roles/member/price-worker.ts',
   'exogenous-worker': 'node/lab/studies/market/exogenous-worker.ts',
+  'compare-worker': 'node/lab/studies/compare/worker.ts',
   'holiday-program': 'node/inputs/tariffs/holiday-program.ts',
 };
-const BUILD_SCRIPTS = [
-  'scripts/build.mjs',
-  'scripts/bundle-plugins.mjs',
-  'scripts/licences.mjs',
-  'scripts/shared-shapes.mjs',
-];
+const BUILD_SCRIPTS = ['build', 'bundle-plugins', 'licences', 'shared-shapes'].map(
+  (name) => `scripts/${name}.mjs`,
+);
 /** Every bundle depends on these. */
 const BUILD_INPUTS = ['package.json', 'package-lock.json', ...BUILD_SCRIPTS];
 /** In dist/: the licences of the packages that are in the bundles. */
@@ -272,7 +270,7 @@ function listBundles(sources, complete) {
   const programs = (entries, options) =>
     Object.entries(entries).map(([name, entry]) => {
       // The daemon logs fatal errors with source locations.
-      const hasMap = complete || !['cli-main', 'holiday-program'].includes(name);
+      const hasMap = complete || !['cli-main', 'compare-worker', 'holiday-program'].includes(name);
       return { name, hasMap, build: () => bundle(name, entry, { ...options, sourcemap: hasMap }) };
     });
   return [

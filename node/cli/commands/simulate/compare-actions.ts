@@ -15,6 +15,7 @@ import {
   compareMarkdown,
   summaryText,
 } from '../../../lab/studies/compare/table.ts';
+import { planThreads } from '../../../lab/studies/compare/threads.ts';
 import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { periodText } from '../../../outputs/reports/closing.ts';
@@ -105,10 +106,15 @@ export async function compare(args: CompareArguments): Promise<void> {
   let done = 0;
   const customPolicies: SchemePolicyReport[] = [];
   const comparison = await withInterrupt((signal) =>
-    runComparison({ ...choice, onPolicyReport: (report) => customPolicies.push(report) }, signal, (seed) => {
-      done++;
-      printNote(`seed ${seed}: ${done} of ${choice.seeds.length} communities`);
-    }),
+    runComparison(
+      { ...choice, onPolicyReport: (report) => customPolicies.push(report) },
+      signal,
+      (seed) => {
+        done++;
+        printNote(`seed ${seed}: ${done} of ${choice.seeds.length} communities`);
+      },
+      planThreads(choice.seeds.length),
+    ),
   );
   const document = {
     ...compareDocument(choice, comparison),

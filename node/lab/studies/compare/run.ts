@@ -37,6 +37,7 @@ import { runStudy, type SettledStep } from '../market/run.ts';
 import { warmUp } from '../objectives/warm-up.ts';
 import { withPolicyFile } from '../policy.ts';
 import type { RuleFile } from './rule-file.ts';
+import { mapSeeds, type SeedThreads } from './threads.ts';
 
 /** The reference for paired differences and replicas; it runs without a policy. */
 export const REFERENCE_RULE: RuleName = 'kda';
@@ -190,12 +191,12 @@ function countStores(result: SchemeResult, { community, genesis, steps }: SeedRu
 }
 
 /** All schemes on one community, by name. */
-async function compareSeed(
+export async function compareSeed(
   choice: CompareChoice,
-  community: StudiedCommunity,
+  seed: string,
   signal: AbortSignal,
 ): Promise<{ results: Map<string, { result: SchemeResult; worseOff: WorseOff[] }>; reference: SeedRun }> {
-  const { seed } = community;
+  const community = studyCommunity({ ...choice, seed });
   const shared = { choice, signal, standAlone: [] };
   const reference = await runSeed(community, { ...shared, rule: REFERENCE_RULE, policy: 'none' });
   const { genesis, steps } = reference;
@@ -233,20 +234,35 @@ export async function runComparison(
   choice: CompareChoice,
   signal: AbortSignal,
   onSeed: (seed: string) => void,
+  threads?: SeedThreads,
 ): Promise<Comparison> {
+  // Users' rules, policies, prices and communities hold functions or state, which cannot pass to a worker.
+  const { file, prices, policies } = choice;
+  const hasFiles =
+    file || prices || choice.community || policies.some((each) => policyChoiceOf(each).policyFile);
+
+  let first: SeedRun | undefined;
+  const bySeed = await mapSeeds(choice.seeds, {
+    threads: hasFiles ? undefined : threads,
+    workerData: { ...choice, onPolicyReport: undefined },
+    signal,
+    onSeed,
+    async runHere(seed, stop) {
+      const { results, reference } = await compareSeed(choice, seed, stop);
+      first ??= reference;
+      return results;
+    },
+  });
+
   const schemes = schemesOf(choice).map((scheme): SchemeRuns => ({ scheme, results: [], worseOff: [] }));
-  let first: SeedRun | null = null;
-  for (const seed of choice.seeds) {
-    const community = studyCommunity({ ...choice, seed });
-    const { results, reference } = await compareSeed(choice, community, signal);
+  for (const results of bySeed) {
     for (const { scheme, results: list, worseOff } of schemes) {
       const held = results.get(scheme.name)!;
       list.push(held.result);
       worseOff.push(...held.worseOff);
     }
-    first ??= reference;
-    onSeed(seed);
   }
+
   const { community, genesis, steps } = first!;
   const { forecast, sizing, battery, label } = knowledgeOf(community, choice);
   const title = `${community.preset.name}, seed ${community.seed}, ${REFERENCE_RULE} without a policy`;
