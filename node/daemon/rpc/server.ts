@@ -215,7 +215,11 @@ function addRoutes(parts: Parts): void {
   });
 }
 
-async function answer(parts: Parts, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+async function answer(
+  parts: Parts,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<FastifyReply | string> {
   const { load, limits } = parts;
   load.requests += 1;
   if (load.inFlight >= limits.maxInFlight) {
@@ -228,7 +232,10 @@ async function answer(parts: Parts, request: FastifyRequest, reply: FastifyReply
     const access = accessOf.get(request.raw) ?? 'read';
     const body = await parts.dispatcher.handle(text, { access, subscriptions: null });
     if (body === null) return reply.code(204).send();
-    return reply.type('application/json').header('cache-control', 'no-store').send(body);
+
+    // Returning the reply would make its promise watch the stream, and Fastify parses a type without a charset.
+    reply.type('application/json; charset=utf-8').header('cache-control', 'no-store');
+    return body;
   } finally {
     load.inFlight -= 1;
   }
