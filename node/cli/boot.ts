@@ -10,7 +10,12 @@ export async function main(argv: readonly string[]): Promise<void> {
   if (argv.length === 1 && argv[0] === '--version') return console.log(VERSION);
 
   const runsCommand = !argv.some((word) => ['--help', '-h', 'help', '--version'].includes(word));
-  const [name = 'help'] = runsCommand ? commandWords(argv) : [];
+  const [name = 'help', action] = runsCommand ? commandWords(argv) : [];
+  if (name === 'simulate' && action === 'run') {
+    const { delegateStudy } = await import('./study-process.ts');
+    if (await delegateStudy(argv)) return;
+  }
+
   const { loadBundle } = await import('../platform/files/cached-bundle.ts');
   program ??= loadBundle(new URL('./cli-main.cjs', import.meta.url), `cli-${name}`);
 

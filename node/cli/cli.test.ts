@@ -173,7 +173,7 @@ describe('the command line', () => {
     [['testnet', 'corrupt', 'n03', '--bytes', '1001'], '--bytes must be an integer from 1'],
     [['testnet', 'up', '--zone', 'NORD'], '--zone needs --prices'],
     [['testnet', 'run', '--steps', '0'], 'invalid --steps 0'],
-    [['simulate', 'run', '--market-only', '--steps', '1000001'], 'invalid --steps 1000001'],
+    [['testnet', 'run', '--steps', '1000001'], 'invalid --steps 1000001'],
     [['testnet', 'run', '--speed', '0'], 'invalid --speed 0'],
     [['testnet', 'run', '--speed', '2', '--keep'], '--speed cannot be used with --keep'],
     [['testnet', 'logs', '--level', 'loud'], 'Choices: "trace"'],

@@ -1,7 +1,7 @@
 /** `wattmesh simulate run` as a function. The simulator is loaded on the first call. */
 import * as z from 'zod';
-import { MAX_RUN_STEPS } from '../platform/util/time.ts';
 import type { SavingsReport } from '../lab/studies/savings/types.ts';
+import { MAX_RUN_STEPS } from '../platform/util/time.ts';
 import { checkOptions } from './check-options.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 

@@ -1,4 +1,4 @@
-/** The resources that one `wattmesh` command uses, over all its threads. */
+/** The resources that one `wattmesh` command uses, over all its threads and a study's own process. */
 import { execFileSync } from 'node:child_process';
 
 const PRINT_USAGE =
@@ -9,6 +9,12 @@ export function usageOf(wattmesh: string, argv: readonly string[]): { seconds: n
     encoding: 'utf8',
     stdio: 'pipe',
   });
-  const usage = JSON.parse(output.trimEnd().split('\n').at(-1)!) as NodeJS.ResourceUsage;
-  return { seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6, peakMb: (usage.maxRSS * 1024) / 1e6 };
+
+  const total = { seconds: 0, peakMb: 0 };
+  for (const line of output.match(/\{"userCPUTime".*/g)!) {
+    const usage = JSON.parse(line) as NodeJS.ResourceUsage;
+    total.seconds += (usage.userCPUTime + usage.systemCPUTime) / 1e6;
+    total.peakMb += (usage.maxRSS * 1024) / 1e6;
+  }
+  return total;
 }
