@@ -5,6 +5,7 @@ import { readConfig } from '../../node/inputs/community/configured.ts';
 import { type PolicyChoice, policyChoiceOf } from '../../node/inputs/community/policy-choice.ts';
 import { PRICE_UNITS, pickReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
 import { checkOptions } from '../../node/library/check-options.ts';
+import { MAX_RUN_STEPS } from '../../node/platform/util/time.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import type { TestnetDescription } from '../setup/description.ts';
 import type { TestnetOptions } from './interface.ts';
@@ -34,7 +35,7 @@ const Options = z
     date: text,
     startHour: z.int().min(0),
     warmUpDays: z.int().min(0),
-    steps: z.int().min(1),
+    steps: z.int().min(1).max(MAX_RUN_STEPS),
     dir: text,
     sizeCheck: z.boolean(),
     portBase: z.int().min(1).max(65_535),
