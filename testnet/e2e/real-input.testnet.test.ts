@@ -19,7 +19,7 @@ const QUARTERS = Array.from({ length: 192 }, (_, i) => 60 + 40 * (i % 4) + Math.
 const PRICES = `<Publication_MarketDocument xmlns="urn:iec62325.351:tc57wg16:451-3:publicationdocument:7:3">
 <type>A44</type><TimeSeries><in_Domain.mRID codingScheme="A01">10Y1001A1001A73I</in_Domain.mRID>
 <currency_Unit.name>EUR</currency_Unit.name><price_Measure_Unit.name>MWH</price_Measure_Unit.name>
-<Period><timeInterval><start>2025-11-11T23:00Z</start><end>2025-11-13T23:00Z</end></timeInterval>
+<Period><timeInterval><start>2025-08-14T22:00Z</start><end>2025-08-16T22:00Z</end></timeInterval>
 <resolution>PT15M</resolution>
 ${QUARTERS.map((price, i) => `<Point><position>${i + 1}</position><price.amount>${price}</price.amount></Point>`).join('\n')}
 </Period></TimeSeries></Publication_MarketDocument>`;
@@ -47,7 +47,7 @@ it('bills the energy of a used meter at the hourly means of a price file', async
   onTestFinished(remove);
   const file = join(dir, '..', 'entsoe.xml');
   writeFileSync(file, PRICES);
-  const options = ['--dir', dir, '--prices', file, '--date', '2025-11-12', '--meter', 'n12=tasmota:plug'];
+  const options = ['--dir', dir, '--prices', file, '--date', '2025-08-15', '--meter', 'n12=tasmota:plug'];
   const { nodes } = await ask<{ nodes: UpNode[] }>('testnet', 'up', ...options);
   const { dataDir, rpc } = nodes[11]!;
   const { genesis } = readGenesis(join(dataDir, 'genesis.json'), { development: false });
