@@ -249,6 +249,7 @@ function openMeter(
       file,
       firstStep,
       model: options.model,
+      mainMeter: options.mainMeter,
     });
     return { ...meter, onTip: (tip) => meter.onTip(tip).filter(({ step }) => acceptsReading(step)) };
   }

@@ -1,6 +1,7 @@
 /** Dependencies of a member's services. */
 
 import type { Core } from '../../../chain/core/node.ts';
+import type { SimulatedMainMeter } from '../metering/household-meter.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import type { Signer, Verifier } from '../../../chain/protocol/signing.ts';
 import type {
@@ -61,6 +62,8 @@ export interface MemberServicesOptions {
   observations?: ObservationSource | undefined;
   /** Readings come by MQTT; absent: from the simulated household of the configuration. */
   metering?: Metering | undefined;
+  /** For a simulated household that is read directly; absent: there is no main meter. */
+  mainMeter?: SimulatedMainMeter | undefined;
   /** Receives asynchronous errors. */
   onError?: ((error: unknown) => void) | undefined;
   recorder?: AgentRecorder | undefined;

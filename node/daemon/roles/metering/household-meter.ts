@@ -1,6 +1,7 @@
 /** The simulated household of a member and its meter. */
 
 import type { Core } from '../../../chain/core/node.ts';
+import type { HomePreview } from '../../../home/agent/main-meter-model.ts';
 import { calendarMs, readingWindow, stepAt, stepsPerDay } from '../../../chain/market/windows.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import { batteryPowerW, HEATING_TYPES } from '../../../chain/protocol/households.ts';
@@ -10,7 +11,7 @@ import type { Agent, Home } from '../../../home/agent/interface.ts';
 import { cloudyPvW } from '../../../home/forecast/cloudy-pv.ts';
 import { expectedLoadW } from '../../../home/forecast/load-profile.ts';
 import { clearSkyPvW } from '../../../home/forecast/solar.ts';
-import { createHousehold } from '../../../home/household/household.ts';
+import { createHousehold, type Household } from '../../../home/household/household.ts';
 import { type HomeModel, hasWaterHeater } from '../../../home/household/model.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { createClearness } from '../../../inputs/feeds/clearness.ts';
@@ -84,6 +85,24 @@ export interface Meter {
   stop?(): void;
 }
 
+/** Joins the simulated homes of one process behind a main meter. */
+export interface SimulatedMainMeter {
+  connect(account: number, preview: (step: number) => HomePreview): void;
+  /** Call before delivering a step. */
+  follow(step: number): void;
+}
+
+function previewStep(genesis: Genesis, household: Household, agent: Agent, step: number): HomePreview {
+  const before = household.snapshot();
+  const planned = household.deliver(
+    { startMs: calendarMs(genesis, step), durationMs: genesis.params.stepNominalMs },
+    { battery: agent.guide(step), flexibleWh: agent.flexibleWh(step) },
+  );
+  household.restore(before);
+
+  return { following: agent.following, storedWh: before.storedWh, planned };
+}
+
 export function createMeter(given: {
   config: NodeConfig;
   genesis: Genesis;
@@ -92,6 +111,7 @@ export function createMeter(given: {
   model?: HomeModel | undefined;
   agent: Agent;
   file: HouseholdFile;
+  mainMeter?: SimulatedMainMeter | undefined;
   /** A member that joined later is metered from this step on; its registers are 0 until then. */
   firstStep: number;
 }): Meter {
@@ -108,6 +128,7 @@ export function createMeter(given: {
   }
   let readUntil = saved === null ? firstStep : saved.step + 1;
   let unsent = saved;
+  given.mainMeter?.connect(account, (step) => previewStep(genesis, household, agent, step));
 
   const reading = (step: number, registers: { importRegisterWh: number; exportRegisterWh: number }) => {
     const payload = { ...registers, telemetryRoot: new Uint8Array(32), attested: true };
@@ -128,6 +149,7 @@ export function createMeter(given: {
       // After an outage the household simulates the gap unguided; its registers include the unread energy.
       const first = delivered - readUntil <= MAX_CLOCK_JUMP_STEPS ? readUntil : delivered - 1;
       for (let step = first; step < delivered; step++) {
+        given.mainMeter?.follow(step);
         const guide =
           readUntil === step ? { battery: agent.guide(step), flexibleWh: agent.flexibleWh(step) } : undefined;
         const startMs = calendarMs(genesis, step);

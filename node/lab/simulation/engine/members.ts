@@ -1,6 +1,7 @@
 /** The members' services of a simulated community: the daemon's own, over simulated links and time. */
 
 import type { Notice } from '../../../chain/core/events.ts';
+import type { SimulatedMainMeter } from '../../../daemon/roles/metering/household-meter.ts';
 import { intentTopic } from '../../../chain/protocol/negotiation-wire.ts';
 import type { Verifier } from '../../../chain/protocol/signing.ts';
 import type { Genesis, Transaction } from '../../../chain/protocol/types.ts';
@@ -226,4 +227,6 @@ export interface HouseholdNode {
   strategy?: NegotiationStrategy | undefined;
   /** Source of this node's oracle reports. Default: the seeded climate and prices. */
   observations?: ObservationSource;
+  /** Shared by all nodes of one run. Default: none. */
+  mainMeter?: SimulatedMainMeter | undefined;
 }

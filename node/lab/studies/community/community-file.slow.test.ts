@@ -1,4 +1,6 @@
 import { parse } from 'csv-parse/sync';
+import { loadRunPrices } from '../../../inputs/community/prices.ts';
+import { presetOf } from '../../../inputs/community/configured.ts';
 import { expect, it } from 'vitest';
 import { Genesis } from '../../../chain/protocol/types.ts';
 import { pastOf } from '../../../daemon/roles/member/household-history.ts';
@@ -69,4 +71,36 @@ it('gives a synthetic home in Canberra its local sun and winter', () => {
   const pv = july.map(({ pvWh }) => pvWh);
   expect(Math.max(...pv)).toBeGreaterThan(400);
   expect([10, 11, 12, 13]).toContain(pv.indexOf(Math.max(...pv)) % 24);
+});
+
+async function simulateFlows(members: object[], files: Record<string, string>, terms: object) {
+  const community = loadCommunity(writeCommunity(members, files, terms));
+  const prices = await loadRunPrices(presetOf({ preset: 'demo', config: null, community: community.plan }), { community });
+  const run = await simulateCommunity({ preset: 'demo', seed: '1', steps: 4, community, prices }, new AbortController().signal);
+  expect(run.summary.checks.filter(({ ok }) => !ok)).toEqual([]);
+
+  const rows = parse<Record<string, string>>(run.files['prosumer_stats.csv']!, { columns: true });
+  return rows.filter(({ name }) => name === 'Store').map((row) => Number(row.import_wh) - Number(row.export_wh));
+}
+
+it('lets a battery cancel the flow at the main meter', { timeout: 120_000 }, async () => {
+  const members = [
+    { name: 'Flat', load: source('a.csv') },
+    { name: 'Store', load: null, connectionKw: 20, battery: { kwh: 200, kw: 10, initialKwh: 200 } },
+  ];
+  const flowsWh = await simulateFlows(members, { 'a.csv': meterCsv([3, 0.1, 2, 1]) }, { mainMeter: true });
+
+  expect(flowsWh).toEqual([-3000, -100, -2000, -1000]);
+});
+
+it('lets a battery charge for a published price peak', { timeout: 120_000 }, async () => {
+  const members = [
+    { name: 'Flat', load: source('a.csv') },
+    { name: 'Store', load: null, battery: { kwh: 2, kw: 2, roundTripEfficiency: 1, initialKwh: 0 } },
+  ];
+  const files = { 'a.csv': meterCsv([0, 0, 0, 0]), 'p.csv': meterCsv([300, 200, 300, 900]).replace('energy_kwh', 'price_eur_mwh') };
+  const tariff = { wholesale: { buyFactor: 1, feedInFactor: 1 }, networkPerKwh: 0.2 };
+  const prices = { file: 'p.csv', timeZone: 'America/Los_Angeles' };
+
+  expect(await simulateFlows(members, files, { tariff, prices })).toEqual([0, 2000, 0, -2000]);
 });

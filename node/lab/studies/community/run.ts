@@ -1,6 +1,7 @@
 /** Simulates a community of full nodes and builds its result files. */
 
 import { FLOOR_TARGET, workOf } from '../../../chain/consensus/target.ts';
+import { createSimulatedMainMeter } from '../../simulation/engine/main-meter.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
@@ -88,12 +89,12 @@ function withStrategy(nodes: HouseholdNode[], strategy: MemberStrategy | null): 
   return nodes.map((node) => (uses(node) ? { ...node, strategy: use } : node));
 }
 
-/** Oracles report the file's prices and the seeded climate. */
+/** Oracles report the file's prices and the seeded climate, and homes plan on the prices once they are published. */
 function withPrices(nodes: HouseholdNode[], prices: PriceReplay | null): HouseholdNode[] {
   if (prices === null) return nodes;
   return nodes.map((node) => {
     const synthetic = createSyntheticObservations(BigInt(node.config.feeds.seed));
-    return { ...node, observations: { ...synthetic, wholesaleMicroEurPerKwhAt: prices.stepPriceAt } };
+    return { ...node, observations: { ...synthetic, wholesaleMicroEurPerKwhAt: prices.stepPriceAt, publishedPrices: prices.publishedPrices } };
   });
 }
 
@@ -166,10 +167,11 @@ export function homesOf(
   run: HouseholdRun,
   { document, nodes }: Community,
   data: ChainData,
-  given: Pick<SimulationOptions, 'community'>,
+  given: Pick<SimulationOptions, 'community' | 'prices'>,
 ) {
   const { genesis } = document;
-  const finished = { genesis, nodes, plan: given.community?.plan, flowsOf: flowsOf(run, nodes) };
+  const publishedPrices = given.prices?.publishedPrices;
+  const finished = { genesis, nodes, plan: given.community?.plan, publishedPrices, flowsOf: flowsOf(run, nodes) };
   return { genesis, models: modelsOf(finished), flowsOf: withBaseline(data, finished) };
 }
 
@@ -285,7 +287,8 @@ export async function simulateCommunity(
   const steps = given.steps ?? preset.steps;
   const hashesPerSecond = floorHashesPerSecond(preset);
   const seed = deriveSeed(BigInt(given.seed), 'simulation');
-  const untilLastStep = nodes.map((node) => ({ ...node, steps }));
+  const mainMeter = given.community?.plan.file.mainMeter ? createSimulatedMainMeter() : undefined;
+  const untilLastStep = nodes.map((node) => ({ ...node, steps, mainMeter }));
   const run = await createHouseholdRun({ seed, document, nodes: untilLastStep, hashesPerSecond });
   const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });
 
