@@ -30,6 +30,8 @@ export interface RemoteOptions extends Pick<FinishedRun, 'output'> {
   steps: number | undefined;
   /** The local copy of the testnet's policy file, which `measureEffect` studies. */
   policyFile: string | undefined;
+  /** The local copy of the testnet's price file, for the stand-alone baseline. */
+  prices?: string | undefined;
   /** The local copy of the testnet's community file, for the names and own tariffs that the nodes withhold. */
   community: CommunityPlan | undefined;
   measureEffect(manifest: Manifest, steps: number): Promise<PolicyEffect | null>;
@@ -232,6 +234,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     steps,
     output,
     measureEffect: () => measureOwnEffect(run, options),
+    localCopies: { prices: options.prices },
     unknownTariffs,
     listStopped: () => stopped,
     startOptions: { signal },

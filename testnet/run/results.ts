@@ -54,6 +54,8 @@ export interface FinishedRun
   output: Pick<RunOutput, 'line' | 'isVerbose'>;
   /** See `Outcome`. */
   unknownTariffs?: number;
+  /** Set where the manifest comes from another node, whose paths are never opened. */
+  localCopies?: { prices: string | undefined };
   /** See `Subject`. */
   listStopped(): string[];
   startOptions: { signal: AbortSignal };
@@ -74,7 +76,7 @@ interface Books extends MarketEvidence {
 }
 
 async function readBooks(
-  { preset, addresses }: FinishedRun,
+  { preset, addresses, localCopies, output }: FinishedRun,
   evidence: Evidence,
   callAt: CallAt,
 ): Promise<Books> {
@@ -91,7 +93,14 @@ async function readBooks(
   if (!data.complete) return { ...books, audit: null, calendar: { startMs: 0, stepMs: 0 } };
 
   const call = callAt(data.url);
-  const publishedPrices = await loadPublishedPrices(preset, manifest);
+  const priceFile = localCopies ? localCopies.prices : manifest.prices?.file;
+  const publishedPrices = await loadPublishedPrices(preset, manifest, priceFile);
+  if (manifest.prices && !publishedPrices) {
+    output.line(
+      'note: without --prices FILE, stand-alone homes lack the published prices, so savings may be too high',
+    );
+  }
+
   return {
     ...books,
     flowsOf: withBaseline(data, { ...books, plan: manifest.community, publishedPrices }),

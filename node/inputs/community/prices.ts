@@ -118,16 +118,18 @@ export async function loadRunPrices(preset: Preset, given: RunPriceOptions): Pro
   });
 }
 
-/** The prices that a testnet's homes plan on; undefined without a file. Throws as `loadPriceReplay`. */
+/** The prices that a testnet's homes plan on, from a local `file`; undefined without one. Throws as `loadPriceReplay`. */
 export async function loadPublishedPrices(
   { params, policy }: Pick<Preset, 'params' | 'policy'>,
   { prices, community }: Manifest,
+  file: string | undefined,
 ): Promise<PriceReplay['publishedPrices'] | undefined> {
-  if (prices === null) return undefined;
+  if (prices === null || file === undefined) return undefined;
 
   const { timeZone } = localeOf(policy);
   const publication = community?.file.prices?.publication;
-  return (await loadPriceReplay(params, { ...prices, steps: 0, timeZone, publication })).publishedPrices;
+  return (await loadPriceReplay(params, { ...prices, file, steps: 0, timeZone, publication }))
+    .publishedPrices;
 }
 
 /** As `cutPricesNotice`, for the first `steps` steps of a run. */

@@ -141,6 +141,7 @@ export async function report(args: ReportArguments): Promise<void> {
       signal,
       output: { line: args.json ? printNote : printLine, isVerbose: args.verbose },
       policyFile: target.policyFile,
+      prices: target.prices ?? copy?.prices?.file,
       measureEffect: (manifest, reported) => measureEffect(manifest, { ...target, steps: reported }, signal),
     }),
   );

@@ -1,7 +1,6 @@
 /** Dependencies of a member's services. */
 
 import type { Core } from '../../../chain/core/node.ts';
-import type { SimulatedMainMeter } from '../metering/household-meter.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import type { Signer, Verifier } from '../../../chain/protocol/signing.ts';
 import type {
@@ -16,6 +15,7 @@ import type { HomeModel } from '../../../home/household/model.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
 import type { HouseholdFile } from '../metering/household-file.ts';
+import type { SimulatedMainMeter } from '../metering/household-meter.ts';
 import type { Metering } from '../metering/metering.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
 import type { NegotiationPorts } from './negotiation-transport.ts';

@@ -1,13 +1,13 @@
 /** The simulated household of a member and its meter. */
 
 import type { Core } from '../../../chain/core/node.ts';
-import type { HomePreview } from '../../../home/agent/main-meter-model.ts';
 import { calendarMs, readingWindow, stepAt, stepsPerDay } from '../../../chain/market/windows.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import { batteryPowerW, HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis, Member, TransactionBody } from '../../../chain/protocol/types.ts';
 import type { Agent, Home } from '../../../home/agent/interface.ts';
+import type { HomePreview } from '../../../home/agent/main-meter-model.ts';
 import { cloudyPvW } from '../../../home/forecast/cloudy-pv.ts';
 import { expectedLoadW } from '../../../home/forecast/load-profile.ts';
 import { clearSkyPvW } from '../../../home/forecast/solar.ts';

@@ -1,7 +1,6 @@
 /** The members' services of a simulated community: the daemon's own, over simulated links and time. */
 
 import type { Notice } from '../../../chain/core/events.ts';
-import type { SimulatedMainMeter } from '../../../daemon/roles/metering/household-meter.ts';
 import { intentTopic } from '../../../chain/protocol/negotiation-wire.ts';
 import type { Verifier } from '../../../chain/protocol/signing.ts';
 import type { Genesis, Transaction } from '../../../chain/protocol/types.ts';
@@ -18,6 +17,7 @@ import type {
   HouseholdFile,
   SavedHousehold,
 } from '../../../daemon/roles/metering/household-file.ts';
+import type { SimulatedMainMeter } from '../../../daemon/roles/metering/household-meter.ts';
 import type { ObservationSource } from '../../../daemon/roles/oracle/oracle.ts';
 import { TICK_MS } from '../../../home/agent/bargaining.ts';
 import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';

@@ -1,13 +1,13 @@
 import { parse } from 'csv-parse/sync';
-import { loadRunPrices } from '../../../inputs/community/prices.ts';
-import { presetOf } from '../../../inputs/community/configured.ts';
 import { expect, it } from 'vitest';
 import { Genesis } from '../../../chain/protocol/types.ts';
 import { pastOf } from '../../../daemon/roles/member/household-history.ts';
+import { presetOf } from '../../../inputs/community/configured.ts';
 import { loadCommunity } from '../../../inputs/community/file/load.ts';
 import { meterCsv, writeCommunity } from '../../../inputs/community/file/testing/files.ts';
 import { buildGenesis } from '../../../inputs/community/genesis.ts';
 import { parseManifest } from '../../../inputs/community/manifest-file.ts';
+import { loadRunPrices } from '../../../inputs/community/prices.ts';
 import { drawCommunity } from '../market/drawn-community.ts';
 import { simulateCommunity } from './run.ts';
 import { communityOf } from './simulated-community.ts';
@@ -75,12 +75,19 @@ it('gives a synthetic home in Canberra its local sun and winter', () => {
 
 async function simulateFlows(members: object[], files: Record<string, string>, terms: object) {
   const community = loadCommunity(writeCommunity(members, files, terms));
-  const prices = await loadRunPrices(presetOf({ preset: 'demo', config: null, community: community.plan }), { community });
-  const run = await simulateCommunity({ preset: 'demo', seed: '1', steps: 4, community, prices }, new AbortController().signal);
+  const prices = await loadRunPrices(presetOf({ preset: 'demo', config: null, community: community.plan }), {
+    community,
+  });
+  const run = await simulateCommunity(
+    { preset: 'demo', seed: '1', steps: 4, community, prices },
+    new AbortController().signal,
+  );
   expect(run.summary.checks.filter(({ ok }) => !ok)).toEqual([]);
 
   const rows = parse<Record<string, string>>(run.files['prosumer_stats.csv']!, { columns: true });
-  return rows.filter(({ name }) => name === 'Store').map((row) => Number(row.import_wh) - Number(row.export_wh));
+  return rows
+    .filter(({ name }) => name === 'Store')
+    .map((row) => Number(row.import_wh) - Number(row.export_wh));
 }
 
 it('lets a battery cancel the flow at the main meter', { timeout: 120_000 }, async () => {
@@ -98,7 +105,10 @@ it('lets a battery charge for a published price peak', { timeout: 120_000 }, asy
     { name: 'Flat', load: source('a.csv') },
     { name: 'Store', load: null, battery: { kwh: 2, kw: 2, roundTripEfficiency: 1, initialKwh: 0 } },
   ];
-  const files = { 'a.csv': meterCsv([0, 0, 0, 0]), 'p.csv': meterCsv([300, 200, 300, 900]).replace('energy_kwh', 'price_eur_mwh') };
+  const files = {
+    'a.csv': meterCsv([0, 0, 0, 0]),
+    'p.csv': meterCsv([300, 200, 300, 900, ...Array(20).fill(300)]).replace('energy_kwh', 'price_eur_mwh'),
+  };
   const tariff = { wholesale: { buyFactor: 1, feedInFactor: 1 }, networkPerKwh: 0.2 };
   const prices = { file: 'p.csv', timeZone: 'America/Los_Angeles' };
 

@@ -1,7 +1,6 @@
 /** Simulates a community of full nodes and builds its result files. */
 
 import { FLOOR_TARGET, workOf } from '../../../chain/consensus/target.ts';
-import { createSimulatedMainMeter } from '../../simulation/engine/main-meter.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
@@ -39,6 +38,7 @@ import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
+import { createSimulatedMainMeter } from '../../simulation/engine/main-meter.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { type CompanionStudy, startCompanionStudy } from '../objectives/companion.ts';
 import { modelsOf, withBaseline } from '../savings/chain-baseline.ts';
@@ -94,7 +94,14 @@ function withPrices(nodes: HouseholdNode[], prices: PriceReplay | null): Househo
   if (prices === null) return nodes;
   return nodes.map((node) => {
     const synthetic = createSyntheticObservations(BigInt(node.config.feeds.seed));
-    return { ...node, observations: { ...synthetic, wholesaleMicroEurPerKwhAt: prices.stepPriceAt, publishedPrices: prices.publishedPrices } };
+    return {
+      ...node,
+      observations: {
+        ...synthetic,
+        wholesaleMicroEurPerKwhAt: prices.stepPriceAt,
+        publishedPrices: prices.publishedPrices,
+      },
+    };
   });
 }
 
@@ -171,7 +178,13 @@ export function homesOf(
 ) {
   const { genesis } = document;
   const publishedPrices = given.prices?.publishedPrices;
-  const finished = { genesis, nodes, plan: given.community?.plan, publishedPrices, flowsOf: flowsOf(run, nodes) };
+  const finished = {
+    genesis,
+    nodes,
+    plan: given.community?.plan,
+    publishedPrices,
+    flowsOf: flowsOf(run, nodes),
+  };
   return { genesis, models: modelsOf(finished), flowsOf: withBaseline(data, finished) };
 }
 
