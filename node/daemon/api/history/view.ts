@@ -53,8 +53,11 @@ async function findBoundary(accumulator: Accumulator, view: View, step: number):
   requireStep(view.base, step);
   if (step === 0) return { sums: (await view.totals(0)).sums, startHeight: 1, endHeight: 0 };
 
-  // Earlier steps can settle after this one began, so go from record to record until they all have.
+  // The search stops at the base. If pruning has moved it during the query, the step may have begun earlier.
   const startHeight = await firstHeightOfStep(access, step, tip);
+  if (startHeight <= chain.baseHeight() + 1) requireKept(chain, view.base.node.height + 1);
+
+  // Earlier steps can settle after this one began, so go from record to record until they all have.
   let endHeight = startHeight - 1;
   let totals: RunningTotals;
   do {

@@ -16,6 +16,7 @@ import { callersOf } from '../testing/access.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 import { createTotalsUpdater } from '../updater.ts';
 import { billingHandlers } from './billing.ts';
+import { statementHandlers } from './statement.ts';
 
 const STEPS = 48;
 const MEMBER = 1;
@@ -112,6 +113,24 @@ describe.each([5, 7])('on protocol %i', (version) => {
     expect(await verifyHeaders(restarted, { to: chain.tip().height, account: MEMBER })).toMatchObject({
       ok: true,
     });
+  });
+
+  it('refuses a statement whose blocks are pruned while it is read', async () => {
+    const { access, raw, call } = await start(128);
+    const expected = await call('prosumer_getStatement', { id });
+
+    const { get } = raw;
+    vi.spyOn(raw, 'get').mockImplementationOnce(async (key) => {
+      access.config.chain.keepBlocks = 64;
+      await createTotalsUpdater(access, { info() {}, warn() {} }).update();
+      return get(key);
+    });
+    const interrupted = statementHandlers(queriesOf(access)).prosumer_getStatement(
+      { id },
+      { access: 'read' },
+    );
+    await expect(interrupted).rejects.toMatchObject({ code: 'HISTORY_NOT_KEPT' });
+    expect(await call('prosumer_getStatement', { id })).toEqual(expected);
   });
 
   it('deletes nothing if the statement cannot be stored', async () => {
