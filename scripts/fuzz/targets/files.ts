@@ -11,6 +11,7 @@ import { encode } from '../../../node/chain/protocol/codec.ts';
 import { genesisFromJson, genesisToJson } from '../../../node/chain/protocol/genesis-file.ts';
 import { Genesis } from '../../../node/chain/protocol/types.ts';
 import { createHouseholdFile } from '../../../node/daemon/roles/metering/household-file.ts';
+import { createJournalReader } from '../../../node/daemon/testnet-support/journal.ts';
 import { createHousehold } from '../../../node/home/household/household.ts';
 import { createManifest } from '../../../node/inputs/community/manifest.ts';
 import { parseManifest } from '../../../node/inputs/community/manifest-file.ts';
@@ -315,6 +316,27 @@ function openRunning(): OpenTarget {
   };
 }
 
+function openJournal(): OpenTarget {
+  const { path, folder, remove } = fileIn('journal.jsonl');
+  return {
+    seeds: bytesOfTexts(['{"event":"started","atMs":1}\n{"event":"decided","trade":{"step":2}}\n']),
+    words: bytesOfTexts([...JSON_WORDS, '\n']),
+    async run(input) {
+      // The first read may end within a line that is still being written.
+      const read = createJournalReader(folder);
+      writeFileSync(path, input.subarray(0, input.length >> 1));
+      await read();
+
+      writeFileSync(path, input);
+      const { entries, damagedLines } = await read();
+      const lines = textOf(input).split('\n').length - 1;
+      invariant(entries.length + damagedLines === lines, 'a line is lost or counted twice');
+      return damagedLines > 0 ? 'damaged' : 'read';
+    },
+    close: remove,
+  };
+}
+
 const target = (
   name: string,
   about: string,
@@ -353,6 +375,11 @@ export const fileTargets: readonly Target[] = [
   target('file-log-lines', 'the logs of nodes: every line becomes a readable line', {
     mustReach: ['lines-0', 'lines-3'],
     open: openLogLines,
+  }),
+  target('file-journal', 'journal.jsonl: every whole line is read or counted as damaged', {
+    mustReach: ['read', 'damaged'],
+    briefRuns: 200,
+    open: openJournal,
   }),
   target('file-running', 'running.json: read, or as if there were none', {
     mustReach: ['read', 'refused'],
