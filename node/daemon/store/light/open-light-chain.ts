@@ -18,7 +18,7 @@ import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
 import { type OpenChain, readGenesisText } from '../chain/open-chain.ts';
 import { type GenesisAnchor, genesisAnchorOf } from '../chain/restore.ts';
-import { PRUNING_KEY, readPruningProgress } from './pruning.ts';
+import { pruneFacts, readPruningProgress } from './pruning.ts';
 import { refetchFacts } from './refetch.ts';
 import { createLightStore, loadHeaders, type StoredHeaders } from './store.ts';
 
@@ -40,8 +40,8 @@ async function loadWindow(raw: Store, extent: Extent): Promise<StoredHeaders & {
   // Below its checkpoint, the node could follow a branch that does not contain the checkpoint.
   if (baseHeight === extent.baseHeight) throw recordDamagedError(tipKey());
 
-  // Headers up to the pruned height are lost, so the node fetches those blocks again.
-  await raw.write([{ type: 'del', key: PRUNING_KEY }], { sync: true });
+  // Headers up to the pruned height are lost, so the node fetches the blocks above its archive again.
+  await pruneFacts(raw, extent.top);
   return loadWindow(raw, extent);
 }
 

@@ -10,7 +10,7 @@ import { indexEntries } from '../chain/index/block-index.ts';
 import { COMPACT_EVERY, compact, deletionsOf } from '../chain/pruning.ts';
 
 /** Holds `PruningProgress` as JSON. A commit record cannot, because its base needs a snapshot. */
-export const PRUNING_KEY = metaKey('light-pruning');
+const PRUNING_KEY = metaKey('light-pruning');
 const HEIGHTS_PER_BATCH = 256;
 
 interface PruningProgress {
@@ -44,9 +44,9 @@ async function listDeletions(store: Store, headerKey: Uint8Array): Promise<Store
   return [...entries.map(({ key }) => key), factsKey].map((key) => ({ type: 'del', key }));
 }
 
-/** Also finishes a deletion that a crash interrupted. */
+/** Also finishes a deletion that a crash interrupted. The base falls if blocks must be fetched again. */
 export async function pruneFacts(store: Store, baseHeight: number): Promise<void> {
-  const { deletedHeight } = await readPruningProgress(store);
+  const deletedHeight = Math.min(baseHeight, (await readPruningProgress(store)).deletedHeight);
   // The base is on disk first, so that no start looks for a deleted record.
   await store.write([putProgress({ baseHeight, deletedHeight })], { sync: true });
 

@@ -40,7 +40,11 @@ export function withWindow<S extends ChainStore>(
     while (archive.extent.top < computeArchiveLimit(commit, kind)) {
       const firstHeight = archive.extent.top + 1;
       const segment = Array.from({ length: SEGMENT_LENGTH }, (_, i) => chain.mainChainAt(firstHeight + i)!);
-      await archive.append(segment, chain.baseHeight());
+
+      // A light node that loses its window resumes from the archive's top, so only a checkpoint may lie above that.
+      const maxBase =
+        kind === 'light' ? Math.max(archive.extent.baseHeight, segment.at(-1)!.height) : Infinity;
+      await archive.append(segment, Math.min(chain.baseHeight(), maxBase));
     }
 
     // A header leaves memory only once it can be read from the archive.
