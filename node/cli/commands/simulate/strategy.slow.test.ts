@@ -46,6 +46,20 @@ describe('a simulated community with a custom strategy', () => {
     expect((await simulate(MEMBER)).files).toEqual(files);
   });
 
+  it('gives the cost with and without it', async () => {
+    const { signal } = new AbortController();
+    // These steps have contracts, which a strategy without partners forgoes.
+    const start = { date: '2025-01-15', startHour: 11, warmUpDays: 1 };
+    const run = { ...start, preset: 'demo', steps: 3, seed: '42', objective: 'none', optimum: false };
+    const strategy = { use: { ...use, choosePartners: () => [] }, member: null };
+    const { summary } = await simulateCommunity({ ...run, strategy, effect: true }, signal);
+
+    const { total } = summary.savings;
+    const costNanoEur = String(BigInt(total.costNanoEur) - BigInt(total.storedDifferenceNanoEur));
+    expect(summary.strategy).toMatchObject({ name: 'patient', member: null, costNanoEur });
+    expect(summary.strategy!.costWithoutNanoEur).not.toBe(costNanoEur);
+  });
+
   it("validates the member's name", async () => {
     await expect(simulate(12)).rejects.toMatchObject({ code: 'USAGE' });
   });
