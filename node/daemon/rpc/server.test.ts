@@ -298,7 +298,7 @@ it.each(['grid', 'feedin'])('serves private evcc %s rates only with the token', 
   const { url, token } = await startTestServer({ evccRates, hasPrivateRates: true });
   expect(await http(`${url}/evcc/${tariff}`)).toMatchObject({
     status: 401,
-    text: expect.stringContaining('household.tariffFile'),
+    text: expect.stringContaining("the home's own tariff"),
   });
   const headers = { authorization: `Bearer ${token}` };
   expect((await http(`${url}/evcc/${tariff}`, { headers })).text).toBe('[{"value":0.31}]');
