@@ -14,7 +14,7 @@ import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/file
 import { chainClock, sleepOnChain } from '../../../platform/time/clock.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { printNote } from '../../output.ts';
+import { printLine, printNote } from '../../output.ts';
 
 /** Throws USAGE. */
 function lineIn(path: string, option: string): string {
@@ -50,14 +50,14 @@ function passwordsOf({
 const NOTHING_WAITS = { waiting: () => 0, settled: async () => true, close: async () => {} };
 
 /** Prints readings in their wire format, with a sequence number per meter. */
-function createPrinter(meterId: string, print: (line: string) => void): MeterPort {
+function createPrinter(meterId: string): MeterPort {
   let sequence = 0;
   return {
     ...NOTHING_WAITS,
     waiting: () => process.stdout.writableLength,
     publish({ temperatureCentiC, pvW, ...figures }) {
       const reading = { meterId, ...figures, sequence: sequence++, pvW: pvW ?? null };
-      print(writePayload(reading, temperatureCentiC === undefined ? {} : { temperatureCentiC }));
+      printLine(writePayload(reading, temperatureCentiC === undefined ? {} : { temperatureCentiC }));
     },
   };
 }
@@ -118,9 +118,7 @@ export function realPorts(args: SimulateMetersArguments): SimulateMetersPorts {
     nowMs: chainClock.wallMs,
     sleep: sleepOnChain,
     connect: async (home) =>
-      args.stdout
-        ? createPrinter(home.meterId, (line) => process.stdout.write(`${line}\n`))
-        : createSender(args, passwordOf, home),
+      args.stdout ? createPrinter(home.meterId) : createSender(args, passwordOf, home),
     onOpened: (meters) => reportConnected(args, meters),
     note: printNote,
   };

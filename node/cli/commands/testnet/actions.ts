@@ -17,6 +17,7 @@ import type { RunOutput } from '../../../../testnet/run/watch.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
+import { escapeControls } from '../../../platform/util/terminal-text.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -55,7 +56,7 @@ async function upOptions(
 function progressNotes(): (done: number, total: number, what: string) => void {
   let shown = '';
   return (done, total, what) => {
-    const text = `${done}/${total} ${what}`;
+    const text = `${done}/${total} ${escapeControls(what)}`;
     if (text === shown) return;
     shown = text;
     if (process.stderr.isTTY) process.stderr.write(`\r\x1b[2K${text}${done === total ? '\n' : ''}`);

@@ -7,6 +7,7 @@ import {
   rethrowTooLarge,
 } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { escapeControls } from '../../../platform/util/terminal-text.ts';
 
 export interface Password {
   text: string;
@@ -16,7 +17,7 @@ export interface Password {
 
 /** Reads one line from a terminal without echo. Throws INTERRUPTED on Ctrl-C. */
 function ask(question: string, input: ReadStream): Promise<string> {
-  process.stderr.write(question);
+  process.stderr.write(escapeControls(question));
   input.setRawMode(true);
   input.setEncoding('utf8');
   input.resume();

@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { escapeControls } from '../../../platform/util/terminal-text.ts';
 
 const Mark = z.object({
   entries: z.int(),
@@ -57,7 +58,7 @@ export function writeBookmark(
     writeFileAtomic(path, `${JSON.stringify(marks, null, 2)}\n`);
   } catch (error) {
     process.stderr.write(
-      `warning: ${path} cannot be written (${(error as NodeJS.ErrnoException).code}), so an outdated backup of the books would go unnoticed\n`,
+      `warning: ${escapeControls(path)} cannot be written (${(error as NodeJS.ErrnoException).code}), so an outdated backup of the books would go unnoticed\n`,
     );
   }
 }
