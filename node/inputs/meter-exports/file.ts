@@ -71,5 +71,7 @@ export interface ProfileFile {
   readonly columns: readonly Column[];
   /** Columns without readings: labels, numbers of meters, and empty ones. */
   readonly ignored: readonly { readonly name: string; readonly reason: string }[];
+  /** Says that another sheet has these readings in shorter intervals. */
+  readonly finerSheet?: string | undefined;
   readonly notices: readonly string[];
 }

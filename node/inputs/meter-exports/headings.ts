@@ -159,7 +159,7 @@ export const namesSubflow = names(SUBFLOW);
 /** What is left of a flow after sharing. */
 export const namesRest = names(
   anyOf(
-    'rest ?\\w*(?:verbrauch|bezug|bedarf|strom|einspeisung|lieferung|ue?berschuss|verbruik|afname|injectie)',
+    'rest(?!aur) ?\\w*(?:verbrauch|bezug|bedarf|strom|einspeisung|lieferung|ue?berschuss|verbruik|afname|injectie)',
     'residu(?:[ao]|al|el|elle)|remaining|verbleibend\\w*|after sharing|alloprodu\\w+',
   ),
 );

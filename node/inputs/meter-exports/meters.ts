@@ -214,21 +214,9 @@ function selectMeter(
   );
 }
 
-/** Sharing the rest once more would bill a small part of the shared energy. */
-function checkWhole(file: ProfileFile, channels: ChannelColumns): void {
-  for (const channel of ['import', 'export'] as const) {
-    const [column, second] = channels[channel];
-    if (!column || second || !namesRest(column.name) || column.reason === CHOSEN) continue;
-    if (file.layout.roles || column.reason.startsWith('its OBIS code')) continue;
-
-    throw new ChoiceError(
-      file.headerLine,
-      `"${column.name}" seems to be only the ${channel} that is left after sharing`,
-      (nameOf) =>
-        `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
-    );
-  }
-}
+/** Whether a column seems to hold only what is left after sharing, and nothing of higher rank says otherwise. */
+export const seemsRest = ({ layout }: ProfileFile, { name, reason }: Column): boolean =>
+  namesRest(name) && !layout.roles && reason !== CHOSEN && !reason.startsWith('its OBIS code');
 
 /** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
 export function findMeters(file: ProfileFile, selection: Selection, wanted?: Channel) {
@@ -241,7 +229,6 @@ export function findMeters(file: ProfileFile, selection: Selection, wanted?: Cha
     const owners = stated === '' && !isChosen ? byOwner(inquiry, columns) : undefined;
     for (const [id, group] of owners ?? [[stated, columns]]) {
       const channels = channelsOf(inquiry, group);
-      if (selection.column === undefined) checkWhole(file, channels);
       const [owner, ...others] = new Set(
         Object.values(channels).flatMap((used) => used.map((column) => column.owner)),
       );

@@ -11,8 +11,8 @@ const hours = (cell: string | number, day = 1) =>
   Array.from({ length: 24 }, (_, hour) => [`2026-04-0${day} ${hour}:00`, cell]);
 const csv = (heading: string, cell: string | number) => [`Start,${heading}`, ...hours(cell)].join('\n');
 
-function read(content: string | Buffer, options = {}) {
-  const { meters, notices } = new ProfileReader({ timeZone: 'UTC', isStrict: true }).meters({
+function read(content: string | Buffer, options = {}, isStrict = true) {
+  const { meters, notices } = new ProfileReader({ timeZone: 'UTC', isStrict }).meters({
     file: write(content),
     ...options,
   });
@@ -35,10 +35,15 @@ it.each(['Restverbrauch (kWh)', 'Residual import (kWh)'])(
   'asks whether %s is the whole import',
   (heading) => {
     expect(() => read(csv(heading, 1))).toThrow('left after sharing');
+    expect(read(csv(heading, 1), {}, false).notices.join()).toContain('left after sharing');
     expect(read(csv(heading, 1), { importColumn: heading }).wh).toBe(24_000);
     expect(read(csv(`${heading},Import (kWh)`, '1,2')).wh).toBe(48_000);
   },
 );
+
+it('does not take a restaurant for the rest', () => {
+  expect(read(csv('Restaurantverbrauch (kWh)', 1)).wh).toBe(24_000);
+});
 
 it.each([
   ['Export', '€0.30'],
@@ -63,4 +68,9 @@ it('names both of two sheets, and does not take day totals for the readings', ()
   expect(() => read(workbook([timed, fine]))).toThrow(/"Days".*"Hours"/);
   expect(read(workbook([days, fine]), { sheet: 'Hours' })).toMatchObject({ wh: 72_000, notices: [] });
   expect(read(workbook([fine, days])).notices.join()).toContain('"Hours" is read, but not "Days"');
+
+  // Only invoices are stopped, and only by finer readings of the same flow.
+  expect(read(workbook([timed, fine]), {}, false).notices.join()).toMatch(/"Days".*"Hours"/);
+  for (const heading of ['Price (EUR/kWh)', 'Temperature (°C)', 'Export (kWh)'])
+    expect(read(workbook([timed, ['Other', [['Start', heading], ...hours(1)]]])).wh).toBe(72_000);
 });

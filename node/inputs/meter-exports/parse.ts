@@ -232,23 +232,50 @@ function noticesOf({ skippedLines }: Table, columns: readonly Column[]): string[
     : [];
 }
 
-/** Names the other sheets with readings. Throws TableError if day or month totals would stand in for finer ones. */
-function checkSheets({ sheets, rows }: Grid, { startMs, endMs }: Timeline): string[] {
+const isCoarse = ({ timeline: { startMs, endMs } }: Column): boolean =>
+  startMs.every((ms, i) => endMs[i]! - ms > HOUR_MS);
+
+/** Whether `fine` has energy of the same direction and time as `coarse`, in short intervals. */
+function refines(fine: Column, coarse: Column): boolean {
+  const isOutgoing = ({ role }: Column) => role === 'export' || role === 'pv';
+  const { startMs, endMs } = coarse.timeline;
+  const [fromMs, toMs] = [Math.min(startMs[0]!, startMs.at(-1)!), Math.max(endMs[0]!, endMs.at(-1)!)];
+
+  return (
+    ![fine.role, coarse.role].includes('other') &&
+    isOutgoing(fine) === isOutgoing(coarse) &&
+    !isCoarse(fine) &&
+    fine.timeline.startMs.some((ms) => ms >= fromMs && ms < toMs)
+  );
+}
+
+/** Names the other sheets with readings, and one for which day or month totals would stand in. */
+function compareSheets(
+  file: ProfileFile,
+  { sheets }: Grid,
+  parseSheet: (name: string) => ProfileFile,
+): ProfileFile {
   const others = sheets?.listOthers() ?? [];
-  if (sheets === undefined || others.length === 0) return [];
+  if (sheets === undefined || others.length === 0) return file;
 
-  const finer = others.filter((other) => other.rows > 2 * rows.length).map(({ name }) => name);
-  if (finer.length > 0 && startMs.every((ms, i) => endMs[i]! - ms > HOUR_MS))
-    throw new TableError(
-      0,
-      `sheet "${sheets.name}" has intervals longer than an hour, and there are more readings in ${listOf(finer)}`,
-      'choose the finest',
-      'sheet',
-    );
+  const isFiner = (name: string) => {
+    try {
+      return parseSheet(name).columns.some((fine) => file.columns.some((own) => refines(fine, own)));
+    } catch (error) {
+      // The notice names a sheet that cannot be read.
+      if (error instanceof TableError) return false;
+      throw error;
+    }
+  };
+  const finer = file.columns.every(isCoarse) ? others.find(isFiner) : undefined;
+  if (finer !== undefined)
+    return {
+      ...file,
+      finerSheet: `sheet "${sheets.name}" has intervals longer than an hour, and "${finer}" has shorter ones`,
+    };
 
-  return [
-    `sheet "${sheets.name}" is read, but not ${listOf(others.map(({ name }) => name))}; the option "sheet" chooses one`,
-  ];
+  const notice = `sheet "${sheets.name}" is read, but not ${listOf(others)}; the option "sheet" chooses one`;
+  return { ...file, notices: [notice, ...file.notices] };
 }
 
 /** The usual zone applies unless the options or the file name one. Throws TableError, PROFILE_FILE_MISSING. */
@@ -259,7 +286,9 @@ export function parseProfile(
 ): ProfileFile {
   const cells = readCells(path, options.sheet);
   try {
-    return buildProfile(readContent(path, cells, options), options, usual);
+    const content = readContent(path, cells, options);
+    const parseSheet = (sheet: string) => parseProfile(path, { ...options, sheet }, usual);
+    return compareSheets(buildProfile(content, options, usual), content.raw, parseSheet);
   } catch (error) {
     if (
       !(error instanceof TableError) ||
@@ -270,7 +299,7 @@ export function parseProfile(
       throw error;
 
     // The first sheet is often a summary.
-    const others = cells.sheets?.listOthers().map(({ name }) => name) ?? [];
+    const others = cells.sheets?.listOthers() ?? [];
     if (others.length === 0) throw error;
     const problem = `in sheet "${cells.sheets!.name}", ${error.message}; there are also readings in ${listOf(others)}`;
     const { line, remedy, option } = error;
@@ -312,7 +341,7 @@ function buildProfile(content: Content, options: ParseOptions & QualityRule, usu
     headings: table.names,
     columns,
     ignored: content.rows.ignored,
-    notices: [...checkSheets(content.raw, timeline), ...noticesOf(table, columns), ...content.notices],
+    notices: [...noticesOf(table, columns), ...content.notices],
   };
   const stamp = stated ?? inferStamp(file, heading);
   const isMisplaced = stamp.marks === 'end' && columns.some((column) => column.timeline.marks === 'start');

@@ -21,7 +21,7 @@ import { type Conversion, convert } from './convert.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
 import type { Role } from './headings.ts';
 import { namesOnlyQuantity } from './headings.ts';
-import { findChannel, findMeters } from './meters.ts';
+import { findChannel, findMeters, seemsRest } from './meters.ts';
 import { parseProfile, type QualityRule, readLayoutName, type UsualZone } from './parse.ts';
 import type { ReadingLog } from './reading-log.ts';
 import {
@@ -42,6 +42,8 @@ import type { ProfileUnit } from './units.ts';
 export interface BillingRules extends QualityRule {
   /** Refuses a file that contradicts a choice or its own totals. Otherwise that gives a notice. */
   readonly isStrict?: boolean | undefined;
+  /** Refuses readings that suit only a study. Default: as `isStrict`. */
+  readonly isBilled?: boolean;
   /** Reads allocations only in built-in layouts and chosen columns, as did the calculation that closed earlier months. */
   readonly ignoresSuffixes?: boolean | undefined;
   readonly log?: ReadingLog | undefined;
@@ -98,6 +100,8 @@ interface Part {
   readonly columns: readonly Column[];
 }
 
+const quoteKey = (key: ChoiceKey): string => `"${key}"`;
+
 const INSTANT: Stamp = { marks: 'instant', reason: 'the values are registers or samples' };
 
 /** Tariff registers alternate, and phases run in parallel. Anything in between suggests missing readings. */
@@ -142,6 +146,23 @@ function refuseStaleChoice({ file, options, confirmed }: Part, column: Column): 
     file.headerLine,
     `the saved choice ${option}: ${JSON.stringify(options[option])} contradicts the file: ${evidence}`,
     `remove that choice from the community file. If the file is wrong, add to fileChoices: ${JSON.stringify(entry)}`,
+  );
+}
+
+/** Readings that can suit a study, but would bill the wrong shared energy. */
+function findUnbillable({ file, options, columns }: Part, channel: Channel): ChoiceError | undefined {
+  if (file.finerSheet !== undefined)
+    return new ChoiceError(0, file.finerSheet, (nameOf) => `choose the finest with ${nameOf('sheet')}`);
+
+  const [column, second] = columns;
+  if (channel !== 'import' && channel !== 'export') return undefined;
+  if (second || options.column !== undefined || !seemsRest(file, column!)) return undefined;
+
+  return new ChoiceError(
+    file.headerLine,
+    `"${column!.name}" seems to be only the ${channel} that is left after sharing`,
+    (nameOf) =>
+      `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
   );
 }
 
@@ -301,11 +322,16 @@ export class ProfileReader {
     sequels: readonly Column[],
   ) {
     const { file, options, confirmed, columns } = part;
-    const { assumesStart, isStrict, log } = this.#options;
+    const { assumesStart, isStrict, isBilled = isStrict, log, optionName = quoteKey } = this.#options;
     const { channel, notify } = request;
     if (column.isInferred && column.role === channel)
       notify(`"${column.name}" is read as ${channel}: ${column.reason}`);
     if (isStrict) refuseStaleChoice(part, column);
+
+    const unbillable = findUnbillable(part, channel);
+    if (unbillable && isBilled) throw unbillable;
+    if (unbillable)
+      notify(`${unbillable.message}; ${unbillable.remedyWith((key) => optionName(key, file.path))}`);
 
     const read = convert(
       file,
@@ -398,7 +424,7 @@ export class ProfileReader {
     } catch (error) {
       if (!(error instanceof TableError)) throw error;
       const { line, message, option } = error;
-      const { optionName = (key) => `"${key}"` } = this.#options;
+      const { optionName = quoteKey } = this.#options;
       const nameOf = (key: ChoiceKey) => optionName(key, path);
       const remedy =
         option === undefined

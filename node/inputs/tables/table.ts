@@ -21,7 +21,7 @@ export interface Grid {
   readonly description: string;
   readonly separator?: string;
   /** In a workbook whose sheet was not chosen: its name, and the later ones with dated rows, which are read on demand. */
-  readonly sheets?: { readonly name: string; listOthers(): { name: string; rows: number }[] };
+  readonly sheets?: { readonly name: string; listOthers(): string[] };
 }
 
 export const MAX_ROWS = 1_048_576;

@@ -157,14 +157,13 @@ function sheetGrid(book: Workbook, sheet: Workbook['sheets'][number]): Grid {
   return { rows, description: `workbook, sheet "${sheet.name}"${among}` };
 }
 
-/** A sheet that is too large or damaged may hold readings too. It is listed with no rows, and fails if it is chosen. */
-function countDatedRows(book: Workbook, sheet: Workbook['sheets'][number]): { name: string; rows: number }[] {
+/** A sheet that is too large or damaged may hold readings too. It fails if it is chosen. */
+function mayHoldReadings(book: Workbook, sheet: Workbook['sheets'][number]): boolean {
   try {
-    const grid = sheetGrid(book, sheet);
-    return hasDatedRows(grid) ? [{ name: sheet.name, rows: grid.rows.length }] : [];
+    return hasDatedRows(sheetGrid(book, sheet));
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
-    return [{ name: sheet.name, rows: 0 }];
+    return true;
   }
 }
 
@@ -200,7 +199,11 @@ export function workbookGrid(zip: Zip, choice: SheetChoice): Grid {
 
   for (const [i, sheet] of visible.entries()) {
     const grid = sheetGrid(book, sheet);
-    const listOthers = () => visible.slice(i + 1).flatMap((other) => countDatedRows(book, other));
+    const listOthers = () =>
+      visible
+        .slice(i + 1)
+        .filter((other) => mayHoldReadings(book, other))
+        .map(({ name }) => name);
     if (book.sheets.length === 1 || hasDatedRows(grid))
       return { ...grid, sheets: { name: sheet.name, listOthers } };
   }

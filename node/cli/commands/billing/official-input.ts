@@ -68,6 +68,7 @@ async function readMeters(
   const log = new ReadingLog();
   const reader = new ProfileReader({
     log,
+    isBilled: true,
     // An option of this run is no stale choice.
     isStrict:
       file !== null && args.timeZone === undefined && Object.keys(profileReadOptions(args)).length === 0,

@@ -12,7 +12,7 @@ import { describeReading, type TableReading } from './csv-guess.ts';
 import { isDate } from './csv-headerless.ts';
 import { type Columns, currencyInHeading } from './csv-headings.ts';
 import { selectBooked } from './csv-status.ts';
-import { type BankTable, findBankTable } from './csv-table.ts';
+import { type BankTable, checkFilled, findBankTable } from './csv-table.ts';
 import { validIban } from './identifiers.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
 import { type BankStatement, type BankTransaction, hashRow } from './transaction.ts';
@@ -223,6 +223,7 @@ export function parseCsvStatement(
     isBalanceRow(row) || row.cells.some((cell) => isListed(options.skipRows, String(cell)));
   const { booked, pending, warnings: ofStatus } = selectBooked(found, isSkipped);
   const rows = new Set(booked.filter((row) => !isSkipped(row) && isBooking(row, found.columns)));
+  checkFilled(found, [...rows]);
 
   const direction = findDirectionColumn(found, [...rows], options);
   const table = { ...found, columns: { ...found.columns, direction } };

@@ -92,13 +92,13 @@ function preferFilled(header: Row, columns: Columns, below: readonly Row[]): Col
 }
 
 /** Every row would be read as zero, although the amounts seem to stand elsewhere. */
-function checkFilled({ header, columns, below }: BankTable): void {
+export function checkFilled({ header, columns }: BankTable, rows: readonly Row[]): void {
   const { amount, credit, debit, balance } = columns;
-  const rows = listDated(below).filter((row) => !isBalanceRow(row));
   const used = amount < 0 ? [credit, debit] : [amount];
   if (rows.some((row) => used.some((column) => !isMissing(textAt(row, column))))) return;
 
-  const isAmount = (text: string) => isNumeric(text) && /[.,]\d/.test(text);
+  const isAmount = (text: string) =>
+    isNumeric(text) && /[.,]\d/.test(text) && /[1-9]/.test(text) && !isDate(text);
   const others = listPositions(rows).filter(
     (column) => column !== balance && rows.some((row) => isAmount(textAt(row, column))),
   );
@@ -214,6 +214,5 @@ export function findBankTable(grid: Grid, options: BankOptions): BankTable {
   if (absent !== undefined)
     throw new TableError(0, `there is no column ${absent + 1}`, `give a number from 1 to ${width}`);
 
-  checkFilled(table);
   return table;
 }

@@ -244,3 +244,11 @@ it('refuses an archive of blank XML files before it parses them', () => {
     ),
   ).toThrow('limit of 1 MiB');
 });
+
+it('refuses an empty amount column only if booked rows have amounts elsewhere', () => {
+  const table = (row) => `Date;Text;Amount;Other;Status\n14.04.2025;${row}`;
+
+  expect(() => read(table('Flat;;30,00;booked'))).toThrow('no amounts under "Amount"');
+  expect(read(table('Closing;;0,00;booked')).cents).toEqual([0]);
+  expect(read(table('Flat;;30,00;pending')).cents).toEqual([]);
+});
