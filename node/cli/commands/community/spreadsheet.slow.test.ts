@@ -65,6 +65,21 @@ it('keeps ids when rows are sorted and a new tenant is inserted', async () => {
   expect(new Set(models[0].series.loadWh)).toEqual(new Set([1000]));
 });
 
+it('corrects nothing of a closed month after its rows are sorted', async () => {
+  const lane = testLane();
+  const readDownload = (meter: string) => readFileSync(lane.at(`downloads/${meter}.csv`), 'utf8');
+
+  // Two equal homes share an odd number of Wh.
+  lane.write('downloads/roof.csv', readDownload('roof').replaceAll(',10\n', ',1.001\n'));
+  lane.write('downloads/shop.csv', readDownload('flat').replace(',1\n', ',2\n'));
+  lane.edit((file) => Object.assign(file, { members: 'members.csv' }));
+  lane.write('members.csv', 'Name,Meters\nRoof,roof\nShop,shop\nFlat,flat');
+  const { root } = await lane.issue('2026-11');
+
+  lane.write('members.csv', 'Name,Meters\nFlat,flat\nRoof,roof\nShop,shop');
+  expect(await lane.issue('2026-11')).toMatchObject({ root, invoices: [] });
+});
+
 it('asks again after a mistyped IBAN, a price in cents and half a pair of prices', async () => {
   const iban = 'AT611904300234573201';
   const typed = [

@@ -36,6 +36,7 @@ export const MEMBER_COLUMNS: readonly MemberColumn[] = [
     'lines',
     '(?:(?:postal)?address(?:line)?|adresse|anschrift|indirizzo)\\d?|street|stra(?:ss|ß)e|via',
   ),
+  column('houseNumber', 'House no.', 'text', 'haus(?:nr|nummer)|(?:n|numero)?civico'),
   column('postCode', 'Postcode', 'text', 'postalcode|zip(?:code)?|plz|postleitzahl|cap'),
   column('town', 'Town', 'text', 'city|ort|citta|comune'),
   column('email', 'E-mail', 'text', 'e?mail(?:add?resse?)?'),

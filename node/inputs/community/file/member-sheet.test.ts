@@ -97,6 +97,11 @@ describe("a members' spreadsheet", () => {
     expect(members).toEqual([{ name: 'A', left: '2026-05-01' }, { name: 'B', load: null }, { name: 'C' }]);
   });
 
+  it('puts a house number after its street', () => {
+    const [{ address }] = read('Name;Straße;Hausnr.;PLZ;Ort\nA;Weg;2a;4020;Linz').file.members;
+    expect(address).toEqual(['Weg 2a', '4020 Linz']);
+  });
+
   it('warns of a column that it does not read', () => {
     expect(read('Name,Lefft,# Floor\nA,2026-05-01,2').warnings).toEqual([
       expect.stringContaining('not read: "Lefft";'),

@@ -202,9 +202,12 @@ function readCells(
 }
 
 function buildMember(values: Record<string, unknown>): object {
-  const { number: _, firstName, lastName, postCode, town, other, ...keys } = values;
+  const { number: _, firstName, lastName, houseNumber, postCode, town, other, ...keys } = values;
   const joinWords = (...words: unknown[]) => words.filter(Boolean).join(' ') || undefined;
   keys.name = joinWords(firstName, keys.name, lastName);
+
+  const [street, ...lines] = [keys.address ?? []].flat();
+  if (houseNumber) keys.address = [joinWords(street, houseNumber), ...lines];
   if (postCode || town) keys.address = [keys.address ?? [], joinWords(postCode, town)].flat();
 
   const member: Record<string, unknown> = { ...(other as object) };

@@ -89,13 +89,24 @@ function expectedFlows(
   };
 }
 
+/** The order decides who gets an odd Wh, so sorting a spreadsheet must not change that of a closed month. */
+function orderMembers({ source, books }: IssueRequest, month: string): [number, MemberSection][] {
+  const members = [...source.file.members.entries()];
+  if (source.membersPath === undefined) return members;
+
+  const billed = listIssues(books, month).flatMap(({ invoices }) => invoices.map(({ account }) => account));
+  const ranks = new Map([...new Set(billed)].map((account, rank) => [account, rank]));
+  const findRank = (member: MemberSection) => ranks.get(accountKey(member)) ?? ranks.size;
+  return members.sort(([, a], [, b]) => findRank(a) - findRank(b));
+}
+
 /** A closed month keeps its members and their meters, unless `joined`, `left` or `--update` says otherwise. */
 export function selectMembers(
   request: IssueRequest,
   { month, period, timeZone }: { month: string; period: Period; timeZone: string },
   warn: Warn,
 ): MonthMember[] {
-  const { source, books } = request;
+  const { books } = request;
   const [closed, before] = [
     findLatestInvoices(books, month),
     findLatestInvoices(books, addMonths(month, -1)),
@@ -107,7 +118,7 @@ export function selectMembers(
     ),
   );
 
-  return source.file.members.flatMap((entry, index): MonthMember[] => {
+  return orderMembers(request, month).flatMap(([index, entry]): MonthMember[] => {
     const { name, joined, left } = entry;
     const span = clipToDays(period, { from: joined, to: left }, timeZone);
     if (isEmpty(span)) return [];
