@@ -2,10 +2,14 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { afterEach, expect, it, vi } from 'vitest';
 import * as ask from '../../ask.ts';
+import { run as runCommand } from '../../testing/served-chain.ts';
 import { close, run, setPrices } from './testing/lane-commands.ts';
 import { setDay, startLane, testLane } from './testing/test-lane.ts';
 
-afterEach(() => vi.restoreAllMocks());
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
 
 const set =
   (changes: Record<number, object>) =>
@@ -108,4 +112,26 @@ it('quotes a name in a suggested command for the shell', async () => {
 
   const { err } = await lane.close('2026-11', 'preview');
   expect(err.match(/--update .{18}/g)).toEqual(Array(3).fill("--update 'Roof $5 `x` & Co'"));
+});
+
+it('asks in `community init` only with a spreadsheet, which no earlier script names', async () => {
+  const { at } = testLane();
+  vi.spyOn(ask, 'canAsk').mockReturnValue(true);
+  const asked = vi.spyOn(ask, 'askSeveral').mockImplementation((use) => use(async () => ''));
+  const init = ['community', 'init', '--from', at('downloads'), '--time-zone=UTC', '--out', at('new.json5')];
+
+  expect((await runCommand(...init)).out).toContain('--members members.xlsx --force');
+  expect(asked).not.toHaveBeenCalled();
+
+  await runCommand(...init, '--members', at('members.xlsx'), '--force');
+  expect(asked).toHaveBeenCalledOnce();
+});
+
+it.each(['preview', 'close'])('names --community if `%s` finds no node', async (verb) => {
+  const { at } = testLane();
+  for (const name of ['XDG_STATE_HOME', 'WATTMESH_DATA_DIR']) vi.stubEnv(name, at('empty'));
+
+  expect((await runCommand('billing', verb, '--month=2026-11')).err).toMatch(
+    /add --community FILE.*NODE_NONE/s,
+  );
 });

@@ -1,5 +1,6 @@
 /** Tells the user whether a billing command works from files or from a node. */
 
+import { WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode } from '../../connect.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printLine } from '../../output.ts';
@@ -13,6 +14,20 @@ export function noteFiles({ json }: { json: boolean }, reason: string): void {
 export function noteNoNode(args: { json: boolean }): void {
   const ignored = process.env.WATTMESH_RPC ? '; WATTMESH_RPC alone does not name one' : '';
   noteFiles(args, `no node is named with --data-dir, --rpc or --node${ignored}`);
+}
+
+/** For a command that also works from files: whoever names no node has more likely forgotten --community. */
+export async function findNodeOrSuggestFiles(args: NodeOptions): Promise<Target> {
+  try {
+    return await findBillingNode(args);
+  } catch (cause) {
+    const isNamed = (args.rpc ?? args['data-dir'] ?? args.node ?? args.dir) !== undefined;
+    if (isNamed || !(cause instanceof WattmeshError) || cause.code !== 'NODE_NONE') throw cause;
+
+    const remedy =
+      'to work from files, add --community FILE; for a chain, name its node with --data-dir or --rpc';
+    throw new WattmeshError({ code: cause.code, message: cause.message, remedy, cause });
+  }
 }
 
 export async function findBillingNode(args: NodeOptions): Promise<Target> {

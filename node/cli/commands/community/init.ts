@@ -233,6 +233,9 @@ export function initCommunity(args: InitArguments, inputs = readInputs(args)): v
       ? [`${count(leftOut.length, 'file')} left out. To try again, repeat the command with --force.`]
       : []),
     ...(sheet ? [sheetLine] : []),
+    ...(!sheet && period
+      ? ['To set up invoices, repeat the command with --members members.xlsx --force.']
+      : []),
     ...listQuestions(terms),
     'Then run:',
     `  wattmesh community plan ${shellWord(out)} --out plan`,
@@ -242,20 +245,11 @@ export function initCommunity(args: InitArguments, inputs = readInputs(args)): v
   ]);
 }
 
-/** As `initCommunity`, but a terminal first asks for the terms of invoices. Only measured energy can be billed. */
+/** As `initCommunity`, but with a spreadsheet a terminal first asks for the terms of invoices. */
 export async function initWithQuestions(args: InitArguments): Promise<void> {
   const inputs = readInputs(args);
-  if (!canAsk(args.json) || args.from === undefined) return initCommunity(args, inputs);
 
-  const answered = await askSeveral(async (ask) => {
-    const isWanted =
-      args.members !== undefined ||
-      /^y(?:es)?$/i.test(await ask('Set up invoices, with the members in a spreadsheet? [y/N]'));
-    if (!isWanted) return args;
-
-    const { members = join(dirname(args.out), 'members.xlsx') } = args;
-    checkSheetPath(members, args.from);
-    return askInvoiceTerms({ ...args, members }, ask);
-  });
-  initCommunity(answered, inputs);
+  // Only measured energy can be billed. A script of a release without --members must not wait for an answer.
+  const isAsked = canAsk(args.json) && args.from !== undefined && args.members !== undefined;
+  initCommunity(isAsked ? await askSeveral((ask) => askInvoiceTerms(args, ask)) : args, inputs);
 }
