@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { checkBookmark, locateBookmark } from '../../../outputs/billing/books/bookmark.ts';
 import { readBooks } from '../../../outputs/billing/books/journal.ts';
+import { listWriteOffWarnings } from '../../../outputs/billing/checks/write-offs.ts';
 import { checkOwner } from '../../../outputs/billing/invoices/close.ts';
 import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -20,7 +21,10 @@ export interface BooksOptions {
  * The books default to `billing` beside the community file. `closing` is the month that the command closes or previews.
  * Throws CONFIG_INVALID, BILLING_FILE, BILLING_MISMATCH.
  */
-export function openBooks({ community, out, books = out }: BooksOptions, closing?: string): IssueRequest {
+export function openBooks(
+  { community, out, books = out, undo }: BooksOptions & { undo?: string | undefined },
+  closing?: string,
+): IssueRequest {
   if ((out ?? books) !== books)
     throw usageError('--out and --books both name the folder of the books', 'give one of them');
   const source = readCommunityFile(community);
@@ -34,6 +38,9 @@ export function openBooks({ community, out, books = out }: BooksOptions, closing
   };
   checkOwner(request);
   printWarnings(checkBookmark(request.books, closing));
+
+  // An undo is the remedy that this warning names.
+  if (undo === undefined) printWarnings(listWriteOffWarnings(request.books));
   return request;
 }
 

@@ -62,10 +62,10 @@ it("keeps the balances of format 3 in which Loft's 15.00 were written off and th
   expect(await listBooks(lane)).toMatchObject(list);
 
   // That release read the second date column, and stored no hash of the row.
-  const { payments, unmatched } = await lane.pay(
-    `--file ${lane.at('two.csv')} --amount-column 4 --date-column 1`,
-  );
-  expect([payments, unmatched.at(-1).reason]).toEqual([[], expect.stringContaining('may be that payment')]);
+  const { payments, err } = await lane.pay(`--file ${lane.at('two.csv')} --amount-column 4 --date-column 1`);
+  expect([payments, err]).toEqual([[], expect.stringContaining('was read before as')]);
 
   expect((await lane.issue('2026-12')).invoices[3]).toMatchObject({ reversedCents: 1500, dueCents: 1550 });
+  expect(err).toContain('"Loft" was credited 15.00 too much');
+  expect((await lane.pay('--list')).err).toBe('');
 });

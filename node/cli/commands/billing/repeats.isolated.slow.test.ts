@@ -1,6 +1,8 @@
 /** Commands of the test lane that run a second time: after a trial, an interruption, or with other options. */
 import { cpSync, rmSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import * as transaction from '../../../outputs/billing/bank/transaction.ts';
+import * as writeOffs from '../../../outputs/billing/books/write-offs.ts';
 import * as closing from '../../../outputs/billing/invoices/close.ts';
 import * as mail from '../../../outputs/billing/mail.ts';
 import * as pdf from '../../../outputs/billing/print/pdf.ts';
@@ -110,28 +112,53 @@ describe('the bank files', () => {
 });
 
 it.each([
+  // Formats 2 and 3 have no hash of a row.
+  ['--amount-column 5 --date-column 2 --date-order dmy', '2027-01-03', 3100, 'unhashed'],
+  ['--amount-column 5 --date-column 1 --date-order dmy', '2027-01-02', 3100, 'unhashed'],
   ['--date-column 1 --amount-column 4 --date-order dmy', '2027-01-02', 3000],
   ['--date-column 2 --amount-column 4 --date-order mdy', '2027-03-01', 3000],
   ['--date-column 2 --amount-column 4 --time-format MM/DD/YYYY', '2027-03-01', 3000],
   ['--date-column 2 --amount-column 5 --date-order dmy', '2027-01-03', 3100],
-])('books nothing twice from a statement that is read again with %s', async (options, date, cents) => {
-  const lane = await startLane('closed');
-  setDay('2027-06-01');
-  const rows = [
-    'Dag,Rente,Tekst,Belop,Annet',
-    '02/01/2027,03/01/2027,2026-00002 AT749999900000000002,30.00,31.00',
-    '04/01/2027,05/01/2027,fee,-3.00,-4.00',
-  ];
-  const read = (words: string) => lane.pay(`--file ${lane.write('bank.csv', rows.join('\n'))} ${words}`);
-  const [{ shortId }] = (await read('--date-column 2 --amount-column 4 --date-order dmy')).payments;
+])(
+  'books nothing twice from a statement that is read again with %s',
+  async (options, date, cents, unhashed?: string) => {
+    const lane = await startLane('closed');
+    setDay('2027-06-01');
+    const rows = [
+      'Dag,Rente,Tekst,Belop,Annet',
+      '02/01/2027,03/01/2027,2026-00002 AT749999900000000002,30.00,31.00',
+      '04/01/2027,05/01/2027,fee,-3.00,-4.00',
+    ];
+    const read = (words: string) => lane.pay(`--file ${lane.write('bank.csv', rows.join('\n'))} ${words}`);
+    if (unhashed) vi.spyOn(transaction, 'hashRow').mockReturnValue(undefined);
+    const [{ shortId }] = (await read('--date-column 2 --amount-column 4 --date-order dmy')).payments;
+    vi.restoreAllMocks();
 
-  expect(await read(options)).toMatchObject({
-    payments: [],
-    suspense: [{}],
-    err: expect.stringContaining(`--undo ${shortId}`),
-  });
+    expect(await read(options)).toMatchObject({
+      payments: [],
+      suspense: [{}],
+      err: expect.stringContaining(`--undo ${shortId}`),
+    });
 
-  await lane.pay(`--undo ${shortId}`);
-  await read(options);
-  expect(await lane.pay('--list')).toMatchObject({ payments: [{ date, cents }], suspense: [{}] });
+    await lane.pay(`--undo ${shortId}`);
+    await read(options);
+    expect(await lane.pay('--list')).toMatchObject({ payments: [{ date, cents }], suspense: [{}] });
+  },
+);
+
+it('names the payout that format 3 made of a write-off, and the steps that repair it', async () => {
+  const lane = await startLane('paid');
+  await run(lane, 'write-off', '--member=Loft', '--reason=gone');
+  lane.edit(({ members }) => Object.assign(members[3], { iban: 'AT209999900000000004', left: '2026-11-10' }));
+  vi.spyOn(writeOffs, 'findReversal').mockReturnValue(0);
+  await lane.issue('2026-11');
+  vi.restoreAllMocks();
+
+  const { err } = await lane.pay('--list');
+  expect(err).toMatch(/"Loft" was credited 10.00 too much.*payout of 10.00.*--amount 5.00/s);
+
+  for (const step of err.match(/--(?:not-executed|undo) [\w-]+/g)) await lane.pay(step);
+  await run(lane, 'write-off', '--member=Loft', '--amount=5', '--reason=gone');
+  const after = await lane.pay('--list');
+  expect([after.err, after.openItems.filter(({ account }) => account === 'Loft')]).toEqual(['', []]);
 });

@@ -16,7 +16,7 @@ import {
 import { upgradePayment } from './format-1.ts';
 import type { Books } from './journal.ts';
 import type { BankEntry, Booking, Doubt, MoneyRecord, OrderEvent } from './records.ts';
-import { addWriteOff, findExcess, reverseWriteOffs } from './write-offs.ts';
+import { addWriteOff, findExcess, findReversal, reverseWriteOffs } from './write-offs.ts';
 
 /** The parts of a bank entry, which add up to it. A repeated part is money that another entry already states. */
 type EntryParts = Record<`${'assigned' | 'fee' | 'ignored' | 'repeated' | 'suspense'}Cents`, number>;
@@ -44,6 +44,8 @@ export interface Ledger {
   readonly payments: Map<string, Booking>;
   /** Of every payment and decision, undone ones included. */
   readonly bookedIds: Set<string>;
+  /** Reverses write-offs wherever that is due, also where format 3 did not. Only for comparison. */
+  readonly derivesReversals: boolean;
 }
 
 export const shortId = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
@@ -96,7 +98,8 @@ function applyBooking(ledger: Ledger, booking: Booking): void {
     return;
   }
 
-  if (booking.followsWriteOff) reverseWriteOffs(account, findExcess(account, booking), booking);
+  if (booking.followsWriteOff || ledger.derivesReversals)
+    reverseWriteOffs(account, findExcess(account, booking), booking);
   account.payments.push(booking);
   account.unprinted.push(booking);
   ledger.payments.set(booking.id, booking);
@@ -177,13 +180,19 @@ function listChainRepeats(ledger: Ledger, { account, listedPayments = [] }: Invo
 function applyIssue(ledger: Ledger, issue: Issue): void {
   for (const invoice of issue.invoices) {
     const account = ensureAccount(ledger, invoice.account);
+    const openingChangeCents =
+      invoice.openingCents === undefined ? 0 : invoice.openingCents - fileOpeningCents(account);
     if (account.documents.length === 0) account.openingCents = invoice.previousCents;
-    else if (invoice.openingCents !== undefined)
-      account.openingCents += invoice.openingCents - fileOpeningCents(account);
+    else account.openingCents += openingChangeCents;
 
     adoptPayments(ledger, invoice.account, invoice.payments);
     listChainRepeats(ledger, invoice);
-    reverseWriteOffs(account, invoice.reversedCents ?? 0, { id: invoice.number, date: issue.issueDate });
+
+    const reversedCents = ledger.derivesReversals
+      ? findReversal(account, { month: issue.month, totalCents: invoice.totalCents, openingChangeCents })
+      : (invoice.reversedCents ?? 0);
+    reverseWriteOffs(account, reversedCents, { id: invoice.number, date: issue.issueDate });
+
     account.unprinted = [];
     account.documents.push({ issue, invoice });
     ledger.documents.set(invoice.number, { issue, invoice });
@@ -199,7 +208,7 @@ function applyIssue(ledger: Ledger, issue: Issue): void {
   }
 }
 
-export function buildLedger({ entries }: Pick<Books, 'entries'>): Ledger {
+export function buildLedger({ entries }: Pick<Books, 'entries'>, { derivesReversals = false } = {}): Ledger {
   const undone = new Set(
     entries
       .flatMap((entry) => (entry.kind === 'money' ? entry.records : []))
@@ -217,6 +226,7 @@ export function buildLedger({ entries }: Pick<Books, 'entries'>): Ledger {
     entries: new Map(),
     payments: new Map(),
     bookedIds: new Set(undone),
+    derivesReversals,
   };
 
   for (const entry of entries) {

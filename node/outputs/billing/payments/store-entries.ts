@@ -4,8 +4,13 @@ import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { BankStatement, BankTransaction } from '../bank/transaction.ts';
 import { type EntryState, isFromChain, shortId } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
+import { daysBetween } from '../period.ts';
 import { quotes, readClues } from './clues.ts';
 import { addRecord, addRemark, addUndo, type Draft } from './draft.ts';
+import { isSameRow } from './same-row.ts';
+
+/** How far apart two date columns of one row can be. */
+const ROW_DAYS = 31;
 
 /** Compares the bank accounts and the invoice numbers of two entries, where both have some. */
 function compare(
@@ -36,22 +41,42 @@ function storeEntry(draft: Draft, transaction: BankTransaction, layout: string):
 const keyOf = ({ source }: Draft, { date, cents, currency }: BankTransaction): string =>
   `${date} ${cents} ${currency ?? source.file.currency}`;
 
+/** Returns a search among the layout's entries without a row's hash, which finds each of them once. */
+function createUnhashedSearch(draft: Draft, { layout, transactions }: BankStatement) {
+  const identify = (entry: BankTransaction) => `${keyOf(draft, entry)} ${entry.text}`;
+  const [layoutId, unchanged] = [shortId(layout), new Set(transactions.map(identify))];
+
+  // An ignored zero must not keep its row's real amount out of the books.
+  const entries = [...draft.ledger.entries.values()]
+    .filter(
+      (entry) => entry.row === undefined && entry.layout === layoutId && !unchanged.has(identify(entry)),
+    )
+    .filter(({ cents, decisions }) => cents !== 0 || decisions.length === 0);
+
+  return (read: BankTransaction): EntryState | undefined => {
+    if (read.row === undefined) return undefined;
+
+    const index = entries.findIndex(
+      (entry) => Math.abs(daysBetween(entry.date, read.date)) <= ROW_DAYS && isSameRow(entry, read),
+    );
+    return index < 0 ? undefined : entries.splice(index, 1)[0];
+  };
+}
+
 /**
  * Finds the rows that were stored with another day or amount, because other options read them. The new reading replaces
  * an entry that nothing was decided about. Returns the ids of the other entries, by the transaction that repeats each.
  */
-function resolveRereadRows(
-  draft: Draft,
-  transactions: readonly BankTransaction[],
-): Map<BankTransaction, string> {
+function resolveRereadRows(draft: Draft, statement: BankStatement): Map<BankTransaction, string> {
   const byRow = new Map<string | undefined, EntryState[]>();
   for (const entry of draft.ledger.entries.values())
     if (entry.row !== undefined) getOrInsert(byRow, entry.row, () => []).push(entry);
 
+  const takeUnhashed = createUnhashedSearch(draft, statement);
   const kept = new Map<BankTransaction, string>();
   const replaced: string[] = [];
-  for (const read of transactions) {
-    const stored = byRow.get(read.row)?.shift();
+  for (const read of statement.transactions) {
+    const stored = byRow.get(read.row)?.shift() ?? takeUnhashed(read);
     if (stored === undefined || keyOf(draft, stored) === keyOf(draft, read)) continue;
 
     if (stored.decisions.length === 0) {
@@ -83,7 +108,7 @@ export function storeEntries(
   statement: BankStatement,
 ): { known: EntryState[]; added: EntryState[] } {
   const layout = shortId(statement.layout);
-  const reread = resolveRereadRows(draft, statement.transactions);
+  const reread = resolveRereadRows(draft, statement);
   const known = [...reread.values()].map((id) => draft.ledger.entries.get(id)!);
 
   const unpaired = new Map<string, EntryState[]>();

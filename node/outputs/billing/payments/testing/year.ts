@@ -9,6 +9,7 @@ import { balanceCents, isUnconfirmed, sumCents } from '../../books/account.ts';
 import type { Entry } from '../../books/journal.ts';
 import { buildLedger, type EntryState, isInSuspense, listSuspense } from '../../books/ledger.ts';
 import { listOpenItems } from '../../books/open-items.ts';
+import { listWriteOffWarnings } from '../../checks/write-offs.ts';
 import { issueFolder } from '../../invoices/documents.ts';
 import { prepareIssue } from '../../invoices/issue.ts';
 import { findWrongOrders, withdrawOrders } from '../../invoices/wrong-orders.ts';
@@ -81,6 +82,7 @@ export class Year {
       [...this.ledger.orders.values()].filter(isUnconfirmed).map(({ number }) => number),
       [],
     );
+    assert.deepEqual(listWriteOffWarnings({ entries: this.journal }), [], 'balance of the write-offs');
   }
 
   private pick<T>(items: readonly T[]): T {
