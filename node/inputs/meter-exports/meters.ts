@@ -215,8 +215,29 @@ function selectMeter(
 }
 
 /** Whether a column seems to hold only what is left after sharing, and nothing of higher rank says otherwise. */
-export const seemsRest = ({ layout }: ProfileFile, { name, reason }: Column): boolean =>
+const seemsRest = ({ layout }: ProfileFile, { name, reason }: Column): boolean =>
   namesRest(name) && !layout.roles && reason !== CHOSEN && !reason.startsWith('its OBIS code');
+
+/** Readings that can suit a study, but would bill the wrong shared energy. */
+export function findUnbillable(
+  file: ProfileFile,
+  selection: Selection,
+  [column, second]: readonly Column[],
+  channel: Channel,
+): ChoiceError | undefined {
+  if (file.finerSheet !== undefined)
+    return new ChoiceError(0, file.finerSheet, (nameOf) => `choose the finest with ${nameOf('sheet')}`);
+
+  if (channel !== 'import' && channel !== 'export') return undefined;
+  if (second || selection.column !== undefined || !seemsRest(file, column!)) return undefined;
+
+  return new ChoiceError(
+    file.headerLine,
+    `"${column!.name}" seems to be only the ${channel} that is left after sharing`,
+    (nameOf) =>
+      `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
+  );
+}
 
 /** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
 export function findMeters(file: ProfileFile, selection: Selection, wanted?: Channel) {

@@ -21,7 +21,7 @@ import { type Conversion, convert } from './convert.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
 import type { Role } from './headings.ts';
 import { namesOnlyQuantity } from './headings.ts';
-import { findChannel, findMeters, seemsRest } from './meters.ts';
+import { findChannel, findMeters, findUnbillable } from './meters.ts';
 import { parseProfile, type QualityRule, readLayoutName, type UsualZone } from './parse.ts';
 import type { ReadingLog } from './reading-log.ts';
 import {
@@ -146,23 +146,6 @@ function refuseStaleChoice({ file, options, confirmed }: Part, column: Column): 
     file.headerLine,
     `the saved choice ${option}: ${JSON.stringify(options[option])} contradicts the file: ${evidence}`,
     `remove that choice from the community file. If the file is wrong, add to fileChoices: ${JSON.stringify(entry)}`,
-  );
-}
-
-/** Readings that can suit a study, but would bill the wrong shared energy. */
-function findUnbillable({ file, options, columns }: Part, channel: Channel): ChoiceError | undefined {
-  if (file.finerSheet !== undefined)
-    return new ChoiceError(0, file.finerSheet, (nameOf) => `choose the finest with ${nameOf('sheet')}`);
-
-  const [column, second] = columns;
-  if (channel !== 'import' && channel !== 'export') return undefined;
-  if (second || options.column !== undefined || !seemsRest(file, column!)) return undefined;
-
-  return new ChoiceError(
-    file.headerLine,
-    `"${column!.name}" seems to be only the ${channel} that is left after sharing`,
-    (nameOf) =>
-      `download the meter's whole ${channel}. If nothing was shared, or other columns add up to the whole with it, name the columns with ${nameOf(`${channel}Column`)}`,
   );
 }
 
@@ -328,7 +311,7 @@ export class ProfileReader {
       notify(`"${column.name}" is read as ${channel}: ${column.reason}`);
     if (isStrict) refuseStaleChoice(part, column);
 
-    const unbillable = findUnbillable(part, channel);
+    const unbillable = findUnbillable(file, options, columns, channel);
     if (unbillable && isBilled) throw unbillable;
     if (unbillable)
       notify(`${unbillable.message}; ${unbillable.remedyWith((key) => optionName(key, file.path))}`);

@@ -16,7 +16,7 @@ import {
   withMonthOptions,
   withPaymentOptions,
 } from './invoice-options.ts';
-import { findNodeOrSuggestFiles, noteFiles } from './source.ts';
+import { findBillingNode, noteFiles } from './source.ts';
 
 const MONTH = { type: 'string', describe: 'Local calendar month, as YYYY-MM' } as const;
 const REGISTER = {
@@ -154,7 +154,7 @@ function payCommand(y: Argv): Argv {
 
       if (args.file !== undefined) {
         const { parsePayments, readList } = await import('../../../outputs/billing/lists.ts');
-        const { currency } = await nodeLocale((await findNodeOrSuggestFiles(args)).client);
+        const { currency } = await nodeLocale((await findBillingNode(args)).client);
         const entries = readList(args.file, (grid) => parsePayments(grid, currency));
         return propose(args, { kind: 'post', entries });
       }
@@ -167,7 +167,7 @@ function payCommand(y: Argv): Argv {
         );
       }
 
-      await findNodeOrSuggestFiles(args);
+      await findBillingNode(args);
       return propose(args, { kind: 'post', entries: [{ kind, account, amountNanoEur: amount, reference }] });
     },
   );

@@ -29,7 +29,7 @@ import type { NodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';
 import { findRegister, withNames } from './register.ts';
-import { findNodeOrSuggestFiles } from './source.ts';
+import { findBillingNode } from './source.ts';
 
 type Options = NodeOptions & Partial<Record<'month' | 'member' | 'register' | 'out', string | undefined>>;
 
@@ -83,7 +83,7 @@ function billLines({ bills: [bill], currency }: BilledMonth): string[] {
 }
 
 export async function preview(args: Options): Promise<void> {
-  const { client, dataDir } = await findNodeOrSuggestFiles(args);
+  const { client, dataDir } = await findBillingNode(args);
   const register = findRegister(args.register, dataDir);
   const period = await client.call('billing_getPeriod', { month: args.month });
   const { billed, paidSinceCents } = await readBills(client, period, args.member);
@@ -100,7 +100,7 @@ export async function preview(args: Options): Promise<void> {
 }
 
 export async function close(args: Options): Promise<void> {
-  const { client, dataDir } = await findNodeOrSuggestFiles(args);
+  const { client, dataDir } = await findBillingNode(args);
   const root = args.out ?? (dataDir && dataFolder(dataDir).billing);
   if (!root) throw usageError('there is no directory for the statements', 'add --out DIR or --data-dir DIR');
   const period = await client.call('billing_getPeriod', { month: args.month });

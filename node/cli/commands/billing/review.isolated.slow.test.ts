@@ -131,7 +131,7 @@ it.each(['preview', 'close'])('names --community if `%s` finds no node', async (
   const { at } = testLane();
   for (const name of ['XDG_STATE_HOME', 'WATTMESH_DATA_DIR']) vi.stubEnv(name, at('empty'));
 
-  expect((await runCommand('billing', verb, '--month=2026-11')).err).toMatch(
-    /add --community FILE.*NODE_NONE/s,
-  );
+  const { err } = await runCommand('billing', verb, '--month=2026-11');
+  expect(err).toMatch(/NODE_NONE.*give --community FILE/s);
+  expect(err).not.toContain('testnet');
 });

@@ -16,22 +16,16 @@ export function noteNoNode(args: { json: boolean }): void {
   noteFiles(args, `no node is named with --data-dir, --rpc or --node${ignored}`);
 }
 
-/** For a command that also works from files: whoever names no node has more likely forgotten --community. */
-export async function findNodeOrSuggestFiles(args: NodeOptions): Promise<Target> {
-  try {
-    return await findBillingNode(args);
-  } catch (cause) {
+export async function findBillingNode(args: NodeOptions): Promise<Target> {
+  const node = await connectToNode(args).catch((cause: unknown) => {
     const isNamed = (args.rpc ?? args['data-dir'] ?? args.node ?? args.dir) !== undefined;
     if (isNamed || !(cause instanceof WattmeshError) || cause.code !== 'NODE_NONE') throw cause;
 
-    const remedy =
-      'to work from files, add --community FILE; for a chain, name its node with --data-dir or --rpc';
+    // The usual advice to start a testnet does not help a bookkeeper.
+    const remedy = 'if the community has a chain, name its node with --data-dir or --rpc';
     throw new WattmeshError({ code: cause.code, message: cause.message, remedy, cause });
-  }
-}
+  });
 
-export async function findBillingNode(args: NodeOptions): Promise<Target> {
-  const node = await connectToNode(args);
   if (!args.json) printLine(`Working from the node at ${node.url}`);
   return node;
 }
