@@ -211,7 +211,7 @@ export interface Following {
 }
 
 export interface Agent {
-  readonly following?: Following;
+  readonly following?: Following | undefined;
   step(event: AgentEvent): AgentEffect[];
   /** How the battery should behave in a step that is about to be delivered. */
   guide(step: number): BatteryGuide | null;

@@ -1,12 +1,9 @@
-/** Implements the `testnet` subcommands; loaded on demand. */
-
-import { inspectTestnet } from '../../../../testnet/launcher/inventory.ts';
-import { currentTestnet, requireNode } from '../../../../testnet/launcher/locate.ts';
+import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { formatLogLine, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
 import { readLogs } from '../../../../testnet/launcher/logs.ts';
 import { ownMeterLines } from '../../../../testnet/launcher/own-meters.ts';
 import { startBase } from '../../../../testnet/launcher/start-base.ts';
-import { findTestnet, livingSupervisor, type Testnet } from '../../../../testnet/launcher/state.ts';
+import { findTestnet, type Testnet } from '../../../../testnet/launcher/state.ts';
 import { statusLines, testnetStatus } from '../../../../testnet/launcher/status.ts';
 import { bringUp, chooseFrontNode, openTestnet, type UpOptions } from '../../../../testnet/launcher/up.ts';
 import { describeUp } from '../../../../testnet/launcher/up-summary.ts';
@@ -128,20 +125,11 @@ export async function run(
   });
 }
 
-/** The most recent testnet, if it runs in the background and no option describes another. */
-function findResumable({ fresh, steps, priceOptions, ...described }: UpOptions): string | undefined {
-  const dir = currentTestnet();
-  if (dir === null || Object.values(described).some((value) => value != null)) return undefined;
-
-  return inspectTestnet(dir).state === 'running' && livingSupervisor(dir) === null ? dir : undefined;
-}
-
 export async function up(
   args: LaunchArguments & { json: boolean; meter?: string[] | undefined },
 ): Promise<void> {
   await withInterrupt(async (signal) => {
     const options = await upOptions(args, { fresh: false, meters: args.meter });
-    options.dir ??= findResumable(options);
     const opened = await openTestnet({ ...options, ...connectStudy(options, signal) });
     const { dir } = opened.testnet;
     printNote(`testnet in ${dir}`);

@@ -29,7 +29,7 @@ export const labActivityMethods = {
     summary: "Testnet only: get the orders and contracts of this node's agent, and what disturbed the node",
     access: 'read',
     light: true,
-    params: () => z.strictObject({ fromStep: uint32().default(0), steps: uint32() }),
+    params: () => z.strictObject({ steps: uint32(), fromStep: uint32().default(0) }),
     result: () =>
       z.strictObject({
         decided: z.array(decision()).describe('only of steps that have been delivered'),
