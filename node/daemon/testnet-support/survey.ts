@@ -35,8 +35,12 @@ export function readProcessState(pid: number): 'running' | 'paused' | 'gone' {
 
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const state = stat[stat.lastIndexOf(')') + 2];
-    return state === 'Z' ? 'gone' : state === 'T' ? 'paused' : 'running';
+    const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    const threads = Number(fields[16]);
+
+    // The main thread becomes a zombie first; the ports are released when the last one exits.
+    if (state === 'Z' && threads <= 1) return 'gone';
+    return state === 'T' ? 'paused' : 'running';
   } catch {
     return 'running';
   }
