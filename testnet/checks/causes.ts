@@ -41,7 +41,7 @@ export function findOwner(account: string, nodes: readonly ManifestNode[]): Mani
 const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
 
 export function createExplain(
-  { manifest, nodes, stopped, lines, data }: Evidence,
+  { manifest, nodes, stopped, lines, data, missing }: Evidence,
   genesis: Genesis,
 ): Explain {
   const recorded = nodes.flatMap(({ node, activity }) =>
@@ -83,11 +83,21 @@ export function createExplain(
         (each.untilMs ?? Number.POSITIVE_INFINITY) >= fromMs,
     );
 
+    // A miner that is catching up may mine a window without a transaction, but it keeps nobody from sending one.
+    const wasSent = missing.some(
+      (each) =>
+        each.kind === kind && each.step === step && each.parties?.some((party) => parties.includes(party)),
+    );
+    const catchingUp = during.find(
+      ({ node, cause }) => cause !== 'meter' && node.roles.includes('miner') && !stopped.includes(node.name),
+    );
+
     // A full node's links or clock can fork the chain for everybody, and a light node depends on the full node it follows.
     const cause =
       during.find(({ node }) => owners.some(({ name }) => name === node.name)) ??
       during.find((each) => !isLight(each.node) && (each.cause === 'links' || each.cause === 'clock')) ??
-      during.find((each) => each.cause !== 'meter' && !isLight(each.node) && owners.some(isLight));
+      during.find((each) => each.cause !== 'meter' && !isLight(each.node) && owners.some(isLight)) ??
+      (wasSent ? catchingUp : undefined);
     return cause === undefined ? null : describeDisturbance(cause.node.name, cause);
   };
 }

@@ -144,6 +144,13 @@ describe('a loss', () => {
     expect(judge(silence, disturb(1, 'down', 59)).get(READINGS).detail).toMatch(/cause: n02 in step 3$/);
   });
 
+  it("is excused by a miner's restart if it was sent", () => {
+    expect(judge(omit, disturb(2, 'down')).get(LOST)).toMatchObject({
+      ok: true,
+      detail: expect.stringContaining('n03 was down'),
+    });
+  });
+
   it('is excused by a gap between blocks, and otherwise gets no invented cause', () => {
     const gap = ({ data }) => data.blocks.splice(1, data.blocks.length - 2);
     expect(judge(silence, gap).get(READINGS)).toMatchObject({

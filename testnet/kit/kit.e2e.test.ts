@@ -92,6 +92,16 @@ it('passes after faults that end, and names the cause of one that does not', asy
   ]);
 });
 
+it('gives a restarted miner the transactions that it missed', async () => {
+  const net = await start({ miners: 2, prosumers: 0, agents: false, warmUpDays: 0 });
+  await net.kill('n02');
+  const order = { side: 'buy', energyWh: 100, limitMicroEurPerKwh: 100_000 };
+  const { id } = await net.node('n01').call('market_submitOrder', order);
+
+  await net.start('n02');
+  await expect.poll(() => net.node('n02').call('tx_get', { id })).toMatchObject({ status: 'pending' });
+});
+
 it('leaves no process after its caller is killed, not even a paused one', async () => {
   const program = `
     import { startTestnet } from ${JSON.stringify(new URL('./index.ts', import.meta.url).href)};

@@ -1,10 +1,11 @@
 /** Peer-facing topics, protocols and handlers, which differ between full and light nodes. */
 
 import type { LightCore } from '../../chain/core/light/node.ts';
-import { encode } from '../../chain/protocol/codec.ts';
+import { encode, kindOf } from '../../chain/protocol/codec.ts';
 import { LIGHT_PROTOCOLS, type LightProtocol } from '../../chain/protocol/follow-wire.ts';
 import {
   MAX_ANSWER_BYTES,
+  MAX_BATCH,
   PROTOCOLS,
   type Protocol,
   TOPICS,
@@ -75,7 +76,24 @@ export function createPeerSide(parts: SideParts): PeerSide {
   return parts.config.roles.includes('light') ? lightSide(parts) : fullSide(parts);
 }
 
-function fullSide({ chain, log, runtime, network }: SideParts): PeerSide {
+/** These are small, and expire within a step or two. */
+const URGENT_KINDS = ['order', 'sealedOrder', 'reveal', 'cancel', 'contract', 'reading', 'observation'];
+const MAX_HANDED_OVER = 4 * MAX_BATCH;
+const HAND_OVER_TIMEOUT_MS = 10_000;
+
+/** Gossip passes a transaction on once, so a miner that was down or cut off would mine its window without it. */
+async function handOverPending({ chain, network }: SideParts, peer: string): Promise<void> {
+  const pending = chain.core.mempool.list().map(({ transaction }) => transaction);
+  const urgent = pending.filter(({ body }) => URGENT_KINDS.includes(kindOf(body))).slice(0, MAX_HANDED_OVER);
+
+  const limits = { timeoutMs: HAND_OVER_TIMEOUT_MS, maxResponseBytes: MAX_RESPONSE_BYTES };
+  while (urgent.length > 0) {
+    await network().request(peer, 'submit', encode(TransactionBatch, urgent.splice(0, MAX_BATCH)), limits);
+  }
+}
+
+function fullSide(parts: SideParts): PeerSide {
+  const { chain, log, runtime, network } = parts;
   const { core, store } = chain;
   const server: LightServer = createLightServer({
     core,
@@ -97,6 +115,11 @@ function fullSide({ chain, log, runtime, network }: SideParts): PeerSide {
       onPeerIntroduced(peer, protocols) {
         // A light node serves none of the sync protocols.
         if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
+        if (!protocols.includes('submit')) return;
+
+        handOverPending(parts, peer).catch((err: unknown) =>
+          log.debug({ peer, err }, 'pending transactions not handed over'),
+        );
       },
       async onRequest({ protocol, from, bytes }) {
         if (protocol === 'checkpoint') return answerCheckpoint(bytes);

@@ -306,7 +306,7 @@ async function publish(runtime: RuntimeState, effect: Extract<Effect, { type: 'p
   const { network, log } = runtime.parts;
   try {
     const { recipients } = await network.publish(effect.topic, effect.bytes);
-    // Peers that connect later get blocks by sync; transactions stay in the mempool for a template.
+    // Peers that connect later get blocks by sync, and pending transactions on their introduction.
     if (recipients === 0) log.debug({ topic: effect.topic }, 'no peers to publish to');
   } catch (error) {
     log.warn({ topic: effect.topic, err: error }, 'a message cannot be published');
