@@ -47,7 +47,11 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
   'chaos-report.png': ({ dir }, path) =>
     inBrowser(900, 1000, async (page) => {
       await page.goto(pathToFileURL(join(dir, 'net/report.html')).href);
-      await page.screenshot({ path, animations: 'disabled' });
+      await page.screenshot({
+        path,
+        animations: 'disabled',
+        clip: { x: 0, y: 150, width: 900, height: 690 },
+      });
     }),
 
   'invoice.png': ({ dir }, path) => {

@@ -122,7 +122,7 @@ async function awaitFinalTransactions(network: Network, { print }: Run): Promise
     final = await network.watch().countFinal();
   }
 
-  const detail = final > 0 ? `${final} transactions` : `none within ${limitMs / 1000} s`;
+  const detail = final > 0 ? `final transactions: ${final}` : `none within ${limitMs / 1000} s`;
   return checkThat(PREPARED, final > 0, detail);
 }
 
