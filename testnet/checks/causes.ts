@@ -5,11 +5,17 @@ import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
-import type { Expired } from '../../node/outputs/reports/chain/lost.ts';
+import {
+  BLOCK_GAP,
+  type Expired,
+  isBarred,
+  isInBlockGap,
+  type Sent,
+} from '../../node/outputs/reports/chain/lost.ts';
 import type { Evidence } from './evidence.ts';
 
 /** Null: nothing was observed that explains it. */
-export type Explain = (transaction: Omit<Expired, 'id'>) => string | null;
+export type Explain = (transaction: Sent) => string | null;
 
 /** The evidence, with what every check of the market derives from it. */
 export interface MarketEvidence extends Evidence {
@@ -39,6 +45,24 @@ export function findOwner(account: string, nodes: readonly ManifestNode[]): Mani
 }
 
 const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
+
+function findExpired(missing: readonly Expired[], { kind, step, parties = [] }: Sent): Expired | undefined {
+  return missing.find(
+    (each) =>
+      each.kind === kind && each.step === step && parties.every((party) => each.parties?.includes(party)),
+  );
+}
+
+/** A sanction, a disturbance or a gap between blocks; null if none of them explains why it is not in the chain. */
+export function findHarmlessCause(
+  { genesis, data, missing, explain }: MarketEvidence,
+  sent: Sent,
+): string | null {
+  if (isBarred(sent, data.sanctions ?? [])) return 'a sanction barred it';
+
+  const isInGap = isInBlockGap(genesis, data.blocks, findExpired(missing, sent) ?? sent);
+  return explain(sent) ?? (isInGap ? BLOCK_GAP : null);
+}
 
 export function createExplain(
   { manifest, nodes, stopped, lines, data, missing }: Evidence,
@@ -84,10 +108,7 @@ export function createExplain(
     );
 
     // A miner that is catching up may mine a window without a transaction, but it keeps nobody from sending one.
-    const wasSent = missing.some(
-      (each) =>
-        each.kind === kind && each.step === step && each.parties?.some((party) => parties.includes(party)),
-    );
+    const wasSent = findExpired(missing, { kind, step, parties }) !== undefined;
     const catchingUp = during.find(
       ({ node, cause }) => cause !== 'meter' && node.roles.includes('miner') && !stopped.includes(node.name),
     );

@@ -3,10 +3,10 @@ import { accountName } from '../../node/chain/protocol/accounts.ts';
 import type { DecidedTrade } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
-import { BLOCK_GAP, countCauses, isBarred, isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
+import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import type { MarketEvidence } from './causes.ts';
+import { findHarmlessCause, type MarketEvidence } from './causes.ts';
 import type { NodeRecord } from './records.ts';
 
 const NAME = 'what the agents decided to order reached a block';
@@ -27,15 +27,6 @@ function indexMined({ orders, trades }: ChainData): Set<string> {
       [seller, buyer].map((member) => `contract ${member} ${step} ${energyWh}`),
     ),
   ]);
-}
-
-/** A cause outside the agent and its node. */
-function findOutsideCause({ genesis, data, explain }: MarketEvidence, decision: Decision): string | null {
-  const { kind, step, member, partner } = decision;
-  const sent = { kind, step, parties: partner === undefined ? [member] : [member, partner] };
-
-  if (isBarred(sent, data.sanctions ?? [])) return 'a sanction barred it';
-  return explain(sent) ?? (isInBlockGap(genesis, data.blocks, sent) ? BLOCK_GAP : null);
 }
 
 /** The code with which a node refused or dropped it. Whether an expiry was a loss is another check's question. */
@@ -74,10 +65,11 @@ export function checkOrders(evidence: MarketEvidence): Check {
   const causes: string[] = [];
   const failures: { node: string; text: string }[] = [];
   for (const decision of absent) {
+    const parties = [decision.member, decision.partner ?? []].flat();
     const refusal = findRefusal(evidence, decision);
     // A market in which everything is refused is broken, whatever the reason.
     const isExcuse = refusal !== null && !DEFECTS.includes(refusal) && reached > 0;
-    const cause = findOutsideCause(evidence, decision) ?? (isExcuse ? refusal : null);
+    const cause = findHarmlessCause(evidence, { ...decision, parties }) ?? (isExcuse ? refusal : null);
 
     const text = `${decision.kind} of step ${decision.step} (${refusal ?? 'no reason was recorded'})`;
     if (cause === null) failures.push({ node: decision.record.node.name, text });

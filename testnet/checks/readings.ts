@@ -2,21 +2,18 @@
 
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
-import { BLOCK_GAP, countCauses, isBarred, isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
+import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { findOwner, type MarketEvidence } from './causes.ts';
+import { findHarmlessCause, findOwner, type MarketEvidence } from './causes.ts';
 import { listSimulatedHomes } from './records.ts';
 
 const NAME = 'every undisturbed home reported every step';
 
 type Line = Pick<Settlement, 'member' | 'step' | 'substituted'>;
 
-function findCause({ genesis, data, explain }: MarketEvidence, member: string, step: number): string | null {
-  const sent = { kind: 'reading' as const, step, parties: [member] };
-
-  if (isBarred(sent, data.sanctions ?? [])) return 'the home was expelled';
-  return explain(sent) ?? (isInBlockGap(genesis, data.blocks, sent) ? BLOCK_GAP : null);
+function findCause(evidence: MarketEvidence, member: string, step: number): string | null {
+  return findHarmlessCause(evidence, { kind: 'reading', step, parties: [member] });
 }
 
 /** A step without any order or reading is closed without settlements, and lacks the reading of every home. */

@@ -212,8 +212,12 @@ export function measurePropagationMs(nodes: readonly Pick<NodeRecord, 'tips'>[])
   return delays.length === 0 ? null : delays.reduce((sum, delay) => sum + delay, 0) / delays.length;
 }
 
-/** Transactions that some node saw expire before inclusion, each once. */
+/** Transactions that some node saw expire before inclusion, each as the first node had it. */
 export function listExpired(nodes: readonly Pick<NodeRecord, 'expired'>[]): Expired[] {
-  const byId = new Map(nodes.flatMap(({ expired }) => expired).map((each) => [each.id, each as Expired]));
+  const byId = new Map<string, Expired>();
+  for (const each of nodes.flatMap(({ expired }) => expired as Expired[])) {
+    const firstMs = byId.get(each.id)?.receivedMs;
+    if (firstMs === undefined || (each.receivedMs ?? firstMs) < firstMs) byId.set(each.id, each);
+  }
   return [...byId.values()];
 }

@@ -93,7 +93,7 @@ export type Notice =
       disconnected: HeaderNode[];
       finalHeight: number;
     }
-  /** `receivedMs`: wall time at which an expired transaction entered a light node's mempool. */
+  /** `receivedMs`: wall time at which an expired transaction entered the mempool. */
   | { type: 'dropped'; transaction: Transaction; violation: Violation; receivedMs?: number }
   /** A block with valid proof of work and signature whose execution breaks a rule. */
   | { type: 'invalid'; node: HeaderNode; violation: Violation }

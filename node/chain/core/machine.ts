@@ -178,9 +178,9 @@ function updatePool(
   }
   for (const notice of left.notices()) emit(machine, { type: 'notify', notice });
 
-  for (const { transaction } of mempool.expire(nextClockMs(machine))) {
+  for (const { transaction, receivedMs } of mempool.expire(nextClockMs(machine))) {
     const late = violation('TX_EXPIRED', 'its window closed before a block included it');
-    emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: late } });
+    emit(machine, { type: 'notify', notice: { type: 'dropped', transaction, violation: late, receivedMs } });
   }
   machine.poolVersion++;
 }

@@ -32,13 +32,10 @@ function noteDrop({ assembly, journal }: LiveNode, notice: Extract<Notice, { typ
   ];
 
   if (code === 'TX_EXPIRED') {
-    const expired = { id, kind, step, parties };
+    const expired = { id, kind, step, parties, receivedMs };
     const expiryHeight = kind === 'contract' ? payloadOf(body, kind).expiryHeight : undefined;
     journal?.note({ event: 'expired', transaction: expired });
-    log.info(
-      { event: 'expired', code, ...expired, receivedMs, expiryHeight },
-      'not included in a block in time',
-    );
+    log.info({ event: 'expired', code, ...expired, expiryHeight }, 'not included in a block in time');
     return;
   }
 

@@ -19,7 +19,16 @@ export type JournalEntry =
   | { event: 'decided'; trade: DecidedTrade }
   | { event: 'refused'; refusal: { kind: TransactionKind; step: number; code: string; parties?: string[] } }
   | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
-  | { event: 'expired'; transaction: { id: string; kind: TransactionKind; step: number; parties?: string[] } }
+  | {
+      event: 'expired';
+      transaction: {
+        id: string;
+        kind: TransactionKind;
+        step: number;
+        parties?: string[];
+        receivedMs?: number | undefined;
+      };
+    }
   | { event: 'policy'; policy: string; measure: string | null; fileHash: string; result: PolicyResult }
   | { event: 'delivered'; delivery: HomeDelivery };
 

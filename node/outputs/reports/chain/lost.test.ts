@@ -30,6 +30,17 @@ describe('a transaction included in no block', () => {
     expect(isFine(chain([60_000, fromMs - 1], [1999, fromMs], [60_000, untilMs]), reading)).toBe(true);
   });
 
+  it('does not count as lost if a long gap made it late, but does if its sender alone was late', () => {
+    const { spacingMs } = genesis.params;
+    const judge = (gapMs: number, leftMs: number) => {
+      const blocks = chain([fromMs - genesis.timeMs - 1, 0], [gapMs, 0], [3000, fromMs]);
+      return isFine(blocks, { ...reading, receivedMs: blocks[2].timestampMs - leftMs });
+    };
+    expect(judge(3 * spacingMs, 1999)).toBe(true);
+    expect(judge(3 * spacingMs, 2000)).toBe(false);
+    expect(judge(3 * spacingMs - 1, 1999)).toBe(false);
+  });
+
   it('is checked against the window of its kind', () => {
     const orders = sendWindow(genesis, 3);
     const blocks = chain([60_000, orders.fromMs], [60_000, untilMs]);

@@ -23,9 +23,11 @@ export interface Expired {
   step: number;
   /** See `listParties`. Nodes of earlier releases do not log them. */
   parties?: string[] | undefined;
+  /** When the first node had it. */
+  receivedMs?: number | undefined;
 }
 
-type Sent = Omit<Expired, 'id'>;
+export type Sent = Omit<Expired, 'id'>;
 
 /** Inclusion windows of household transactions; other kinds have no window here. */
 const WINDOWS: Partial<Record<TransactionKind, typeof orderWindow>> = {
@@ -38,20 +40,36 @@ const WINDOWS: Partial<Record<TransactionKind, typeof orderWindow>> = {
 };
 /** Minimum time for a transaction to reach the miners and enter their next templates. */
 const LEAST_MS = 2000;
+/** In block spacings; one interval in twenty is this long. */
+const LONG_GAP = 3;
 
 /**
  * Time spent mining blocks that could include the transaction. Block times are random: a gap can span a whole window,
  * leaving no chance to send a transaction that only becomes valid in it. The step is then settled without it and
  * corrected by later readings.
  */
-function openMs(genesis: Genesis, blocks: readonly BlockSeen[], { kind, step }: Sent): number {
+function openMs(
+  genesis: Genesis,
+  blocks: readonly BlockSeen[],
+  { kind, step, receivedMs = 0 }: Sent,
+): number {
   const window = WINDOWS[kind]?.(genesis, step);
   // Without the chain the time is unknown, which does not excuse the loss.
   if (window === undefined || blocks.length === 0) return Number.POSITIVE_INFINITY;
+
+  // An agent waits for a block with the step's prices, so after a long gap it cannot help being late.
+  const parentMs = (i: number): number => blocks[i - 1]?.timestampMs ?? genesis.timeMs;
+  const wasHeldUp = blocks.some(
+    ({ timestampMs }, i) =>
+      timestampMs - parentMs(i) >= LONG_GAP * genesis.params.spacingMs &&
+      window.fromMs <= timestampMs &&
+      timestampMs <= receivedMs,
+  );
+  const sentMs = wasHeldUp ? receivedMs : 0;
+
   return blocks.reduce((sum, { marketClockMs: clockMs, timestampMs }, i) => {
     const isOpen = window.fromMs <= clockMs && clockMs < window.untilMs;
-    const before = blocks[i - 1]?.timestampMs ?? genesis.timeMs;
-    return isOpen ? sum + Math.max(0, timestampMs - before) : sum;
+    return isOpen ? sum + Math.max(0, timestampMs - Math.max(parentMs(i), sentMs)) : sum;
   }, 0);
 }
 
