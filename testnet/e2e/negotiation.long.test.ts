@@ -160,34 +160,25 @@ describe('negotiation between processes', () => {
   it(
     'lapse where a member has fallen silent, and go on among the others',
     async () => {
-      const heardBefore = new Set<number>();
-      const lapsedWith = async (step: number) => {
-        for (const index of [1, 2, 3]) {
-          const { negotiations } = await decisionsOf(index);
-          const found = negotiations.find(
-            (said) => said.kind === 'lapsed' && said.partner === nameOf(SILENT) && said.step === step,
-          );
-          if (found !== undefined) return found.reason;
-        }
-        return null;
-      };
-      let silentFrom = 0;
-      let reason: string | null = null;
+      // It still announces its intents, but hears the buyers too late to respond. A pause would race with its responses.
+      const buyers = [1, 2, 3];
+      const rule = { name: 'deaf', peers: [daemons[SILENT]!.peerId], delayMs: 3000 };
+      for (const index of buyers) await daemons[index]!.call('dev_setLinks', { rules: [rule] });
+      const lastIntent = async () =>
+        (await decisionsOf(SILENT)).negotiations.findLast(({ kind }) => kind === 'intent');
+      const deafAfter = (await lastIntent())?.step ?? -1;
+
+      let reason: string | undefined;
       await untilChain(daemons[0]!, 'a dialogue with the silent member lapses', async () => {
-        // It has announced its intent and then stopped responding.
-        const { negotiations } = await decisionsOf(SILENT);
-        const intent = negotiations.findLast(({ kind }) => kind === 'intent');
-        if (intent === undefined || heardBefore.has(intent.step)) return false;
-        heardBefore.add(intent.step);
-        silentFrom = intent.step;
-        daemons[SILENT]!.child.kill('SIGSTOP');
-        await untilChain(daemons[0]!, 'an answer is missed, or its step is over', async () => {
-          reason = await lapsedWith(silentFrom);
-          return reason !== null || (await daemons[0]!.call('regulator_getPolicy')).nextStep > silentFrom;
-        });
-        if (reason === null) daemons[SILENT]!.child.kill('SIGCONT');
-        return reason !== null;
+        const said = (await Promise.all(buyers.map(decisionsOf))).flatMap(({ negotiations }) => negotiations);
+        reason = said.find(
+          ({ kind, partner, step }) => kind === 'lapsed' && partner === nameOf(SILENT) && step > deafAfter,
+        )?.reason;
+        return reason !== undefined;
       });
+
+      const silentFrom = (await lastIntent())!.step;
+      daemons[SILENT]!.child.kill('SIGSTOP');
       expect(reason).toMatch(/^(?:no response within \d+ ms|the connection failed)$/);
       await untilChain(daemons[0]!, 'others trade', async () => {
         const trades = await contractsFrom(silentFrom);
