@@ -19,7 +19,7 @@ const TESTNETS = withSuffix('.testnet');
 const OWN_TESTNETS = ['remote-report', 'real-input', 'main-meter', 'orphans'].map(
   (name) => `testnet/e2e/${name}.testnet.test.ts`,
 );
-/** Half an hour of fault injection, for `npm run test:chaos`. */
+/** An hour of fault injection, for `npm run test:chaos`. */
 const CHAOS = withSuffix('.chaos');
 
 // Process tests that have a CI stage of their own.

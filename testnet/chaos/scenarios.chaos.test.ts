@@ -1,4 +1,4 @@
-/** Runs every scenario in full on its own testnet: `npm run test:chaos`, about half an hour. */
+/** Runs every scenario in full on its own testnet: `npm run test:chaos`, about an hour. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
