@@ -37,7 +37,7 @@ function nodeRecord() {
         kind: text(40),
         step: uint32(),
         parties: z.array(accountName()).optional(),
-        receivedMs: z.number().optional().describe("on this node's clock"),
+        receivedMs: ms().optional().describe("on this node's clock"),
       }),
     ),
     deliveries: z
