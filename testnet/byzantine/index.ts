@@ -121,7 +121,8 @@ function lineOf(report: AttackReport): string {
   const out =
     disconnectedAfterMs === null ? '' : `, disconnected after ${Math.round(disconnectedAfterMs)} ms`;
   const growth = `${rssGrowthMiB >= 0 ? '+' : ''}${rssGrowthMiB.toFixed(1)} MiB`;
-  return `${ok ? 'ok  ' : 'FAIL'} ${attack}: ${outcome}, ${sent} sent${out}, ${growth}; ${detail}`;
+  const label = sent === 0 ? 'skip' : 'ok  ';
+  return `${ok ? label : 'FAIL'} ${attack}: ${outcome}, ${sent} sent${out}, ${growth}; ${detail}`;
 }
 
 interface OpenArena extends Arena {

@@ -38,7 +38,8 @@ async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void>
     count(context.figures, `attack ${report.outcome}`);
     const evidence = `${report.outcome}: ${report.detail}`;
     context.conclude(`the community withstands: ${report.attack}`, {
-      observed: 1,
+      observed: report.sent,
+      skip: `the attacker could send nothing: ${report.detail}`,
       evidence,
       failure: !report.ok && evidence,
       nodes: [target.name],
