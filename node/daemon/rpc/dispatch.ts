@@ -1,8 +1,7 @@
 /** Transport-independent JSON-RPC 2.0: maps request text to response text. */
-import { type JSONRPCRequest, type JSONRPCResponse, JSONRPCServer } from 'json-rpc-2.0';
 import type * as z from 'zod';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { type ParsedEntry, parseBody, responseId } from './body.ts';
+import { type ParsedEntry, parseBody, type RpcRequest, responseId } from './body.ts';
 import { invalidParams, toRpcError } from './errors.ts';
 import { minJsonBytes } from './json-size.ts';
 import type { RpcLimits } from './limits.ts';
@@ -47,19 +46,20 @@ export interface DispatcherOptions {
 }
 
 type Method = (params: unknown, context: CallContext) => unknown;
+type Outcome = { result: unknown } | { error: unknown };
 
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   const { limits, log } = options;
-  const server = createServer(options);
 
   /** Null for a notification. A result that cannot fit into `room` bytes is measured, but not serialised. */
   const answer = async (entry: ParsedEntry, context: CallContext, room: number): Promise<Answer | null> => {
     const id = responseId(entry) ?? 'null';
     if ('error' in entry) return measured(errorText(id, entry.error));
-    const response = await server.receive(entry.request as JSONRPCRequest, context);
-    if (response === null) return null;
+
+    const outcome = await execute(entry.request, context, options);
+    if (entry.request.id === undefined) return null;
+
     try {
-      const outcome = response.error ? { error: response.error } : { result: response.result ?? null };
       const bytes = minJsonBytes(outcome, limits.maxResponseBytes);
       return bytes > room ? { text: null, bytes } : measured(responseText(id, outcome));
     } catch (error) {
@@ -112,7 +112,7 @@ const measured = (text: string): Answer => ({ text, bytes: Buffer.byteLength(tex
 const refusalBytes = (entry: ParsedEntry, limits: RpcLimits): number =>
   Buffer.byteLength(tooLarge(entry, limits, { executed: false }) ?? '');
 
-function responseText(idJson: string, outcome: { result: unknown } | { error: unknown }): string {
+function responseText(idJson: string, outcome: Outcome): string {
   return `{"jsonrpc":"2.0","id":${idJson},${JSON.stringify(outcome).slice(1)}`;
 }
 
@@ -135,35 +135,39 @@ function tooLarge(entry: ParsedEntry, limits: RpcLimits, details: { executed: bo
   );
 }
 
-function createServer(options: DispatcherOptions): JSONRPCServer<CallContext> {
-  const { log } = options;
-  const server = new JSONRPCServer<CallContext>({
-    errorListener(message, error) {
-      if (error instanceof WattmeshError) log('debug', 'an RPC call failed', { reason: error.code, message });
-      else log('error', message, { error: error instanceof Error ? error.stack : String(error) });
-    },
-  });
-  server.mapErrorToJSONRPCErrorResponse = (id, error) => ({ jsonrpc: '2.0', id, error: toRpcError(error) });
-  server.handleMethodNotFound = async (request): Promise<JSONRPCResponse | null> =>
-    request.id === undefined
-      ? null
-      : { jsonrpc: '2.0', id: request.id, error: toRpcError(methodNotFound(request.method)) };
-  for (const name of METHOD_NAMES) {
-    const definition = findMethod(name)!;
-    const run = methodOf(name, options);
-    // Async, so that a handler's synchronous exception is mapped like a rejection.
-    server.addMethod(name, async (params: unknown, context: CallContext) => {
-      checkAccess(name, definition, context);
-      if (context.access === 'read') options.rates?.take(name);
-      const result = await run(checkParams(definition, params), context);
-      if (options.checkResults) checkResult(name, definition, result);
-      return result;
-    });
+/** Never rejects: a failure is logged and becomes the outcome. */
+async function execute(
+  request: RpcRequest,
+  context: CallContext,
+  options: DispatcherOptions,
+): Promise<Outcome> {
+  const { method: name, params } = request;
+  const definition = findMethod(name);
+  if (!definition) return { error: toRpcError(methodNotFound(name)) };
+
+  try {
+    checkAccess(name, definition, context);
+    if (context.access === 'read') options.rates?.take(name);
+
+    const result = await findHandler(name, options)(checkParams(definition, params), context);
+    if (options.checkResults) checkResult(name, definition, result);
+    return { result: result ?? null };
+  } catch (error) {
+    logFailure(options.log, name, error);
+    return { error: toRpcError(error) };
   }
-  return server;
 }
 
-function methodOf(name: string, options: DispatcherOptions): Method {
+function logFailure(log: Log, method: string, error: unknown): void {
+  if (error instanceof WattmeshError) log('debug', 'an RPC call failed', { method, reason: error.code });
+  else
+    log('error', 'an RPC call failed', {
+      method,
+      error: error instanceof Error ? error.stack : String(error),
+    });
+}
+
+function findHandler(name: string, options: DispatcherOptions): Method {
   switch (name) {
     case 'rpc.discover':
       return async () => (await import('./open-rpc.ts')).openRpcDocument();

@@ -74,7 +74,7 @@ interface Parts {
 /** Grace period for in-flight requests when the server stops. */
 const STOP_GRACE_MS = 1000;
 
-const accessOf = new WeakMap<object, Access>();
+const getAccess = (request: FastifyRequest): Access => request.getDecorator<Access>('access');
 
 export function createRpcServer(options: RpcServerOptions): RpcServer {
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
@@ -175,24 +175,12 @@ function addRoutes(parts: Parts): void {
       app.websocketServer.close(() => done());
     },
   });
+  app.decorateRequest('access', 'read');
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) =>
     done(null, body),
   );
-  app.addHook('onRequest', async (request, reply) => {
-    // Refusals carry these headers too, so that a page can read why.
-    const cors = listCorsHeaders(request.headers, parts.guard);
-    if (cors !== null) reply.headers(cors);
-
-    const verdict = checkHeaders(request.method, request.headers, parts.guard);
-    if ('access' in verdict) {
-      if (cors !== null && request.method === 'OPTIONS') return reply.code(204).send();
-      accessOf.set(request.raw, verdict.access);
-      if (request.ws && sessions.isFull()) return refuse(reply, 503, tooManyClients(limits));
-      return;
-    }
-    return refuse(reply, verdict.status, verdict.error);
-  });
+  app.addHook('onRequest', (request, reply, proceed) => admit(parts, request, reply, proceed));
   app.setErrorHandler((error, _request, reply) => refuseFastify(parts, reply, error));
   app.setNotFoundHandler((_request, reply) => {
     return refuse(reply, 404, noSuchPath());
@@ -205,7 +193,7 @@ function addRoutes(parts: Parts): void {
         parts.pages.serve(parts.options.home?.hasMember() ? HOME_FILE : '/', request, reply)
           ? reply
           : reply.code(426).header('upgrade', 'websocket').send(greeting()),
-      wsHandler: (socket, request) => sessions.add(socket, accessOf.get(request.raw) ?? 'read'),
+      wsHandler: (socket, request) => sessions.add(socket, getAccess(request)),
     });
     app.post('/', (request, reply) => answer(parts, request, reply));
     addPageRoutes(app, parts.pages, (reply) => refuse(reply, 404, noSuchPath()));
@@ -213,6 +201,22 @@ function addRoutes(parts: Parts): void {
     addEvccRoute(parts);
     addHomeRoute(parts);
   });
+}
+
+/** Refuses a request, answers a preflight, or records the caller's access and proceeds. */
+function admit(parts: Parts, request: FastifyRequest, reply: FastifyReply, proceed: () => void): void {
+  // Refusals carry these headers too, so that a page can read why.
+  const cors = listCorsHeaders(request.headers, parts.guard);
+  if (cors !== null) reply.headers(cors);
+
+  const verdict = checkHeaders(request.method, request.headers, parts.guard);
+  if ('error' in verdict) refuse(reply, verdict.status, verdict.error);
+  else if (cors !== null && request.method === 'OPTIONS') reply.code(204).send();
+  else if (request.ws && parts.sessions.isFull()) refuse(reply, 503, tooManyClients(parts.limits));
+  else {
+    request.setDecorator('access', verdict.access);
+    proceed();
+  }
 }
 
 async function answer(
@@ -229,7 +233,7 @@ async function answer(
   load.inFlight += 1;
   try {
     const text = typeof request.body === 'string' ? request.body : '';
-    const access = accessOf.get(request.raw) ?? 'read';
+    const access = getAccess(request);
     const body = await parts.dispatcher.handle(text, { access, subscriptions: null });
     if (body === null) return reply.code(204).send();
 
@@ -260,7 +264,7 @@ function addEvccRoute({ app, options: { evccRates, hasPrivateRates } }: Parts): 
   if (evccRates === undefined) return;
   for (const tariff of ['grid', 'feedin'] as const) {
     app.get(`/evcc/${tariff}`, (request, reply) => {
-      if (hasPrivateRates && accessOf.get(request.raw) !== 'admin') return refuse(reply, 401, privateRates());
+      if (hasPrivateRates && getAccess(request) !== 'admin') return refuse(reply, 401, privateRates());
       try {
         return reply.header('cache-control', 'no-store').send(evccRates(tariff));
       } catch (error) {
@@ -277,7 +281,7 @@ function addHomeRoute({ app, options: { home, hasPrivateRates } }: Parts): void 
   app.get('/home.json', async (request, reply): Promise<HomeDocument> => {
     const document = await home.document();
     reply.header('cache-control', 'no-store');
-    const isHidden = hasPrivateRates && accessOf.get(request.raw) !== 'admin';
+    const isHidden = hasPrivateRates && getAccess(request) !== 'admin';
     return isHidden ? { ...document, prices: 'private' } : document;
   });
 }
