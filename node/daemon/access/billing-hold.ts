@@ -34,16 +34,20 @@ function holdOf(chain: Chain, closed: readonly string[], keptMonths: number): Bi
   const { genesis } = chain.rules;
   const { timeZone } = localeOf(chain.execution(chain.tip()).state.policy());
   const monthOf = (step: number) => localDateAt(calendarMs(genesis, step), timeZone).slice(0, 7);
+
   // A month that began before the base cannot be closed on this node, so no blocks are kept for it.
   const base = ifReadable(() => chain.mainChainAt(chain.baseHeight()));
   const baseStep = base && base.height > 0 ? stepAt(genesis, base.timestampMs) : -1;
   const firstWhole = baseStep < 0 ? monthOf(0) : addMonths(monthOf(baseStep), 1);
+
   let open = firstWhole;
   while (closed.includes(open)) open = addMonths(open, 1);
   const first = addMonths(open, -keptMonths);
+
   // The extra day covers orders placed in advance and a change of time zone.
   const fromStep = first <= monthOf(0) ? 0 : stepsOfMonth(genesis, first, timeZone).fromStep;
   const marginStep = fromStep - stepsPerDay(genesis);
+
   const revisable = first < open && firstWhole < open;
   return {
     fromMs: marginStep <= 0 ? Number.NEGATIVE_INFINITY : orderWindow(genesis, marginStep).fromMs,
@@ -56,6 +60,7 @@ function holdOf(chain: Chain, closed: readonly string[], keptMonths: number): Bi
 export function billingHold({ config, dataDir, regulator, core }: BillingNode): BillingHold | null {
   const { keepBlocks, billing, keepClosedMonths = KEPT_CLOSED_MONTHS } = config.chain;
   if (keepBlocks === null || config.roles.includes('light') || billing === false) return null;
+
   const folder = dataFolder(dataDir).billing;
   let closed: string[];
   try {
@@ -67,6 +72,7 @@ export function billingHold({ config, dataDir, regulator, core }: BillingNode): 
     const reason = `its closed months cannot be read (${(error as Error).message})`;
     return { fromMs: Number.NEGATIVE_INFINITY, reason, remedy: `make ${folder} readable` };
   }
+
   return holdOf(core.chain, closed, keepClosedMonths);
 }
 
@@ -74,12 +80,14 @@ export function billingHold({ config, dataDir, regulator, core }: BillingNode): 
 export function pruningNotices(node: BillingNode): Warning[] {
   const hold = billingHold(node);
   if (hold === null) return [];
+
   const { chain } = node.core;
   const { keepBlocks } = node.config.chain;
   const [tipHeight, baseHeight] = [chain.tip().height, chain.baseHeight()];
   const height = tipHeight - keepBlocks!;
   const prunable = height > baseHeight ? ifReadable(() => chain.mainChainAt(height)) : null;
   if (!prunable || prunable.timestampMs < hold.fromMs) return [];
+
   return [
     {
       code: 'PRUNING_HELD',

@@ -16,9 +16,11 @@ export function activationDateMs(genesis: Genesis, upgrade: Upgrade): number {
 export function protocolStatusOf(access: NodeAccess): ProtocolStatus {
   const state = tipState(access);
   if (!isProven(state)) return { supportedVersion: PROTOCOL_VERSION, activated: null, pending: null };
+
   const { activated, pending } = state.schedule();
   const file = access.upgrade?.file();
   const next = pending[0] ?? (file && file.version > stateVersion(state) ? file : null);
+
   return {
     supportedVersion: PROTOCOL_VERSION,
     activated: [...activated],

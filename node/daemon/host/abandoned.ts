@@ -14,6 +14,7 @@ const MAX_OTHERS = 1024;
 export async function startReporter(node: LiveNode): Promise<Reporter> {
   const { core, store } = node.chain;
   const { folder, log, stack } = node.assembly;
+
   let others = 0;
   const reporter = await openReporter(
     {
@@ -30,6 +31,7 @@ export async function startReporter(node: LiveNode): Promise<Reporter> {
     },
     log,
   );
+
   stack.push({ name: 'abandoned branches', stop: reporter.stop });
   return reporter;
 }

@@ -23,6 +23,7 @@ export interface Served
 function createDevControls({ clock, journal, assembly }: LiveNode, network: Network): DevControls {
   const { log } = assembly;
   let rules: readonly LinkRule[] = [];
+
   return {
     links: () => rules,
     setLinks(next) {
@@ -54,6 +55,7 @@ function requireWritable(node: LiveNode): LiveNode {
 export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
   const { core, store } = node.chain;
   const { account, ...rest } = parts;
+
   return {
     ...rest,
     config: withMember(node.assembly.config, node.member.services),

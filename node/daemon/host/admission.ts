@@ -44,6 +44,7 @@ function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | n
   const { core } = node.chain;
   const { genesis, genesisRoot, verifier } = core.chain.rules;
   const checks = { genesisRoot, verifier, statusOf: createRoster(core.chain) };
+
   const server: ApplicantServer = {
     ...checks,
     core,
@@ -53,6 +54,7 @@ function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | n
     isLight: isLight(node.assembly.config),
     submit: (transaction) => node.runtime().submit(transaction),
   };
+
   return {
     ...checks,
     genesisBytes: Genesis.serialize(genesis),
@@ -73,6 +75,7 @@ export function accessOf(
   const { membersOnly, listen = true, relay, announce } = config.p2p;
   const isMembersOnly = node.chain.document.genesis.membersOnly === true || membersOnly === true;
   const servesRelay = listen && (relay ?? (isMembersOnly && !isLight(config)));
+
   return {
     ...(isMembersOnly ? { membership: membershipOf(node, peerId, offer) } : { genesis: offer }),
     servesRelay,

@@ -28,6 +28,7 @@ export async function startFromCheckpoint(node: EmptyNode, checkpoint: string): 
       remedy: `add the address of a full node to ${folder.config}`,
     });
   }
+
   const joiner = { store: node.chain.store.raw, chain: node.chain.core.chain, isLight: isLight(config) };
   const reported = new Set<string>();
   const report = (message: string): void => {
@@ -36,10 +37,12 @@ export async function startFromCheckpoint(node: EmptyNode, checkpoint: string): 
     log.info(message);
     options.onWaiting?.(message);
   };
+
   const network = await createDownloadNetwork(node);
   await network.start();
   try {
     report('connecting to p2p.seeds to download the checkpoint');
+
     for (;;) {
       const peers = connectedPeers(network, log);
       for (const ask of peers) {
@@ -47,6 +50,7 @@ export async function startFromCheckpoint(node: EmptyNode, checkpoint: string): 
         if (reason === null) return report('checkpoint verified; older blocks are not stored');
         report(`waiting for the checkpoint: ${reason}`);
       }
+
       if (network.isRefused?.()) report('waiting for the checkpoint: peers refuse this node as a non-member');
       await sleep(peers.length === 0 ? PEER_POLL_MS : RETRY_MS);
     }

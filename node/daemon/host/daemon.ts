@@ -49,12 +49,14 @@ export async function main(): Promise<void> {
       'die-with-parent': { type: 'boolean' },
     },
   });
+
   const dataDirs = values['data-dir'] ?? [];
   if (positionals[0] !== 'start' || dataDirs.length === 0) {
     printNote('usage: start --data-dir DIR... [--strategy FILE] [--set NAME=VALUE] [--die-with-parent]\n');
     process.exitCode = EXIT.usage;
     return;
   }
+
   const nodes = new Map<string, RunningNode>();
   let isStopping = false;
   const stop = async (code: number): Promise<void> => {
@@ -64,11 +66,13 @@ export async function main(): Promise<void> {
     // Libraries may still hold sockets and timers; all of ours are closed.
     process.exit(code);
   };
+
   const fatal = (error: unknown): void => {
     for (const node of nodes.values()) node.logFatal(error);
     report(error);
     void stop(EXIT.failed);
   };
+
   /** Stops one node; the process exits after the last one. */
   const end = async (dataDir: string, code: number): Promise<void> => {
     const node = nodes.get(dataDir);
@@ -76,23 +80,28 @@ export async function main(): Promise<void> {
     await node?.stop();
     if (nodes.size === 0) await stop(code);
   };
+
   const uncaught = (error: unknown): void => {
     if (isEndedLink(error)) printNote(`connection closed: ${(error as Error).message}\n`);
     else fatal(error);
   };
+
   process.on('SIGTERM', () => void stop(EXIT.ok));
   process.on('SIGINT', () => void stop(EXIT.ok));
   process.on('uncaughtException', uncaught);
   process.on('unhandledRejection', uncaught);
+
   if (values['die-with-parent']) {
     // The parent holds the other end of this pipe, so it closes however the parent exits.
     process.stdin.on('end', () => void stop(EXIT.ok));
     process.stdin.on('error', () => void stop(EXIT.ok));
     process.stdin.resume();
   }
+
   try {
     await waitUntilRecorded();
     await followLauncher();
+
     const workerUrl = new URL('./miner-worker.mjs', import.meta.url);
     for (const dataDir of dataDirs) {
       const node = await startNode({

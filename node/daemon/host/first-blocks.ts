@@ -23,6 +23,7 @@ export function takeTurns({ assembly, chain: { core }, journal, runtime }: LiveN
     isOver = height >= FIRST_BLOCKS;
     switchMining(isOver || miners[height % miners.length]!.member === config.member);
   };
+
   const switchMining = (isTurn: boolean): void => {
     const on = isTurn && config.mining.enabled;
     if (on !== core.mining()) runtime().dispatch({ type: 'setMining', on });
@@ -33,6 +34,7 @@ export function takeTurns({ assembly, chain: { core }, journal, runtime }: LiveN
     switchMining(true);
   });
   stack.push({ name: 'first blocks', stop: cancel });
+
   update();
   // The runtime is still performing the effects of the new tip.
   return () => queueMicrotask(update);

@@ -39,6 +39,7 @@ function valuesOf(access: NodeAccess, report: WarningReport | undefined): Metric
   const { state } = chain.execution(chain.tip());
   const traffic = network.traffic();
   const pool = mempool.stats();
+
   return {
     wattmesh_chain_height: chain.tip().height,
     wattmesh_chain_final_height: chain.finalOnDisk().height,

@@ -84,17 +84,20 @@ export async function createPeerNetwork(
 ): Promise<Network> {
   const { config, log } = node.assembly;
   const { core, store, document } = node.chain;
+
   const addressKey = addressesKey();
   const saved = await store.raw.get(addressKey).catch((error: unknown) => {
     log.warn({ err: error }, 'the address book is corrupt and was reset');
     return null;
   });
+
   const access = accessOf(node, identity.peerId, offerOf(node));
   const ownTopics = topicsOf(document.genesis, config);
   const forwardedTopics = access.servesRelay
     ? ALL_INTENT_TOPICS.filter((topic) => !ownTopics.includes(topic))
     : [];
   const onIntent = routeIntents(node, ownTopics, (...verdict) => network.report(...verdict));
+
   const network: Network = await createNetwork(
     {
       privateKey: identity.privateKey,

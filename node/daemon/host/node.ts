@@ -77,6 +77,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
   const config = withStrategyFile(readNodeConfig(layers).config, given);
   const keys = await readNodeKeys(folder, config);
   const log = createLogger({ path: folder.log, ...config.log, node: config.name });
+
   const stack: { name: string; stop: () => unknown }[] = [];
   const unwind = async (): Promise<void> => {
     for (const { name, stop } of stack.splice(0).reverse()) {
@@ -87,8 +88,10 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
       }
     }
   };
+
   const restarts = createRestarts(() => assembly, assemble);
   const assembly: Assembly = { options, folder, config, keys, log, stack, unwind, restart: restarts.restart };
+
   try {
     if (awaitsAdmission(folder)) {
       const { awaitAdmission } = await import('../setup/admission/applicant.ts');
@@ -97,6 +100,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
         options.onWaiting?.(message);
       });
     }
+
     const url = await restarts.start();
     return { url, stop: restarts.stop, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
   } catch (error) {
@@ -124,6 +128,7 @@ async function openChainAndAccount(assembly: Assembly) {
   const hasher = await installHasher();
   const { name: verifierName, verifier } = isLight(config) ? shareVerifier() : loadVerifier();
   const randomSeed = BigInt(`0x${randomBytes(8).toString('hex')}`);
+
   const open = isLight(config) ? openLightChain : openChain;
   const given = {
     config,
@@ -138,12 +143,14 @@ async function openChainAndAccount(assembly: Assembly) {
   stack.push({ name: 'store', stop: () => chain.store.raw.close() });
   requireRealTime(chain.document.genesis);
   loadAccepted(folder.checkpoints, chain.core.chain);
+
   if (config.chain.checkpoint !== undefined && chain.core.chain.tip().height === 0) {
     await startFromCheckpoint({ assembly, chain }, config.chain.checkpoint);
     await chain.store.raw.close();
     chain = await open(given);
     loadAccepted(folder.checkpoints, chain.core.chain);
   }
+
   holdBilledMonths(assembly, chain);
   const account = await takeAccount(assembly, chain.core);
   log.info({ hasher, verifier: verifierName, height: chain.core.chain.tip().height }, 'chain opened');
@@ -178,6 +185,7 @@ async function assemble(assembly: Assembly): Promise<string> {
   const clocks = startClocks(assembly, () => network);
   const metering = await openMetering(assembly, { chain, verifier, meter, peerClock: clocks.peerClock });
   const journal = startJournal(assembly, chain, metering);
+
   const node: LiveNode = {
     assembly,
     chain,
@@ -218,6 +226,7 @@ async function assemble(assembly: Assembly): Promise<string> {
     ...clocks,
     onTip: () => {},
   };
+
   const miner = isLight(config) ? null : createWorkerMiner(node, options.workerUrl);
   const network: Network = await createPeerNetwork(node, identityFromSeed(fromHex(keys.peer)!));
   stack.push({ name: 'member', stop: () => node.member.stop() });
@@ -234,6 +243,7 @@ async function assemble(assembly: Assembly): Promise<string> {
     onRestart: assembly.restart,
     onFatal: (error) => fail(node, error),
   });
+
   const regulator = signerFromHex(keys.regulator);
   return startParts(node, {
     network,
@@ -251,6 +261,7 @@ async function startParts(node: LiveNode, parts: Served): Promise<string> {
   const { network, miner } = parts;
   const runtime = node.runtime();
   stack.push({ name: 'runtime', stop: () => runtime.stop() });
+
   await network.start();
   stack.push({ name: 'network', stop: () => network.stop() });
   stack.push({ name: 'light nodes', stop: () => node.side.stop() });
@@ -259,6 +270,7 @@ async function startParts(node: LiveNode, parts: Served): Promise<string> {
     await miner.start();
     stack.push({ name: 'miner', stop: () => miner.stop() });
   }
+
   runtime.dispatch({ type: 'wake' });
   node.repair.start();
   stack.push({ name: 'repair', stop: () => node.repair.stop() });
@@ -356,6 +368,7 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
     : await openInstalledUpgrade(folder.upgrade, node.chain.core, node.runtime().setUpgradeFile);
   const oracleKey = signerFromHex(node.assembly.keys.oracle)?.publicKey;
   const access = createAccess(node, { ...parts, upgrade, oracleKey }, startedMs);
+
   const served = await serveRpc({ access, folder, log, pagesDir: options.pagesDir ?? null });
   stack.push({ name: 'rpc', stop: served.stop });
   const genesisWait = describeGenesisWait(access);
@@ -363,11 +376,13 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
     log.info(genesisWait);
     options.onWaiting?.(`${access.config.name}: ${genesisWait}`);
   }
+
   const guard = startVersionGuard(access, (error) => fail(node, error));
   stack.push({ name: 'version guard', stop: guard.stop });
   const regulate = startPolicy(node.assembly, access, node.journal);
   const reporter = await startReporter(node);
   const passTurn = takeTurns(node);
+
   node.onTip = (notice) => {
     passTurn?.();
     void reporter.onTip();

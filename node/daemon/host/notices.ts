@@ -48,27 +48,32 @@ export function onNotice(node: LiveNode, notice: Notice): void {
   const { log } = node.assembly;
   const { core } = node.chain;
   node.history.onNotice(core, notice, chainClock.wallMs());
+
   if (notice.type === 'dropped') {
     noteDrop(node, notice);
     return;
   }
+
   if (notice.type === 'invalid') {
     const { height, idHex, author } = notice.node;
     log.warn({ height, hash: idHex, author, violation: notice.violation }, 'block refused');
     return;
   }
+
   if (notice.type === 'safeMode') {
     const remedy =
       'stop the node, move its chain folder away and start it again; it then syncs from its peers';
     log.error({ reason: notice.reason, remedy }, 'entered safe mode: operator action required');
     return;
   }
+
   if (notice.type === 'deepFork') {
     const { peer, forkHeight } = notice;
     const depth = core.chain.tip().height - forkHeight;
     log.warn({ event: 'deep-fork', peer, forkHeight, depth }, 'a peer has a better branch: fetching it');
     return;
   }
+
   if (notice.type === 'adopted') {
     const { height, idHex } = notice.node;
     log.info({ height, hash: idHex }, 'synced from a finalised snapshot; older blocks are not stored');
@@ -81,6 +86,7 @@ export function onNotice(node: LiveNode, notice: Notice): void {
     reportTip(tip.idHex);
     noteTip(node);
   }
+
   log.info(
     {
       event: 'tip',
@@ -92,6 +98,7 @@ export function onNotice(node: LiveNode, notice: Notice): void {
     },
     notice.disconnected.length > 0 ? 'chain reorganised' : 'block connected',
   );
+
   holdBilledMonths(node.assembly, node.chain);
   node.side.onTip();
   node.onTip(notice);

@@ -102,6 +102,7 @@ function fullSide(parts: SideParts): PeerSide {
     submit: (transaction) => runtime().submit(transaction),
   });
   const answerCheckpoint = createCheckpointServer(core.chain);
+
   return {
     options: {
       topics: [...TOPICS],
@@ -142,9 +143,11 @@ function lightSide({ config, chain, runtime, network, log, lookMs = POLL_MS }: S
   const full = new Set<string>();
   const servingFills = new Set<string>();
   const servingPacked = new Set<string>();
+
   /** Light peers can fill the peer target and stop the dialler; a request forces a connection to the seeds. */
   const look = (): void => {
     if (full.size > 0) return;
+
     for (const seed of config.p2p.seeds) {
       const [, peerId] = seed.split('/p2p/');
       if (peerId === undefined) continue;
@@ -155,6 +158,7 @@ function lightSide({ config, chain, runtime, network, log, lookMs = POLL_MS }: S
     }
   };
   const timer = setInterval(look, lookMs);
+
   return {
     options: {
       topics: [],
@@ -176,6 +180,7 @@ function lightSide({ config, chain, runtime, network, log, lookMs = POLL_MS }: S
       },
       onPeerIntroduced(peer, protocols) {
         if (!protocols.includes('follow')) return;
+
         full.add(peer);
         if (protocols.includes(FILL_PROTOCOL.name)) servingFills.add(peer);
         if (protocols.includes(PACKED_FOLLOW)) servingPacked.add(peer);

@@ -23,6 +23,7 @@ function followFile(
   const regulator = createRegulator(genesisOf(access), file, (result) => {
     const fields = { event: 'policy', policy: file.name, measure: file.measure ?? null, result } as const;
     journal?.note({ ...fields, fileHash });
+
     const isReduced = result.notices.some(({ reason }) => reason !== 'settled');
     if (result.error !== null) log.error(fields, `policy failed at step ${result.step}: ${result.error}`);
     else if (result.isReorganised)
@@ -30,6 +31,7 @@ function followFile(
     else if (isReduced) log.warn(fields, 'policy decision is final; some incentives were skipped or capped');
     else log.info(fields, 'policy decision is final');
   });
+
   return followChain(access, regulator);
 }
 
@@ -53,8 +55,10 @@ export function startPolicy(
   const { config, folder, log, stack } = assembly;
   const { policyFile } = config;
   if (policyFile === undefined && access.regulator === undefined) return null;
+
   const file =
     policyFile === undefined ? null : loadPolicyFile(resolve(folder.root, policyFile), config.feeds.seed);
+
   let running = Promise.resolve();
   let isStopped = false;
   const stop = () => {
@@ -62,6 +66,7 @@ export function startPolicy(
     return running.then(file?.close);
   };
   stack.push({ name: 'policy', stop });
+
   const follow = file === null ? followObjective(access) : followFile(assembly, access, file, journal);
   return () => {
     if (isStopped) return;

@@ -14,10 +14,12 @@ export function createRestarts(
 ): Restarts {
   let isStopped = false;
   let latest: Promise<unknown> = Promise.resolve();
+
   async function startAgain(): Promise<void> {
     const { log, unwind, options } = assembly();
     log.warn({ event: 'switch' }, 'switched to the better branch: restarting on it');
     await unwind();
+
     try {
       if (!isStopped) await assemble(assembly());
     } catch (error) {
@@ -26,6 +28,7 @@ export function createRestarts(
       options.onFatal(error);
     }
   }
+
   return {
     start(): Promise<string> {
       const started = assemble(assembly());

@@ -76,6 +76,7 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     deferredRequests: [],
   };
   parts.store.onWaiting((cause) => onWaiting(runtime, cause));
+
   return {
     dispatch: (event) => dispatch(runtime, event),
     submit: (transaction) => submit(runtime, 'submit', transaction),
@@ -174,6 +175,7 @@ function onWaiting(runtime: RuntimeState, cause: WattmeshError | null): void {
     for (const effect of runtime.deferredRequests.splice(0)) void request(runtime, effect);
     return;
   }
+
   const { code, remedy } = cause;
   log.error({ code, remedy, err: cause }, 'disk full: mining paused, block writes queued');
   miner?.cancel();
@@ -193,6 +195,7 @@ function ignoreIfDiskFull({ parts }: RuntimeState, event: CoreEvent): boolean {
 /** Writes in order. Any failure except a full disk is fatal, because the core assumes the write is durable. */
 function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' | 'repaired' }>): void {
   const { store, onRepaired, onFatal, log } = runtime.parts;
+
   // Start immediately: the store orders the writes, and a read of the block then waits for this one.
   const perform = async (): Promise<void> => {
     if (effect.type === 'persist') {
@@ -204,6 +207,7 @@ function write(runtime: RuntimeState, effect: Extract<Effect, { type: 'persist' 
       onRepaired(height);
     }
   };
+
   const done = perform().catch((error: unknown) => {
     if (!runtime.isStopped || store.waiting() === null) return onFatal(error);
     log.warn({ err: error }, 'unwritten blocks will be refetched from peers');
@@ -216,6 +220,7 @@ function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>):
   const { jobId, body, earliestMs } = effect;
   runtime.job = effect;
   if (store.waiting() !== null) return;
+
   const { chain } = runtime.parts.core;
   const parentMs = chain.tip().timestampMs;
   miner?.mine({
@@ -237,6 +242,7 @@ async function request(
   const { network, log, request: send = network.request } = runtime.parts;
   let bytes: Uint8Array | null = null;
   if (deferIfDiskFull(runtime, effect)) return;
+
   try {
     bytes = await send(effect.peer, effect.protocol, effect.bytes, {
       timeoutMs: effect.timeoutMs,
@@ -245,6 +251,7 @@ async function request(
   } catch (error) {
     log.debug({ peer: effect.peer, protocol: effect.protocol, err: error }, 'peer request failed');
   }
+
   if (!deferIfDiskFull(runtime, effect))
     dispatch(runtime, { type: 'answer', requestId: effect.requestId, bytes });
 }
@@ -323,9 +330,11 @@ async function readBlocks(
   for (const entry of wanted) {
     const block = 'block' in entry ? entry.block : await store.block(entry.height, entry.id);
     if (block === null) break;
+
     bytes += encodeOnce(Block, block).length + 4;
     if (blocks.length > 0 && bytes > MAX_ANSWER_BYTES) break;
     blocks.push(block);
   }
+
   return encode(BlocksAnswer, blocks);
 }

@@ -46,6 +46,7 @@ async function serveHomeNetwork(
 ): Promise<{ stop(): Promise<void> } | null> {
   const { homePage } = access.config;
   if (homePage === undefined) return null;
+
   const { startHomeServer } = await import('../rpc/home/server.ts');
   const server = await startHomeServer({
     ...homePage,
@@ -55,6 +56,7 @@ async function serveHomeNetwork(
     nowMs: () => performance.now(),
     log: (level, message, fields) => log[level](fields, message),
   });
+
   log.info({ url: server.url, host: homePage.host }, 'serving "My home" to the home network, unencrypted');
   return server;
 }
@@ -92,10 +94,12 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { config, startedMs, network } = access;
   const genesis = genesisOf(access);
   const isLight = config.roles.includes('light');
+
   const hostWarnings: Warning[] = [];
   const monitor = await startWarningMonitor(access, log, hostWarnings);
   const handlers = withWarnings(createHandlers(access), monitor);
   const document = createHomeDocument(access, () => monitor.report().warnings);
+
   const server = createRpcServer({
     host: config.rpc.host,
     port: config.rpc.port,
@@ -121,6 +125,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     monitor.stop();
     throw error;
   });
+
   const homeNetwork = await serveHomeNetwork(given, document).catch(async (error: unknown) => {
     // An optional page must not stop metering and voting.
     if (error instanceof WattmeshError && error.code === 'HOME_PAGE_LISTEN_FAILED') {
@@ -135,16 +140,20 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     await server.stop();
     throw error;
   });
+
   const events = createEvents(access, server, (error) =>
     log.warn({ err: error }, 'subscribers missed events'),
   );
   const endReadings = access.metering?.onReading((reading) => server.emit('meter', meterEvent(reading)));
   const endSolar = recordSolar(given);
+
   const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
   writeRunningFile(given, running);
   log.info({ url, p2p: running.p2p }, 'node is up');
+
   const totals = createTotalsUpdater(access, log);
   void totals.update();
+
   return {
     url,
     onTip(notice) {
@@ -158,6 +167,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
       totals.stop();
       endReadings?.();
       endSolar?.();
+
       rmSync(folder.running, { force: true });
       await homeNetwork?.stop();
       await server.stop();
@@ -169,10 +179,12 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
 function showFigures(access: NodeAccess): void {
   const { metering, config } = access;
   if (metering === undefined || config.metering?.homeAssistant == null || config.member === null) return;
+
   const latest = metering.store.latest(metering.meterId);
   const state = tipState(access);
   const { creditNanoEur, debitNanoEur } = state.account(config.member);
   const { nextToSettle } = state.market();
+
   metering.show({
     powerW: latest?.powerW ?? null,
     importWh: latest?.importWh ?? null,

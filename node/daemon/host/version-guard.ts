@@ -19,11 +19,13 @@ export function startVersionGuard(
 ): { onTip(): void; stop(): void } {
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
+
   const onTip = (): void => {
     clearTimeout(timer);
     const state = tipState(access);
     const upgrade = isProven(state) ? findUnsupportedUpgrade(genesisOf(access), state) : null;
     if (isStopped || upgrade === null || access.core.clockMs() < upgrade.activationMs) return;
+
     const error = new WattmeshError({
       code: 'PROTOCOL_UNSUPPORTED',
       message: `the chain uses protocol ${upgrade.version} from step ${upgrade.fromStep}; this software supports up to protocol ${PROTOCOL_VERSION}`,
@@ -31,6 +33,7 @@ export function startVersionGuard(
     });
     timer = setTimeout(() => onUnsupported(error), DRAIN_MS);
   };
+
   onTip();
   return {
     onTip,

@@ -49,6 +49,7 @@ function findHeld(
   const leading = groups.flatMap((group) => {
     const countAtTip = ({ tip }: Held) => group.filter((name) => tips.get(name) === tip.hash).length;
     const ranked = [...held].sort((a, b) => countAtTip(b) - countAtTip(a));
+
     const followed = group.flatMap((name) => {
       const branch = ranked.find(({ path }) => path.has(tips.get(name) ?? ''));
       branch?.nodes.push(name);
@@ -56,6 +57,7 @@ function findHeld(
     });
     return ranked.find((branch) => followed.includes(branch)) ?? [];
   });
+
   return [...new Set([...leading, ...held])];
 }
 
@@ -86,6 +88,7 @@ export function findBranches(
 ): LabBranch[] {
   const placed = new Set<string>();
   const branches: LabBranch[] = [];
+
   const addBranch = (tip: SeenBlock, followers: string[] | null): void => {
     const own: SeenBlock[] = [];
     for (const block of walkBack(blocks, tip.hash)) {

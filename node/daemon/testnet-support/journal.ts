@@ -168,9 +168,11 @@ export function countBlocks(entries: readonly JournalEntry[], present: Counters)
   for (const entry of entries) {
     if (entry.event === 'tip') last = entry;
     if (entry.event !== 'started' || last === null) continue;
+
     blocksMined += last.blocksMined;
     blocksStale += last.blocksStale;
     last = null;
   }
+
   return { blocksMined, blocksStale };
 }

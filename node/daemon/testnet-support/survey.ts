@@ -73,6 +73,7 @@ function readNode(dir: string, listed: z.infer<typeof Listed>): LabNode {
   const found = readRunningFile(nodeFolder(dir, listed.name));
   const state = found === null ? 'gone' : readProcessState(found.pid);
   const running = state === 'gone' ? null : found;
+
   return {
     ...listNode(listed, running?.url ?? null),
     paused: state === 'paused',
@@ -99,6 +100,7 @@ async function askNode(node: LabNode): Promise<LabNode> {
     mesh: meshTopics.length > 0,
     rttMs,
   }));
+
   return {
     ...node,
     state: 'up',
@@ -123,6 +125,7 @@ export function createNodeWatch(
 ): (names: readonly string[]) => Promise<LabNode[]> {
   const known = new Map<string, LabNode>();
   const asked = new Map<string, Promise<void>>();
+
   const answerOf = (name: string): Promise<void> => {
     const waiting =
       asked.get(name) ??
@@ -133,6 +136,7 @@ export function createNodeWatch(
     asked.set(name, waiting);
     return waiting;
   };
+
   return async (names) => {
     const stopped = new Map(names.map((name) => [name, inspect(name)]));
     const running = names.filter((name) => stopped.get(name) === null);
@@ -161,6 +165,7 @@ export function createSurvey(testnet: string | TestnetDescription): () => Promis
   const remote = typeof testnet === 'string' ? [] : listRemoteNodes(testnet);
   const log = createBlockLog();
   let unasked = new Map<string, LabNode>();
+
   const look = createNodeWatch(
     (name) => askNode(unasked.get(name)!),
     (name) => {

@@ -17,6 +17,7 @@ function describe({ forkedAtMs, switchedAtMs, blocks, dropped }: AbandonedSummar
 export function abandonedReport(dir: string, nowMs: number, isRegulator: boolean): WarningReport {
   const warnings: Warning[] = [];
   const notices: Warning[] = [];
+
   for (const { folder, summary } of readSummaries(dir)) {
     const remedy = `find the regulator's rows in ${folder}/transactions.csv and record those payments and changes again, then delete ${SUMMARY_FILE} there`;
     if (summary === null) {
@@ -36,5 +37,6 @@ export function abandonedReport(dir: string, nowMs: number, isRegulator: boolean
       });
     }
   }
+
   return { warnings, notices };
 }

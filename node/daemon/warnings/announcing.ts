@@ -18,6 +18,7 @@ export function whyCannotAnnounce(access: NodeAccess): string | null {
 export function announcingWarnings(access: NodeAccess): Warning[] {
   const state = tipState(access);
   if (access.regulator === undefined || !isProven(state) || !hasAnnouncingObjective(state)) return [];
+
   const cause = whyCannotAnnounce(access);
   if (cause === null) return [];
   return [

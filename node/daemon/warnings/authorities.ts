@@ -12,6 +12,7 @@ function recoveryWarnings({ core: { chain } }: NodeAccess): Warning[] {
   const awaited = chain.checkpoints.awaited();
   const block = awaited === null ? undefined : chain.node(awaited);
   if (block === undefined || block.height <= chain.final().height) return [];
+
   return [
     {
       code: 'RECOVERY_PENDING',
@@ -24,9 +25,11 @@ function recoveryWarnings({ core: { chain } }: NodeAccess): Warning[] {
 function idleMinerWarnings(access: NodeAccess): Warning[] {
   const { core, config, signer } = access;
   if (!signer || core.mining() || config.roles.includes('miner')) return [];
+
   const isOwn = ({ key }: Miner) => equalBytes(key, signer.publicKey);
   const { miners } = core.chain.minerSchedule(core.chain.tip()).decreed;
   if (!miners.some(isOwn) || genesisOf(access).miners.some(isOwn)) return [];
+
   return [
     {
       code: 'MINER_IDLE',
@@ -40,8 +43,10 @@ function oracleWarnings(access: NodeAccess): Warning[] {
   const { config, oracleKey } = access;
   const state = tipState(access);
   if (oracleKey === undefined || !isProven(state)) return [];
+
   const number = indexOfKey(authoritiesOf(genesisOf(access), state).oracles, oracleKey);
   if (number === (config.oracle ?? -1)) return [];
+
   const [cause, remedy] =
     number < 0
       ? ['is not an oracle key', 'ask the regulator to add it, or set "oracle" to null in node.json']

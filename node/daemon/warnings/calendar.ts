@@ -17,16 +17,19 @@ const EXTEND = 'the regulator runs: wattmesh regulator extend-calendar';
 export function calendarWarnings(genesis: Genesis, state: StateStore): Warning[] {
   const calendar = state.policy().tariff.local?.calendar;
   if (calendar === undefined) return [];
+
   const nowMs = calendarMs(genesis, state.market().nextToClear);
   if (nowMs >= (calendar.untilDay - EXPIRY_NOTICE_DAYS) * DAY_MS) {
     const message = `the chain has no clock changes or holidays from ${dateOfDay(calendar.untilDay)} on, so tariff bands ignore them`;
     return [{ code: 'CALENDAR_EXPIRING', message, remedy: EXTEND }];
   }
+
   const timeZone = asciiText(calendar.timeZone);
   const differsAtMs = COMPARED_DAYS.map((days) => nowMs + days * DAY_MS).find(
     (utcMs) => !isTimeZone(timeZone) || offsetMsAt(utcMs, timeZone) !== offsetMsOf(calendar, utcMs),
   );
   if (differsAtMs === undefined) return [];
+
   return [
     {
       code: 'CALENDAR_MISMATCH',

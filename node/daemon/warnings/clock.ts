@@ -13,6 +13,7 @@ function peersText({ peers, agreeing }: ClockOffset): string {
 
 export function clockWarnings(offset: ClockOffset | null): Warning[] {
   if (offset === null || offset.state === 'ok') return [];
+
   const direction = offset.offsetMs > 0 ? 'ahead of' : 'behind';
   const difference = `this computer's clock is ${spanText(Math.abs(offset.offsetMs))} ${direction} ${peersText(offset)}`;
   if (offset.state === 'disputed') {
@@ -24,6 +25,7 @@ export function clockWarnings(offset: ClockOffset | null): Warning[] {
       },
     ];
   }
+
   return [
     {
       code: 'CLOCK_WRONG',

@@ -16,6 +16,7 @@ function creditOf(state: CreditState, account: number) {
   const debtNanoEur = debitNanoEur - creditNanoEur;
   if (status !== STATUS.active || debtNanoEur <= 0n) return null;
   if (100n * debtNanoEur < LOW_PERCENT * limitNanoEur) return null;
+
   const code = debtNanoEur >= limitNanoEur ? 'CREDIT_EXHAUSTED' : 'CREDIT_LOW';
   return { code, debtNanoEur, limitNanoEur } as const;
 }
@@ -25,10 +26,12 @@ const raiseCommand = (member: string) => `wattmesh regulator update-member ${mem
 export function ownCreditWarnings(state: CreditState, account: number): Warning[] {
   const credit = creditOf(state, account);
   if (credit === null) return [];
+
   const { code, debtNanoEur, limitNanoEur } = credit;
   const money = (nanoEur: bigint) => amountText(nanoEur, localeOf(state.policy()).currency);
   const owes = `this home owes ${money(debtNanoEur)}`;
   const limit = `its credit limit of ${money(limitNanoEur)}`;
+
   return [
     {
       code,
@@ -46,11 +49,13 @@ export function memberCreditWarnings(state: CreditState, own: number | null): Wa
   const codes = Array.from({ length: state.memberCount() }, (_, account) =>
     account === own ? undefined : creditOf(state, account)?.code,
   );
+
   const conditions = [
     ['CREDIT_EXHAUSTED', 'members that have used up their credit limit and cannot order energy ahead'],
     ['CREDIT_LOW', `members that owe at least ${LOW_PERCENT} % of their credit limit`],
   ] as const;
   const remedy = `record their payments with wattmesh billing pay, or raise a limit: ${raiseCommand('MEMBER')}`;
+
   return conditions.flatMap(([code, text]) => {
     const members = codes.flatMap((found, account) => (found === code ? [account] : []));
     return members.length === 0 ? [] : [{ code, message: `${text}: ${namesText(members)}`, remedy }];

@@ -5,11 +5,13 @@ import type { Warning } from '../rpc/schema/warnings.ts';
 
 export function deviceWarnings(metering: Metering | undefined): Warning[] {
   if (metering === undefined) return [];
+
   const { gateway, meterId } = metering;
   const warnings = [
     ...gateway.meters.flatMap((meter) => gateway.findProblems(meter)),
     ...metering.batteryWarnings(),
   ];
+
   const problem = metering.homeProblem();
   if (problem === null) return warnings;
   return [

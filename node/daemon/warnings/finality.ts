@@ -79,15 +79,19 @@ export function stallWarnings(facts: FinalityFacts): Warning[] {
   const windowBlocks = WINDOW_DEPTHS * Math.max(params.finalityDepth, quorum);
   // With few miners left, blocks come too slowly to fill the window, or not at all.
   const windowMs = Math.max(MIN_SILENCE_MS, 2 * windowBlocks * params.spacingMs);
+
   const lag = tip.height - final.height;
   const ageMs = Math.max(nowMs, tip.timestampMs) - final.timestampMs;
   if (lag <= windowBlocks && ageMs <= windowMs) return [];
+
   const recent = listNewestByAuthor(tip, tip.height - windowBlocks + 1, Number.POSITIVE_INFINITY);
   const active = new Set(
     recent.filter((block) => nowMs - block.timestampMs <= windowMs).map(({ author }) => author),
   );
   const missing = miners.filter((member) => !active.has(member));
   const activeCount = miners.length - missing.length;
+
+  // A miner can be active and still unable to vote, after mining on another branch.
   const abstaining = miners.filter(
     (member) => active.has(member) && recent.some((block) => block.author === member && abstains(block)),
   );
@@ -116,6 +120,7 @@ export function finalityWarnings(access: NodeAccess): Warning[] {
   const tip = chain.tip();
   // A node that is catching up cannot detect a stall yet.
   if (chain.bestHeader().height - tip.height > 2) return [];
+
   return stallWarnings({
     params: genesisOf(access).params,
     tip,

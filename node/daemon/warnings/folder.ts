@@ -14,6 +14,7 @@ export function folderReport(
   const folder = dataFolder(dataDir);
   const { config } = readNodeConfig({ path: folder.config, env, settings: [] });
   if (awaitsAdmission(folder)) return { warnings: [], notices: homeNotices(config, []) };
+
   const { genesis } = readGenesis(folder.genesis, { development: true });
   return {
     warnings: priceWarnings(config, genesis, null),

@@ -39,11 +39,13 @@ function refusalWarning(meterId: string, refused: RefusedMessage): MeterWarning 
 /** A refusal is a warning until the meter's next stored reading. `onBegin` reports even one that clears at once. */
 export async function trackRefusals(gateway: Gateway, onBegin: () => void) {
   const { store } = gateway;
+
   const newest = new Map<string, RefusedMessage>();
   for (const refused of await store.refused()) {
     const meter = gateway.meterOf(refused.topic);
     if (meter !== null) newest.set(meter.meterId, refused);
   }
+
   for (const [meterId, { atMs }] of newest) {
     if (atMs <= (store.latest(meterId)?.receivedMs ?? -1)) newest.delete(meterId);
   }
@@ -52,6 +54,7 @@ export async function trackRefusals(gateway: Gateway, onBegin: () => void) {
   const endReadings = gateway.onReading(({ meterId }) => newest.delete(meterId));
   const endRefusals = gateway.onRefused(({ meterId, ...refused }) => {
     if (meterId === null) return;
+
     const wasActive = newest.has(meterId);
     newest.set(meterId, refused);
     if (!wasActive) onBegin();

@@ -82,6 +82,7 @@ function currentReport(
   const state = tipState(access);
   const { oracles } = isProven(state) ? authoritiesOf(genesis, state) : genesis;
   const current = { ...genesis, oracles: oracles.filter(isKey) };
+
   const gateway = metering === undefined ? [] : [...meteringWarnings(metering), ...refused];
   const own = gateway.find(({ meterId }) => meterId === metering?.meterId);
   const overseesCredit = config.roles.includes('regulator') && !config.roles.includes('light');
@@ -92,6 +93,7 @@ function currentReport(
   );
   const feeds = access.priceProblems?.() ?? [];
   const isNotice = ({ code }: Warning) => code === 'PRICE_FEED_FALLBACK';
+
   const warnings = [
     ...network,
     ...clockWarnings(access.clockOffset?.() ?? null),
@@ -110,6 +112,7 @@ function currentReport(
     ...feeds.filter((problem) => !isNotice(problem)),
     ...(isProven(state) ? priceWarnings(config, current, state) : priceWarnings(config, genesis, null)),
   ];
+
   return {
     warnings: warnings.map(({ code, message, remedy }) => ({ code, message, remedy })),
     notices: [
@@ -132,6 +135,7 @@ export function createTransitionLog(log: Pick<Logger, 'info' | 'warn'>): (report
       if (before.some((old) => old.code === code && old.remedy === remedy)) continue;
       log[notices.includes(entry) ? 'info' : 'warn']({ code, remedy }, message);
     }
+
     for (const code of new Set(before.map((old) => old.code))) {
       if (!now.some((entry) => entry.code === code)) log.info({ cleared: code }, 'warning cleared');
     }
@@ -154,11 +158,13 @@ export async function startWarningMonitor(
   const { config, dataDir, metering } = access;
   const genesis = genesisOf(access);
   const nowMs = () => calendarNow(genesis, access.nowMs() + (access.dev?.clockSkewMs() ?? 0));
+
   const refusals = metering === undefined ? null : await trackRefusals(metering.gateway, () => check());
   const tracker =
     metering === undefined ? null : trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log });
   const network = trackNetwork(access);
   const explainSplit = trackSplit(() => access.nowMs());
+
   const logTransitions = createTransitionLog(log);
   // Every report is logged, so that the log contains everything that a client was shown.
   const report = (): WarningReport => {
@@ -172,6 +178,7 @@ export async function startWarningMonitor(
     logTransitions(current);
     return config.review ? reviewReport(current) : current;
   };
+
   const check = (): void => {
     try {
       report();
@@ -179,8 +186,10 @@ export async function startWarningMonitor(
       log.error({ err }, 'cannot check for warnings');
     }
   };
+
   check();
   const timer = setInterval(check, CHECK_EVERY_MS[pacedSteps() === undefined ? 'real' : 'paced']).unref();
+
   return {
     report,
     network: network.health,

@@ -46,6 +46,7 @@ export function explainNoPeers({ seeds }: NetworkHealth): Warning {
     seeds.length === 0
       ? "start the other nodes, or add a reachable node's address to p2p.seeds"
       : "wait half a minute for the first dial, then check this computer's internet connection";
+
   return {
     code: 'NO_PEERS',
     message: `this node has no peers, so it neither trades nor follows the community's chain: ${cause}`,

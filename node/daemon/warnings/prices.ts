@@ -32,6 +32,7 @@ export function priceWarnings(config: PriceConfig, genesis: Genesis, state: Stat
   const policy = state?.policy() ?? genesis.policy;
   // A founded community on a fixed tariff needs no price source.
   if (genesis.membersOnly && !followsWholesale(policy.tariff) && policy.networkFeeBps === 0) return [];
+
   const { params, oracles } = genesis;
   const version = state === null ? genesisVersion(genesis) : stateVersion(state);
   const needed = rulesOfVersion(version).toleratesMissingOracle ? 2 : MIN_REPORTS;
@@ -49,6 +50,7 @@ export function priceWarnings(config: PriceConfig, genesis: Genesis, state: Stat
       },
     ];
   }
+
   return state === null ? [] : [...staleWarnings(genesis, state), ...cutWarnings(genesis, state)];
 }
 
@@ -70,9 +72,11 @@ function recentPrices(genesis: Genesis, state: StateStore) {
 function cutWarnings(genesis: Genesis, state: StateStore): Warning[] {
   const { tariff } = state.policy();
   if (!followsWholesale(tariff)) return [];
+
   const steps = recentPrices(genesis, state).map((priced) => ({ ...priced, tariff }));
   const message = cutPricesNotice(genesis, steps);
   if (message === null) return [];
+
   const remedy =
     tariff.local?.pricing === undefined
       ? 'upgrade to protocol 7 (wattmesh upgrade schedule), then set the same tariff again (wattmesh regulator set-tariff)'
@@ -89,6 +93,7 @@ function fallbackOf(genesis: Genesis, state: StateStore, step: number): { isStal
     if (price !== undefined)
       return { isStale: true, text: `the wholesale price of the previous day, ${perMwh(price)}` };
   }
+
   const isStale = since > 0 && step + 1 - since <= genesis.params.observationMaxAgeSteps;
   const price = perMwh(lastObserved(genesis.params, state.market(), step).wholesaleMicroEurPerKwh);
   const source = isStale ? `the wholesale price of step ${since - 1}` : 'the default wholesale price';
@@ -98,11 +103,13 @@ function fallbackOf(genesis: Genesis, state: StateStore, step: number): { isStal
 function staleWarnings(genesis: Genesis, state: StateStore): Warning[] {
   const { nextToClear, wholesaleStepPlus1: since } = state.market();
   if (since >= nextToClear) return [];
+
   const step = nextToClear - 1;
   const { isStale, text } = fallbackOf(genesis, state, step);
   const cause = rulesOfStep(state, step).toleratesMissingOracle
     ? 'no two oracles have agreed'
     : `fewer than ${MIN_REPORTS} oracles have reported`;
+
   return [
     {
       code: isStale ? 'PRICE_STALE' : 'PRICE_DEFAULT',

@@ -30,6 +30,7 @@ export const isSimulatedInNode = ({ household, metering }: HomeConfig): boolean 
 export function homeNotices(config: HomeConfig, periods: Periods): Warning[] {
   const isInNode = isSimulatedInNode(config);
   if (!isInNode && (config.metering === null || !isOpen(periods))) return [];
+
   const cause = isInNode ? 'node.json has no metering' : 'its readings come from wattmesh meters simulate';
   return [
     {
@@ -60,6 +61,7 @@ interface TrackerOptions {
 export function trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log }: TrackerOptions) {
   const { calendarStartMs, stepNominalMs } = genesis.params;
   const stepOf = (atMs: number) => Math.max(0, Math.floor((atMs - calendarStartMs) / stepNominalMs));
+
   let periods: Periods = [];
   let markedMs: number | null = null;
   let unmarkedSinceMs: number | null = null;
@@ -71,17 +73,20 @@ export function trackSimulatedPeriods({ config, dataDir, genesis, metering, nowM
       log.error({ err }, 'cannot record the simulated steps: statements may mislabel them');
     }
   };
+
   try {
     periods = readSimulatedPeriods(dataDir);
   } catch (err) {
     log.error({ err }, 'the record of simulated steps is corrupt: earlier steps lose their label');
     save([]);
   }
+
   const isTestnetHome = config.lab !== null && config.metering?.meters.length === 0;
   if (periods.length === 0 && isTestnetHome) save([{ fromStep: 0, untilStep: null }]);
 
   const stopMarks = metering.onHome(({ simulated }) => {
     if (simulated !== true) return;
+
     markedMs = nowMs();
     unmarkedSinceMs = null;
     const fromStep = stepOf(markedMs);
@@ -90,15 +95,18 @@ export function trackSimulatedPeriods({ config, dataDir, genesis, metering, nowM
     else if (periods.at(-1)!.fromStep > fromStep)
       save([...periods.slice(0, -1), { fromStep, untilStep: null }]);
   });
+
   const stopReadings = metering.onReading(({ meterId, receivedMs }) => {
     if (meterId !== metering.meterId || !isOpen(periods)) return;
     // A reading is announced once it is on disk, which may be after its mark.
     if (markedMs !== null && receivedMs <= markedMs) return;
     unmarkedSinceMs ??= receivedMs;
     if (receivedMs - unmarkedSinceMs < stepNominalMs) return;
+
     const untilStep = Math.max(stepOf(unmarkedSinceMs), markedMs === null ? 0 : stepOf(markedMs) + 1);
     save(periods.map((period) => ({ ...period, untilStep: period.untilStep ?? untilStep })));
   });
+
   return {
     periods: () => periods,
     stop() {

@@ -14,12 +14,14 @@ export function installRemedy(version: number): string {
 export function upgradeWarnings(access: NodeAccess): Warning[] {
   const genesis = genesisOf(access);
   const state = tipState(access);
+
   const upgrade = findUnsupportedUpgrade(genesis, state);
   if (upgrade !== null) {
     const time = new Date(activationDateMs(genesis, upgrade)).toISOString();
     const message = `this software does not support protocol ${upgrade.version}, scheduled from step ${upgrade.fromStep}: the node stops at ${time}`;
     return [{ code: 'PROTOCOL_UNSUPPORTED', message, remedy: installRemedy(upgrade.version) }];
   }
+
   const problem = access.upgrade?.problem();
   if (!problem || rulesOfState(state).schedulesUpgrades) return [];
   return [

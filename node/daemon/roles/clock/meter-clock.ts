@@ -38,9 +38,11 @@ export function createMeterClock(
       const epoch = peers.epoch();
       const meterOffsetMs = peers.systemMs() - atMs;
       const distanceMs = (offsetMs: number) => Math.abs(offsetMs - meterOffsetMs);
+
       const candidates = [0, ...peers.offsetsMs()];
       const nearestMs = candidates.reduce((best, ms) => (distanceMs(ms) < distanceMs(best) ? ms : best));
       const isConfirmed = distanceMs(nearestMs) <= METER_TOLERANCE_MS;
+
       if (isConfirmed || candidates.length > 1 || epoch > 0) isFreshBoot = false;
       if (isConfirmed) byMeter = { offsetMs: nearestMs, epoch };
       else if (isFreshBoot && wasReliable && meterOffsetMs >= -MAX_STALE_MS) {

@@ -26,12 +26,16 @@ function median(values: readonly number[]): number {
 export function estimateClockOffset(offsetsMs: readonly number[]): ClockOffset | null {
   const peers = offsetsMs.length;
   if (peers === 0) return null;
+
   const near = (centreMs: number) => offsetsMs.filter((ms) => Math.abs(ms - centreMs) <= CLOCK_TOLERANCE_MS);
+  // This node's own clock has a vote too.
   const isMajority = (votes: number) => 2 * votes > peers + 1;
+
   const matching = near(0);
   if (isMajority(matching.length + 1)) {
     return { state: 'ok', offsetMs: median(matching), peers, agreeing: matching.length };
   }
+
   const offsetMs = median(offsetsMs.filter((ms) => Math.abs(ms) > CLOCK_TOLERANCE_MS));
   const agreeing = near(offsetMs).length;
   return { state: isMajority(agreeing) ? 'wrong' : 'disputed', offsetMs, peers, agreeing };

@@ -62,6 +62,7 @@ function checkForStep(state: ClockState): number {
     state.verdict = null;
     for (const peerId of state.due.keys()) state.due.set(peerId, 0);
   }
+
   state.baseMs = baseMs;
   return state.epoch;
 }
@@ -74,9 +75,11 @@ function addSample(state: ClockState, peerId: string, offsetMs: number): void {
   state.newestMs = state.monotonicMs();
   samples.delete(peerId);
   samples.set(peerId, { offsetMs, atMs: state.newestMs });
+
   for (const [id, { atMs }] of samples) {
     if (samples.size > MAX_SAMPLES || state.newestMs - atMs > SAMPLE_LIFE_MS) samples.delete(id);
   }
+
   state.verdict = estimateClockOffset(offsetsOf(state));
 }
 
@@ -90,14 +93,18 @@ async function measure(state: ClockState, peerId: string): Promise<void> {
   const epoch = checkForStep(state);
   const sentMs = state.monotonicMs();
   state.due.set(peerId, sentMs + RETRY_MS);
+
   try {
     const limits = { timeoutMs: MAX_ROUND_TRIP_MS, maxResponseBytes: TIME_PROTOCOL.maxResponseBytes };
     const peerMs = decodeTime(await state.request(peerId, TIME_PROTOCOL.name, new Uint8Array(), limits));
     const roundTripMs = state.monotonicMs() - sentMs;
     // A paused process can receive the response long after the timeout.
     if (checkForStep(state) !== epoch || roundTripMs > MAX_ROUND_TRIP_MS) return;
+
+    // The peer is assumed to have read its clock halfway through the round trip.
     const offsetMs = Math.round(state.systemMs() - roundTripMs / 2 - peerMs);
     addSample(state, peerId, offsetMs);
+
     if (Math.abs(offsetMs) <= CLOCK_TOLERANCE_MS && state.due.has(peerId)) {
       state.due.set(peerId, sentMs + POLL_MS);
     }
@@ -131,6 +138,7 @@ export function startPeerClock(options: PeerClockOptions): PeerClock {
     verdict: null,
   };
   const timer = setInterval(() => measureDue(state), TICK_MS).unref();
+
   return {
     systemMs,
     epoch: () => checkForStep(state),

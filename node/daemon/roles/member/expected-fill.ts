@@ -35,6 +35,7 @@ function runTrialAuction(core: Core, step: number): Map<number, number> {
     forecastReference(context, step) ??
     establishReportedValues(state, step).wholesaleMicroEurPerKwh ??
     state.market().wholesaleMicroEurPerKwh;
+
   const { orders, auction } = runStepAuction(context, {
     step,
     wholesaleMicroEurPerKwh,
@@ -48,6 +49,7 @@ function runTrialAuction(core: Core, step: number): Map<number, number> {
     add(orders[buyerIndex]!, energyWh);
     add(orders[sellerIndex]!, -energyWh);
   }
+
   return fills;
 }
 

@@ -15,6 +15,7 @@ function settledFeeder(state: StateStore): SettledMeter {
   let connectionW = 0;
   for (let member = 0; member < state.memberCount(); member++)
     connectionW += 2 * state.member(member).connectionW;
+
   return {
     importWh: market.feederImportRegisterWh,
     exportWh: market.feederExportRegisterWh,

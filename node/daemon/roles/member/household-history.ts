@@ -19,6 +19,7 @@ export function pastOf(given: SimulatedHome, untilStep: number): PastStep[] {
   const { genesis } = given;
   const { options, world } = householdOf(given);
   const energyOf = createHomeEnergy(options, world);
+
   const steps = Math.min(pastStepsOf(genesis), isMeasured(given.model) ? untilStep : Infinity);
   return Array.from({ length: steps }, (_, i) => {
     const step = untilStep - steps + i;

@@ -26,6 +26,7 @@ function createIntentCounts(): (member: number, step: number) => boolean {
     const key = `${step}/${member}`;
     const received = counts.get(key) ?? 0;
     if (received >= MAX_INTENTS_PER_STEP) return false;
+
     counts.set(key, received + 1);
     if (counts.size > MAX_COUNTS) counts.delete(counts.keys().next().value!);
     return true;
@@ -46,17 +47,20 @@ export function createIntentCheck(options: {
 }): (topic: string, bytes: Uint8Array) => IntentBody | 'ignore' | 'reject' {
   const { genesisRoot, verifier, state, nowMs } = options;
   const isNew = createIntentCounts();
+
   return (topic, bytes) => {
     if (bytes.length > MAX_INTENT_BYTES) return 'reject';
     const intent = decode(SignedIntent, bytes);
     if (intent === null) return 'reject';
     const { body } = intent;
     if (intentFault(body) !== null) return 'reject';
+
     // A node that is behind may not know the member yet.
     const publicKey = activeKey(state(), body.account);
     if (publicKey === null) return 'ignore';
     if (!verifyIntent(verifier, { genesisRoot, publicKey, intent })) return 'reject';
     if (topic !== intentTopic(state().member(body.account).neighbourhood)) return 'reject';
+
     if (!isProven(state())) return 'ignore';
     // Old intents must not circulate for ever.
     const { nextToClear } = state().market();

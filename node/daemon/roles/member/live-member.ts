@@ -138,6 +138,7 @@ function openThreads({ config, core, log }: LiveMemberOptions) {
     genesis: core.chain.rules.genesis,
     onError: (error) => log.error({ err: error }, 'prices are forecast with the shipped weights'),
   });
+
   return {
     strategy: strategy ?? undefined,
     forecastPrices: prices?.create,
@@ -189,6 +190,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
   const { close: closeThreads, ...threads } = openThreads(options);
 
   const { submit, lastReading } = createSubmitter(options);
+
   const priceProblems = () => options.observations?.priceProblems?.() ?? [];
   const isRestart = core.chain.tip().height > 0;
   if (isRestart && config.household && config.household.negotiation !== 'off')
@@ -222,6 +224,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
       schedule();
     }),
   });
+
   const onError = (err: unknown) => log.warn({ err }, 'no expected fill: the battery waits for the auction');
   const fills = options.metering ? followExpectedFill({ ...options, services, onError }) : null;
 
@@ -230,6 +233,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     cancelTick?.();
     const nextMs = isStopped ? null : services.nextTickMs();
     if (nextMs === null) return;
+
     cancelTick = chainClock.after(nextMs - nowMs(), () => {
       submit(services.tick());
       schedule();

@@ -26,6 +26,7 @@ const MAX_BLOCKS = 64;
 export function publicViewOf(genesis: Genesis, state: StateStore, clockMs: number): MarketView {
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
   const references = referencesOf(genesis, state, clockMs);
+
   return {
     clockMs,
     height: 0,

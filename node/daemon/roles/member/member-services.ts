@@ -99,10 +99,12 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
 
   const root = genesisRoot(genesis);
   const sign = (signer: Signer, body: TransactionBody) => signBody(root, signer, body);
+
   const observe =
     config.oracle !== null && keys.oracle !== null
       ? createOracle(config, genesis, config.oracle, options.observations, options.model)
       : null;
+
   const feeder = keys.feeder
     ? createFeederMeter(options, (body) => options.submit([sign(keys.feeder!, body)]))
     : null;
@@ -121,6 +123,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
 
   const findMember = createMemberFinder(config.member, keys.account?.publicKey ?? null);
   const ownMember = (): number | null => findMember(stateOf(options.core()));
+
   /** Returns the household, opening it after an admission and again when it is outdated. */
   const refreshHousehold = (): Household | null => {
     const account = ownMember();
@@ -168,6 +171,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
         // One tip can both clear and end a step, so the battery needs its trades before the meter is read.
         agent.step({ type: 'cleared', cleared: news.cleared });
         for (const body of meter.onTip(core)) out.push(sign(keys.meter!, body));
+
         const view = viewOf(core, account, notice);
         if (home.expulsion.isExpelled()) view.suspendedUntilStep = Number.POSITIVE_INFINITY;
         out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
@@ -257,11 +261,13 @@ function openMeter(
   const report = (body: TransactionBody): void => {
     if (acceptsReading(body.step)) opening.onReading(body);
   };
+
   const home = configuredHome(member, options);
   const { battery, batteryTrading, batteryPowerW, setPointIntervalSeconds: seconds } = config.household!;
   const isFounded = genesis.membersOnly === true;
   // A founded home starts with both settings off; elsewhere "greedy" alone is the usual way to turn trading off.
   const shouldTrade = batteryTrading && (battery === 'look-ahead' || isFounded);
+
   return createMqttMeter({
     genesis,
     account,
@@ -341,11 +347,13 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
           },
     rng: createRng(deriveSeed(BigInt(household.seed), 'agent')),
   });
+
   const agent =
     options.onAgentFailure === undefined ? prosumer : guardAgent(prosumer, options.onAgentFailure);
 
   const expulsion = trackExpulsion(state, account);
   const meter = openMeter(options, agent, opening, expulsion);
+
   const signer = keys.account;
   const talks = createNegotiationTransport({
     genesisRoot: root,

@@ -77,6 +77,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
     routes.set(member, route);
     if (routes.size > MAX_ROUTES) routes.delete(routes.keys().next().value!);
   };
+
   const checkIntent = createIntentCheck({ genesisRoot, verifier, state, nowMs: () => ports.nowMs() });
   const step = (event: AgentEvent): void => onEffects(agent.step(event));
 
@@ -88,9 +89,11 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       peerId: encoder.encode(peerId),
       addresses: addresses.slice(0, 4).map((address) => encoder.encode(address)),
     };
+
     const zone = state().member(account).neighbourhood;
     ports.publish(intentTopic(zone), encode(SignedIntent, signIntent(genesisRoot, signer, body)));
   };
+
   const send = (to: number, message: NegotiationMessage): void => {
     const route = routes.get(to);
     const failed = () => step({ type: 'failed', nowMs: ports.nowMs(), step: message.step, account: to });
@@ -107,10 +110,12 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       const intent = checkIntent(topic, bytes);
       if (typeof intent === 'string') return intent;
       if (intent.account === account) return 'ignore';
+
       remember(intent.account, {
         peerId: text.decode(intent.peerId),
         addresses: intent.addresses.map((address) => text.decode(address)),
       });
+
       // Intents beyond the agent's budget are relayed but not passed to it.
       if (agent.hasRoomFor(intent.step, 'intent')) {
         step({ type: 'intent', nowMs: ports.nowMs(), intent: withoutRoute(intent) });
@@ -121,12 +126,15 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       if (bytes.length > MAX_FRAME_BYTES) return 'dishonest';
       const frame = decode(SignedFrame, bytes);
       if (frame === null || frame.body.to !== account) return 'dishonest';
+
       const publicKey = activeKey(state(), frame.body.from);
       // A node that is behind may not know the member yet.
       if (publicKey === null) return 'busy';
       if (!verifyFrame(verifier, { genesisRoot, publicKey, frame })) return 'dishonest';
+
       const message = messageOf(frame.body);
       if (message === null || messageFault(message) !== null) return 'dishonest';
+
       const { from } = frame.body;
       if (!routes.has(from)) remember(from, { peerId, addresses: [] });
       if (message.type === 'propose' && !agent.hasRoomFor(message.step, 'proposal')) return 'busy';
@@ -169,6 +177,7 @@ function frameOf(from: number, to: number, message: NegotiationMessage): FrameBo
     reason: 0,
     contractSignature: NO_SIGNATURE,
   };
+
   switch (message.type) {
     case 'accept':
       return { ...base, sequence: message.sequence, contractSignature: message.signature };
@@ -185,6 +194,7 @@ function messageOf(body: FrameBody): NegotiationMessage | null {
   const { step, opener, number, round, sequence } = body;
   const id = { step, opener, number, round };
   const type = TYPES[body.type];
+
   switch (type) {
     case 'accept':
       return { type, sequence, signature: body.contractSignature, ...id };

@@ -11,11 +11,14 @@ export function createMemberFinder(
   key: Uint8Array | null,
 ): (state: StateStore) => number | null {
   let found = expected;
+
   return (state) => {
     if (key === null) return null;
+
     const has = (member: number) => equalBytes(state.member(member).key, key);
     const count = state.memberCount();
     if (found !== null && found < count && has(found)) return found;
+
     found = null;
     for (let member = 0; member < count && found === null; member++) if (has(member)) found = member;
     return found;

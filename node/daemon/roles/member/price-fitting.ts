@@ -38,6 +38,7 @@ export function createFittedPrices({ onError, workerUrl, ...data }: FittedPrices
     void worker?.terminate();
     worker = null;
   };
+
   return {
     close,
     create() {
@@ -45,14 +46,17 @@ export function createFittedPrices({ onError, workerUrl, ...data }: FittedPrices
       const url = workerUrl ?? new URL('./price-worker.mjs', import.meta.url);
       const thread = new Worker(url, { workerData: data satisfies PriceThreadData, execArgv: [] });
       worker = thread;
+
       const shipped = createPriceForecaster({ models: [], typicalEurPerMwh: PRIORS.priceEurPerMwh });
       let unsent: ObservedPrice[] = [];
       let fitted: readonly PriceForecast[] = [];
+
       thread.on('message', (forecast: readonly PriceForecast[]) => {
         fitted = forecast;
       });
       thread.on('error', onError);
       thread.unref();
+
       return {
         observe(price) {
           const isTaken = shipped.observe(price);
@@ -62,6 +66,7 @@ export function createFittedPrices({ onError, workerUrl, ...data }: FittedPrices
         forecast() {
           if (unsent.length > 0) thread.postMessage(unsent);
           unsent = [];
+
           const usual = shipped.forecast();
           return fitted[0]?.startUtcMs === usual[0]?.startUtcMs ? fitted : usual;
         },

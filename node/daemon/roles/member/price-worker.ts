@@ -25,6 +25,7 @@ async function main(port: NonNullable<typeof parentPort>): Promise<void> {
   const file = path === null ? [] : await loadWholesaleFile(path, readOptions);
   const forecaster = createPriceForecaster({ typicalEurPerMwh: PRIORS.priceEurPerMwh });
   let isFirst = true;
+
   // Messages sent earlier are queued until this listener is attached.
   port.on('message', (known: readonly ObservedPrice[]) => {
     if (isFirst) {
@@ -34,10 +35,12 @@ async function main(port: NonNullable<typeof parentPort>): Promise<void> {
         const startUtcMs = period.startUtcMs - shiftMs;
         if (startUtcMs + period.lengthMs <= fromMs) forecaster.observe({ ...period, startUtcMs });
       }
+
       const untilMs = forecaster.forecast()[0]?.startUtcMs ?? fromMs;
       if (fromMs > untilMs + MAX_GAP_MS) throw endsTooSoon(untilMs + shiftMs, fromMs + shiftMs);
       isFirst = false;
     }
+
     for (const period of known) forecaster.observe(period);
     port.postMessage(forecaster.forecast());
   });

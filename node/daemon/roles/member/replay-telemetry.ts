@@ -38,6 +38,7 @@ async function replayInto(
     nowMs: () => nowMs,
     verify: (publicKey, message, signature) => verifySignature(verifier, { publicKey, message, signature }),
   });
+
   const results: { receipt: Receipt; head: StoredReading | null }[] = [];
   for (let from = 0; from < messages.length; from += BATCH) {
     const batch = messages.slice(from, from + BATCH).map(async (message) => {
@@ -48,12 +49,15 @@ async function replayInto(
     });
     results.push(...(await Promise.all(batch)));
   }
+
   const readings: StoredReading[] = [];
   for await (const reading of store.readings(meter.meterId, { after: -1 })) readings.push(reading);
+
   const counted = (head: StoredReading | null) =>
     eachRegister((name) => (head === null ? 0 : head[name] - readings[0]![name]));
   const receipts = results.map(({ receipt, head }) => ({ ...receipt, ...counted(head) }));
   const tracking = store.tracking(meter.meterId);
+
   return {
     ...counted(store.latest(meter.meterId)),
     readings,

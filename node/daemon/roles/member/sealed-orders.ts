@@ -101,14 +101,17 @@ export function createSealedOrders(given: {
     const commitment = computeCommitment({ genesisRoot, ...kept, salt: fromHex(kept.saltHex)! });
     return { kept, commitment, sentAt: null };
   };
+
   let entries = file.load().map(entryOf);
 
   const isDue = ({ kept, commitment, sentAt }: Entry, core: Core): boolean => {
     const { step, account, sequence } = kept;
     if (core.clockMs() < revealWindow(genesis, step).fromMs) return false;
+
     const tip = core.chain.tip();
     const { state } = core.chain.execution(tip);
     if (step < state.market().nextToClear) return false;
+
     const isHidden = listHiddenOrders({ state }, step).some(
       (held) =>
         held.account === account && held.sequence === sequence && equalBytes(held.commitment, commitment),
@@ -123,6 +126,8 @@ export function createSealedOrders(given: {
       const { side, energyWh, limitMicroEurPerKwh } = payloadOf(body, 'order');
       const order = { side, energyWh, limitMicroEurPerKwh };
       const entry = entryOf({ step, account, sequence, order, saltHex: toHex(salt(SALT_BYTES)) });
+
+      // Saved before the commitment is sent: without the salt, the order could not be revealed.
       try {
         file.save([...entries, entry].map(({ kept }) => kept));
       } catch (cause) {
@@ -133,6 +138,7 @@ export function createSealedOrders(given: {
           cause,
         });
       }
+
       entries.push(entry);
       const payload = { commitment: entry.commitment };
       return createBody({ kind: 'sealedOrder', step, account, sequence, payload });
@@ -144,6 +150,7 @@ export function createSealedOrders(given: {
         if (kindOf(body) !== 'sealedOrder' || body.step !== step || body.account !== account) return [];
         return [{ sequence: body.sequence, ...payloadOf(body, 'sealedOrder') }];
       });
+
       return [...own, ...waiting].map(({ sequence, commitment }) => {
         const known = entries.find((entry) => equalBytes(entry.commitment, commitment));
         return { sequence, order: known?.kept.order ?? null };
@@ -152,6 +159,7 @@ export function createSealedOrders(given: {
     reveals(core, account) {
       // The file is updated when the next order is sealed.
       entries = entries.filter(({ kept }) => core.clockMs() < revealWindow(genesis, kept.step).untilMs);
+
       return entries
         .filter((entry) => entry.kept.account === account && isDue(entry, core))
         .map((entry) => {
@@ -175,6 +183,7 @@ export function precheckReveal(core: Core, sealed: SealedOrders, body: Transacti
     // The chain itself refuses a second order of one sequence, at no cost.
     if (order !== null && sequence !== body.sequence) enterOrder(context, { ...body, sequence }, order);
   }
+
   reserve(context, account, context.genesis.params.depositNanoEur);
   return checkOrderTerms(context, body, payloadOf(body, 'order'));
 }

@@ -45,6 +45,7 @@ export function createSolarLog(
 ): (report: Pick<HomeFigures, 'atMs' | 'pvWh'>) => void {
   let last: SolarSample | undefined;
   let shownWh: number | undefined;
+
   return ({ atMs, pvWh }) => {
     const limitMs = nowMs() + MAX_AHEAD_MS;
     if (atMs > limitMs) return;
@@ -59,9 +60,11 @@ export function createSolarLog(
     const startsNew = (periodMs: number): boolean =>
       last === undefined || Math.floor(atMs / periodMs) > Math.floor(last.atMs / periodMs);
     if (!startsNew(QUARTER_MS)) return;
+
     const isNewDay = startsNew(DAY_MS);
     last = report;
     if (!isNewDay) return appendFileSync(path, lineOf(report), { mode: 0o600 });
+
     const oldestMs = Math.min(nowMs(), report.atMs) - KEEP_MS;
     const kept = readSolarLog(path).filter((sample) => sample.atMs > oldestMs);
     writeFileAtomic(path, [...kept, report].map(lineOf).join(''), { mode: 0o600 });

@@ -46,6 +46,7 @@ export function loadStrategyFile(options: StrategyFileOptions): FileStrategy {
     fileError: (why) => fileError(path, why),
     timeoutError: () => missed(answerMs),
   });
+
   return {
     name,
     // The caller validates the results, as for every strategy.
@@ -97,9 +98,11 @@ export function withStrategyFile(
     const strategyFile = resolve(given.dataDir, household.strategyFile);
     return { ...config, household: { ...household, strategyFile } };
   }
+
   if (household !== null && household.negotiation !== 'off') {
     return { ...config, household: { ...household, strategyFile: resolve(given.file) } };
   }
+
   throw new WattmeshError({
     code: 'STRATEGY_UNUSED',
     message:

@@ -32,6 +32,7 @@ function postAnswer(answer: PluginAnswer): void {
   } catch (error) {
     port.postMessage({ type: 'threw', printed, message: `the result is not plain data: ${textOf(error)}` });
   }
+
   printed = '';
   Atomics.add(count, 0, 1);
   Atomics.notify(count, 0);
@@ -62,8 +63,10 @@ async function main(from: MessagePort): Promise<void> {
   } catch (error) {
     return postAnswer({ type: 'unusable', why: `it cannot be loaded: ${textOf(error)}` });
   }
+
   const why = unusable(plugin);
   if (why !== null) return postAnswer({ type: 'unusable', why });
+
   from.on('message', async (call: PluginCall) => postAnswer(await perform(plugin as Plugin, call)));
   const { name, measure } = plugin as Plugin;
   postAnswer({

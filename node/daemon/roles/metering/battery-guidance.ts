@@ -91,14 +91,17 @@ export function createBatteryGuidance(options: GuidanceOptions): BatteryGuidance
     progress.request(atMs, command?.gridW ?? 0);
     publish(command);
   };
+
   const update = (): void => {
     const atMs = nowMs();
     if (sent && sent.untilMs < atMs) {
       changedMs = sent.untilMs;
       send(null, changedMs);
     }
+
     // After the clock is set back, the interval counts from now.
     changedMs = Math.min(changedMs, atMs);
+
     const step = progress.stepOf(atMs + LEAD_MS);
     const untilMs = calendarMs(genesis, step + 1);
     // The end of the step is a change too, so none may come in the interval before it.

@@ -57,10 +57,12 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
     nowMs: metering.nowMs,
     publish: metering.guideBattery,
   });
+
   const learn = (delivered: MeteredStep): void => {
     const sent = guidance.sentIn(delivered.step);
     agent.step({ type: 'delivered', delivered: sent === null ? delivered : { ...delivered, sent } });
   };
+
   const sensors = createSensorCheck(home, genesis.params.stepNominalMs, learn);
   const recordFigures = createStepDeltas(genesis, sensors.onReported, options.deviceCount);
   const estimateLoadAndPv = createLoadAndPvEstimator(genesis, home, (delivered) => {
@@ -101,6 +103,7 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
       report = figures;
       pvMissingSinceMs =
         figures.pvWh === undefined && home.pvWp > 0 ? (pvMissingSinceMs ?? figures.atMs) : null;
+
       recordFigures(figures);
       main?.control.onHome(sensors.warnings().length === 0 ? figures : null);
     },

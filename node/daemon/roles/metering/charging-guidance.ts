@@ -18,6 +18,7 @@ interface ChargingOptions {
 export function createChargingGuidance({ genesis, agent, publish }: ChargingOptions): (atMs: number) => void {
   const { calendarStartMs, stepNominalMs } = genesis.params;
   let sent = '[]';
+
   return (atMs) => {
     const first = Math.max(0, Math.floor((atMs - calendarStartMs) / stepNominalMs));
     const plan: PlannedCharge[] = [];
@@ -26,6 +27,7 @@ export function createChargingGuidance({ genesis, agent, publish }: ChargingOpti
       if (chargeWh.length === 0) continue;
       plan.push({ fromMs: calendarMs(genesis, step), untilMs: calendarMs(genesis, step + 1), chargeWh });
     }
+
     const text = JSON.stringify(plan);
     if (text !== sent) publish(plan);
     sent = text;

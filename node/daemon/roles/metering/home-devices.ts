@@ -31,6 +31,7 @@ export function startOutputs(
   const prefix = config.metering?.homeAssistant ?? null;
   const member = [...ownNames][0]!;
   const sensors = prefix === null ? null : startHomeAssistant({ member, prefix, version, nowMs, publish });
+
   let isGuiding = false;
   function guideBattery(bounds: BatteryBounds | null): void {
     isGuiding = bounds !== null;
@@ -40,6 +41,7 @@ export function startOutputs(
     }
     sensors?.guideBattery(bounds);
   }
+
   return {
     guideBattery,
     guideCharging(plan: ChargingPlan): void {
@@ -64,15 +66,18 @@ function timeProblemOf({ atMs }: HomeFigures, { nowMs, speed }: Calendar): strin
 export function createHomeReports(names: ReadonlySet<string>, calendar: Calendar) {
   const listeners = new Set<(figures: HomeFigures) => void>();
   let problem: string | null = null;
+
   return {
     take(from: string, payload: Uint8Array): void {
       if (!names.has(from)) return;
+
       const figures = readHomeFigures(payload);
       if (figures === undefined) {
         const text = Buffer.from(payload.subarray(0, QUOTED_BYTES)).toString('utf8');
         problem = `it does not have the expected form: ${JSON.stringify(text)}`;
         return;
       }
+
       problem = timeProblemOf(figures, calendar);
       if (problem === null) for (const listener of listeners) listener(figures);
     },

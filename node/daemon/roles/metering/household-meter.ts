@@ -59,6 +59,7 @@ export function householdOf({ config, genesis, member, model }: SimulatedHome) {
   const location = { latitudeMicroDeg, longitudeMicroDeg };
   const seed = BigInt(config.household!.seed);
   const warmUpDays = (model?.start?.history.length ?? 0) / stepsPerDay(genesis);
+
   return {
     options: { attributes, location, pvWp, batteryWh, batteryPowerW: home.batteryPowerW, seed, model },
     world: {
@@ -118,6 +119,7 @@ export function createMeter(given: {
   const { genesis, account, agent, file, firstStep } = given;
   const { options, world } = householdOf(given);
   const household = createHousehold(options, world);
+
   const saved = file.load();
   if (saved !== null) {
     // The battery may have been replaced by a smaller one.
@@ -126,6 +128,7 @@ export function createMeter(given: {
       storedWh: Math.min(saved.snapshot.storedWh, given.member.batteryWh),
     });
   }
+
   let readUntil = saved === null ? firstStep : saved.step + 1;
   let unsent = saved;
   given.mainMeter?.connect(account, (step) => previewStep(genesis, household, agent, step));
@@ -140,12 +143,14 @@ export function createMeter(given: {
       const clockMs = core.clockMs();
       const delivered = stepAt(genesis, clockMs);
       const bodies: TransactionBody[] = [];
+
       // A killed node may have read its meter without submitting the reading.
       if (unsent !== null && clockMs < readingWindow(genesis, unsent.step).untilMs) {
         bodies.push(reading(unsent.step, unsent.snapshot));
       }
       unsent = null;
       if (delivered <= readUntil) return bodies;
+
       // After an outage the household simulates the gap unguided; its registers include the unread energy.
       const first = delivered - readUntil <= MAX_CLOCK_JUMP_STEPS ? readUntil : delivered - 1;
       for (let step = first; step < delivered; step++) {
@@ -154,14 +159,17 @@ export function createMeter(given: {
           readUntil === step ? { battery: agent.guide(step), flexibleWh: agent.flexibleWh(step) } : undefined;
         const startMs = calendarMs(genesis, step);
         const delivery = household.deliver({ startMs, durationMs: genesis.params.stepNominalMs }, guide);
+
         readUntil = step + 1;
         file.save({ step, snapshot: household.snapshot() });
+
         const { loadWh, pvWh, curtailedWh, storedWh, flexible, importRegisterWh, exportRegisterWh } =
           delivery;
         agent.step({
           type: 'delivered',
           delivered: { step, loadWh, pvWh: pvWh + curtailedWh, storedWh, flexible },
         });
+
         const flexibleWh = flexible.reduce((sum, { chargedWh }) => sum + chargedWh, 0);
         file.noteDelivery?.({
           step,

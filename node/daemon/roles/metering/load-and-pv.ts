@@ -21,10 +21,12 @@ function createSteps<Figures extends { readonly atMs: number }>(
   const { calendarStartMs, stepNominalMs } = genesis.params;
   /** The first figures at or after a step's start, for at most the last two steps. */
   const marks = new Map<number, Figures>();
+
   return (figures) => {
     const step = Math.floor((figures.atMs - calendarStartMs) / stepNominalMs);
     const lateMs = figures.atMs - calendarStartMs - step * stepNominalMs;
     if (step < 0 || marks.has(step) || lateMs * 100 > stepNominalMs * MOST_LATE_PERCENT) return;
+
     const before = marks.get(step - 1);
     marks.clear();
     if (before !== undefined) marks.set(step - 1, before);
@@ -47,6 +49,7 @@ function* missedBoundaries(
   const { calendarStartMs, stepNominalMs } = genesis.params;
   const gapMs = afterMs - beforeMs;
   if (gapMs > MAX_INTERPOLATED_MS) return;
+
   const firstMs =
     calendarStartMs + (Math.floor((beforeMs - calendarStartMs) / stepNominalMs) + 1) * stepNominalMs;
   const untilMs = afterMs - (stepNominalMs * MOST_LATE_PERCENT) / 100;
@@ -85,6 +88,7 @@ export function createStepDeltas(
     const flexible = devicesBetween(before, after, deviceCount);
     // Skip the step if a counter was reset.
     if (loadWh < 0 || pvWh < 0) return;
+
     onDelivered(
       { step, loadWh, pvWh, storedWh: after.storedWh, ...(flexible && { flexible }) },
       {
@@ -93,6 +97,7 @@ export function createStepDeltas(
       },
     );
   });
+
   let last: CountedFigures | null = null;
   let lastPvWh: number | undefined;
   return (report) => {
@@ -103,6 +108,7 @@ export function createStepDeltas(
 
     const curtailedWh = report.curtailedWh ?? last?.curtailedWh ?? 0;
     const figures = { ...report, curtailedWh, pvWh: (last?.pvWh ?? 0) + madeWh };
+
     const before = last;
     last = figures;
     if (before !== null && figures.loadWh >= before.loadWh && figures.pvWh >= before.pvWh) {
@@ -118,6 +124,7 @@ export function createStepDeltas(
         });
       }
     }
+
     take(figures);
   };
 }
@@ -133,15 +140,18 @@ export function createLoadAndPvEstimator(
 ): (reading: Reading) => void {
   let last: Reading | null = null;
   let madeWattMs = 0;
+
   const take = createSteps(genesis, (step, before: Reading & { madeWattMs: number }, after) => {
     const usedWh = after.importWh - before.importWh - (after.exportWh - before.exportWh);
     // Export beyond the PV estimate must also have been generated.
     const pvWh = Math.max(0, -usedWh, Math.round((after.madeWattMs - before.madeWattMs) / HOUR_MS));
     onDelivered({ step, loadWh: usedWh + pvWh, pvWh, storedWh: null });
   });
+
   return (reading) => {
     const { atMs, sequence } = reading;
     if (last !== null && (atMs <= last.atMs || sequence <= last.sequence)) return;
+
     const pvW = reading.pvW ?? USUAL_CLEARNESS * clearSkyPvW({ ...roof, utcMs: atMs });
     if (last !== null) {
       const before = last;
@@ -152,6 +162,7 @@ export function createLoadAndPvEstimator(
       }
       madeWattMs += pvW * (atMs - last.atMs);
     }
+
     last = reading;
     take({ ...reading, madeWattMs });
   };

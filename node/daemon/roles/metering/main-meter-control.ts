@@ -131,6 +131,7 @@ function correctPower(last: Move, errorW: number, share: number, idleW: number):
   const keptBoost = errorW * last.errorW > 0 ? last.boost : 1;
   const growth = errorW * last.gridW > 0 ? GAIN_GROWTH.backingOff : GAIN_GROWTH.helping;
   const boost = last.gridW === 0 ? 1 : Math.min(1 / share, lastedMoves > 1 ? keptBoost * growth : keptBoost);
+
   const changeW = -GAIN * share * boost * errorW;
   const next = { ...last, errorW, lastedMoves, boost };
 

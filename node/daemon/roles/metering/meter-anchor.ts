@@ -96,6 +96,7 @@ async function jumpsSince({ store, meter, limits }: StepContext, start: StoredRe
     receivedMs: reading.receivedMs,
     clockMs: reading.atMs,
   });
+
   let counters = eachRegister((name) => openCounter(point(start, name)));
   let last = start;
   for await (const reading of store.readings(meter.meterId, { after: start.sequence })) {
@@ -105,6 +106,7 @@ async function jumpsSince({ store, meter, limits }: StepContext, start: StoredRe
     );
     last = reading;
   }
+
   return eachRegister((name) => Math.max(0, last[name] - start[name] - counters[name].series.totalWh));
 }
 
@@ -138,6 +140,7 @@ export async function currentAnchor(context: StepContext, isSigned: boolean): Pr
  */
 export async function newAnchor(context: StepContext): Promise<Anchor> {
   const { genesis, meter, settled, step } = context;
+
   // Substitutes past the true-up period are never refunded, so their steps must not be billed again.
   const isBilled =
     settled.substitutedWh > 0 &&
@@ -145,11 +148,13 @@ export async function newAnchor(context: StepContext): Promise<Anchor> {
     readingWindow(genesis, step).untilMs >= trueUpEndMs(genesis, settled.nextStep);
   const boundary = await startOfStep(context, isBilled ? step : settled.nextStep);
   const start = boundary?.before ?? (await firstReading(context))!;
+
   // Configured offsets declare that the meter continues the chain's registers.
   const isAligned = meter.importOffsetWh > 0 || meter.exportOffsetWh > 0 || meter.isFeeder === true;
   const jumps = await jumpsSince(context, start);
   // An interpolated boundary could include part of a jump.
   const own = boundary === null || jumps.importWh + jumps.exportWh > 0 ? start : boundary;
+
   const base = isAligned && !isBilled && couldFollow(context, start) ? settled : own;
   return { ...eachRegister((name) => settled[name] - base[name] - jumps[name]), fromStep: settled.nextStep };
 }
@@ -159,15 +164,18 @@ async function continuesChain(context: StepContext, isAnchored: boolean): Promis
   const { store, meter, settled, step } = context;
   const lastClose = store.lastClose(meter.meterId);
   if (isAnchored && lastClose?.step === step - 1) return true;
+
   const isKnown = isAnchored || (await isSettledFromHere(context));
   const boundary = await startOfStep(context, settled.nextStep);
   const start = boundary?.before ?? (await firstReading(context))!;
   const jumps = await jumpsSince(context, start);
   if (jumps.importWh > 0 || jumps.exportWh > 0) return false;
   if (isKnown) return true;
+
   const isUnmetered = settled.importWh === 0 && settled.exportWh === 0;
   if (isUnmetered && meter.hasOwnKey)
     return isWithin(settled, (await firstReading(context))!, IMPLAUSIBLE_SLACK_WH);
+
   // Only the excess matters here: a store restored from a backup starts below the chain.
   const opening = isUnmetered ? (await firstReading(context))! : start;
   return couldFollow(context, {
@@ -187,9 +195,11 @@ export async function signedAnchor(
     settled,
     step,
   } = context;
+
   const anchor = current ?? { importWh: 0, exportWh: 0, fromStep: settled.nextStep };
   const isBelow = REGISTERS.some((name) => shown[name] + anchor[name] < settled[name]);
   if (!isBelow && (await continuesChain(context, current !== null))) return anchor;
+
   return new WattmeshError({
     code: 'METER_OPENING_REGISTER',
     message: `meter ${meterId} signs registers (import ${shown.importWh} Wh, export ${shown.exportWh} Wh) that do not continue the chain's (${settled.importWh} Wh, ${settled.exportWh} Wh), so its readings are not reported`,

@@ -28,9 +28,11 @@ export function openingRecord(settled: Registers, offset: Registers): MeterChang
 /** Stored registers minus the physical meter's; null while a counter's newest value is in doubt. */
 function storeOffset({ store, meter }: StepContext, end: Boundary): Registers | null {
   if (end.before.attested) return { importWh: meter.importOffsetWh, exportWh: meter.exportOffsetWh };
+
   const state = store.tracking(meter.meterId)?.state;
   const displayed = state && displayedRegisters(state);
   if (!displayed) return null;
+
   const cancelledWh = state.netting?.mark.cancelledWh ?? 0;
   return eachRegister((name) => state[name] - cancelledWh - displayed[name]);
 }
@@ -72,19 +74,23 @@ export async function recordedAnchor(
   const counted = await countedAnchor(context, current, end);
   const stored = storeOffset(context, end);
   if (stored === null) return counted;
+
   if (!record) {
     const offset = eachRegister((name) => counted[name] + stored[name]);
     const isSimulated = end.before.attested && !meter.hasOwnKey && isWithin(NO_ENERGY, offset, 0);
     return isSimulated ? counted : { ...counted, tie: { offset, shift: NO_ENERGY } };
   }
+
   if (followsRecord(counted, record) || end.before.receivedMs < calendarMs(genesis, record.fromStep))
     return counted;
+
   const offset = offsetOf(record);
   const shift = nettedShift(
     context,
     eachRegister((name) => offset[name] - stored[name] - counted[name]),
   );
   const tied = eachRegister((name) => counted[name] + shift[name]);
+
   const stepWh = connectionLimitWh(genesis, settled.connectionW);
   // Without a previous anchor the record may describe an earlier device, so allow only for the unmetered steps.
   const slackWh = current === null ? 0 : stepWh * stepsPerDay(genesis);
@@ -96,6 +102,7 @@ export async function recordedAnchor(
     );
   });
   if (fits) return { ...counted, ...tied, tie: { offset, shift } };
+
   const isOutdated = current === null && record.fromStep < settled.nextStep;
   return isOutdated ? { ...counted, tie: { offset, shift: NO_ENERGY } } : counted;
 }

@@ -136,6 +136,7 @@ export function meterSources(
     isFeeder: id === FEEDER_METER && config.roles.includes('network-operator'),
     meterKey: key === null ? defaultKey : fromHex(key),
   });
+
   const named = meters.map((meter) => toSource(meter, ownKey));
   const sources: MeterSource[] = named.length > 0 ? named : [{ ...PLAIN, meterId: own, meterKey: ownKey }];
 
@@ -179,6 +180,7 @@ function connectOutside(
 ): Promise<External> {
   const { config, dataDir, log } = options;
   const { username, passwordFile } = metering;
+
   return connectGateway({
     url: metering.broker,
     ...chooseClientId({
@@ -206,6 +208,7 @@ async function startInside(
   // Imported lazily, so that a node with an external broker does not load it.
   const { startBroker } = await import('../../../home/metering/broker.ts');
   const { meters, meterOf, receive } = gateway;
+
   const broker = await startBroker({
     host: metering.host,
     port: metering.port,
@@ -216,6 +219,7 @@ async function startInside(
     secret: meteringSecret(options.keys),
     log: options.log,
   });
+
   broker.publish(availabilityTopic(meters[0]!.meterId), 'online', { retain: true });
   return broker;
 }
@@ -241,6 +245,7 @@ async function openGateway(options: MeteringOptions, meters: readonly MeterSourc
     maxAheadMs: MAX_AHEAD_MS * speed,
     delayedMs: DELAYED_MS * speed,
   });
+
   gateway.setConnection(FEEDER_METER, FEEDER_CONNECTION_W);
   const mainMeter = options.config.metering?.mainMeter;
   if (mainMeter) gateway.setConnection(mainMeter.id, FEEDER_CONNECTION_W);
@@ -261,6 +266,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
   const { config, nowMs, log } = options;
   const { metering } = config;
   if (metering === null) return null;
+
   const meters = meterSources(config, metering, options.meterKey);
   const ids = meters.map(({ meterId }) => meterId);
   const tls = readBrokerTls(metering, options.dataDir);
@@ -280,15 +286,18 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     await store.close();
     throw error;
   }
+
   const timer = setInterval(() => {
     pruneReadings(gateway, nowMs() - metering.keepDays * DAY_MS).catch((err: unknown) =>
       log.warn({ err }, 'cannot prune old readings'),
     );
   }, PRUNE_EVERY_MS);
   timer.unref();
+
   const secret = meteringSecret(options.keys);
   const outputs = startOutputs(options, ownNames, transport.publish);
   log.info({ url: transport.url, meters: ids }, 'metering started');
+
   return {
     store,
     gateway,
@@ -308,6 +317,7 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     stepProblems: new Map(),
     admit(account, connectionW) {
       gateway.setConnection(ids[0]!, connectionW);
+
       const name = accountName(account);
       if (metering.meters.length > 0 || ownNames.has(name)) return;
       ownNames.add(name);

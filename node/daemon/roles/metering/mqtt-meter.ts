@@ -31,6 +31,7 @@ export function readLatestClockMs(given: Pick<MqttMeterOptions, 'genesis' | 'met
 export function createMqttMeter(given: MqttMeterOptions): Meter {
   const { genesis, account, agent, metering, core, firstStep } = given;
   metering.admit(account, given.home.connectionW);
+
   const reader = createStepReader({
     genesis,
     account,
@@ -46,6 +47,7 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
     record: given.report,
     onError: given.onError,
   });
+
   const battery = createBatteryLink(given);
   const updateCharging = given.deviceCount
     ? createChargingGuidance({ genesis, agent, publish: metering.guideCharging })
@@ -56,11 +58,13 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
     latestMs = Math.max(latestMs, readLatestClockMs(given));
     battery.update();
   };
+
   const stopTicks = repeatEvery(GUIDANCE_TICK_MS, update);
   const endHome = metering.onHome(battery.onHome);
   const endReadings = metering.onReading((reading) => {
     if (reading.meterId === metering.mainMeterId) battery.onMainReading(reading);
     if (reading.meterId !== metering.meterId) return;
+
     battery.onReading(reading);
     updateCharging?.(reading.atMs);
   });

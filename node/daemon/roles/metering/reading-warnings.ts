@@ -44,16 +44,19 @@ function refusalOf(facts: ReadingFacts): Cause | null {
       remedy: 'contact the regulator; see wattmesh member status',
     };
   }
+
   if (meterKey !== null && !equalBytes(meterKey, member.meterKey)) {
     return {
       message: 'the chain refuses all readings: the meter key in keys.json is not the registered one',
       remedy: `restore keys.json from a backup, or ask for: wattmesh regulator update-member ${accountName(account)} --meter-key ${toHex(meterKey)}`,
     };
   }
+
   const settled = state.account(account);
   if (submitted === null || submitted.step < settled.nextMeteredStep) return null;
   const violation = checkMemberRegisters(facts, { step: submitted.step, account }, settled, submitted);
   if (violation === null) return null;
+
   return {
     message:
       `the chain refuses the reading of step ${submitted.step} (${violation.code}): ${violation.message}; ` +
@@ -73,6 +76,7 @@ function absenceOf({ genesis, meter, meterKey }: ReadingFacts, step: number): Ca
       remedy: 'set household and metering in node.json, and check the meter key in keys.json',
     };
   }
+
   if (meter?.problem !== undefined) return meter.problem;
   if (meter !== null && (meter.latestMs === null || meter.latestMs < calendarMs(genesis, step + 1))) {
     const since = meter.latestMs === null ? 'yet' : `since ${new Date(meter.latestMs).toISOString()}`;
@@ -82,6 +86,7 @@ function absenceOf({ genesis, meter, meterKey }: ReadingFacts, step: number): Ca
         "check the device's power, broker login and topic; wattmesh meters list --json shows the expected topics",
     };
   }
+
   return {
     message: 'no reading reached a block within the reading window',
     remedy: 'keep the node running and connected, and have the meter report at least once per step',
@@ -92,6 +97,7 @@ function expulsionWarning({ state, account }: ReadingFacts): Warning {
   const { substitutedWh } = state.account(account);
   const open = substitutedWh === 0 ? '' : `; ${substitutedWh} Wh billed by substitution are uncorrected`;
   const hasLeft = state.member(account).status === STATUS.left;
+
   return {
     code: hasLeft ? 'MEMBER_LEFT' : 'MEMBER_EXPELLED',
     message: `${accountName(account)} ${hasLeft ? 'has left' : 'was expelled'} and no longer trades; only earlier steps are reported and billed${open}`,
@@ -106,11 +112,14 @@ export function readingWarnings(facts: ReadingFacts): Warning[] {
   const { billsExpelled } = rulesOfStep(state, state.market().nextToSettle);
   if (state.member(account).status !== 0 && !billsExpelled) return [expulsionWarning(facts)];
   if (state.member(account).connectionW === 0 && !billsExpelled) return [];
+
   const refusal = refusalOf(facts);
   const warnings: Warning[] = refusal === null ? [] : [{ code: 'READING_REFUSED', ...refusal }];
+
   const { nextMeteredStep: first, substitutedWh } = state.account(account);
   const last = state.market().nextToSettle - 1;
   if (first > last) return warnings;
+
   const cause =
     refusal === null ? absenceOf(facts, last) : { ...refusal, message: 'the chain refuses its readings' };
   const steps = first === last ? `step ${last}` : `steps ${first} to ${last}`;

@@ -93,6 +93,7 @@ export function createSensorCheck(
   const limitWh = (ratedW: number): number => (IMPLAUSIBLE_FACTOR * ratedW * stepMs) / HOUR_MS;
   const maxLoadWh = limitWh(connectionW + pvWp);
   const maxPvWh = limitWh(pvWp || connectionW);
+
   const reports = new Map<number, Report>();
   const readings = new Map<number, MeteredStep>();
   let waiting: MeteredStep | null = null;

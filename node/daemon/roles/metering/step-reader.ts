@@ -221,6 +221,7 @@ export function createStepReader(options: StepReaderOptions): StepReader {
   const { genesis, account, meterId, core, firstStep } = options;
   const { store, stepProblems } = options.metering;
   const { orderWindowMs, readingWindowMs } = genesis.params;
+
   let reported = firstStep - 1;
   let closing: Promise<void> | null = null;
   let isStopped = false;
@@ -288,6 +289,7 @@ export function createStepReader(options: StepReaderOptions): StepReader {
   const end = store.onStored((reading) => {
     if (reading.meterId === meterId) closeDueStep();
   });
+
   return {
     onTip: closeDueStep,
     idle: () => closing ?? Promise.resolve(),

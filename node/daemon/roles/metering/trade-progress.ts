@@ -45,6 +45,7 @@ export function createTradeProgress(genesis: Genesis) {
     requestedWh,
     read(atMs: number, netWh: number): void {
       if (meter !== null && atMs < meter.atMs) return;
+
       const step = stepOf(atMs);
       let startWh = meter?.startWh ?? netWh;
       if (meter === null) firstMs = atMs;
@@ -53,6 +54,7 @@ export function createTradeProgress(genesis: Genesis) {
         const share = (calendarMs(genesis, step) - meter.atMs) / (atMs - meter.atMs);
         if (meter.step !== step) startWh = meter.netWh + share * (netWh - meter.netWh);
       }
+
       meter = { step, atMs, netWh, startWh };
     },
     request(fromMs: number, gridW: number): void {
@@ -63,10 +65,12 @@ export function createTradeProgress(genesis: Genesis) {
     /** Null: the meter is silent. */
     at(step: number, nowMs: number): Progress | null {
       if (meter === null || nowMs - meter.atMs > MAX_READING_AGE_MS) return null;
+
       const meteredWh = meter.step === step ? meter.netWh - meter.startWh : 0;
       const sinceMs = Math.max(meter.atMs, calendarMs(genesis, step));
       const askedWh = requestedWh(sinceMs, nowMs);
       const errorWh = askedWh === 0 ? 0 : (errorW * (nowMs - sinceMs)) / HOUR_MS;
+
       const unseenShare = Math.max(0, firstMs - calendarMs(genesis, step)) / stepNominalMs;
       return { deliveredWh: meteredWh + askedWh + errorWh, unseenShare, errorW };
     },

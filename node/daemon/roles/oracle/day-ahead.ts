@@ -47,12 +47,14 @@ function readToken(path: string, setting: string): string {
       message: `the ENTSO-E token file ${problem}`,
       remedy: `save only the token, as UTF-8, in the file that ${setting}.tokenFile names (default: entsoe-token in the data folder)`,
     });
+
   let token: string;
   try {
     token = readTextFile(path, MAX_BYTES.secret).trim();
   } catch (error) {
     throw invalid(`cannot be read (${(error as NodeJS.ErrnoException).code})`);
   }
+
   if (!/^[!-~]+$/.test(token)) throw invalid('does not contain a single token');
   return token;
 }
@@ -70,6 +72,7 @@ function serviceOf(
       remedy: `choose one of ${ZONE_NAMES.join(', ')}`,
     });
   }
+
   if (service === 'energy-charts') return energyChartsService(codes, url);
   return entsoeService(codes, readToken(resolve(dataDir, tokenFile), setting), url);
 }
@@ -84,18 +87,21 @@ function openFeeds(settings: Settings, options: DayAheadOptions): Feed[] {
   const { zone, fallback } = settings;
   const ports = { ...createSystemPorts('application/json, application/xml, */*'), nowMs };
   const cache = createFolderCache(options.cacheDir);
+
   const open = (own: ServiceSettings, setting: string, attempts: number): Feed => {
     const service = serviceOf(own, { zone, setting }, options.dataDir);
     const warn = (message: string) => log.warn({ service: service.name }, message);
     const timeoutMs = (own.timeoutSeconds ?? TIMEOUT_SECONDS) * 1000;
     const limits = options.limits ?? { ...RETRY_LIMITS, attempts, timeoutMs };
     const client = createPriceClient({ service, ports, cache, signal, limits, warn });
+
     const refresh: Feed['refresh'] = (startMs, lengthMs) =>
       client
         .refresh(startMs, lengthMs)
         .catch((error: unknown) => warn(service.redact(`the price request failed: ${error}`)));
     return { ...client, name: service.name, refresh };
   };
+
   if (fallback === undefined) return [open(settings, 'feeds.dayAhead', RETRY_LIMITS.attempts)];
   // Retrying a service that hangs would delay the fallback by minutes.
   return [
@@ -121,15 +127,19 @@ function shortageOf(feeds: readonly Feed[], requests: readonly Interval[]): Pric
   const failures = feeds.map((feed) => feed.failure() ?? 'no reply yet').join('; fallback: ');
   const more = feeds.length === 1 ? 'add feeds.dayAhead.fallback' : 'change a service';
   const remedy = `the node keeps retrying; check the connection and the zone, token and timeoutSeconds in feeds.dayAhead, or ${more}`;
+
   for (const [startMs, lengthMs] of requests) {
     const price = meanOver(feeds, startMs, lengthMs);
     if (price !== null && Math.abs(price) <= MAX_WHOLESALE_MICRO_EUR_PER_KWH) continue;
+
     const reason = price === null ? failures : "the price is beyond the chain's limit";
     const message = `no price from ${names} is reported for the step at ${new Date(startMs).toISOString()}: ${reason}`;
     return [{ code: 'PRICE_FEED_MISSING', message, remedy }];
   }
+
   const isCovered = requests.every(([startMs]) => meanOver(feeds, startMs, SOON_MS) !== null);
   if (isCovered || feeds.every((feed) => feed.failure() === null)) return [];
+
   const message = `prices from ${names} run out within six hours: ${failures}`;
   return [{ code: 'PRICE_FEED_LATE', message, remedy }];
 }
@@ -179,6 +189,7 @@ export function openDayAheadPrices(settings: Settings, options: DayAheadOptions)
   let requests: Interval[] = [];
   let plannedFromMs: number | null = null;
   let refresh = Promise.resolve();
+
   return {
     at(utcMs, lengthMs = 1) {
       // A step that has since been priced or has passed is dropped after two requests.

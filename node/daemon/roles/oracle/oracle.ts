@@ -71,27 +71,33 @@ export function createOracle(
     model && config.feeds.weather === 'climate'
       ? localWeather(model, 'temperatureCentiC', createClimate(BigInt(config.feeds.seed)).temperatureAt)
       : (utcMs: number) => source.temperatureCentiCAt(utcMs);
+
   const observed = new Set<number>();
   let closedUntil = 0;
   return (core) => {
     const { first, end } = openSteps(genesis, core.clockMs());
+
     // A reorganisation may set the clock back; steps that were already reported are not repeated.
     // Only a branch that was mined with a wrong clock ends beyond every open step, and its reports went with it.
     if (closedUntil > end) observed.clear();
     closedUntil = closedUntil > end ? first : Math.max(closedUntil, first);
     for (const step of observed) if (step < closedUntil) observed.delete(step);
+
     const bodies: TransactionBody[] = [];
     for (let step = closedUntil; step < end; step++) {
       if (observed.has(step)) continue;
+
       const atMs = calendarMs(genesis, step);
       const wholesaleMicroEurPerKwh = source.wholesaleMicroEurPerKwhAt(atMs);
       const temperatureCentiC = temperatureAt(atMs);
       if (!isReportable(wholesaleMicroEurPerKwh, MAX_WHOLESALE_MICRO_EUR_PER_KWH)) continue;
       if (!isReportable(temperatureCentiC, MAX_TEMPERATURE_CENTI_C)) continue;
+
       observed.add(step);
       const payload = { temperatureCentiC, wholesaleMicroEurPerKwh };
       bodies.push(createBody({ kind: 'observation', step, account: oracle, sequence: 0, payload }));
     }
+
     return bodies;
   };
 }

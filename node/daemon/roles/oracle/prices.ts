@@ -51,6 +51,7 @@ export type Interval = readonly [startMs: number, lengthMs: number];
 function coverageProblems(series: PriceSeries, requests: readonly Interval[]): PriceProblem[] {
   const [start, end] = [series.startMs, series.endMs].map((ms) => new Date(ms).toISOString());
   const append = 'append newer prices to the file named by feeds.prices';
+
   const extreme = requests.find(
     (request) => Math.abs(series.meanOver(...request) ?? 0) > MAX_WHOLESALE_MICRO_EUR_PER_KWH,
   );
@@ -58,15 +59,18 @@ function coverageProblems(series: PriceSeries, requests: readonly Interval[]): P
     const message = `the price at ${new Date(extreme[0]).toISOString()} is beyond the chain's limit and is not reported`;
     return [{ code: 'PRICE_FILE_GAP', message, remedy: 'correct the price, or set feeds.priceUnit' }];
   }
+
   const missing = requests.find((request) => series.meanOver(...request) === null);
   if (missing === undefined) {
     if (requests.every(([startMs]) => series.endMs - startMs > SOON_MS)) return [];
     return [{ code: 'PRICE_FILE_ENDS_SOON', message: `the price file ends at ${end}`, remedy: append }];
   }
+
   const [startMs, lengthMs] = missing;
   const step = new Date(startMs).toISOString();
   const message = `the price file runs from ${start} to ${end} and has no price for the step at ${step}`;
   if (startMs + lengthMs > series.endMs) return [{ code: 'PRICE_FILE_ENDED', message, remedy: append }];
+
   const remedy =
     startMs < series.startMs
       ? 'add earlier prices, or set feeds.pricesFromMs'
@@ -103,6 +107,7 @@ export async function openPriceFile({
   const lookAgain = async (): Promise<void> => {
     const found = versionOf(path);
     if (found.name === version.name || Math.abs(nowMs() - found.writtenMs) < UNFINISHED_MS) return;
+
     version = found;
     try {
       series = await read();
@@ -113,11 +118,13 @@ export async function openPriceFile({
       log.warn({ err, path }, 'the price file has changed and cannot be read: keeping the previous prices');
     }
   };
+
   const prefetch = (): void => {
     look ??= lookAgain().finally(() => {
       look = null;
     });
   };
+
   const warn = (text: string, utcMs: number): void => {
     if (lastLogged === text) return;
     lastLogged = text;
@@ -129,6 +136,7 @@ export async function openPriceFile({
     at(utcMs, lengthMs = 1) {
       requests = [...requests.slice(-1), [utcMs, lengthMs]];
       prefetch();
+
       const found = series.meanOver(utcMs, lengthMs);
       if (found === null) warn(NO_PRICE, utcMs);
       else if (series.endMs - utcMs <= SOON_MS) warn(ENDS_SOON, utcMs);

@@ -62,6 +62,7 @@ async function withPrices(
   const { config, genesis, nowMs, log } = options;
   const { dayAhead, prices: path, pricesFromMs } = config.feeds;
   const { calendarStartMs, stepNominalMs } = genesis.params;
+
   const using = (prices: PriceSource, firstStepMs: number): ObservationSource => ({
     ...source,
     wholesaleMicroEurPerKwhAt(utcMs) {
@@ -71,10 +72,12 @@ async function withPrices(
     publishedPrices: createPublishedPrices(prices, firstStepMs - calendarStartMs, options),
     priceProblems: prices.problems,
   });
+
   if (dayAhead !== undefined) return using(openDayAheadPrices(dayAhead, options), calendarStartMs);
   if (path === null) {
     return forbidsSimulation(config, genesis) ? { ...source, wholesaleMicroEurPerKwhAt: () => null } : source;
   }
+
   const file = await openPriceFile({ ...pickReadOptions(config.feeds), path, nowMs, log });
   return using(file, pricesFromMs ?? calendarStartMs);
 }
@@ -122,9 +125,11 @@ function placeOf({ members }: Genesis) {
 export async function openObservations(options: ObservationsOptions): Promise<ObservationSource | null> {
   const { config, genesis, cacheDir, nowMs, log, signal } = options;
   if (config.oracle === null) return openHomePrices(options);
+
   const { seed, weather } = config.feeds;
   const usual = await withPrices(createSyntheticObservations(BigInt(seed)), options);
   if (weather === 'climate') return usual;
+
   const client = createWeatherClient({
     place: placeOf(genesis),
     ports: { ...createSystemPorts(), nowMs },
@@ -132,6 +137,7 @@ export async function openObservations(options: ObservationsOptions): Promise<Ob
     addresses: addressesOf(weather),
     signal,
   });
+
   const withWeather = createWeatherObservations({
     client,
     usual,

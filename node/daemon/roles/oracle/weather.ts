@@ -66,21 +66,25 @@ export function createWeatherObservations(options: WeatherObservationsOptions): 
     problems = checkReport(report);
     if (report.problem !== null) onProblem?.(report);
     if (report.source === 'climatology') return;
+
     for (const { startMs, temperatureCentiC } of report.weather) {
       if (temperatureCentiC === null) continue;
       hours.delete(startMs);
       hours.set(startMs, temperatureCentiC);
     }
+
     for (const startMs of hours.keys()) {
       if (hours.size <= KEPT_HOURS) break;
       hours.delete(startMs);
     }
   };
+
   const lookUp = (utcMs: number): void => {
     if (underway.size > 0) return;
     const aheadMs = utcMs - nowMs();
     // No data exists beyond the forecast horizon.
     if (aheadMs >= FORECAST_UNTIL_MS) return;
+
     const day = Math.floor(utcMs / DAY_MS) * DAY_MS;
     const lastPast = Math.floor(nowMs() / DAY_MS) * DAY_MS - DAY_MS;
     const question =
@@ -90,6 +94,7 @@ export function createWeatherObservations(options: WeatherObservationsOptions): 
             dateOf(day),
             dateOf(Math.min(day + (ARCHIVE_DAYS - 1) * DAY_MS, Math.max(day, lastPast))),
           );
+
     const look: Promise<void> = question.then(take).finally(() => underway.delete(look));
     underway.add(look);
   };

@@ -61,6 +61,7 @@ function startThread(url: string, workerUrl: URL, kind: PluginOptions): Thread {
     port: theirs as MessagePort,
     answers,
   };
+
   const worker = new Worker(workerUrl, {
     workerData: data,
     transferList: [theirs],
@@ -69,17 +70,20 @@ function startThread(url: string, workerUrl: URL, kind: PluginOptions): Thread {
     stderr: true,
     resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
   });
+
   // A node's stdout is reserved for results, so plug-in output goes to stderr.
   for (const stream of [worker.stdout, worker.stderr]) stream.on('data', (text) => print(String(text)));
   // A crashed thread sends no response, which is handled as a timeout.
   worker.on('error', () => {});
   worker.unref();
+
   let seen = 0;
   return {
     isLoaded: false,
     send: (call) => port.postMessage(call),
     wait(timeoutMs) {
       if (Atomics.wait(count, 0, seen, timeoutMs) === 'timed-out') return null;
+
       seen++;
       const answer = receiveMessageOnPort(port)!.message as PluginAnswer & { printed: string };
       if (answer.printed !== '') print(answer.printed);
@@ -110,6 +114,7 @@ export function loadPlugin(options: PluginOptions) {
   const { path, fileError, answerMs, reloadMs = RELOAD_MS } = options;
   const workerUrl = options.workerUrl ?? new URL('./strategy-worker.mjs', import.meta.url);
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) throw fileError('file not found');
+
   const url = pathToFileURL(path).href;
   const start = () => startThread(url, workerUrl, options);
   let thread: Thread | null = start();
@@ -118,6 +123,7 @@ export function loadPlugin(options: PluginOptions) {
     thread?.end();
     thread = null;
   };
+
   let loaded: ReturnType<typeof load>;
   try {
     loaded = load(thread, options, LOAD_MS);
@@ -134,15 +140,19 @@ export function loadPlugin(options: PluginOptions) {
     else options.onSwitchedOff(`${MAX_MISSED} consecutive calls took longer than ${answerMs} ms`);
     throw options.timeoutError();
   };
+
   const ask = (method: string, args: readonly unknown[], rng: Rng): unknown => {
     const running = thread!;
     if (!running.isLoaded && load(running, options, reloadMs) === null) miss();
+
     running.send({ method, args, seed: [rng.below(2 ** 32), rng.below(2 ** 32)] });
     const answer = running.wait(answerMs) ?? miss();
     inRow = 0;
+
     if (answer.type === 'value') return answer.value;
     throw new Error(answer.type === 'threw' ? answer.message : answer.type);
   };
+
   const { measure, optionalMethods } = loaded;
   return { name, measure, optionalMethods, ask, isOff: () => thread === null, close: stop };
 }

@@ -28,9 +28,11 @@ export function createAnnouncer(
 ): (wanted: readonly AnnouncedStep[]) => Announcement {
   const { first, end } = findAnnounceableSteps(genesis, clockMs);
   const announced = new Map<number, IncentiveRates>(state.announced().map((entry) => [entry.step, entry]));
+
   return (wanted) => {
     const termsOf = expectedTerms(genesis, state);
     const { entries, notices }: Announcement = { entries: [], notices: [] };
+
     for (const entry of wanted) {
       const { step } = entry;
       if (isSameRates(entry, announced.get(step) ?? NO_RATES)) continue;
@@ -39,8 +41,10 @@ export function createAnnouncer(
         notices.push({ step, reason: step >= end ? 'too-far' : late });
         continue;
       }
+
       announced.set(step, entry);
       entries.push(entry);
+
       const { policy, prices } = termsOf(step);
       const { exportLevyMicroEurPerKwh: maxLevy, sharedRewardMicroEurPerKwh: maxReward } =
         computeIncentiveCaps(policy.tariff, prices);
@@ -49,6 +53,7 @@ export function createAnnouncer(
       if (entry.sharedRewardMicroEurPerKwh > maxReward)
         notices.push({ step, reason: 'reward-capped', capMicroEurPerKwh: maxReward });
     }
+
     return { entries, notices };
   };
 }

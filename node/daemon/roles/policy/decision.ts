@@ -90,11 +90,13 @@ export function ordersOf(returned: unknown, view: Pick<PolicyStep, 'members'>, t
     const { path, message } = error.issues[0]!;
     throw new Error(`invalid ${z.core.toDotPath(path) || 'result'}: ${message}`);
   }
+
   const ids = new Set(view.members.map(({ id }) => id));
   const accountOf = (id: string): number => {
     if (!ids.has(id)) throw new Error(`${JSON.stringify(id)} is not among this step's members`);
     return accountFromName(id)!;
   };
+
   const limitNanoEur = MAX_POLICY_NANO_EUR * BigInt(currencyScale(tariff));
   const totals = (list: 'rewards' | 'penalties'): Amounts => {
     const sums = new Map<number, bigint>();
@@ -107,10 +109,12 @@ export function ordersOf(returned: unknown, view: Pick<PolicyStep, 'members'>, t
     }
     return sums;
   };
+
   const [rewards, penalties] = [totals('rewards'), totals('penalties')];
   const entries = rewards.size + penalties.size;
   if (entries > MAX_ENTRIES)
     throw new Error(`${entries} rewards and penalties exceed ${MAX_ENTRIES} per step`);
+
   const announced = announcedOf(data.incentives, maxRateMicroEurPerKwh(tariff));
   const sanctioned = (entry: { member: string; reason?: string | undefined }) => ({
     member: accountOf(entry.member),

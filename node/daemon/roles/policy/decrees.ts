@@ -49,8 +49,10 @@ export function createDecreeBatch(state: StateStore, nextStep: number) {
   const slot = () => ({ step: nextStep, account: 0, sequence: sequence++ % 2 ** 16 });
   const isActive = (member: number) => state.member(member).status === 0;
   const ofActive = (amounts: Amounts) => new Map([...amounts].filter(([member]) => isActive(member)));
+
   const balance = state.systemBalance(FUND);
   let fundNanoEur = balance.creditNanoEur - balance.debitNanoEur;
+
   const changes = state.pendingChanges();
   let room = MAX_PENDING - Math.max(changes.length, state.pendingPolicies().length);
   const expelled = new Set(
@@ -67,28 +69,36 @@ export function createDecreeBatch(state: StateStore, nextStep: number) {
       const { entries } = order;
       return entries.length === 0 ? null : createBody({ kind: 'announce', ...slot(), payload: { entries } });
     }
+
     if (order.kind === 'post') {
       if (step < state.postings().policyNextStep)
         return 'rewards and penalties were already booked for this step';
+
+      // Penalties come first, because they help to fund this step's rewards.
       const penalties = ofActive(order.penalties);
       fundNanoEur += totalOf(penalties);
       const rewards = affordable(ofActive(order.rewards), fundNanoEur);
       fundNanoEur -= totalOf(rewards);
+
       const entries = [...postingsOf('penalty', penalties, step), ...postingsOf('reward', rewards, step)];
       return entries.length === 0 ? null : createBody({ kind: 'post', ...slot(), payload: { entries } });
     }
+
     const { member } = order;
     if (!stays(member)) return null;
+
     if (order.kind === 'suspend') {
       const untilStep = nextStep + order.steps;
       if (untilStep <= (suspendedUntil.get(member) ?? state.member(member).suspendedUntilStep)) return null;
       suspendedUntil.set(member, untilStep);
       return createBody({ kind: 'suspend', ...slot(), payload: { member, untilStep, evidence } });
     }
+
     if (room <= 0) return `expulsions were skipped: at most ${MAX_PENDING} can be pending`;
     const accounts = Array.from({ length: state.memberCount() }, (_, account) => account);
     if (!accounts.some((other) => other !== member && stays(other)))
       return 'the last member cannot be expelled';
+
     room--;
     expelled.add(member);
     return createBody({ kind: 'expel', ...slot(), payload: { member, evidence } });

@@ -26,6 +26,7 @@ export function loadPolicyFile(
 ): PolicyFile {
   const rng = createRng(deriveSeed(BigInt(seed), 'policy'));
   let disabled: string | null = null;
+
   const plugin = loadPlugin({
     path: resolve(path),
     methods: ['decide'],
@@ -46,10 +47,12 @@ export function loadPolicyFile(
         details: { path },
       }),
   });
+
   const ask = (method: string) => (view: PolicyOutlook) => {
     if (disabled !== null) throw new Error(`disabled: ${disabled}`);
     return plugin.ask(method, [view], rng);
   };
+
   return {
     name: plugin.name,
     measure: plugin.measure,

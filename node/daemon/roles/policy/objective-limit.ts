@@ -42,11 +42,13 @@ export function createUseHistory(genesis: Genesis): UseHistory {
   const decay = 1 - 1 / (MEMORY_DAYS * perDay);
   const members = new Map<number, MemberUse & { step: number; savingNanoEur: bigint }>();
   let [firstStep, lastStep] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+
   return {
     observe(lines, state, weightOf) {
       const savings = state.savingsNanoEur();
       for (const { step, member, importWh, exportWh, sharing, incentives } of lines) {
         if (sharing === undefined) continue;
+
         const savingNanoEur = savings[member]!;
         const sum = getOrInsert(members, member, () => ({ ...NO_USE, step, savingNanoEur }));
         const paid = Number(
@@ -54,6 +56,7 @@ export function createUseHistory(genesis: Genesis): UseHistory {
         );
         const gain = Number(savingNanoEur - sum.savingNanoEur) + paid;
         const chargeable = state.member(member).batteryWh > 0 ? CHARGEABLE.withBattery : CHARGEABLE.without;
+
         sum.step = step;
         sum.savingNanoEur = savingNanoEur;
         sum.allowanceNanoEur = decay * sum.allowanceNanoEur + chargeable * gain;
@@ -82,14 +85,17 @@ export function affordableRates(
 ): { importLevy: number; sharedReward: number } {
   const meanSharedWh = meanBy(members, ({ sharedWh }) => sharedWh);
   const meanUnsharedWh = meanBy(members, ({ unsharedImportWh }) => unsharedImportWh);
+
   for (let level = LEVELS; level > 0 && meanSharedWh > 0; level--) {
     const importLevy = (maxLevy * level) / LEVELS;
     const sharedReward = Math.min(maxReward, (importLevy * meanUnsharedWh) / meanSharedWh);
     const refund = Math.max(0, importLevy * meanUnsharedWh - sharedReward * meanSharedWh);
+
     const canPay = ({ sharedWh, unsharedImportWh, allowanceNanoEur, overpaidNanoEur }: MemberUse): boolean =>
       importLevy * unsharedImportWh - sharedReward * sharedWh - refund <=
       (overpaidNanoEur > 0 ? 0 : Math.max(0, allowanceNanoEur));
     if (members.every(canPay)) return { importLevy, sharedReward };
   }
+
   return { importLevy: 0, sharedReward: 0 };
 }

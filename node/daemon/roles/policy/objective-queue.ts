@@ -17,10 +17,12 @@ export function createAnnouncementQueue() {
   /** The last step of each announcement that this process issued, by root. */
   const issued = new Map<string, number>();
   let wanted: AnnouncedStep[] = [];
+
   const prune = (first: number): void => {
     for (const steps of [own, held]) for (const step of steps.keys()) if (step < first) steps.delete(step);
     for (const [root, lastStep] of issued) if (lastStep < first) issued.delete(root);
   };
+
   return {
     set(entries: AnnouncedStep[]): void {
       wanted = entries;
@@ -42,8 +44,10 @@ export function createAnnouncementQueue() {
     /** The wanted entries from step `first` on that the chain still lacks. */
     missing(state: StateStore, first: number): AnnouncedStep[] {
       if (wanted.length === 0) return wanted;
+
       const announced = new Map(state.announced().map((entry) => [entry.step, entry]));
       prune(first);
+
       wanted = wanted.filter((entry) => {
         if (held.has(entry.step)) return false;
         const current = announced.get(entry.step);
@@ -51,6 +55,7 @@ export function createAnnouncementQueue() {
           own.set(entry.step, entry);
           return false;
         }
+
         const isReplaceable = current === undefined || isSameRates(current, own.get(entry.step) ?? NO_RATES);
         return entry.step >= first && isReplaceable;
       });

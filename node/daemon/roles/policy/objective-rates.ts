@@ -72,10 +72,12 @@ const maximiseP2pWithinGains: RateRule = (period) => {
   const maxLevy = strongLevy(period);
   const maxReward = Math.min(...period.steps.map((step) => step.rewardCapMicroEurPerKwh));
   const firstLevy = Math.min(maxLevy, gain * FIRST_LEVY_SHARE);
+
   const { importLevy, sharedReward } =
     period.members === null
       ? { importLevy: firstLevy, sharedReward: Math.min(maxReward, firstLevy / 4) }
       : affordableRates(period.members, { maxLevy, maxReward });
+
   const weightOf = createLevyWeight(period.steps);
   return (step) => ({ importLevy: weightOf(step) * importLevy, sharedReward });
 };
@@ -144,6 +146,7 @@ export function objectiveRates(
 ): (step: ExpectedStep) => IncentiveRates {
   const ratesOf = RULES[objective]?.(period);
   if (ratesOf === undefined) return () => NO_RATES;
+
   const whole = (rate = 0): number =>
     Math.max(0, Math.min(maxRate, rate - (rate % RATE_STEP_MICRO_EUR_PER_KWH)));
   return (step) => {

@@ -41,9 +41,11 @@ function createPlanner(genesis: Genesis, first: StateStore, protectMembers: bool
   const community = createCommunityForecast({ genesis, outlook, homes: () => homesOf(latest) });
   const history = createUseHistory(genesis);
   const weights = new Map<number, number>();
+
   return {
     observe(lines: readonly SettlementLine[], state: StateStore, clockMs: number): void {
       if (lines.length === 0) return;
+
       latest = state;
       outlook.observe(publicViewOf(genesis, state, clockMs));
       community.observe(lines);
@@ -56,6 +58,7 @@ function createPlanner(genesis: Genesis, first: StateStore, protectMembers: bool
       outlook.observe(view);
       // Drops the forecasts that were made for an earlier view.
       community.observe([]);
+
       const { first: from, end } = findAnnounceableSteps(genesis, clockMs);
       const termsOf = expectedTerms(genesis, state);
       const steps = Array.from({ length: end - from }, (_, i) => {
@@ -67,8 +70,10 @@ function createPlanner(genesis: Genesis, first: StateStore, protectMembers: bool
         ).sharedRewardMicroEurPerKwh;
         return { step: from + i, objective: policy.objective, prices, demandWh, rewardCapMicroEurPerKwh };
       });
+
       const weightOf = createLevyWeight(steps);
       for (const expected of steps) weights.set(expected.step, weightOf(expected));
+
       const period = { steps, members: history.members(), protectMembers };
       const maxRate = maxRateMicroEurPerKwh(state.policy().tariff);
       const rules = OBJECTIVES.map((name) => objectiveRates(name, period, maxRate));
@@ -102,10 +107,12 @@ export function createObjectiveRegulator(
   const queue = createAnnouncementQueue();
   let planner: ReturnType<typeof createPlanner> | null = null;
   let planned: { untilStep: number; key: string; objectives: Map<number, number> } | null = null;
+
   const plannerOf = (state: StateStore) => {
     if (hasAnnouncingObjective(state)) planner ??= createPlanner(genesis, state, protectMembers);
     return planner;
   };
+
   return {
     observe(receipts, state, _evidence, clockMs) {
       plannerOf(state)?.observe(receipts.settlements, state, clockMs);
@@ -113,6 +120,7 @@ export function createObjectiveRegulator(
     decrees(state, clockMs) {
       const active = plannerOf(state);
       if (active === null) return [];
+
       const { first } = findAnnounceableSteps(genesis, clockMs);
       const key = scheduleKey(state);
       if (planned === null || key !== planned.key || first >= planned.untilStep) {
@@ -124,8 +132,10 @@ export function createObjectiveRegulator(
         queue.set(active.plan(state, clockMs));
         planned = { untilStep: first + intervalSteps, key, objectives };
       }
+
       const entries = queue.missing(state, first);
       if (entries.length === 0) return [];
+
       const step = openSteps(genesis, clockMs).first;
       const slot = { step, account: 0, sequence: state.market().adminSequence % 2 ** 16 };
       const body = createBody({ kind: 'announce', ...slot, payload: { entries } });

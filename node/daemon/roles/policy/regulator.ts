@@ -114,6 +114,7 @@ function ask(
 function createIssuer(genesis: Genesis, state: StateStore, clockMs: number) {
   const bodyOf = createDecreeBatch(state, openSteps(genesis, clockMs).first);
   const announce = createAnnouncer(genesis, state, clockMs);
+
   return (entry: OpenOrder): TransactionBody | null => {
     let { order } = entry;
     if (order.kind === 'announce') {
@@ -125,11 +126,13 @@ function createIssuer(genesis: Genesis, state: StateStore, clockMs: number) {
       entry.announcedSteps = entries.map(({ step }) => step);
       order = { kind: 'announce', entries };
     }
+
     const body = bodyOf(order, entry);
     if (body === null || typeof body === 'string') {
       entry.result.error ??= body;
       return null;
     }
+
     entry.roots.add(toHex(bodyRoot(body)));
     return body;
   };

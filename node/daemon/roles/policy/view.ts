@@ -24,9 +24,11 @@ import type { PolicyMember, PolicyStep, UpcomingStep } from './interface.ts';
 
 export function upcomingSteps(genesis: Genesis, state: StateStore, clockMs: number): UpcomingStep[] {
   if (!rulesOfState(state).announcesIncentives) return [];
+
   const { first, end } = findAnnounceableSteps(genesis, clockMs);
   const termsOf = expectedTerms(genesis, state);
   const announced = new Map(state.announced().map((entry) => [entry.step, entry]));
+
   return Array.from({ length: end - first }, (_, i) => {
     const step = first + i;
     const { policy, prices } = termsOf(step);
@@ -34,6 +36,7 @@ export function upcomingSteps(genesis: Genesis, state: StateStore, clockMs: numb
     const { hour, weekday } = localClock(policy)(startMs);
     const caps = computeIncentiveCaps(policy.tariff, prices);
     const rates = announced.get(step);
+
     return {
       step,
       startMs,
@@ -68,9 +71,11 @@ export function policyStepOf(
   const prices = billedPrices(lines) ?? sharing!;
   const tradesOf = indexTrades(trades);
   const fund = state.systemBalance(FUND);
+
   const members = lines.flatMap((line): PolicyMember | [] => {
     const member = state.member(line.member);
     if (member.status !== 0 || !hasHousehold(member)) return [];
+
     const own = tradesOf(line.member);
     const energy = sumEnergyByTier(line, own);
     return {
@@ -91,6 +96,7 @@ export function policyStepOf(
       suspendedUntilStep: member.suspendedUntilStep,
     };
   });
+
   return {
     step,
     startMs,
