@@ -7,7 +7,7 @@ let program: LoadedBundle<typeof import('./main.ts')> | undefined;
 
 /** Runs `wattmesh` with the arguments after the program's name, and sets the process's exit code. */
 export async function main(argv: readonly string[]): Promise<void> {
-  if (argv.length === 1 && argv[0] === '--version') return console.log(VERSION);
+  if (argv.length === 1 && ['--version', 'version'].includes(argv[0]!)) return console.log(VERSION);
 
   const runsCommand = !argv.some((word) => ['--help', '-h', 'help', '--version'].includes(word));
   const [name = 'help', action] = runsCommand ? commandWords(argv) : [];

@@ -183,7 +183,7 @@ describe('the command line', () => {
     [['init', '--join', 'somewhere'], 'invalid peer address "somewhere"'],
     [['regulator', 'suspend', 'p-0001'], 'missing: until-step, evidence'],
     [['regulator', 'rotate-kye'], 'Did you mean: wattmesh regulator rotate-key'],
-    [['member'], 'expected a subcommand: register, status, appeal'],
+    [['member'], 'expected a subcommand: register, status, terms'],
   ])('refuses %j with exit code 2', async (argv, text) => {
     const { code, out, err } = await run(...argv);
     expect({ code, out }).toEqual({ code: 2, out: '' });

@@ -1,7 +1,7 @@
 /** The top-level commands under their headings, in `--help` order. Each is loaded on demand. */
-import type { Argv } from 'yargs';
+import type { Declare } from './command-tree.ts';
 
-type LoadCommand = () => Promise<(parser: Argv) => Argv>;
+type LoadCommand = () => Promise<Declare>;
 
 export const COMMAND_GROUPS: Record<string, Record<string, LoadCommand>> = {
   Experiment: {
@@ -55,3 +55,9 @@ export const COMMAND_GROUPS: Record<string, Record<string, LoadCommand>> = {
 };
 
 export const COMMANDS = new Map(Object.values(COMMAND_GROUPS).flatMap((group) => Object.entries(group)));
+
+/** Loads the declaration of the top-level command `name`, or all of them if there is no such command. */
+export function loadDeclarations(name = ''): Promise<Declare[]> {
+  const named = COMMANDS.get(name);
+  return Promise.all((named ? [named] : [...COMMANDS.values()]).map((load) => load()));
+}

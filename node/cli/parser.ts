@@ -1,50 +1,36 @@
 /** Parses the command line, and turns mistakes into usage errors with a remedy. */
 import yargs, { type Argv } from 'yargs';
+import { Parser } from 'yargs/helpers';
 import { WattmeshError } from '../platform/util/errors.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { VERSION } from '../platform/util/version.ts';
-import { COMMANDS } from './command-groups.ts';
-import { groupCommands, listCommands } from './command-help.ts';
-import { commandWords, corrected } from './command-words.ts';
+import { COMMANDS, loadDeclarations } from './command-groups.ts';
+import { groupCommands } from './command-help.ts';
+import { findCommand, formatCommand, listDescendants } from './command-tree.ts';
 import { printLine } from './output.ts';
+import { rejectUnknownCommand } from './unknown-command.ts';
 
 const MAX_WIDTH = 110;
+const MISSING_ARGUMENT = 'missing argument';
 
 /** Clearer replacements for yargs' error messages. */
 const MESSAGE_REWRITES: readonly (readonly [RegExp, string])[] = [
-  [/^Not enough non-option arguments.*$/, 'missing argument'],
+  [/^Not enough non-option arguments.*$/, MISSING_ARGUMENT],
   [/^Too many non-option arguments.*$/, 'too many arguments'],
   [/^Missing required arguments?: (.*)$/, 'missing: $1'],
   [/^Implications failed: (\S+) -> (\S+)$/, '--$1 needs --$2'],
   [/^Unknown (arguments?|commands?): (.*)$/, 'unknown $1: $2'],
 ];
 
-/** Builds a usage error whose remedy suggests the intended command or its help. */
-function explainMistake(message: string, argv: readonly string[]): WattmeshError {
-  const words = commandWords(argv);
-  const meant = /^Did you mean (.+)\?$/.exec(message.trim())?.[1];
-  if (meant !== undefined) {
-    return usageError(
-      words.length === 0 ? 'invalid command' : `unknown command "${words.join(' ')}"`,
-      `Did you mean: wattmesh ${corrected(words, meant).join(' ')}`,
-    );
-  }
+/** A command line that yargs refused, as opposed to an error of the command that it ran. */
+class ParseError extends WattmeshError {
+  constructor(yargsMessage: string) {
+    const oneLine = yargsMessage.replace(/\s*\n\s*/g, ' ').trim();
+    const rewrite = MESSAGE_REWRITES.find(([pattern]) => pattern.test(oneLine));
+    const message = rewrite === undefined ? oneLine : oneLine.replace(...rewrite);
 
-  if (words[0] !== undefined && !COMMANDS.has(words[0])) {
-    return usageError(`unknown command "${words[0]}"`, 'See: wattmesh --help');
+    super({ code: 'USAGE', message, remedy: 'See: wattmesh --help' });
   }
-
-  const oneLine = message.replace(/\s*\n\s*/g, ' ').trim();
-  // yargs reports an unknown subcommand as an unknown argument, and lists unknown options twice.
-  const verb = words[1];
-  if (verb !== undefined && /^Unknown arguments?:/.test(oneLine) && oneLine.split(/[:,] /).includes(verb)) {
-    return usageError(`unknown command "${words.join(' ')}"`, `See: wattmesh ${words[0]} --help`);
-  }
-  const clearer = MESSAGE_REWRITES.find(([pattern]) => pattern.test(oneLine));
-  return usageError(
-    clearer === undefined ? oneLine : oneLine.replace(clearer[0], clearer[1]),
-    `See: ${['wattmesh', ...words].join(' ')} --help`,
-  );
 }
 
 /** yargs silently ignores a command after `--`. Commands have one or two words. */
@@ -66,6 +52,7 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
     .example('$0 testnet up', 'Keep a testnet running until "testnet down"')
     .example('$0 market trades --limit 5', 'List the latest trades from a running node')
     .example('$0 init && $0 start', 'Run a single mining node')
+    .example('$0 help billing close', 'Show the options and examples of a command')
     .version(VERSION)
     .alias('h', 'help')
     .option('color', {
@@ -74,7 +61,6 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
       hidden: true,
     })
     .strict()
-    .recommendCommands()
     .demandCommand(1, 'missing command')
     .exitProcess(false)
     .showHelpOnFail(false)
@@ -86,35 +72,60 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
     }, true)
     .fail((message, error) => {
       if (error instanceof WattmeshError || !message) throw error;
-      throw explainMistake(message, argv);
+      throw new ParseError(message);
     });
 
-  const named = COMMANDS.get(argv[0] ?? '');
-  for (const load of named ? [named] : COMMANDS.values()) (await load())(parser);
+  for (const declare of await loadDeclarations(argv[0])) declare(parser);
 
-  return parser.wrap(Math.min(MAX_WIDTH, parser.terminalWidth())) as Argv;
+  return parser.wrap(Math.min(MAX_WIDTH, parser.terminalWidth()));
 }
 
-/** Throws USAGE with the full command if `word` is the name of a subcommand, as in `wattmesh backup`. */
-async function rejectBareSubcommand(word: string): Promise<void> {
-  const meant: string[] = [];
-  for (const name of COMMANDS.keys()) {
-    const help = await (await createParser([name])).wrap(null).getHelp();
-    if (listCommands(help).some(([, inner]) => inner === word)) meant.push(`wattmesh ${name} ${word}`);
-  }
-  if (meant.length === 0) return;
+/** The arguments that are neither options nor their values. */
+function listWords(argv: readonly string[]): string[] {
+  return Parser([...argv], { boolean: ['color', 'help', 'h'] })._.map(String);
+}
 
-  throw usageError(`unknown command "${word}"`, `Did you mean: ${meant.join(', or: ')}`);
+/** Prints the help of the command that the words other than "help" name. */
+async function printHelp(asked: readonly string[]): Promise<void> {
+  const words = asked.filter((word) => word !== 'help');
+  if (words.length === 0) return printLine(groupCommands(await (await createParser([])).getHelp()));
+
+  const command = findCommand(await loadDeclarations(words[0]), words);
+  rejectUnknownCommand(command, words);
+  await (await createParser([...command.path, '--help'])).parseAsync();
+}
+
+/** Throws USAGE with a remedy from the command tree, unless the words ask for help, as in "billing help close". */
+async function explainMistake(message: string, words: readonly string[]): Promise<void> {
+  const command = findCommand(await loadDeclarations(words[0]), words);
+  if (command.subcommands.length > 0 && words[command.path.length] === 'help') return printHelp(words);
+  rejectUnknownCommand(command, words);
+
+  const names = command.subcommands.map(({ name }) => name);
+  const lacksSubcommand = message === MISSING_ARGUMENT && names.length > 0;
+  throw usageError(
+    lacksSubcommand ? `expected a subcommand: ${names.join(', ')}` : message,
+    `See: ${formatCommand(command)} --help`,
+  );
 }
 
 /** Runs the command that `argv` names, or prints its help. */
 export async function runCommandLine(argv: readonly string[]): Promise<void> {
-  if (argv.length === 1 && ['--help', '-h', 'help'].includes(argv[0]!)) {
-    return printLine(groupCommands(await (await createParser([])).getHelp()));
+  const [first = ''] = argv;
+  if (first === 'version') return printLine(VERSION);
+  if (first === 'help') return printHelp(listWords(argv));
+  if (argv.length === 1 && ['--help', '-h'].includes(first)) return printHelp([]);
+
+  // yargs would answer "backup --help" with the general help, which does not mention "data backup".
+  if (!COMMANDS.has(first)) {
+    const root = findCommand(await loadDeclarations(), []);
+    if (listDescendants(root).some(({ name }) => name === first)) rejectUnknownCommand(root, argv);
   }
 
-  const [first] = commandWords(argv);
-  if (first !== undefined && !COMMANDS.has(first)) await rejectBareSubcommand(first);
-
-  await (await createParser(argv)).parseAsync();
+  try {
+    await (await createParser(argv)).parseAsync();
+  } catch (error) {
+    if (!(error instanceof ParseError)) throw error;
+    await explainMistake(error.message, listWords(argv));
+  }
 }

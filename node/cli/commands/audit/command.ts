@@ -1,8 +1,9 @@
-/** `wattmesh audit list|verify|export`. */
+/** `wattmesh audit`. */
 import type { Argv } from 'yargs';
 import { priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
@@ -134,9 +135,8 @@ function exportCommand(y: Argv): Argv {
   );
 }
 
-export function auditCommand(y: Argv): Argv {
-  return y.command('audit', 'List, export and verify price predictions', (group) => {
-    for (const register of [listCommand, verifyCommand, exportCommand]) register(group);
-    return group.demandCommand(1, 'expected a subcommand: list, verify, export');
-  });
-}
+export const auditCommand = declareGroup('audit', 'List, export and verify price predictions', [
+  listCommand,
+  verifyCommand,
+  exportCommand,
+]);

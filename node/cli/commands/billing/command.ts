@@ -1,4 +1,4 @@
-/** `wattmesh billing preview|close|pay|reconcile`. */
+/** `wattmesh billing`. */
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { nodeLocale } from '../../connect.ts';
@@ -174,7 +174,7 @@ function payCommand(y: Argv): Argv {
 }
 
 export function billingCommand(y: Argv): Argv {
-  return y.command('billing', 'Close months, record payments and reconcile meter data', (group) => {
+  return y.command('billing', 'Issue invoices, record payments and reconcile meter data', (group) => {
     for (const register of [
       previewCommand,
       closeCommand,
@@ -188,11 +188,6 @@ export function billingCommand(y: Argv): Argv {
       verifyCommand,
     ])
       register(group);
-    return group
-      .check(refuseRepeats)
-      .demandCommand(
-        1,
-        'expected a subcommand: preview, close, pay, send, remind, write-off, export, reconcile, cosign, verify',
-      );
+    return group.check(refuseRepeats).demandCommand();
   });
 }

@@ -1,10 +1,11 @@
-/** `wattmesh chain info|block|tx|pending|verify|proof|checkpoint`. */
+/** `wattmesh chain`. */
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import { parseBlockName } from '../../../daemon/rpc/block-names.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { withNodeOptions } from '../../options.ts';
@@ -209,21 +210,12 @@ function checkpointCommand(y: Argv): Argv {
   );
 }
 
-export function chainCommand(y: Argv): Argv {
-  return y.command('chain', 'Inspect and verify the chain', (group) => {
-    const commands = [
-      infoCommand,
-      blockCommand,
-      txCommand,
-      pendingCommand,
-      verifyCommand,
-      proofCommand,
-      checkpointCommand,
-    ];
-    for (const register of commands) register(group);
-    return group.demandCommand(
-      1,
-      'expected a subcommand: info, block, tx, pending, verify, proof, checkpoint',
-    );
-  });
-}
+export const chainCommand = declareGroup('chain', 'Inspect and verify the chain', [
+  infoCommand,
+  blockCommand,
+  txCommand,
+  pendingCommand,
+  verifyCommand,
+  proofCommand,
+  checkpointCommand,
+]);

@@ -4,6 +4,7 @@ import type { Argv } from 'yargs';
 import { kwhText, moneyText, priceText } from '../../../outputs/reports/format.ts';
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { nodeLocale } from '../../connect.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
@@ -162,11 +163,8 @@ function kpisCommand(y: Argv): Argv {
   );
 }
 
-export function communityCommand(y: Argv): Argv {
-  return y.command('community', 'Create a community file, plan with it, or show community metrics', (group) =>
-    kpisCommand(planCommand(initCommand(group))).demandCommand(
-      1,
-      'expected a subcommand: init, plan or kpis',
-    ),
-  );
-}
+export const communityCommand = declareGroup(
+  'community',
+  'Create a community file, plan with it, or show community metrics',
+  [initCommand, planCommand, kpisCommand],
+);

@@ -3,9 +3,13 @@ import type { Argv } from 'yargs';
 import { currentTestnet } from '../../../../testnet/launcher/locate.ts';
 import { findTestnet } from '../../../../testnet/launcher/state.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { findCommand } from '../../command-tree.ts';
+import { testnetCommand } from '../testnet/command.ts';
 
-/** Words that are followed by a testnet node name. */
-const WANTS_NODE = /^(?:--node|kill|start|pause|resume|slow|skew|corrupt|rm|logs)$/;
+function isFollowedByNode(word: string): boolean {
+  const [positional] = findCommand([testnetCommand], ['testnet', word]).positionals;
+  return word === '--node' || positional === '<name>' || positional === '[nodes..]';
+}
 
 /** Node names of the most recently started testnet; empty if there is none. */
 function nodeNames(): string[] {
@@ -19,7 +23,7 @@ function nodeNames(): string[] {
 
 /** Candidates after `previous`: node names, or else yargs' defaults. The shell filters them by prefix. */
 export function completions(previous: string, current: string, known: readonly string[]): readonly string[] {
-  if (!WANTS_NODE.test(previous) || current.startsWith('-')) return known;
+  if (!isFollowedByNode(previous) || current.startsWith('-')) return known;
   const names = nodeNames();
   return names.length === 0 ? known : names;
 }

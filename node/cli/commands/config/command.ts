@@ -1,4 +1,4 @@
-/** `wattmesh config show|check`. */
+/** `wattmesh config`. */
 import type { Argv } from 'yargs';
 import { JSON_OPTION } from '../../options.ts';
 import { defaultDataDir } from '../../paths.ts';
@@ -37,6 +37,6 @@ export function configCommand(y: Argv): Argv {
           withConfigOptions(options).example('$0 config check --data-dir ./node1', 'Exit code 2 if invalid'),
         async (args) => (await import('./actions.ts')).check(args),
       )
-      .demandCommand(1, 'expected a subcommand: show, check'),
+      .demandCommand(),
   );
 }

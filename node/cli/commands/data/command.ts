@@ -80,6 +80,6 @@ export function dataCommand(y: Argv): Argv {
             ),
         async (args) => (await load()).restoreData(args),
       )
-      .demandCommand(1, 'expected a subcommand: list, export, delete, backup, restore'),
+      .demandCommand(),
   );
 }

@@ -1,6 +1,7 @@
-/** `wattmesh export csv|chain`. */
+/** `wattmesh export`. */
 
 import type { Argv } from 'yargs';
+import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
@@ -58,8 +59,7 @@ function chainCommand(y: Argv): Argv {
   );
 }
 
-export function exportCommand(y: Argv): Argv {
-  return y.command('export', 'Export statistics or chain data', (group) =>
-    chainCommand(csvCommand(group)).demandCommand(1, 'expected a subcommand: csv, chain'),
-  );
-}
+export const exportCommand = declareGroup('export', 'Export statistics or chain data', [
+  csvCommand,
+  chainCommand,
+]);

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { JSON_OPTION } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -167,8 +168,4 @@ function evaluateCommand(y: Argv): Argv {
   );
 }
 
-export function forecastCommand(y: Argv): Argv {
-  return y.command('forecast', 'Evaluate price and PV forecasts', (group) =>
-    evaluateCommand(group).demandCommand(1, 'missing command').strict(),
-  );
-}
+export const forecastCommand = declareGroup('forecast', 'Evaluate price and PV forecasts', [evaluateCommand]);

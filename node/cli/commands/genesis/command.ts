@@ -1,6 +1,7 @@
-/** `wattmesh genesis request|build|accept`. */
+/** `wattmesh genesis`. */
 import type { Argv } from 'yargs';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { withDetailGroups } from '../../option-groups.ts';
 import { defaultDataDir } from '../../paths.ts';
 
@@ -128,11 +129,8 @@ function acceptCommand(y: Argv): Argv {
   );
 }
 
-export function genesisCommand(y: Argv): Argv {
-  return y.command('genesis', "Found a community from its members' own keys", (group) =>
-    acceptCommand(buildCommand(requestCommand(group))).demandCommand(
-      1,
-      'expected a subcommand: request, build, accept',
-    ),
-  );
-}
+export const genesisCommand = declareGroup('genesis', "Found a community from its members' own keys", [
+  requestCommand,
+  buildCommand,
+  acceptCommand,
+]);

@@ -1,6 +1,7 @@
 /** `wattmesh inspect`: shows how an input file is read, without a node. */
 import type { Argv } from 'yargs';
 import { PAYLOAD_MAPS } from '../../../home/metering/devices.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { METER_FORMAT_FLAGS, PRICE_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { JSON_OPTION } from '../../options.ts';
 import { priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
@@ -89,10 +90,8 @@ function telemetryCommand(y: Argv): Argv {
   );
 }
 
-export function inspectCommand(y: Argv): Argv {
-  return y.command('inspect', 'Show how an input file is parsed (offline)', (group) =>
-    telemetryCommand(profileCommand(pricesCommand(group)))
-      .demandCommand(1, 'missing command')
-      .strict(),
-  );
-}
+export const inspectCommand = declareGroup('inspect', 'Show how an input file is parsed (offline)', [
+  pricesCommand,
+  profileCommand,
+  telemetryCommand,
+]);

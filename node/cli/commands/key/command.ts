@@ -123,6 +123,6 @@ export function keyCommand(y: Argv): Argv {
           withFolder(options).example('$0 key rotate --data-dir ./home', 'Run again to check progress'),
         async (args) => (await import('./actions.ts')).rotateKey(args),
       )
-      .demandCommand(1, 'expected a subcommand: list, new, export, import, encrypt, decrypt, rotate');
+      .demandCommand();
   });
 }

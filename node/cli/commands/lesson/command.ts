@@ -1,7 +1,8 @@
-/** `wattmesh lesson list|start|check|tamper`. */
+/** `wattmesh lesson`. */
 import type { Argv } from 'yargs';
 import { priceText } from '../../../outputs/reports/format.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -104,9 +105,7 @@ function labCommands(y: Argv): Argv {
     );
 }
 
-export function lessonCommand(y: Argv): Argv {
-  return y.command('lesson', 'Run self-checking labs and demos', (group) => {
-    tamperCommand(labCommands(group));
-    return group.demandCommand(1, 'expected a subcommand: list, start, check, tamper');
-  });
-}
+export const lessonCommand = declareGroup('lesson', 'Run self-checking labs and demos', [
+  labCommands,
+  tamperCommand,
+]);

@@ -1,4 +1,4 @@
-/** `wattmesh market step|book|order|trades|replay`. */
+/** `wattmesh market`. */
 
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
@@ -9,6 +9,7 @@ import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
 import { checkCount, repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -226,10 +227,10 @@ function orderCommand(y: Argv): Argv {
   );
 }
 
-export function marketCommand(y: Argv): Argv {
-  return y.command('market', 'View the market and submit orders', (group) => {
-    const commands = [stepCommand, bookCommand, orderCommand, tradesCommand, marketReplayCommand];
-    for (const register of commands) register(group);
-    return group.demandCommand(1, 'expected a subcommand: step, book, order, trades, replay');
-  });
-}
+export const marketCommand = declareGroup('market', 'View the market and submit orders', [
+  stepCommand,
+  bookCommand,
+  orderCommand,
+  tradesCommand,
+  marketReplayCommand,
+]);

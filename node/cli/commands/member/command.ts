@@ -1,10 +1,11 @@
-/** `wattmesh member register|status|appeal`. */
+/** `wattmesh member`. */
 
 import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { findApplicant } from '../../applicant.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -146,23 +147,14 @@ function appealCommand(y: Argv): Argv {
   );
 }
 
-export function memberCommand(y: Argv): Argv {
-  return y.command('member', 'Manage membership and appeals', (group) => {
-    const commands = [
-      registerCommand,
-      statusCommand,
-      termsCommand,
-      phoneCommand,
-      openMeterCommand,
-      replaceMeterCommand,
-      updateCommand,
-      leaveCommand,
-      appealCommand,
-    ];
-    for (const add of commands) add(group);
-    return group.demandCommand(
-      1,
-      'expected a subcommand: register, status, appeal, open-meter, replace-meter, update, leave, terms, phone',
-    );
-  });
-}
+export const memberCommand = declareGroup('member', 'Manage membership and appeals', [
+  registerCommand,
+  statusCommand,
+  termsCommand,
+  phoneCommand,
+  openMeterCommand,
+  replaceMeterCommand,
+  updateCommand,
+  leaveCommand,
+  appealCommand,
+]);

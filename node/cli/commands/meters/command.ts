@@ -1,10 +1,11 @@
-/** `wattmesh meters list|watch|password|simulate`. */
+/** `wattmesh meters`. */
 
 import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
@@ -128,11 +129,9 @@ function simulateCommand(y: Argv): Argv {
   );
 }
 
-export function metersCommand(y: Argv): Argv {
-  return y.command('meters', 'Manage MQTT smart meters', (group) =>
-    simulateCommand(passwordCommand(watchCommand(listCommand(group)))).demandCommand(
-      1,
-      'expected a subcommand: list, watch, password, simulate',
-    ),
-  );
-}
+export const metersCommand = declareGroup('meters', 'Manage MQTT smart meters', [
+  listCommand,
+  watchCommand,
+  passwordCommand,
+  simulateCommand,
+]);

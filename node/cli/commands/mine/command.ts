@@ -1,6 +1,7 @@
-/** `wattmesh mine start|stop|info|omissions`. */
+/** `wattmesh mine`. */
 import type { Argv } from 'yargs';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -69,11 +70,9 @@ function omissionsCommand(y: Argv): Argv {
   );
 }
 
-export function mineCommand(y: Argv): Argv {
-  return y.command('mine', 'Control and monitor mining', (group) =>
-    omissionsCommand(infoCommand(switchCommand(switchCommand(group, 'start'), 'stop'))).demandCommand(
-      1,
-      'expected a subcommand: start, stop, info, omissions',
-    ),
-  );
-}
+export const mineCommand = declareGroup('mine', 'Control and monitor mining', [
+  (y) => switchCommand(y, 'start'),
+  (y) => switchCommand(y, 'stop'),
+  infoCommand,
+  omissionsCommand,
+]);

@@ -1,7 +1,8 @@
-/** `wattmesh price now|cheapest|history|accuracy`. */
+/** `wattmesh price`. */
 import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -179,9 +180,9 @@ function accuracyCommand(y: Argv): Argv {
   );
 }
 
-export function priceCommand(y: Argv): Argv {
-  return y.command('price', 'Show price predictions and their accuracy', (group) => {
-    for (const register of [nowCommand, cheapestCommand, historyCommand, accuracyCommand]) register(group);
-    return group.demandCommand(1, 'expected a subcommand: now, cheapest, history, accuracy');
-  });
-}
+export const priceCommand = declareGroup('price', 'Show price predictions and their accuracy', [
+  nowCommand,
+  cheapestCommand,
+  historyCommand,
+  accuracyCommand,
+]);

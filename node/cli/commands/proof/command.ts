@@ -1,9 +1,10 @@
-/** `wattmesh proof trade|transaction|settlement|balance|action|policy|clearing|verify`. */
+/** `wattmesh proof`. */
 
 import type { Argv } from 'yargs';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { completeFinality } from '../../../outputs/proofs/finality-pages.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { JSON_OPTION, type NodeOptions, withNodeOptions } from '../../options.ts';
@@ -232,22 +233,13 @@ function verifyCommand(y: Argv): Argv {
   );
 }
 
-export function proofCommand(y: Argv): Argv {
-  const commands = [
-    tradeCommand,
-    transactionCommand,
-    settlementCommand,
-    balanceCommand,
-    actionCommand,
-    policyCommand,
-    clearingCommand,
-    verifyCommand,
-  ];
-  return y.command('proof', 'Export proofs and verify them offline', (group) => {
-    for (const register of commands) register(group);
-    return group.demandCommand(
-      1,
-      'expected a subcommand: trade, transaction, settlement, balance, action, policy, clearing, verify',
-    );
-  });
-}
+export const proofCommand = declareGroup('proof', 'Export proofs and verify them offline', [
+  tradeCommand,
+  transactionCommand,
+  settlementCommand,
+  balanceCommand,
+  actionCommand,
+  policyCommand,
+  clearingCommand,
+  verifyCommand,
+]);

@@ -1,9 +1,10 @@
-/** `wattmesh prosumer statement|decisions`. */
+/** `wattmesh prosumer`. */
 import type { Argv } from 'yargs';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { decisionsCommand } from './decisions.ts';
@@ -91,9 +92,7 @@ function statementCommand(y: Argv): Argv {
   );
 }
 
-export function prosumerCommand(y: Argv): Argv {
-  return y.command('prosumer', 'Show member statements and trading decisions', (group) => {
-    for (const register of [statementCommand, decisionsCommand]) register(group);
-    return group.demandCommand(1, 'expected a subcommand: statement, decisions');
-  });
-}
+export const prosumerCommand = declareGroup('prosumer', 'Show member statements and trading decisions', [
+  statementCommand,
+  decisionsCommand,
+]);

@@ -1,4 +1,4 @@
-/** `wattmesh recovery create|sign|inspect|accept`. */
+/** `wattmesh recovery`. */
 import type { Argv } from 'yargs';
 import { withNodeOptions } from '../../options.ts';
 
@@ -56,6 +56,6 @@ export function recoveryCommand(y: Argv): Argv {
             .example('$0 recovery accept checkpoint.json', 'On every node, the new miners last'),
         async (args) => (await load()).acceptFile(args),
       )
-      .demandCommand(1, 'expected a subcommand: create, sign, inspect, accept'),
+      .demandCommand(),
   );
 }

@@ -109,7 +109,7 @@ function minerCommand(y: Argv): Argv {
             ),
         (args) => propose(args, { kind, remove: args.member, add: args.member, key: args.key }),
       )
-      .demandCommand(1, 'expected a subcommand: add, remove, replace, rekey'),
+      .demandCommand(),
   );
 }
 
@@ -145,7 +145,7 @@ function oracleCommand(y: Argv): Argv {
             .example('$0 regulator oracle rekey 3f2a... 8a88...', 'It keeps its number'),
         (args) => propose(args, { kind, remove: args.old, add: args.key }),
       )
-      .demandCommand(1, 'expected a subcommand: add, remove, rekey'),
+      .demandCommand(),
   );
 }
 
@@ -194,7 +194,7 @@ function keyCommand(y: Argv): Argv {
             .example('$0 regulator key threshold 2', 'Any two keys'),
         ({ threshold, ...args }) => propose(args, { kind, threshold }),
       )
-      .demandCommand(1, 'expected a subcommand: add, remove, rekey, threshold'),
+      .demandCommand(),
   );
 }
 

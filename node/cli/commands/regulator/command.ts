@@ -1,4 +1,4 @@
-/** `wattmesh regulator policy|registrations|actions|simulate-policy`; decree commands are in sibling files. */
+/** `wattmesh regulator`; decree commands are in sibling files. */
 
 import type { Argv } from 'yargs';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
@@ -6,6 +6,7 @@ import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
@@ -162,23 +163,14 @@ function simulatePolicyCommand(y: Argv): Argv {
   );
 }
 
-export function regulatorCommand(y: Argv): Argv {
-  return y.command('regulator', 'Manage community membership and policy', (group) => {
-    const commands = [
-      policyCommand,
-      registrationsCommand,
-      actionsCommand,
-      simulatePolicyCommand,
-      ...decreeCommands,
-      ...memberCommands,
-      ...authorityCommands,
-      ...tariffCommands,
-      ...incentiveCommands,
-    ];
-    for (const register of commands) register(group);
-    return group.demandCommand(
-      1,
-      'expected a subcommand: policy, registrations, actions, simulate-policy, admit, register-home, update-member, end-membership, final-reading, suspend, lift, expel, rotate-key, set-policy, set-tariff, extend-calendar, incentives, announce, review, cosign',
-    );
-  });
-}
+export const regulatorCommand = declareGroup('regulator', 'Manage community membership and policy', [
+  policyCommand,
+  registrationsCommand,
+  actionsCommand,
+  simulatePolicyCommand,
+  ...decreeCommands,
+  ...memberCommands,
+  ...authorityCommands,
+  ...tariffCommands,
+  ...incentiveCommands,
+]);

@@ -52,7 +52,11 @@ export function rpcCommand(y: Argv): Argv {
           demandOption: true,
           describe: 'Method name (see rpc_methods)',
         })
-        .positional('params', { type: 'string', array: true, describe: 'key=value pairs, or one JSON value' })
+        .positional('params', {
+          type: 'string',
+          array: true,
+          describe: 'Pairs of key=value, or one JSON value',
+        })
         .example('$0 rpc chain_getBlock height=3', 'Named parameters')
         .example(`$0 rpc chain_getBlock '[3]'`, 'Positional parameters')
         .example('$0 rpc rpc.discover', 'Print the OpenRPC description'),

@@ -185,6 +185,6 @@ export function simulateCommand(y: Argv): Argv {
         withReplayOptions,
         async (args) => (await import('./swarm-actions.ts')).replay({ ...args, plan: String(args.plan) }),
       )
-      .demandCommand(1, 'expected a subcommand: run, compare, objectives, manipulation, swarm, replay'),
+      .demandCommand(),
   );
 }

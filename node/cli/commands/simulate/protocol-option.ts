@@ -4,5 +4,5 @@ export const PROTOCOL_OPTION = {
   choices: [5, 6, 7],
   requiresArg: true,
   describe:
-    'protocol version; 5 has no netting, 6 no announced incentives (default: 7; polito-2025 and --config: 5)',
+    'Protocol version; 5 has no netting, 6 no announced incentives (default: 7; polito-2025 and --config: 5)',
 } as const;

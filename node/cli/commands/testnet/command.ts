@@ -2,6 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
+import { declareGroup } from '../../command-tree.ts';
 import { JSON_OPTION, withTestnetOptions } from '../../options.ts';
 import { VERBOSE_OPTION } from '../../start-options.ts';
 import type { LaunchArguments } from './actions.ts';
@@ -77,7 +78,7 @@ function upCommand(y: Argv): Argv {
         })
         .option('json', { type: 'boolean', default: false, describe: 'Print the nodes as JSON' })
         .example('$0 testnet up', 'Start the demo, or the stopped nodes of a running testnet')
-        .example('$0 testnet up --meter n03=tasmota:kitchen', 'n03 reads tele/kitchen/SENSOR')
+        .example('$0 testnet up --meter n03=tasmota:kitchen', 'Let n03 read tele/kitchen/SENSOR')
         .example('$0 testnet up --preset demo --dir ./net --json', 'Print JSON for scripts'),
     async (args) => {
       if (!describesTestnet(args)) args.dir ??= (await import('./inventory-actions.ts')).findResumable();
@@ -197,26 +198,18 @@ function cleanCommand(y: Argv): Argv {
   );
 }
 
-export function testnetCommand(y: Argv): Argv {
-  return y.command('testnet', 'Run and manage a local test network', (group) => {
-    const verbs = [
-      runCommand,
-      upCommand,
-      statusCommand,
-      logsCommand,
-      killCommand,
-      startCommand,
-      faultCommands,
-      folderCommand,
-      reportCommand,
-      downCommand,
-      openCommand,
-      listCommand,
-      cleanCommand,
-    ];
-    for (const register of verbs) register(group);
-    const names =
-      'run, up, status, logs, kill, start, pause, resume, partition, heal, slow, skew, corrupt, add, rm, folder';
-    return group.demandCommand(1, `expected a subcommand: ${names}, report, chaos, down, open, list, clean`);
-  });
-}
+export const testnetCommand = declareGroup('testnet', 'Run and manage a local test network', [
+  runCommand,
+  upCommand,
+  statusCommand,
+  logsCommand,
+  killCommand,
+  startCommand,
+  faultCommands,
+  folderCommand,
+  reportCommand,
+  downCommand,
+  openCommand,
+  listCommand,
+  cleanCommand,
+]);

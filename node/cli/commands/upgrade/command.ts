@@ -1,4 +1,4 @@
-/** `wattmesh upgrade create|sign|inspect|install|schedule|cancel`. */
+/** `wattmesh upgrade`. */
 import type { Argv } from 'yargs';
 import { withNodeOptions } from '../../options.ts';
 import { propose, withDecreeOptions } from '../regulator/transactions.ts';
@@ -8,14 +8,14 @@ const load = () => import('./actions.ts');
 const FROM_STEP = {
   type: 'number',
   demandOption: true,
-  describe: 'first step under the new version; "wattmesh status" shows the current step',
+  describe: 'First step under the new version; "wattmesh status" shows the current step',
 } as const;
 
 function withFile(y: Argv) {
   return withNodeOptions(y).positional('file', {
     type: 'string',
     demandOption: true,
-    describe: 'upgrade file',
+    describe: 'Upgrade file',
   });
 }
 
@@ -23,53 +23,64 @@ function fileCommands(y: Argv): Argv {
   return y
     .command(
       'create',
-      'create and sign the file that upgrades a protocol 5 chain (regulator)',
+      'Create and sign the file that upgrades a protocol 5 chain (regulator)',
       (options) =>
         withNodeOptions(options)
           .option('from-step', FROM_STEP)
-          .option('out', { type: 'string', demandOption: true, describe: 'new file to write' })
-          .example('$0 upgrade create --from-step 2880 --out upgrade-6.json', 'protocol 6 from step 2880'),
+          .option('out', { type: 'string', demandOption: true, describe: 'New file to write' })
+          .example(
+            '$0 upgrade create --from-step 2880 --out upgrade-6.json',
+            'Start protocol 6 at step 2880',
+          ),
       async (args) => (await load()).createFile(args),
     )
     .command(
       'sign <file>',
-      "add this regulator's signature to an upgrade file",
-      (options) => withFile(options).example('$0 upgrade sign upgrade-6.json', 'updates the file in place'),
+      "Add this regulator's signature to an upgrade file",
+      (options) => withFile(options).example('$0 upgrade sign upgrade-6.json', 'Update the file in place'),
       async (args) => (await load()).signFile(args),
     )
     .command(
       'inspect <file>',
-      'verify an upgrade file and show its signers and activation time',
-      (options) => withFile(options).example('$0 upgrade inspect upgrade-6.json', 'changes nothing'),
+      'Verify an upgrade file and show its signers and activation time',
+      (options) =>
+        withFile(options).example(
+          '$0 upgrade inspect upgrade-6.json',
+          'Check the file without installing it',
+        ),
       async (args) => (await load()).sendFile('upgrade_inspectFile', args),
     )
     .command(
       'install <file>',
-      'install a fully signed upgrade file on a running miner',
-      (options) => withFile(options).example('$0 upgrade install upgrade-6.json', 'needs no restart'),
+      'Install a fully signed upgrade file on a running miner',
+      (options) =>
+        withFile(options).example('$0 upgrade install upgrade-6.json', 'Install without a restart'),
       async (args) => (await load()).sendFile('upgrade_installFile', args),
     );
 }
 
 export function upgradeCommand(y: Argv): Argv {
-  return y.command('upgrade', 'move the chain to a new protocol version', (group) =>
+  return y.command('upgrade', 'Move the chain to a new protocol version', (group) =>
     fileCommands(group)
       .command(
         'schedule',
-        'schedule a version after 6 on the chain; nodes without it stop at activation (regulator)',
+        'Schedule a version after 6 on the chain; nodes without it stop at activation (regulator)',
         (options) =>
           withDecreeOptions(options)
-            .option('protocol', { type: 'number', demandOption: true, describe: 'the next version' })
+            .option('protocol', { type: 'number', demandOption: true, describe: 'Next protocol version' })
             .option('from-step', FROM_STEP)
-            .example('$0 upgrade schedule --protocol 7 --from-step 9600', 'replaces a pending upgrade'),
+            .example(
+              '$0 upgrade schedule --protocol 7 --from-step 9600',
+              'Schedule it, replacing any pending upgrade',
+            ),
         (args) => propose(args, { kind: 'upgrade', version: args.protocol, fromStep: args.fromStep }),
       )
       .command(
         'cancel',
-        'cancel the upgrade scheduled on the chain (regulator)',
-        (options) => withDecreeOptions(options).example('$0 upgrade cancel', 'only before the activation'),
+        'Cancel the upgrade scheduled on the chain (regulator)',
+        (options) => withDecreeOptions(options).example('$0 upgrade cancel', 'Cancel before the activation'),
         (args) => propose(args, { kind: 'cancelUpgrade' }),
       )
-      .demandCommand(1, 'specify one of: create, sign, inspect, install, schedule, cancel'),
+      .demandCommand(),
   );
 }
