@@ -37,12 +37,15 @@ export function listFiles(path: string): { files: string[]; brokenLinks: string[
     if (stats === undefined && lstatSync(entry, { throwIfNoEntry: false })) found.brokenLinks.push(entry);
     if (stats?.isFile()) found.files.push(entry);
     if (!stats?.isDirectory()) return;
+
     const real = realpathSync(entry);
+    // A link to a folder above would never end.
     if (ancestors.includes(real)) return;
     for (const name of readdirSync(entry).sort()) {
       if (!UNFINISHED.test(name)) visit(join(entry, name), [...ancestors, real]);
     }
   };
+
   visit(path, []);
   return found;
 }
@@ -78,9 +81,11 @@ export function backupWarnings(folder: DataFolder, used: readonly string[]): str
   const warnings = used
     .filter((path) => !isSaved(path))
     .map((path) => `"wattmesh data backup" does not include ${resolve(path)}; copy it separately`);
+
   const record = readRecord(folder);
   const names = unsavedNames(folder, record?.digests ?? {});
   if (names.length === 0) return warnings;
+
   const more = names.length > MAX_NAMES_SHOWN ? ` and ${names.length - MAX_NAMES_SHOWN} more` : '';
   const list = `${names.slice(0, MAX_NAMES_SHOWN).join(', ')}${more}`;
   const cause =

@@ -67,12 +67,14 @@ function packBilling(
   const { files, brokenLinks } = listFiles(folder.billing);
   for (const link of brokenLinks)
     warn(`${link} is not in the backup: it is a link to a missing file or drive`);
+
   let bytes = 0;
   return files.map((path) => {
     const entry: [string, string] = [
       relativeName(folder.billing, path),
       gzipSync(read(path)).toString('base64'),
     ];
+
     bytes += Buffer.byteLength(JSON.stringify(entry, null, 4));
     if (bytes <= maxBytes) return entry;
     throw new WattmeshError({
@@ -134,19 +136,23 @@ export function writeBackup(
       remedy: 'specify a file on another drive with --out',
     });
   }
+
   const digests: Digests = {};
   const read = (file: string): Buffer => {
     const bytes = readFileLimited(file, MAX_BYTES.document);
     digests[relativeName(folder.root, file)] = digestOf(bytes);
     return bytes;
   };
+
   const present = SAVED_IF_PRESENT.filter((name) => existsSync(folder[name]));
   const names = [awaitsAdmission(folder) ? 'terms' : 'genesis', 'config', 'keys', ...present] as const;
   const texts = Object.fromEntries(names.map((name) => [name, decodeText(read(folder[name])).text]));
   const head = { format: 'wattmesh-backup', version: 1, ...texts, ...packHome(folder, read, warn) };
+
   const room = maxBytes - Buffer.byteLength(JSON.stringify({ ...head, billing: { '': '' } }, null, 2));
   const billing = withBilling ? packBilling(folder, read, { maxBytes: room, warn }) : [];
   const isEncrypted = isKeystoreFile(folder.keys);
+
   writeNewJson(
     path,
     billing.length === 0 ? head : { ...head, version: 2, billing: Object.fromEntries(billing) },
@@ -157,6 +163,7 @@ export function writeBackup(
     // A read-only data folder can still be backed up.
     warn(`the backup is complete, but "billing close" will not know of it: ${(error as Error).message}`);
   }
+
   return {
     isEncrypted,
     hasRegister: present.includes('register'),
@@ -200,6 +207,7 @@ function readTail(path: string): string {
   } finally {
     closeSync(file);
   }
+
   // An editor may have saved the file as UTF-16.
   return tail.toString('latin1').replaceAll('\0', '');
 }
@@ -260,6 +268,7 @@ export function restoreBackup(folder: DataFolder, path: string): BackupContents 
   const backup = readBackup(path);
   if (existsSync(folder.genesis) || existsSync(folder.keys))
     throw inUse(`${folder.root} already contains a node`);
+
   const billing = unpackBilling(folder, path, backup.billing ?? {});
   // The genesis comes last, because it marks the folder as a node.
   const own = ([...SAVED_IF_PRESENT, 'config', 'keys', 'terms', 'genesis'] as const).flatMap((name) => {
@@ -267,16 +276,20 @@ export function restoreBackup(folder: DataFolder, path: string): BackupContents 
     return text === undefined ? [] : [{ path: folder[name], text: Buffer.from(text) }];
   });
   const files = [...billing, ...unpackHome(folder, path, backup.home), ...own];
+
   // The billing folder may have survived, on another drive or after an interrupted restore.
   const missing = files.filter(({ path: target, text }) => {
     if (!existsSync(target)) return true;
     if (readFileSync(target).equals(text)) return false;
     throw inUse(`${target} exists and differs from the backup`);
   });
+
   for (const file of missing) mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
   createFiles(missing.map((file) => ({ ...file, mode: 0o600 })));
+
   const digests = files.map((file) => [relativeName(folder.root, file.path), digestOf(file.text)]);
   recordBackup(folder, path, Object.fromEntries(digests));
+
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   return {
     isMiner: config.roles.includes('miner'),

@@ -57,6 +57,7 @@ async function readingsOf(
 ): Promise<Record<string, StoredReading[]>> {
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   if (config.metering === null || !existsSync(folder.readings)) return {};
+
   const meters = meterSources(config, config.metering, null).map(({ meterId }) => meterId);
   const copy = mkdtempSync(join(tmpdir(), 'wattmesh-readings-'));
   try {
@@ -64,6 +65,7 @@ async function readingsOf(
     // Not `cpSync`, which ends the process on Windows if the path has an accent.
     await cp(folder.readings, dir, { recursive: true, dereference: true });
     const log = { info() {}, warn: (_: object, message: string) => warn(message) };
+
     const store = await openReadingStore({
       dir,
       meters,
@@ -134,6 +136,7 @@ export async function exportHousehold(
 ): Promise<number> {
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
   const readings = await readingsOf(folder, warn);
+
   writeNewJson(path, {
     name: config.name,
     household: config.household,

@@ -36,6 +36,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
   const preset = requirePreset(options.preset);
   const key = () => new Uint8Array(randomBytes(32));
   const seeds = { peer: key(), account: key(), meter: key(), oracle: key(), regulator: key() };
+
   const seed = options.seed ?? randomBytes(7).readUIntBE(0, 6);
   const [home] = drawHomes({ ...preset.community, prosumers: 1 }, BigInt(seed));
   const member = {
@@ -46,6 +47,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
     suspendedUntilStep: 0,
     creditLimitNanoEur: preset.community.creditLimitNanoEur,
   };
+
   const timeMs = Date.now();
   const genesis: Genesis = {
     name: new TextEncoder().encode(`${preset.name}-dev`),
@@ -61,6 +63,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
     feederKey: new Uint8Array(32),
     grantNanoEur: preset.grantNanoEur,
   };
+
   const config = NodeConfig.parse({
     name: NAME,
     roles: ['miner', 'prosumer', 'regulator', 'oracle'],
@@ -75,6 +78,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
     log: {},
     dev: true,
   });
+
   writeNodeFolder(options.dataDir, {
     genesis: genesisFileText(genesis, { development: true }),
     config,

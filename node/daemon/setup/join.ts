@@ -74,6 +74,7 @@ function homeOf(defaults: PublicTerms['defaults'], given: HomeOptions): HomeConf
   const place = (degrees: number | undefined, fallback: number) =>
     degrees === undefined ? fallback : roundLocation(degrees * 1_000_000, LOCATION_GRID_MICRO_DEG);
   const named = Object.entries(rest).filter(([, value]) => value !== undefined);
+
   return {
     ...TYPICAL,
     ...(Object.fromEntries(named) as Partial<HomeConfig>),
@@ -112,6 +113,7 @@ export function checkFetchedGenesis(
   const text = genesisFileText(offered.genesis, { development });
   const { genesis, nonce } = genesisFromJson(text);
   if (!equalBytes(nonce, offered.nonce)) refuse(fetched, 'the nonce does not match the first block');
+
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis), nonce);
   const genesisHash = toHex(blockId(signedHeader.header));
   if (!isExpected(genesisHash)) refuse(fetched, 'it runs a different chain');
@@ -129,6 +131,7 @@ function communityOf(fetched: FetchedGenesis, development: boolean) {
     if (terms.development && !development) throw developmentChain('it has too few miners');
     return { ...terms, chainName: terms.name, text: jsonText(terms) };
   }
+
   const isExpected = (hash: string) => fetched.supportsChain(hash.slice(0, 16));
   const { text, genesis, genesisHash } = checkFetchedGenesis(fetched, { development, isExpected });
   const defaults = homeDefaults(genesis, LOCATION_GRID_MICRO_DEG);
@@ -157,9 +160,11 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
       details: { path: dataDir },
     });
   }
+
   const fetched = requireAccepted(await fetchGenesis(options.address));
   const { text, chainName, genesisHash, defaults, membersOnly } = communityOf(fetched, development);
   const home = homeOf(defaults, options.home);
+
   const seeds = { peer: freshSeed(), account: freshSeed(), meter: freshSeed() };
   const key = toHex(publicKeyOf(seeds.account));
   const config = configOf(options, {
@@ -168,6 +173,7 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
     seeds: collectSeeds(fetched),
     membersOnly,
   });
+
   const keys = {
     peer: toHex(seeds.peer),
     account: toHex(seeds.account),
@@ -175,6 +181,7 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
     oracle: null,
     regulator: null,
   };
+
   if (membersOnly) {
     mkdirSync(dataDir, { recursive: true, mode: 0o700 });
     createFiles([
@@ -185,6 +192,7 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
   } else {
     writeNodeFolder(dataDir, { genesis: text, config, keys });
   }
+
   return { dataDir, chainName, genesisHash, key, home, termsFile: membersOnly ? folder.terms : null };
 }
 
@@ -225,6 +233,7 @@ function configOf(
     dev: development,
   });
   if (parsed.success) return parsed.data;
+
   const [issue] = parsed.error.issues;
   throw usageError(
     `${issue!.path.at(-1)?.toString() ?? 'household'}: ${issue!.message}`,

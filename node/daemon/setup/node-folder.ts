@@ -29,6 +29,7 @@ export interface NodeFiles {
 export function writeNodeFolder(root: string, files: NodeFiles): void {
   const folder = dataFolder(root);
   mkdirSync(root, { recursive: true });
+
   const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
   try {
     createFiles([

@@ -49,13 +49,16 @@ function statusOf(server: ApplicantServer, keys: readonly Uint8Array[]): Applica
     nextStep,
     openStep: end > first ? end - 1 : null,
   };
+
   const status = server.statusOf(keys);
   if (status !== 'unknown') return { ...common, status: status === 'current' ? 'admitted' : status };
+
   for (const { id, step, member } of state.registrations()) {
     const registrationUntilStep = step + REGISTRATION_STEPS;
     if (registrationUntilStep > nextStep && keys.some((key) => equalBytes(key, member.key)))
       return { ...common, status: 'registered', registration: toHex(id), registrationUntilStep };
   }
+
   const [sent] = keys.flatMap((key) => submittedRegistration(core, key) ?? []);
   if (sent === undefined) return { ...common, status };
   return { ...common, status: 'submitted', registration: toHex(bodyRoot(sent)) };
@@ -71,15 +74,20 @@ async function register(
   const transaction = decode(Transaction, fromHex(hex)!);
   if (transaction === null || kindOf(transaction.body) !== 'register')
     return refusal('non-members may only submit a registration');
+
   const { member } = payloadOf(transaction.body, 'register');
   if (!keys.some((key) => equalBytes(key, member.key))) return refusal('the registration is for another key');
+
+  // Anybody can apply, so applicants must not be able to fill the mempool.
   const pooled = core.mempool.list().filter((entry) => kindOf(entry.transaction.body) === 'register');
   if (pooled.length >= MAX_POOLED_REGISTRATIONS) return refusal('too many registrations await a block');
+
   const foreseen = checkNext(core, transaction.body);
   // The mempool checks windows, which may open before the next block.
   const isAcceptable = foreseen === null || foreseen.code === 'TX_WINDOW_CLOSED';
   const violation = isAcceptable ? (await server.submit(transaction)).violation : foreseen;
   if (violation !== null) return refusal(`${violation.message} (${violation.code})`);
+
   return encodeMessage(statusOf(server, keys));
 }
 
@@ -98,8 +106,10 @@ export async function answerApplicant(
   const request = decodeMessage(ApplicantRequest, bytes);
   const proofs = request === null ? null : decode(KeyProofs, fromHex(request.proofs)!);
   if (request === null || proofs === null) return null;
+
   const keys = provenKeys(server, proofs, { from, to: server.peerId });
   if (keys.length === 0) return refusal('the request is not signed for this community');
+
   if (request.type === 'register') return register(server, keys, request.transaction);
   if (request.type === 'status') return encodeMessage(statusOf(server, keys));
   if (server.statusOf(keys) !== 'current') return refusal('the genesis is for members only');

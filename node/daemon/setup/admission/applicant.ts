@@ -38,6 +38,7 @@ async function askSeeds(
   const signers = membershipSigners(applicant.keys);
   const request = (pair: PeerPair) =>
     encodeMessage({ ...message, proofs: toHex(encode(KeyProofs, proveKeys(signers, genesisRoot, pair))) });
+
   let failure = new WattmeshError({
     code: 'JOIN_ADDRESS',
     message: 'p2p.seeds is empty',
@@ -51,6 +52,7 @@ async function askSeeds(
       failure = error;
     }
   }
+
   throw failure;
 }
 
@@ -84,6 +86,7 @@ export async function submitApplication(applicant: Applicant) {
     signer: signerOf(keys.account),
     meterKey: signerOf(keys.meter)?.publicKey,
   });
+
   const { status, openStep } = await applicationStatus(applicant);
   if (status !== 'unknown') {
     throw new WattmeshError({
@@ -92,6 +95,7 @@ export async function submitApplication(applicant: Applicant) {
       remedy: 'check its status: wattmesh member status',
     });
   }
+
   if (openStep === null) {
     throw new WattmeshError({
       code: 'TX_WINDOW_NOT_OPEN',
@@ -99,9 +103,11 @@ export async function submitApplication(applicant: Applicant) {
       remedy: 'register once the community has started trading',
     });
   }
+
   const body = registrationBody(member, openStep);
   const message = transactionMessage(fromHex(termsOf(applicant).genesisRoot)!, body);
   const transaction = { body, signatures: [signer.sign(message)] };
+
   readStatus(
     await askSeeds(applicant, { type: 'register', transaction: toHex(encode(Transaction, transaction)) }),
   );

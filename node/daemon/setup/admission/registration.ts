@@ -46,6 +46,7 @@ export function householdOf(given: {
       remedy: 'create a data folder with keys: wattmesh init --join ADDRESS --data-dir DIR',
     });
   }
+
   const home = config.household?.home ?? null;
   if (home === null) {
     throw new WattmeshError({
@@ -54,6 +55,7 @@ export function householdOf(given: {
       remedy: 'set "household.home" in node.json and restart the node; "wattmesh init --join" writes it',
     });
   }
+
   return { signer, member: memberOfHome(home, signer.publicKey, meterKey) };
 }
 

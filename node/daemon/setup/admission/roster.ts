@@ -46,6 +46,7 @@ export function createRoster(chain: RosterChain): (keys: readonly Uint8Array[]) 
     const { height } = chain.tip();
     if (isStillBilled(state, member))
       access.set(member, { billedHeight: height, untilHeight: height + MAX_GRACE_BLOCKS });
+
     const entry = access.get(member);
     if (entry === undefined) return false;
     if (chain.final().height > entry.billedHeight)
@@ -57,12 +58,14 @@ export function createRoster(chain: RosterChain): (keys: readonly Uint8Array[]) 
     const { state } = chain.execution(chain.tip());
     const { height } = chain.tip();
     if (state === read?.state && height === read.height) return;
+
     statuses.clear();
     // A restarted light node has only the founders' list, with keys that may have been retired years ago.
     const memberCount = isProven(state) ? state.memberCount() : 0;
     for (let member = 0; member < memberCount; member++)
       statuses.set(toHex(state.member(member).key), hasAccess(state, member) ? 'current' : 'departed');
     for (const key of serviceKeys(chain, state)) statuses.set(toHex(key), 'current');
+
     read = { state, height };
   }
 

@@ -45,6 +45,7 @@ export function policyOfTerms(json: PublicTerms['policy']): Policy {
     const policy = Policy.fromJson(json);
     // The terms omit the members' shares, which the check requires of a static key.
     const sharing = policy.tariff.sharing && { ...policy.tariff.sharing, sharesBps: [BPS_ONE] };
+
     const refused = checkPolicy({ ...policy, tariff: { ...policy.tariff, ...(sharing && { sharing }) } });
     if (refused !== null) throw new Error(refused.message);
     if (!isTimeZone(localeOf(policy).timeZone)) throw new Error('its time zone is unknown');
@@ -63,6 +64,7 @@ export function policyOfTerms(json: PublicTerms['policy']): Policy {
 export function publicTerms(chain: Chain): PublicTerms {
   const { genesis, genesisRoot } = chain.rules;
   const { state } = chain.execution(chain.tip());
+
   return {
     membersOnly: true,
     protocolVersion: stateVersion(state),

@@ -52,10 +52,12 @@ function verify({ file, hash }: AcceptOptions, own: FoundingRequest): { founding
       'send that request to the founder who runs "genesis build", and ask for a new file',
     );
   }
+
   checkRequests(
     requests.map((request) => ({ label: `the request of "${request.name}"`, request })),
     own.terms,
   );
+
   const founding = deriveFounding(requests, plan);
   if (founding.genesisHash !== genesisHash) {
     throw mismatch(
@@ -63,12 +65,14 @@ function verify({ file, hash }: AcceptOptions, own: FoundingRequest): { founding
       'get an unchanged copy, and use the same releases of Wattmesh and Node.js as the founder who built it',
     );
   }
+
   if (hash !== undefined && hash.replace(/\s/g, '').toLowerCase() !== genesisHash) {
     throw mismatch(
       `${file} has the genesis hash ${genesisHash}, not "${hash}"`,
       'compare all 64 digits with the other founders; everyone must accept the same file',
     );
   }
+
   return { founding, member };
 }
 
@@ -84,6 +88,7 @@ function founderConfig(founding: Founding, member: number): NodeConfig {
   const { requests, plan } = founding;
   const { address, home, keys } = requests[member]!;
   const seeds = requests.flatMap((other, i) => (i === member ? [] : (other.address ?? [])));
+
   return NodeConfig.parse({
     name: `home-${keys.account.slice(0, 6)}`,
     roles: founderRoles(founding, member),
@@ -117,10 +122,12 @@ export function acceptFounding(options: AcceptOptions) {
   const { founding, member } = verify(options, ownRequest(folder));
   const config = withSettings(founderConfig(founding, member), settings);
   if (options.dryRun) return { founding, member, outcome: 'preview' } as const;
+
   if (isInstalled(folder, founding)) {
     if (settings.length === 0) return { founding, member, outcome: 'unchanged' } as const;
     throw usageError('this genesis is already accepted, so --set was not applied', `edit ${folder.config}`);
   }
+
   createFiles([
     { path: folder.config, text: documentText(config) },
     ...registerFiles(folder.register, memberNames(founding.requests, founding.plan)),

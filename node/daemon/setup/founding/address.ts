@@ -8,6 +8,7 @@ export function parseAddress(address: string): { host: string; port: number } | 
   const port = Number(digits);
   if (kind === undefined || port > 65_535 || name === '0.0.0.0' || name === '::') return null;
   if ((kind === 'ip4' && !isIPv4(name)) || (kind === 'ip6' && !isIPv6(name))) return null;
+
   const isLoopback = name === 'localhost' || name === '::1' || (kind === 'ip4' && name.startsWith('127.'));
   if (isLoopback) return { host: name, port };
   return { host: '*', port };

@@ -55,11 +55,13 @@ function inFileOrder(file: CommunityFile, all: readonly LabelledRequest[]): Foun
         remedy: 'add the member to the file, or leave out the request',
       });
     }
+
     // The protocol 6 release signed the same default credit limit in every currency.
     if (!isSame(request.home, founderHome(file, index, 6)))
       requireAgreement(label, request.home, founderHome(file, index));
     return { index, request };
   });
+
   return placed.sort((a, b) => a.index - b.index).map(({ request }) => request);
 }
 
@@ -76,6 +78,7 @@ function holders(
       `repeat ${option} NAME with any of: ${requests.map(({ name }) => name).join(', ')}`,
     );
   }
+
   if (new Set(members).size === members.length && members.length >= least && members.length <= most)
     return members;
   throw usageError(
@@ -87,6 +90,7 @@ function holders(
 function rolesOf(requests: readonly FoundingRequest[], { regulator, oracle, threshold }: BuildOptions) {
   const regulators = regulator ? holders(requests, '--regulator', regulator, [1, MAX_REGULATORS]) : [0, 1, 2];
   const oracles = oracle ? holders(requests, '--oracle', oracle, [MIN_REPORTS, MAX_ORACLES]) : [3, 4, 5];
+
   const most = Math.min(regulators.length, MAX_SIGNATURES);
   const regulatorThreshold = threshold ?? Math.min(most, Math.floor(regulators.length / 2) + 1);
   if (!Number.isInteger(regulatorThreshold) || regulatorThreshold < 1 || regulatorThreshold > most) {
@@ -95,6 +99,7 @@ function rolesOf(requests: readonly FoundingRequest[], { regulator, oracle, thre
       `use 1 to ${most}`,
     );
   }
+
   return { regulators, regulatorThreshold, oracles };
 }
 
@@ -112,6 +117,7 @@ function withoutNodeOf(
       `name members without a request: ${absent.join(', ') || 'there are none'}`,
     );
   }
+
   const withoutNode = file.members.flatMap(({ name }, index) =>
     wanted.includes(name.normalize()) ? [{ name, home: founderHome(file, index) }] : [],
   );
@@ -125,9 +131,11 @@ export function buildFounding(options: BuildOptions, nowMs: number) {
   const all = options.requests
     .flatMap(requestPaths)
     .map((label) => ({ label, request: readDocument(label, FoundingRequest) }));
+
   const received = all.map(({ request }) => request);
   const absent = file.members.map(({ name }) => name).filter((name) => indexOfName(received, name) < 0);
   checkRequests(all, Terms.parse(file), absent);
+
   const requests = inFileOrder(file, all);
   const plan = {
     ...scheduleOf(options, file, nowMs),
@@ -137,13 +145,16 @@ export function buildFounding(options: BuildOptions, nowMs: number) {
     ...planMemberRoom(file.members.length),
     protocol: PROTOCOL_VERSION,
   };
+
   const members = memberNames(requests, plan);
   const founding = deriveFounding(requests, plan);
   const { genesisHash } = founding;
   const document: FoundingFile = { format: 'wattmesh-founding', version: 1, genesisHash, plan, requests };
+
   const register = join(dirname(out), 'register.csv');
   requireNewOutput(out);
   mkdirSync(dirname(out), { recursive: true });
   createFiles([{ path: out, text: documentText(document) }, ...registerFiles(register, members)]);
+
   return { founding, register, absent: absent.filter((name) => indexOfName(members, name) < 0) };
 }

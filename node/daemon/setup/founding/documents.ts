@@ -123,6 +123,7 @@ export function parseDocument<T>(path: string, text: string, schema: z.ZodType<T
     if (error instanceof JsonTextError)
       throw malformed(path, `line ${error.line}: not JSON: ${error.message}`);
     if (!(error instanceof z.ZodError)) throw error;
+
     const issue = error.issues[0]!;
     const field = issue.path.join('.');
     throw malformed(

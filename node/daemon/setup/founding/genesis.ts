@@ -37,6 +37,7 @@ function differences(found: unknown, expected: unknown, path: readonly string[] 
       differences(found[key], expected[key], [...path, key]),
     );
   }
+
   const text = (value: unknown) => JSON.stringify(value) ?? 'unset';
   return [`${path.join('.')} is ${text(found)}, not ${text(expected)}`];
 }
@@ -83,6 +84,7 @@ export function checkRequests(
     requireAgreement(label, request.terms, terms);
   }
   requireDistinct(all);
+
   const miners = all.filter(({ request }) => request.mines).length;
   if (miners < MIN_MINERS) {
     const missing = absent.length === 0 ? '' : `; there is none from: ${absent.join(', ')}`;
@@ -92,6 +94,7 @@ export function checkRequests(
       remedy: `collect ${MIN_MINERS - miners} more from founders who mine${missing}`,
     });
   }
+
   if (all.every(({ request }) => request.address === null)) {
     throw new WattmeshError({
       code: 'FOUNDING_TOO_FEW',
@@ -112,6 +115,7 @@ function chainName({ name }: Terms, { rehearsal }: Plan): Uint8Array {
 export function deriveFounding(requests: readonly FoundingRequest[], plan: Plan): Founding {
   const { terms } = requests[0]!;
   checkSchedule(plan, terms);
+
   const { protocol, params, policy, grantNanoEur } = foundedPreset(requests, plan);
   const members = [
     ...requests.map(({ home, keys }) => memberOfHome(home, fromHex(keys.account)!, fromHex(keys.meter)!)),
@@ -119,6 +123,7 @@ export function deriveFounding(requests: readonly FoundingRequest[], plan: Plan)
       memberOfHome(home, unusableAccountKey(requests.length + i), NO_METER_KEY),
     ),
   ];
+
   const genesis: Genesis = {
     name: chainName(terms, plan),
     timeMs: plan.timeMs,
@@ -134,6 +139,7 @@ export function deriveFounding(requests: readonly FoundingRequest[], plan: Plan)
     feederKey: new Uint8Array(32),
     grantNanoEur,
   };
+
   const genesisText = genesisFileText(genesis, { development: false });
   const block = createGenesisBlock(genesis, createGenesisState(genesis), genesisFromJson(genesisText).nonce);
   return { plan, requests, genesis, genesisText, genesisHash: toHex(blockId(block.signedHeader.header)) };

@@ -50,6 +50,7 @@ export function foundedPreset(requests: readonly FoundingRequest[], plan: Plan):
     members: memberNames(requests, plan),
   });
   const preset = termsOf(file, basePreset(plan.protocol ?? 6), plan.calendarStartMs);
+
   const { rehearsal, sealedOrders } = plan;
   const timing =
     rehearsal === null

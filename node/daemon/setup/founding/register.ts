@@ -11,6 +11,7 @@ export function registerFiles(path: string, members: readonly { name: string }[]
     ['member', 'name'],
     members.map(({ name }, member) => [accountName(member), name]),
   );
+
   if (!existsSync(path)) return [{ path, text, mode: 0o600 }];
   if (readTextFile(path, MAX_BYTES.settings) === text) return [];
   throw new WattmeshError({

@@ -99,14 +99,17 @@ export async function createRequest(options: RequestOptions) {
       'give the address that other members dial: /ip4/198.51.100.7/tcp/4001 or /dns4/home.example.org/tcp/4001',
     );
   }
+
   const folder = dataFolder(dataDir);
   if (existsSync(folder.genesis) || existsSync(folder.config)) throw inUse(folder);
   if (out !== null) requireNewOutput(out);
+
   const isNew = !existsSync(folder.keys);
   const keys = await founderKeys(folder, options.password);
   const { name } = file.members[index]!;
   const [terms, home] = [Terms.parse(file), founderHome(file, index)];
   const text = documentText(signRequest({ name, terms, home, mines, address }, keys));
+
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
   if (out !== null) mkdirSync(dirname(out), { recursive: true });
   createFiles([
@@ -114,6 +117,7 @@ export async function createRequest(options: RequestOptions) {
     ...(out === null ? [] : [{ path: out, text }]),
   ]);
   writeFileAtomic(folder.request, text);
+
   const termsHash = digestOf(terms).toString('hex');
   return { request: out ?? folder.request, keysFile: folder.keys, name, terms, termsHash, home, address };
 }

@@ -34,8 +34,10 @@ function parseStart(text: string, timeZone: string): number {
   if (date === undefined) {
     throw usageError(`invalid --start "${text}"`, 'use a local date or time: 2027-03-01 or 2027-03-01T18:00');
   }
+
   const midnightMs = localDayStartUtcMs(date, timeZone);
   if (time === undefined) return midnightMs;
+
   const instants = wallClockResolver(timeZone)(Date.parse(`${date}T${time}Z`));
   if (instants.length === 1) return instants[0]!;
   throw usageError(`the clock change in ${timeZone} skips or repeats ${text}`, 'choose another --start');
@@ -50,6 +52,7 @@ function rehearsalOf(options: ScheduleOptions, { stepMinutes }: Clock): Plan['re
   const { blockSeconds = 2, stepSeconds = 15 * blockSeconds } = options;
   const spacingMs = milliseconds('--block-seconds', blockSeconds, 2, 60);
   const stepMs = milliseconds('--step-seconds', stepSeconds, blockSeconds, stepMinutes * 60);
+
   const least = rehearsalWindows({ stepMs, spacingMs }, options.sealedOrders).orderWindowMs / 1000;
   const startIn = options.startIn ?? Math.max(least, 300);
   return { stepMs, spacingMs, firstStepDelayMs: milliseconds('--start-in', startIn, least, 7 * 86_400) };
@@ -65,6 +68,7 @@ export function checkSchedule({ timeMs, calendarStartMs, rehearsal }: Schedule, 
       'choose a full hour with --start',
     );
   }
+
   const earliestMs = timeMs + basePreset().params.orderWindowMs;
   const latestMs = timeMs + MAX_LEAD_DAYS * DAY_MS;
   if (rehearsal !== null || (calendarStartMs >= earliestMs && calendarStartMs <= latestMs)) return;

@@ -69,10 +69,13 @@ export async function lockKey(
   const { address, isFile } = addressOf(publicKey, chain, platform);
   const server = createServer((socket) => socket.destroy());
   let isHeld = await listen(server, address);
+
+  // A socket file on which nobody listens was left by a process that crashed.
   if (!isHeld && isFile && !(await answers(address))) {
     rmSync(address, { force: true });
     isHeld = await listen(server, address);
   }
+
   if (!isHeld) {
     throw new WattmeshError({
       code: 'KEYS_IN_USE',
@@ -80,6 +83,7 @@ export async function lockKey(
       remedy: 'stop the other node; if it is a copy, create separate keys: wattmesh init --join ADDRESS',
     });
   }
+
   server.unref();
   return () => new Promise((done) => server.close(() => done()));
 }

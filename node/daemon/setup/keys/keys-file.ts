@@ -27,9 +27,11 @@ export function isKeystoreFile(path: string): boolean {
  */
 function requireClosed(path: string): void {
   if (process.platform === 'win32') return;
+
   const { mode, uid, gid } = statSync(path);
   const foreign = gid === process.getgid?.() ? 0o007 : 0o077;
   if ((mode & foreign) === 0 || uid !== process.getuid?.()) return;
+
   throw new WattmeshError({
     code: 'KEYS_OPEN',
     message: `other users may read the keys in ${path} (mode ${(mode & 0o777).toString(8)})`,
@@ -71,6 +73,7 @@ export async function readKeysFile(path: string, password: PasswordSource): Prom
     requireClosed(path);
     return { keys, password: null, kdf: 'scrypt' };
   }
+
   const keystore = readJsonFile(path, Keystore);
   const opened = openKeystore(path, keystore, await password());
   const text = new TextDecoder().decode(opened.secret);
@@ -108,6 +111,7 @@ export function writeKeysFile(path: string, { keys, password, kdf }: KeysFile): 
   removeTemporaryFiles(path);
   const text = `${JSON.stringify(keys, null, 2)}\n`;
   if (password === null) return writeFileAtomic(path, text, { mode: 0o600 });
+
   const keystore = encryptSecret(new TextEncoder().encode(text), password, {
     description: 'keys of a wattmesh node',
     publicKey: publicKeyHex(keys.account ?? keys.peer),
@@ -135,6 +139,7 @@ export async function readKeystoreOfKey(path: string, password: PasswordSource):
     .regex(/^[0-9a-f]{64}$/)
     .safeParse(seed).success;
   if (isKey && (keystore.pubkey === undefined || keystore.pubkey === publicKeyHex(seed))) return seed;
+
   throw new WattmeshError({
     code: 'CONFIG_INVALID',
     message: `${path} contains no ed25519 key`,

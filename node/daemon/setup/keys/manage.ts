@@ -61,6 +61,7 @@ export async function advanceRotation(folder: DataFolder, file: KeysFile) {
   const { keys } = file;
   const { nextAccount = toHex(randomBytes(32)), ...others } = keys;
   const publicKey = publicKeyHex(nextAccount);
+
   const now = await runningKey(folder);
   const isDone = now?.key === publicKey;
   if (isDone) {
@@ -68,5 +69,6 @@ export async function advanceRotation(folder: DataFolder, file: KeysFile) {
   } else if (keys.nextAccount === undefined) {
     writeKeysFile(folder.keys, { ...file, keys: { ...keys, nextAccount } });
   }
+
   return { isDone, publicKey, member: now?.member ?? null };
 }

@@ -21,6 +21,7 @@ function ask(question: string, input: ReadStream): Promise<string> {
   input.setRawMode(true);
   input.setEncoding('utf8');
   input.resume();
+
   return new Promise((resolve, reject) => {
     let typed = '';
     const finish = (settle: () => void): void => {
@@ -30,6 +31,7 @@ function ask(question: string, input: ReadStream): Promise<string> {
       process.stderr.write('\n');
       settle();
     };
+
     const onData = (text: string): void => {
       for (const char of text) {
         if (char === '\r' || char === '\n') return finish(() => resolve(typed));
@@ -37,6 +39,7 @@ function ask(question: string, input: ReadStream): Promise<string> {
         typed = char === '\u007f' || char === '\b' ? typed.slice(0, -1) : typed + char;
       }
     };
+
     input.on('data', onData);
   });
 }
@@ -74,6 +77,7 @@ export async function findPassword(file: string | null, question: string): Promi
       remedy: 'use --password-file FILE, or set keysPasswordFile',
     });
   }
+
   const password = file === null ? { text: await ask(question, process.stdin) } : readPassword(file);
   if (password.text.trim() !== '') return password;
   throw new WattmeshError({

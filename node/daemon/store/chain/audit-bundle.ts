@@ -27,8 +27,10 @@ export function exportPredictions(
 ): { text: string; predictions: number } | null {
   const { node, receipts, tip = node } = block;
   const { issuedStep, member } = wanted;
+
   const inputsIndex = receipts.predictionInputs.findIndex((inputs) => inputs.issuedStep === issuedStep);
   if (inputsIndex < 0) return null;
+
   const isWanted = (account: number) => member === null || account === NOBODY || account === member;
   const places: { subject: ReceiptSubject; index: number; encoded: Uint8Array }[] = [
     {
@@ -42,10 +44,12 @@ export function exportPredictions(
     places.push({ subject: 'prediction', index, encoded: encode(Prediction, prediction) });
   }
   const predictions = places.length - 1;
+
   for (const [index, line] of receipts.settlements.entries()) {
     if (line.step !== issuedStep || !isWanted(line.member)) continue;
     places.push({ subject: 'settlement', index, encoded: encode(SettlementLine, line) });
   }
+
   const proofs = proveReceipts(node.signed.header, receipts, places);
   const finality = proveFinality(chain.genesis, node, tip);
   const file: ProofFile = {
@@ -62,5 +66,6 @@ export function exportPredictions(
     })),
     ...(typeof finality === 'string' ? {} : { finality }),
   };
+
   return { text: bundleText(chain.genesis, proofFileToText(file)), predictions };
 }

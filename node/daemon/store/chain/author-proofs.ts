@@ -24,6 +24,7 @@ export function proveAuthors(
     minerChanges.unshift(encode(SignedHeader, signed));
     authors.add(signed.header.body.author);
   }
+
   const miners = genesis.miners.flatMap((miner, index) =>
     authors.has(miner.member)
       ? [{ index, encoded: encode(Miner, miner), branch: proveMiner(genesis, index).branch }]

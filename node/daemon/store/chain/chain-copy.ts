@@ -25,6 +25,7 @@ export async function withChainCopy<T>(
   const folder = dataFolder(dataDir);
   const document = readGenesis(folder.genesis, { development: true });
   const { genesis } = document;
+
   const copy = mkdtempSync(join(tmpdir(), 'wattmesh-chain-'));
   try {
     // Not `cpSync`, which ends the process on Windows if the path has an accent.

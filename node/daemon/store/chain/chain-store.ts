@@ -62,11 +62,13 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
   let next = sequence + 1n;
   const index = createBlockIndex(store);
   const { prune, prunedHeight } = createPruning(store, index.isEnabled);
+
   /** Cache of the last requested state, because peers fetch it in parts. */
   let shared: { idHex: string; state: Uint8Array } | null = null;
   const underWay = new Map<string, Promise<void>>();
   /** The writer reports a failed write; the reader just sees what is on disk. */
   const settled = async (id: Uint8Array): Promise<void> => underWay.get(toHex(id))?.catch(() => undefined);
+
   return {
     raw: store,
     index,
@@ -78,6 +80,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
     async persist(batch) {
       const written = index.commit(batch, operationsOf(batch, next++));
       for (const { node } of batch.blocks) underWay.set(node.idHex, written);
+
       try {
         await written;
       } finally {
@@ -85,6 +88,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
           if (underWay.get(node.idHex) === written) underWay.delete(node.idHex);
         }
       }
+
       prune(batch.commit.baseHeight ?? 0);
     },
     snapshot: (height, id) => store.get(snapshotKey(height, id)),
@@ -95,6 +99,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
         if (state === null) return encode(SnapshotAnswer, SnapshotAnswer.defaultValue());
         shared = { idHex, state };
       }
+
       const { state } = shared;
       const part = state.subarray(offset, offset + SNAPSHOT_PART_BYTES);
       return encode(SnapshotAnswer, { size: state.length, part });
@@ -112,6 +117,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
       await settled(id);
       const bytes = await store.get(blockKey(height, id));
       if (bytes === null) return null;
+
       const block = decode(Block, bytes);
       if (block !== null && equalBytes(blockId(block.signedHeader.header), id)) return block;
       throw new WattmeshError({
@@ -136,12 +142,14 @@ async function rewrite(
   const { height, id, block, receipts } = given;
   let ops = index.isEnabled() ? indexEntries(height, given) : [];
   if (block !== undefined) ops.push(...blockOperations(height, id, block));
+
   if (receipts !== undefined) {
     ops.push(receiptsOperation(id, receipts));
     // Receipts that were readable but wrong may have been summed.
     const isReplaced = (await nullIfDamaged(store.get(receiptsKey(id)))) !== null;
     if (isReplaced) ops = ops.concat(await deletionsOf(store, heightRange('totals', height, 2 ** 32)));
   }
+
   await store.write(ops, { sync: true });
 }
 
@@ -152,6 +160,7 @@ function put(key: Uint8Array, value: Uint8Array): StoreOp {
 function blockOperations(height: number, id: Uint8Array, block: Block): readonly StoreOp[] {
   const known = operations.get(block);
   if (known !== undefined) return known;
+
   // Store the header separately too, so that the chain above a corrupt body still links.
   const made = [
     put(blockKey(height, id), encodeOnce(Block, block)),
@@ -184,19 +193,23 @@ function operationsOf(batch: PersistBatch, sequence: bigint): StoreOp[] {
   for (const { height, id, signed } of batch.headers ?? []) {
     ops.push(put(headerKey(height, id), encodeOnce(SignedHeader, signed)));
   }
+
   for (const { height, id, state } of batch.snapshots) {
     ops.push(put(snapshotKey(height, id), state));
     if (height % MILESTONE_INTERVAL === 0) ops.push(put(milestoneKey(height, id), state));
   }
   for (const { height, id } of batch.dropSnapshots) ops.push({ type: 'del', key: snapshotKey(height, id) });
+
   for (const { node, block } of batch.witness ?? []) {
     if (block !== undefined) ops.push(...blockOperations(node.height, node.id, block));
   }
   ops.push(...deepForkOperations(batch));
+
   if (batch.authored !== null) {
     ops.push(put(authoredKey(batch.authored.parent), encodeAuthored(batch.authored)));
   }
   for (const parent of batch.forgetAuthored) ops.push({ type: 'del', key: authoredKey(parent) });
+
   ops.push(put(tipKey(), encodeCommit({ sequence, ...batch.commit })));
   return ops;
 }

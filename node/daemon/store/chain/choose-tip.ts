@@ -24,10 +24,12 @@ export function chooseTip(
   // Older commit records have no `finalId`: derive the final block from the committed tip.
   const final =
     nodeOf(commit?.finalId) ?? (committed === undefined ? null : ancestorAt(committed, commit!.finalHeight));
+
   const parents = new Set<HeaderNode | null>();
   for (const { parent } of nodes.values()) parents.add(parent);
   const leaves = [...nodes.values()].filter((node) => !parents.has(node) && node !== committed);
   const reached = reachedWithBodies(nodes, records, commit?.snapshotHeight ?? 0);
+
   // Only a switch to a deep fork leaves the snapshot's branch.
   const snapshot = committed === undefined ? null : ancestorAt(committed, commit!.snapshotHeight);
   const holds = (tip: HeaderNode, node: HeaderNode | null) =>
@@ -36,16 +38,19 @@ export function chooseTip(
   const candidates = (committed === undefined ? leaves : [committed, ...leaves])
     .filter((tip) => holds(tip, final) && holds(tip, snapshot))
     .map((tip) => ({ tip, reached: reached.get(tip) ?? tip }));
+
   const { justifiedHeight } = finality;
   const justifier = candidates
     .map((candidate) => candidate.reached)
     .reduce((a, b) => (justifiedHeight(b) > justifiedHeight(a) ? b : a));
   const anchor = candidates.length === 1 ? justifier : ancestorAt(justifier, justifiedHeight(justifier))!;
+
   let best: Candidate | null = null;
   for (const candidate of candidates) {
     if (ancestorAt(candidate.reached, anchor.height) !== anchor) continue;
     if (best === null || isBetter(candidate, best, committed)) best = candidate;
   }
+
   return { tip: best!.tip, finalHeight: final?.height ?? null, justifier };
 }
 

@@ -40,16 +40,19 @@ export function openDroppedFile(path: string, log: Pick<Logger, 'warn'>): Droppe
     }
   };
   const lineOf = (dropped: Dropped): string => `${JSON.stringify(dropped)}\n`;
+
   const trim = (): readonly Dropped[] => {
     const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
     const kept = text
       .split('\n')
       .flatMap((line) => parse(line) ?? [])
       .slice(-MAX_KEPT);
+
     const trimmed = kept.map(lineOf).join('');
     if (trimmed !== text) write(() => writeFileAtomic(path, trimmed));
     return kept;
   };
+
   const before = trim();
   let lines = before.length;
   return {

@@ -82,5 +82,6 @@ function selectHeaders(
     nodes.push(next);
     height = findNextHeight(next);
   }
+
   return { nodes, isComplete: height === null };
 }

@@ -37,14 +37,17 @@ export function readOffer(bytes: Uint8Array, options: { development: boolean }):
   const version = versionOf(text);
   if (typeof version !== 'number') throw noGenesis('it is not a genesis document');
   requireKnownVersion(version);
+
   let document: GenesisDocument;
   try {
     document = genesisFromJson(text);
   } catch (cause) {
     throw noGenesis((cause as Error).message, cause);
   }
+
   const refused = checkGenesis(document.genesis, options);
   if (refused === null) return document;
+
   const why = `${refused.message} (${refused.code})`;
   if (options.development || checkGenesis(document.genesis, { development: true }) !== null)
     throw noGenesis(why);

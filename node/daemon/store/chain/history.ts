@@ -33,12 +33,14 @@ export function createHistory(file: DroppedFile | null = null): History {
   const noteArrival = (core: Core, nowMs: number): void => {
     const { height, idHex, author, timestampMs } = core.chain.tip();
     if (core.chain.bestHeader().height > height) return;
+
     arrivals.unshift({ height, hash: idHex, author, delayMs: Math.max(0, Math.round(nowMs - timestampMs)) });
     arrivals.length = Math.min(arrivals.length, MAX_ARRIVALS);
   };
 
   const onTip = (core: Core, notice: Extract<Notice, { type: 'tip' }>, nowMs: number): void => {
     noteArrival(core, nowMs);
+
     const left = notice.disconnected.flatMap((node) =>
       (core.chain.block(node.idHex)?.transactions ?? []).map(transactionIdHex),
     );
@@ -46,6 +48,7 @@ export function createHistory(file: DroppedFile | null = null): History {
     for (const idHex of left) {
       if (statuses.get(idHex)?.status !== 'dropped') statuses.set(idHex, { status: 'pending' });
     }
+
     const included = new Set<string>();
     for (const { node, block } of notice.connected) {
       for (const transaction of block.transactions) {
@@ -54,8 +57,10 @@ export function createHistory(file: DroppedFile | null = null): History {
         statuses.set(idHex, { status: 'included', height: node.height, blockHash: node.idHex });
       }
     }
+
     const [oldTip] = notice.disconnected;
     if (oldTip === undefined) return;
+
     const tip = core.chain.tip();
     const fork = notice.disconnected.at(-1)!.parent!;
     reorgs.unshift({

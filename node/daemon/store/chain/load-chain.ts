@@ -102,40 +102,49 @@ export async function loadChain(
   const root = archived?.top ?? linkHeader(null, genesis);
   const commitDamage: Damage[] = [];
   const commit = await readCommit(store, commitDamage);
+
   // A torn batch may extend slightly above the commit. Higher records belong to other branches, of any length.
   const upTo = commit === null ? undefined : commit.tipHeight + HEADER_WINDOW;
   const records = await readHeaders(store, root.height, upTo);
   records.damage.push(...commitDamage);
   let nodes = linkAll(root, records.headers);
+
   const isSound = !hasLosses && records.damage.length === 0 && isLinked(commit, nodes);
   const committedBase = (commit ?? archived)?.baseHeight ?? 0;
   let unreadTo = isSound ? commit.snapshotHeight : Math.max(committedBase, root.height);
   const { size } = records.headers;
   await readBodies(store, records, { above: unreadTo, upTo });
+
   // Blocks awaiting pruning may hold the only copy of a header; only their headers are needed.
   const forHeaders = { ...records, bodies: new Map(), damage: [] };
   if (!isSound) await readBodies(store, forHeaders, { above: root.height, upTo: committedBase });
   if (records.headers.size > size) nodes = linkAll(root, records.headers);
+
   const guards = await authored(store, commit?.tipHeight ?? 0);
   const ownBlocks = withOwn(guards, records, { member, keys, commit, changes: changesAt(finality, root) });
   const signedUpTo = commit === null ? highestFinal(ownBlocks) : unguardedHeight(commit);
+
   const { tip, finalHeight, justifier } = chooseTip(nodes, records, { commit, finality });
   const signed = { ownBlocks: await traceOwnBlocks(store, ownBlocks, { root, tip }), signedUpTo };
   if (commit !== null) noteGap(tip, records, commit);
+
   const sequence = commit?.sequence ?? 0n;
   const { damage } = records;
   if (tip.height === 0) {
     noteLostTip(records, commit, tip);
     return { ...NOTHING, ...signed, damage, sequence };
   }
+
   const path = pathTo(tip, root);
   const between = (above: number, upTo = tip.height) =>
     path.filter(({ height }) => height > above && height <= upTo);
+
   const snapshots = await readSnapshots(store, tip);
   let start = startHeight(snapshots, { tip, commit, damage });
   if (start < root.height) start = await replaceSnapshot(snapshots, archived!, commit);
   // Without the state after the last pruned block, nothing above it can be executed: resync from peers.
   if (start < committedBase) return { ...NOTHING, ...signed, damage, sequence };
+
   const baseHeight = committedBase === 0 || snapshots.has(committedBase) ? committedBase : start;
   if (start < unreadTo) {
     const above = Math.max(baseHeight, root.height);
@@ -143,11 +152,13 @@ export async function loadChain(
     unreadTo = above;
   }
   unreadTo = Math.max(unreadTo, baseHeight);
+
   const blocks = replayable(between(start), records);
   const reached = ancestorAt(tip, start + blocks.length)!;
   noteLostTip(records, commit, reached);
   noteMissing(damage, path, { header: records.headersAlone });
   noteMissing(damage, between(unreadTo), { block: records.bodies });
+
   return {
     stored: {
       headers: between(0, start).map((node) => node.signed),
@@ -198,6 +209,7 @@ function linkAll(root: HeaderNode, headers: Records['headers']): Map<string, Hea
     const node = linkHeader(parent, signed);
     nodes.set(node.idHex, node);
   }
+
   return nodes;
 }
 
@@ -232,10 +244,12 @@ async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
   for await (const entry of store.range(from, to)) {
     const parsed = parseKey(entry.key);
     if (parsed?.family !== 'authored') continue;
+
     // The key alone is the guard: even with a corrupt value, it shows that the miner signed on this parent.
     const signed = 'damaged' in entry ? null : decodeAuthored(entry.value);
     own.push({ parent: parsed.id, ...(signed ?? { id: UNREADABLE, height: tipHeight }) });
   }
+
   return own;
 }
 
@@ -264,12 +278,14 @@ function withOwn(
     const signal = decodeSignal(header.body);
     if (signal?.kind === 'change' && indexOfKey(keys, signal.newKey) >= 0) members.add(signal.member);
   }
+
   const own = [...guards];
   for (const [idHex, { header }] of records.headers) {
     const { author, height, parent, timestampMs } = header.body;
     if (!members.has(author) || height <= (commit?.finalHeight ?? 0) || guarded.has(toHex(parent))) continue;
     own.push({ parent, id: fromHex(idHex)!, height, timestampMs });
   }
+
   return own;
 }
 
@@ -289,6 +305,7 @@ async function readSnapshots(store: Store, tip: HeaderNode): Promise<Map<number,
     if (ifReadable(() => ancestorAt(tip, parsed.height))?.idHex === toHex(parsed.id))
       states.set(parsed.height, entry.value);
   }
+
   return states;
 }
 
@@ -318,6 +335,7 @@ async function replaceSnapshot(
   const { baseHeight = 0 } = commit ?? archived;
   const oldest = [...snapshots.keys()].find((height) => height >= Math.max(top.height, baseHeight));
   if (oldest !== undefined && oldest <= (commit?.snapshotHeight ?? oldest)) return oldest;
+
   if (baseHeight > top.height) throw recordDamagedError(snapshotKey(top.height, top.id));
   snapshots.set(top.height, await archived.rebuildState(snapshots));
   return top.height;
@@ -343,11 +361,13 @@ function replayable(path: readonly HeaderNode[], records: Records): Block[] {
 function noteGap(reached: HeaderNode, records: Records, commit: CommitRecord): void {
   let hash = toHex(commit.tipId);
   if (hash === reached.idHex) return;
+
   let last = commit.tipHeight;
   for (let header = records.headers.get(hash); header !== undefined; header = records.headers.get(hash)) {
     hash = toHex(header.header.body.parent);
     last = header.header.body.height - 1;
   }
+
   const noted = new Set(records.damage.map((damage) => damage.hash));
   for (let height = reached.height + 1; height <= last; height++) {
     const known = height === last ? hash : null;

@@ -26,6 +26,7 @@ export function nextBlock(core: Core): BlockContext {
   const { genesis, genesisRoot } = chain.rules;
   const tip = chain.tip();
   const state = chain.execution(tip).state.fork();
+
   return createBlockContext({
     genesis,
     genesisRoot,

@@ -120,6 +120,7 @@ async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions)
       },
     },
   });
+
   // A miner that replaces its disk may have signed blocks above the state that it joined at.
   const hasJustJoined = loaded.baseHeight > 0 && loaded.stored?.blocks.length === 0;
   const start = { genesis: rules.genesis, nowMs: options.nowMs ?? 0 };
@@ -182,10 +183,12 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
   const { config, folder, account, log, verifier, randomSeed } = given;
   const document = readGenesis(folder.genesis, { development: config.dev });
   const { genesis } = document;
+
   // Without the role a node mines once the regulator adds its key, but never with a copy of a founding miner's.
   const isMiner =
     account !== null &&
     (config.roles.includes('miner') || findMinerIdentity(genesis.miners, { signer: account }) === null);
+
   const raw = await openStore(folder.chain, log);
   try {
     const chain = await readChain(raw, {
@@ -200,6 +203,7 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
       limits: { reorgDepth: config.chain.reorgDepth },
       log,
     });
+
     for (const damage of chain.damage) log.warn({ damage }, 'corrupt record');
     await migrateIndex({ store: chain.store, chain: chain.core.chain, losses: raw.losses, log });
     return { document, ...chain };

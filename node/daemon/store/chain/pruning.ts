@@ -40,6 +40,7 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
   let done = 0;
   let isRunning = false;
   let failure: { cause: unknown } | null = null;
+
   const run = async (baseHeight: number): Promise<void> => {
     try {
       let isCompactionDue = false;
@@ -50,10 +51,12 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
         first = batch.removed.at(-1)?.height ?? first;
         isFull = batch.keys === BATCH;
       }
+
       for (const family of ['totals', 'milestone'] as const) {
         const ops = await deletionsOf(store, heightRange(family, 0, baseHeight));
         if (ops.length > 0) await store.write(ops, { sync: true });
       }
+
       if (isCompactionDue) await compact(store);
       done = baseHeight;
     } catch (cause) {
@@ -61,10 +64,12 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
     }
     isRunning = false;
   };
+
   return {
     prune(baseHeight) {
       if (failure !== null) throw failure.cause;
       if (isRunning || baseHeight <= done) return;
+
       isRunning = true;
       void run(baseHeight);
     },
@@ -102,6 +107,7 @@ async function removeSome(
   const ops: StoreOp[] = [];
   const removed: Removed[] = [];
   let keys = 0;
+
   for await (const entry of store.range(from, to, BATCH)) {
     keys++;
     ops.push({ type: 'del', key: entry.key });
@@ -110,9 +116,11 @@ async function removeSome(
     ops.push({ type: 'del', key: receiptsKey(parsed.id) });
     removed.push({ ...parsed, bytes: 'damaged' in entry ? null : entry.value });
   }
+
   // Read in parallel: one read per event loop turn cannot keep up with a sync.
   const entries = isIndexed ? await Promise.all(removed.map((block) => entriesOf(store, block))) : [];
   for (const { key } of entries.flat()) ops.push({ type: 'del', key });
+
   // Synced before the blocks are deleted: a crash may lose part of a batch.
   await store.write(await lostHeaders(store, removed), { sync: true });
   await store.write(ops, { sync: true });
@@ -132,6 +140,7 @@ async function entriesOf(store: Store, { height, id, bytes }: Removed): Promise<
 async function lostHeaders(store: Store, removed: readonly Removed[]): Promise<StoreOp[]> {
   const [first, last] = [removed[0], removed.at(-1)];
   if (first === undefined || last === undefined) return [];
+
   const there = await headersBetween(store, first.height, last.height);
   return removed.flatMap(({ height, id, bytes }): StoreOp[] => {
     const key = headerKey(height, id);
@@ -149,5 +158,6 @@ async function headersBetween(store: Store, first: number, last: number): Promis
   } catch (error) {
     if (!(error instanceof WattmeshError) || error.code !== 'STORE_DAMAGED') throw error;
   }
+
   return keys;
 }

@@ -34,12 +34,14 @@ async function executeUpTo(
     milestone?.state ??
     (from === 0 ? createGenesisState(rules.genesis) : start.state && deserializeState(start.state));
   if (state === null) throw recordDamagedError(snapshotKey(from, nodeAt(from).id));
+
   for (let height = from + 1; height <= upTo; height++) {
     const { id, author, parent } = nodeAt(height);
     const key = blockKey(height, id);
     const bytes = await store.get(key);
     const block = bytes && decode(Block, bytes);
     if (block === null) throw recordDamagedError(key);
+
     const execution = executeBody(
       rules,
       { parentState: state, clockMs: marketClockMs(parent!), height, author },
@@ -48,6 +50,7 @@ async function executeUpTo(
     if (isViolation(execution) || checkExecution(block, execution) !== null) throw recordDamagedError(key);
     state = execution.state;
   }
+
   return state.serialize();
 }
 
@@ -61,6 +64,7 @@ export async function rebuildState(
   const height = Math.max(0, ...[...snapshots.keys()].filter((each) => each <= top.height));
   const branch = { rules, store: archive.store, nodeAt: (at: number) => archive.at(at) };
   const value = await executeUpTo(branch, top.height, { height, state: snapshots.get(height) ?? null });
+
   await archive.store.write([{ type: 'put', key: snapshotKey(top.height, top.id), value }], { sync: true });
   return value;
 }

@@ -56,12 +56,14 @@ export function createRepair(
 ): Repair {
   const { chain } = parts.core;
   const { archive, refetchFacts } = found;
+
   // A chain that fits the window is checked in one go; a longer one is left to the scrub.
   const isShort = chain.archivedHeight() === 0;
   const stopping = new AbortController();
   const onBodyDamage = (damage: Damage[]) => handleDamage(repair, damage);
   const scrub =
     archive && createScrub({ peers: () => [], ...parts, archive, chain, refetchFacts, onBodyDamage });
+
   const repair: RepairState = {
     ...parts,
     records: found.damage.map((damage) => ({ ...damage, repaired: isReplaced(damage) })),
@@ -71,6 +73,7 @@ export function createRepair(
     isRequested: false,
     isStopped: false,
   };
+
   return {
     start() {
       checkUnreadRecords(repair)
@@ -117,6 +120,7 @@ async function checkUnreadRecords(repair: RepairState): Promise<void> {
 function handleDamage(repair: RepairState, found: readonly Damage[]): void {
   const { log, dispatch } = repair;
   if (repair.isStopped) return;
+
   // The first check's findings may predate a repair; the scrub's are current.
   const noted = repair.records.filter(({ repaired }) => repair.unread !== null || !repaired);
   const known = new Set(noted.map(({ what, hash }) => `${what} ${hash}`));
@@ -130,6 +134,7 @@ function handleDamage(repair: RepairState, found: readonly Damage[]): void {
     if (damage.what === 'block' && damage.height !== null)
       dispatch({ type: 'damaged', height: damage.height });
   }
+
   repair.unread = null;
   scheduleRepair(repair, 0);
 }
@@ -144,6 +149,7 @@ function note(repair: RepairState, { firstFailure }: ChainVerification): boolean
   if (firstFailure === null) return false;
   const { rule, height, hash, message: reason } = firstFailure;
   if (rule !== 'RECEIPTS_RECORD' && !BLOCK_RULES.has(rule)) return false;
+
   const what = rule === 'RECEIPTS_RECORD' ? 'receipts' : 'block';
   const known = repair.records.some((r) => r.what === what && r.hash === hash && !r.repaired);
   if (!known) repair.records.push({ what, height, hash, reason, repaired: false });
@@ -154,6 +160,7 @@ function note(repair: RepairState, { firstFailure }: ChainVerification): boolean
 function scheduleRepair(repair: RepairState, delayMs: number): void {
   repair.isRequested = true;
   if (repair.isRepairing || repair.isStopped || repair.records.every((record) => record.repaired)) return;
+
   repair.isRepairing = true;
   const run = async (): Promise<void> => {
     repair.isRequested = false;
@@ -162,6 +169,7 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
     });
     if (!isDone || repair.isRequested) scheduleRepair(repair, RETRY_MS);
   };
+
   repair.timer = setTimeout(() => {
     run().catch((error: unknown) => repair.log.error({ err: error }, 'cannot repair records'));
   }, delayMs);
@@ -188,6 +196,7 @@ async function shouldRepair(repair: RepairState): Promise<boolean> {
   const highest = Math.max(0, ...open.map((record) => record.height ?? 0));
   // Bodies are still being fetched from peers.
   if (core.repairsLeft() > 0 || core.chain.tip().height < highest) return false;
+
   const result = await execute(repair, open);
   if (result?.ok === false) {
     if (note(repair, result)) return false;
@@ -196,11 +205,13 @@ async function shouldRepair(repair: RepairState): Promise<boolean> {
     log.error({ failure: result.firstFailure }, 'cannot repair records: the stored chain is invalid');
     return true;
   }
+
   for (const record of open) {
     if (!(await isBlockStored(repair, record))) continue;
     await settle(repair, record);
     record.repaired = true;
   }
+
   if (open.some((record) => !record.repaired)) return false;
   log.info({ records: open.length }, 'all records repaired');
   return true;
@@ -215,6 +226,7 @@ async function isBlockStored(
   const node = ifReadable(() => core.chain.mainChainAt(height));
   if (!node) return false;
   if ((await nullIfDamaged(store.block(height, node.id))) !== null) return true;
+
   dispatch({ type: 'damaged', height });
   return false;
 }
@@ -222,14 +234,17 @@ async function isBlockStored(
 /** Handles records that verification does not read: separate header records and those of abandoned branches. */
 async function settle({ core, store }: RepairState, { what, height, hash }: DamageRecord): Promise<void> {
   if (hash === null || what === 'tip' || what === 'snapshot') return;
+
   // Look up by height first: the archive's id index may be corrupt too.
   const main = height === null ? null : ifReadable(() => core.chain.mainChainAt(height));
   if (main === undefined) return;
+
   const node = main?.idHex === hash ? main : core.chain.node(hash);
   if (node === undefined || core.chain.mainChainAt(node.height) !== node) {
     if (node === undefined) await store.discard(what, { height: height ?? 0, id: fromHex(hash)! });
     return;
   }
+
   if (what !== 'header') return;
   const block = await store.block(node.height, node.id);
   if (block !== null) await store.rewrite({ height: node.height, id: node.id, block });

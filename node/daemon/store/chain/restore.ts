@@ -67,11 +67,13 @@ export function restoreChain(
       witness: stored?.witness ?? [],
     };
   }
+
   const at = stored.headers.at(-1) ?? archive!.top().signed;
   const restored = deserializeState(stored.snapshot);
   if (restored === null || !equalBytes(restored.root(), at.header.body.stateRoot)) {
     throw new Error(`the snapshot at height ${at.header.body.height} does not match its block`);
   }
+
   return {
     start: {
       genesis,

@@ -36,6 +36,7 @@ export async function readHeaders(store: Store, above: number, upTo = MAX_HEIGHT
   await readAll(store, { what: 'header', range }, records.damage, (id, value) => {
     const header = decodeStoredHeader(value, id);
     if (header === null) return 'decoding failed';
+
     const idHex = toHex(id);
     records.headers.set(idHex, header);
     records.headersAlone.add(idHex);
@@ -83,6 +84,7 @@ export async function checkRecords(store: Store, { path, upTo }: Unread): Promis
   const range = heightRange('block', path[0]?.height ?? 0, upTo + 1);
   const blocks = old.length === 0 ? new Set<string>() : await idsOf(store, { what: 'block', range }, damage);
   const receipts = await idsOf(store, { what: 'receipts', range: familyRange('receipts') }, damage);
+
   noteMissing(damage, old, { block: blocks });
   noteMissing(damage, path, { receipts });
   return damage;

@@ -58,6 +58,7 @@ export async function verifyChain(
     const stateRoot = toHex(signed.header.body.stateRoot);
     return { ok: false, checked: 0, hash, stateRoot, firstFailure: failure };
   }
+
   let { state, node: last } = beginning;
   const result = (failure: ChainVerification['firstFailure']): ChainVerification => ({
     ok: failure === null,
@@ -66,6 +67,7 @@ export async function verifyChain(
     stateRoot: toHex(state.root()),
     firstFailure: failure,
   });
+
   const tip = chain.tip();
   for (let height = last.height + 1; height <= Math.min(options.to, tip.height); height++) {
     if (height % BLOCKS_PER_TURN === 1) await new Promise(setImmediate);
@@ -73,10 +75,12 @@ export async function verifyChain(
     if (!node) return result(unreadableHeader(height));
     const failed = (rule: string, message: string) =>
       result({ height: node.height, hash: node.idHex, rule, message });
+
     const read = await readBlock(store, node);
     if ('rule' in read) return failed(read.rule, read.message);
     const refused = checkHeader(chain.rules, last, read.signedHeader);
     if (refused) return failed(refused.code, refused.message);
+
     const execution = executeBody(
       chain.rules,
       { parentState: state, clockMs: marketClockMs(last), height: node.height, author: node.author },
@@ -85,11 +89,14 @@ export async function verifyChain(
     if (isViolation(execution)) return failed(execution.code, execution.message);
     const wrong = checkExecution(read, execution);
     if (wrong) return failed(wrong.code, wrong.message);
+
     const receipts = await checkReceipts(store, node, execution.receipts, options.shouldRepair);
     if (receipts !== null) return failed('RECEIPTS_RECORD', receipts);
+
     state = execution.state;
     last = node;
   }
+
   return result(null);
 }
 
@@ -107,11 +114,13 @@ export async function regenerateReceipts(
   for (const to of heights.toSorted((a, b) => b - a)) {
     const above = chain.baseHeight();
     if (to > doneAbove || to <= above) continue;
+
     const from = await findMilestone(store.raw, nodeAt, { above, upTo: to - 1 });
     const result = await verifyChain(chain, store, { from, to, shouldRepair: true });
     if (!result.ok) return result;
     doneAbove = from?.node.height ?? above;
   }
+
   return null;
 }
 
@@ -154,6 +163,7 @@ async function checkReceipts(
     if (!(error instanceof WattmeshError)) throw error;
     problem = error.message;
   }
+
   if (problem === null || !shouldRepair) return problem;
   await store.rewrite({ height: node.height, id: node.id, receipts: made });
   return null;

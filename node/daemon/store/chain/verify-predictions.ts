@@ -76,10 +76,12 @@ export function checkBlock(
         line.step === issuedStep ? [[line.member, line.importWh]] : [],
       ),
     );
+
     for (const [index, prediction] of receipts.predictions.entries()) {
       if (!isOf(prediction, receipts, index, issuedStep)) continue;
       const [first] = checkPredictions(genesis, { inputs, predictions: [prediction], importWh });
       if (first === undefined) continue;
+
       const { member, field, expected, found } = first;
       failures.push({
         ...at,
@@ -94,6 +96,7 @@ export function checkBlock(
       });
     }
   }
+
   const { receiptsRoot } = node.signed.header.body;
   const root = Receipts.hashTreeRoot(receipts);
   if (!equalBytes(root, receiptsRoot)) {
@@ -101,6 +104,7 @@ export function checkBlock(
     const roots = { expected: toHex(receiptsRoot), found: toHex(root) };
     failures.push({ ...at, check: 'receiptsRoot', ...NOWHERE, ...roots, message });
   }
+
   const steps = receipts.predictionInputs.map(({ issuedStep }) => issuedStep);
   return { steps, predictions: receipts.predictions.length, failures };
 }

@@ -81,6 +81,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
     waiting.delete(entry);
     entry.release();
   };
+
   const releaseNext = (): void => {
     round = null;
     // A light node that has just got this tip from another peer keeps waiting.
@@ -88,11 +89,13 @@ export function createLightServer(parts: LightServerParts): LightServer {
     for (const entry of due.slice(0, RELEASED_TOGETHER)) end(entry);
     if (due.length > RELEASED_TOGETHER) round = setTimeout(releaseNext, toRealDelayMs(NEXT_MS));
   };
+
   const waitForTip = (from: string, asked: FollowRequest): Promise<void> =>
     new Promise((release) => {
       const entry: Waiting = { from, asked, release, timer: setTimeout(() => end(entry), waitMs) };
       waiting.add(entry);
     });
+
   const servedBlockOf = async (node: HeaderNode): Promise<ServedBlock | null> => {
     const known = servedBlocks.get(node.idHex) ?? (await readServedBlock(parts, node));
     // Do not cache a miss: a side-branch block has no receipts yet but may join the main chain.
@@ -171,11 +174,13 @@ async function answerFollow(
   servedBlockOf: (node: HeaderNode) => Promise<ServedBlock | null>,
 ): Promise<FollowAnswer | null> {
   const { account } = asked;
+
   // Capture tip, blocks and state before any await, so that disk reads cannot mix two branches.
   const tip = chain.tip();
   const { state: after } = chain.execution(tip);
   const nodes = listBlocksAfter(chain, asked.locator);
   const rechecked = asked.again.map((id) => chain.node(toHex(id)));
+
   const blocks = cutToSize(await Promise.all(nodes.map(servedBlockOf)));
   const reaches = blocks.length === nodes.length && (nodes.length === 0 || nodes.at(-1) === tip);
   const given = { block: tip.id, membersRoot: asked.membersRoot };
@@ -183,6 +188,7 @@ async function answerFollow(
   const lacksState = nodes.length > 0 || asked.wantsState !== 0;
   const state =
     reaches && lacksState && tip !== chain.genesis ? [exportStateParts(after.tree(), scope, given)] : [];
+
   const again = await Promise.all(
     rechecked.map(async (node) =>
       node === undefined || node === chain.genesis ? null : servedBlockOf(node),
@@ -192,6 +198,7 @@ async function answerFollow(
     log.warn({ height: tip.height }, 'cannot serve a light node: receipts are missing');
     return null;
   }
+
   return {
     tip: tip.id,
     headers: nodes.slice(0, blocks.length).map(({ signed }) => signed),
@@ -216,6 +223,7 @@ function cutToSize(blocks: (ServedBlock | null)[]): (ServedBlock | null)[] {
 async function submitAll({ submit }: LightServerParts, bytes: Uint8Array): Promise<Uint8Array | null> {
   const batch = decode(TransactionBatch, bytes);
   if (batch === null) return null;
+
   const text = new TextEncoder();
   const results = await Promise.all(batch.map(submit));
   return encode(

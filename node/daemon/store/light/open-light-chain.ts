@@ -65,6 +65,7 @@ export function readLightChain(raw: Store, options: LightOptions): Promise<Omit<
       limits: options.limits ?? {},
       abandoned: (await readAbandoned(raw)).flatMap(({ branch }) => branch ?? []),
     });
+
     const store = createLightStore(raw, { sequence, recent: core.facts });
     return {
       core,
@@ -105,6 +106,7 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
   const { config, folder, account, verifier, randomSeed, log } = given;
   const { document, root, beginning } = loadOrigin(folder.genesis, config.dev);
   const { genesis } = document;
+
   const raw = await openLevelStore(folder.headers, { log });
   try {
     const chain = await readLightChain(raw, {
@@ -115,6 +117,7 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
       limits: { reorgDepth: config.chain.reorgDepth },
       log,
     });
+
     await migrateIndex({ store: chain.store, chain: chain.core.chain, losses: raw.losses, log });
     return { document, ...chain };
   } catch (error) {

@@ -132,6 +132,7 @@ function unpackChunks(chunks: readonly Uint8Array[]): Uint8Array[] | null {
     items.push(item);
     leftBytes -= item.length;
   }
+
   return items;
 }
 

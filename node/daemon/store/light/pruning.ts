@@ -41,6 +41,7 @@ async function listDeletions(store: Store, headerKey: Uint8Array): Promise<Store
     block: facts && { transactions: facts.own.map(({ transaction }) => transaction) },
     receipts: facts && expandReceipts(facts.receipts),
   });
+
   return [...entries.map(({ key }) => key), factsKey].map((key) => ({ type: 'del', key }));
 }
 

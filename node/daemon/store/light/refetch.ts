@@ -23,17 +23,20 @@ export async function refetchFacts(
   const { state } = chain.execution(chain.tip());
   // Without a state, a member admitted after the genesis does not know its account yet.
   if (!node || !isProven(state)) return false;
+
   const account = core.account();
   const request = { ...FollowRequest.defaultValue(), account, locator: [node.signed.header.body.parent] };
   const bytes = await ask('follow', encode(FollowRequest, request));
   const facts = bytes && decode(FollowAnswer, bytes)?.facts[0];
   if (!facts || checkFacts(node.signed, facts, account) !== null) return false;
+
   const value = encode(BlockFacts, facts);
   // A migration skips corrupt records.
   const entries = indexEntries(height, {
     block: { transactions: facts.own.map(({ transaction }) => transaction) },
     receipts: executionOf(node.signed, facts, state).receipts,
   });
+
   await store.write([...entries, putHeader(node.signed), { type: 'put', key: receiptsKey(node.id), value }], {
     sync: true,
   });

@@ -33,6 +33,7 @@ export function createLightStore(
   let prunedHeight = 0;
   const factsOf = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
   const index = createBlockIndex(store);
+
   return {
     raw: store,
     index,
@@ -80,6 +81,7 @@ function operationsOf(
     });
     ops.push({ type: 'put', key: receiptsKey(node.id), value: encode(BlockFacts, facts) });
   }
+
   ops.push({ type: 'put', key: tipKey(), value: encodeCommit({ sequence, ...commit }) });
   return ops;
 }
@@ -107,6 +109,7 @@ export async function loadHeaders(store: Store, { top, baseHeight } = EMPTY_EXTE
   const bytes = await store.get(tipKey()).catch(() => null);
   const commit: CommitRecord | null = bytes === null ? null : decodeCommit(bytes);
   if (commit === null) return { headers: [], finalHeight: 0, sequence: 0n };
+
   const down: (SignedHeaderType | null)[] = [];
   let id = commit.tipId;
   for (let height = commit.tipHeight; height > top; height--) {
@@ -116,6 +119,7 @@ export async function loadHeaders(store: Store, { top, baseHeight } = EMPTY_EXTE
     down.push(height > baseHeight && (await readFacts(store, id)) === null ? null : header);
     id = header.header.body.parent;
   }
+
   const all = down.reverse();
   const gap = all.indexOf(null);
   const headers = all.slice(0, gap < 0 ? undefined : gap) as SignedHeaderType[];

@@ -34,21 +34,26 @@ export async function verifyHeaders(
         ? null
         : { height: at.height, hash: at.idHex, rule: refused.code, message: refused.message },
   });
+
   for (let height = last.height + 1; height <= to; height++) {
     const node = ifReadable(() => chain.mainChainAt(height));
     if (node === undefined) return { ...result(null), ok: false, firstFailure: unreadableHeader(height) };
     if (node === null) break;
+
     const signed = await readHeader(store.raw, node);
     const facts = await readFacts(store.raw, node.id);
     if (signed === null || facts === null) {
       return result(violation('BLOCK_RECORD_MISSING', 'its header or its receipts are not on disk'), node);
     }
+
     const refused =
       checkHeader(rules, node.parent!, signed) ?? checkFacts(signed, facts, account ?? NO_ACCOUNT);
     if (refused !== null) return result(refused, node);
+
     last = node;
     if (height % BLOCKS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
   }
+
   const tip = chain.tip();
   if (chain.finalHeight(tip) < chain.final().height) {
     return result(violation('LIGHT_FINALITY', 'the headers do not prove the recorded final block'), tip);

@@ -44,11 +44,13 @@ export function reviewCheckpoint(chain: Chain, file: CheckpointFile): Checkpoint
       remedy: "use the file from this community's regulator, or select another node",
     });
   }
+
   const { genesis, verifier } = chain.rules;
   // The best branch always contains this node's final block.
   const schedule = chain.minerSchedule(chain.bestHeader());
   const set = listChangesUpTo(schedule.decreed).find((change) => hashOf(change) === file.blockHash);
   const height = set === undefined ? null : heightOf(set);
+
   const { state } = chain.execution(chain.tip());
   const { regulators, regulatorThreshold } = isProven(state) ? authoritiesOf(genesis, state) : genesis;
   const message = messageOf(chain, file);
@@ -56,6 +58,7 @@ export function reviewCheckpoint(chain: Chain, file: CheckpointFile): Checkpoint
   const signedBy = regulators.filter((publicKey) =>
     signatures.some((signature) => verifySignature(verifier, { publicKey, message, signature })),
   );
+
   return {
     height,
     pending: pendingSets(schedule).filter((change) => height !== null && heightOf(change) <= height),
@@ -108,8 +111,10 @@ function requireMinority(chain: Chain, checkpoint: ChangedSet): void {
   const missing = miners.filter(
     ({ member, key }) => !authors.has(member) || !checkpoint.miners.some((kept) => equalBytes(kept.key, key)),
   );
+
   const quorum = quorumOf(miners.length);
   if (missing.length < quorum) return;
+
   const names = missing.map(({ member }) => accountName(member));
   throw new WattmeshError({
     code: 'RECOVERY_MAY_SPLIT',
@@ -132,6 +137,7 @@ export function signCheckpoint(
   const { height, pending, isSynced } = reviewCheckpoint(chain, file);
   if (height === null || !isSynced)
     throw notSynced(file, 'let the node sync; if the block was reorganised away, create a new checkpoint');
+
   const tip = chain.tip();
   const { sinceHeight } = chain.minerSchedule(tip);
   if (pending.length > 0 && chain.justifiedHeight(tip) >= Math.max(height, sinceHeight)) {
@@ -142,6 +148,7 @@ export function signCheckpoint(
         'wait for it to take effect; if a miner was lost since, replace it too and create a new checkpoint',
     });
   }
+
   const wait = Math.max(height, sinceHeight) + chain.rules.genesis.params.finalityDepth - tip.height;
   if (pending.length > 0 && wait > 0) {
     throw new WattmeshError({
@@ -150,6 +157,7 @@ export function signCheckpoint(
       remedy: `retry after ${wait} more block(s)`,
     });
   }
+
   if (pending.length > 0 && !confirmMinersLost) requireMinority(chain, pending.at(-1)!);
   return {
     ...file,
@@ -175,6 +183,7 @@ export function requireAcceptable(
       remedy: 'confirm the file and the hash with the regulator',
     });
   }
+
   if (isLight && trust === undefined) {
     throw new WattmeshError({
       code: 'RECOVERY_BLOCK',
@@ -182,12 +191,14 @@ export function requireAcceptable(
       remedy: 'get the block hash from the regulator, not from the file, and add --trust HASH',
     });
   }
+
   if (!isSynced && trust === undefined) {
     throw notSynced(
       file,
       'let the node sync; on a new snapshot node, get the hash from the regulator and add --trust HASH',
     );
   }
+
   if (!isSynced || missing === 0) return;
   throw new WattmeshError({
     code: 'RECOVERY_QUORUM',

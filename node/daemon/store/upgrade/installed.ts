@@ -25,12 +25,14 @@ export async function openInstalledUpgrade(
 ): Promise<InstalledUpgrade> {
   let current: UpgradeFile | null = null;
   let problem: WattmeshError | null = null;
+
   const use = async (file: UpgradeFile, transaction: Transaction): Promise<void> => {
     const { violation } = await giveToCore(transaction);
     assert(violation === null, `the core refused a verified upgrade file: ${violation?.message}`);
     current = file;
     problem = null;
   };
+
   if (existsSync(path)) {
     try {
       const file = readUpgradeFile(path);
@@ -40,6 +42,7 @@ export async function openInstalledUpgrade(
       problem = error;
     }
   }
+
   return {
     file: () => current,
     problem: () => problem,

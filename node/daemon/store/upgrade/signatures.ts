@@ -28,6 +28,7 @@ export function verifyUpgradeFile({ chain }: Core, file: UpgradeFile): VerifiedU
       remedy: "use the file from this community's regulator, or select another node",
     });
   }
+
   const remedy = 'get an unmodified copy from the regulator; a different step needs a new file';
   const body = upgradeFileBody({ version: file.version, fromStep: file.fromStep });
   const violation = checkUpgradeFileBody(body);
@@ -49,6 +50,7 @@ export function verifyUpgradeFile({ chain }: Core, file: UpgradeFile): VerifiedU
     }
     signatures.set(key, signature);
   }
+
   const signedBy = genesis.regulators.filter((key) => signatures.has(key));
   const quorum = signedBy.slice(0, genesis.regulatorThreshold);
   return {

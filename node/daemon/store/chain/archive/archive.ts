@@ -66,6 +66,7 @@ export class Archive implements HeaderArchive {
     this.#origin = origin;
     this.#extent = extent;
     this.#minerSets = minerSetsOf(origin.genesis, extent.changes);
+
     // A copy: archiving changes nodes in place, so no other chain in this process may share them.
     this.#genesis = linkHeader(null, { ...origin.genesisHeader });
     const schedule = initialSchedule(origin.genesis.miners);
@@ -92,6 +93,7 @@ export class Archive implements HeaderArchive {
 
   find(idHex: string): HeaderNode | undefined {
     if (idHex === this.#genesis.idHex) return this.#genesis;
+
     const { top } = this.#extent;
     const id = top === 0 ? null : fromHex(idHex);
     const height = id?.length === this.#genesis.id.length ? readHeight(this.store, id) : null;
@@ -103,11 +105,14 @@ export class Archive implements HeaderArchive {
   async append(nodes: readonly HeaderNode[], baseHeight: number): Promise<void> {
     const last = nodes.at(-1)!;
     assert(last.height === this.#extent.top + SEGMENT_LENGTH, 'segments are archived in order');
+
     const changes = changesAt(this.finality, last);
     const extent = { floor: this.#extent.floor, top: last.height, baseHeight, changes };
     const entries = nodes.map((node) => entryOf(this.finality, node));
+
     // Not synced: a lost segment is derived again at start-up.
     await this.store.write([...putSegment(last.height, entries), ...putExtent(extent)], { sync: false });
+
     if (changes.length !== this.#extent.changes.length)
       this.#minerSets = minerSetsOf(this.#origin.genesis, changes);
     this.#extent = extent;
@@ -117,6 +122,7 @@ export class Archive implements HeaderArchive {
   /** Makes the next start rebuild the segments above a height. This object keeps serving the old ones. */
   async truncate(height: number): Promise<void> {
     if (height >= this.#extent.top) return;
+
     const top = roundDown(height);
     const changes = changesAt(this.finality, this.at(top));
     await this.store.write(putExtent({ ...this.#extent, top, changes }), { sync: true });
@@ -127,11 +133,13 @@ export class Archive implements HeaderArchive {
     const floor = this.#extent.floor + SEGMENT_LENGTH;
     const { from, to } = heightRange('header', this.#extent.floor + 1, floor + 1);
     const ops: StoreOp[] = [{ type: 'del', key: segmentKey(floor) }];
+
     for await (const { key } of this.store.range(from, to)) {
       const parsed = parseKey(key);
       if (parsed?.family === 'header')
         ops.push({ type: 'del', key }, { type: 'del', key: heightOfIdKey(parsed.id) });
     }
+
     this.#extent = { ...this.#extent, floor };
     // Synced, so that a full disk delays the deletion instead of dropping it.
     await this.store.write([...putExtent(this.#extent), ...ops], { sync: true });
@@ -146,13 +154,16 @@ export class Archive implements HeaderArchive {
         remedy: 'query a node that keeps the full history',
       });
     }
+
     const end = segmentEnd(height);
     const segment = this.#segments.get(end) ?? readSegment(this.store, end);
     this.#segments.set(end, segment);
+
     const { id, work, justified, settled, sinceHeight, inForce, decreed } = entryAt(segment, height);
     const node = createArchivedNode(this, readSignedHeader(this.store, { height, id }), work);
     const schedule = { sinceHeight, inForce: this.#minerSets[inForce]!, decreed: this.#minerSets[decreed]! };
     this.finality.restore(node, { justified, settled, schedule });
+
     this.#nodes.set(height, node);
     return node;
   }

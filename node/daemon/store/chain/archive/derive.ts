@@ -38,6 +38,7 @@ export async function* deriveSegments(
     await nextTurn();
   }
   if (!equalBytes(at.id, archive.at(above).id)) throw recordDamagedError(segmentKey(above));
+
   for (const end of ends.reverse()) {
     let node = archive.at(end.height - SEGMENT_LENGTH);
     yield readUpTo(archive.store, end).map((signed) => {

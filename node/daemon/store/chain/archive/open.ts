@@ -36,6 +36,7 @@ export async function loadWithArchive<T>(
       options.log?.warn({ err: error }, 'cannot start from the header archive: rebuilding it');
     }
   }
+
   await store.write(putExtent(EMPTY_EXTENT), { sync: true });
   return load(new Archive(store, options, EMPTY_EXTENT));
 }
@@ -52,9 +53,11 @@ async function catchUp(archive: Archive, { kind, log }: ArchiveOptions): Promise
   const bytes = ifReadable(() => archive.store.getSync(tipKey()));
   const commit = bytes && decodeCommit(bytes);
   if (!commit) return;
+
   const { top: above, baseHeight } = archive.extent;
   const upTo = computeArchiveLimit(commit, kind);
   if (upTo <= above) return;
+
   log?.info({ done: above, total: upTo }, 'archiving headers');
   const descendant = { height: commit.tipHeight, id: commit.tipId };
   for await (const nodes of deriveSegments(archive, { above, upTo, descendant })) {

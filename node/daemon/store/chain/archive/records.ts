@@ -126,6 +126,7 @@ export function readSignedHeader(store: Store, { height, id }: BlockRef): Signed
   const own = ifReadable(() => store.getSync(headerKey(height, id)));
   const signed = own && decodeStoredHeader(own, id);
   if (signed) return signed;
+
   const bytes = store.getSync(blockKey(height, id));
   const block = bytes && decode(Block, bytes);
   if (block === null) throw recordDamagedError(headerKey(height, id));

@@ -46,11 +46,13 @@ export function checkSegment(store: Store, end: number): Damage | null {
   if (blocks === undefined) {
     return { what: 'header', height: end, hash: null, reason: 'its archive segment is missing or corrupt' };
   }
+
   const bad = blocks.find(
     ({ height, id }) =>
       !ifReadable(() => store.getSync(headerKey(height, id)) && readHeight(store, id) === height),
   );
   if (bad === undefined) return null;
+
   return {
     what: 'header',
     height: bad.height,
@@ -91,6 +93,7 @@ async function repairLocally(parts: Parts, end: number): Promise<boolean> {
       await store.write(ops, { sync: true });
       return true;
     }
+
     const range = { above: end - SEGMENT_LENGTH, upTo: end, descendant: knownFrom(parts, end) };
     for await (const nodes of deriveSegments(archive, range)) {
       const entries = nodes.map((node) => entryOf(finality, node));
@@ -111,16 +114,19 @@ async function refetch(parts: Parts, ask: PeerRequest, end: number): Promise<voi
   const upTo = knownFrom(parts, end).height;
   const first = ifReadable(() => archive.at(end - SEGMENT_LENGTH));
   if (first === undefined) return;
+
   let parent: HeaderNode = first;
   while (parent.height < upTo) {
     const limit = Math.min(MAX_HEADERS, upTo - parent.height);
     const bytes = await ask('headers', encode(HeadersRequest, { locator: [parent.id], limit }));
+
     const ops: StoreOp[] = [];
     for (const signed of (bytes && decode(HeadersAnswer, bytes)) ?? []) {
       if (ifReadable(() => checkHeader(chain.rules, parent, signed)) !== null) break;
       parent = linkHeader(parent, signed);
       ops.push(putHeader(signed));
     }
+
     if (ops.length === 0) return;
     await archive.store.write(ops, { sync: true });
   }

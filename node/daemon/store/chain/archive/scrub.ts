@@ -55,10 +55,12 @@ export function createScrub(parts: ScrubParts): Scrub {
     const { top } = archive.extent;
     const tipEnd = segmentEnd(chain.tip().height);
     for (let end = tipEnd; end > top; end -= SEGMENT_LENGTH) await scrubSegment(state, end);
+
     for (let end = archive.extent.floor + SEGMENT_LENGTH; end <= top; end += SEGMENT_LENGTH) {
       await pause();
       await scrubSegment(state, end);
     }
+
     passes++;
     log.info({ unrepairedSegments: state.pending.size }, 'scrub finished');
   }
@@ -67,6 +69,7 @@ export function createScrub(parts: ScrubParts): Scrub {
     do await sleep(ms, undefined, { signal, ref: false });
     while (parts.store.waiting() !== null);
     if (performance.now() < retryAtMs) return;
+
     for (const end of [...state.pending].sort((a, b) => a - b)) await scrubSegment(state, end);
     retryAtMs = performance.now() + RETRY_MS;
   }
@@ -88,6 +91,7 @@ async function scrubSegment(state: ScrubState, end: number): Promise<void> {
   const { archive, chain, refetchFacts } = state;
   state.pending.delete(end);
   if (end <= archive.extent.floor) return;
+
   if (end <= archive.extent.top) {
     const damage = checkSegment(archive.store, end);
     const key = `header ${end}`;
@@ -96,14 +100,17 @@ async function scrubSegment(state: ScrubState, end: number): Promise<void> {
       state.onBodyDamage([]);
     } else if (state.found.has(key)) state.found.get(key)!.repaired = true;
   }
+
   for (const block of blocksAt(state, end)) {
     if (block.height <= chain.baseHeight()) continue;
     const found = await checkBody(state.store, block);
     if (found.length === 0) continue;
+
     if (refetchFacts === undefined) {
       state.onBodyDamage(found);
       continue;
     }
+
     let repaired = false;
     for (const ask of state.peers()) repaired ||= await refetchFacts(block, ask);
     note(state, `facts ${block.height}`, { ...found.at(-1)!, repaired });

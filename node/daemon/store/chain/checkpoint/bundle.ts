@@ -41,6 +41,7 @@ function bundleAt(chain: Chain, height: number): Uint8Array | null {
   if (height === 0 || height !== roundDown(height) || height > chain.finalOnDisk().height) return null;
   const floor = Math.max(0, height - HEADERS);
   if (floor > 0 && chain.finalHeight(chain.mainChainAt(height)!) <= floor) return null;
+
   const finality = finalityOf(chain.rules.genesis);
   const nodes = Array.from({ length: height - floor }, (_, i) => chain.mainChainAt(floor + 1 + i)!);
   return encode(Bundle, {
@@ -68,6 +69,7 @@ export function checkpointOf(chain: Chain, atMost = Number.POSITIVE_INFINITY) {
       remedy: `ask again once block ${height + SEGMENT_LENGTH} is final, or start the new node from the genesis`,
     });
   }
+
   const { idHex: blockHash, timestampMs } = chain.mainChainAt(height)!;
   return { checkpoint: checkpointText(height, bundle), height, blockHash, timestampMs };
 }

@@ -41,11 +41,14 @@ export async function joinFromCheckpoint(
   const height = Number.parseInt(checkpoint, 10);
   const bytes = await ask('checkpoint', encode(Height, { height }));
   if (bytes === null) return `a peer has no checkpoint at block ${height}`;
+
+  // The checkpoint contains the bundle's hash, so a peer cannot substitute another bundle.
   const bundle = checkpointText(height, bytes) === checkpoint.toLowerCase() ? decode(Bundle, bytes) : null;
   const last = bundle?.headers.at(-1)?.header;
   if (bundle === null || last?.body.height !== height || !equalBytes(bundle.genesisId, chain.genesis.id)) {
     return `a peer's chain does not match it; compare with: wattmesh chain checkpoint --height ${height}`;
   }
+
   const { headers, segments, changes } = bundle;
   const extent = {
     floor: height - headers.length,
@@ -58,6 +61,7 @@ export async function joinFromCheckpoint(
     ...segments.flatMap((entries, i) => putSegment(extent.floor + (i + 1) * SEGMENT_LENGTH, entries)),
     ...putExtent(extent),
   ];
+
   if (joiner.isLight) {
     const commit = {
       sequence: 1n,
@@ -69,15 +73,18 @@ export async function joinFromCheckpoint(
     await store.write([...ops, { type: 'put', key: tipKey(), value: encodeCommit(commit) }], { sync: true });
     return null;
   }
+
   await store.write(ops, { sync: true });
   const archive = new Archive(
     store,
     { genesis: chain.rules.genesis, genesisHeader: chain.genesis.signed },
     extent,
   );
+
   const window: HeaderNode[] = [];
   for (const signed of headers.slice(-SEGMENT_LENGTH))
     window.push(linkHeader(window.at(-1) ?? archive.top(), signed));
+
   const progress = { ...joiner, archive, window };
   return (await followHeaders(progress, ask)) ?? adoptState(progress, ask);
 }
@@ -100,12 +107,14 @@ async function followHeaders(
     );
     const headers = bytes && decode(HeadersAnswer, bytes);
     if (headers === null) return 'a peer did not send the headers after it';
+
     for (const signed of headers) {
       const refused = checkHeader(chain.rules, window.at(-1)!, signed);
       if (refused) return `a peer sent an invalid header: ${refused.message}`;
       if (!chain.checkpoints.admit(signed)) return 'the chain was recovered after it; get a newer checkpoint';
       window.push(linkHeader(window.at(-1)!, signed));
     }
+
     const final = archive.finality.finalHeight(window.at(-1)!);
     while (archive.extent.top + SEGMENT_LENGTH + HEADER_WINDOW <= final) {
       const nodes = window.splice(0, SEGMENT_LENGTH);
@@ -115,6 +124,7 @@ async function followHeaders(
       );
       await archive.append(nodes, archive.extent.baseHeight);
     }
+
     if (headers.length < MAX_HEADERS) return null;
     if (window.at(-1)!.height - final > HEADER_WINDOW)
       return 'finality stalled after it; get a newer checkpoint, or start from the genesis';
@@ -125,11 +135,13 @@ async function adoptState({ store, archive, window }: Progress, ask: PeerRequest
   const height = Math.max(archive.extent.baseHeight, roundDown(archive.finality.finalHeight(window.at(-1)!)));
   const headers = window.filter((node) => node.height <= height);
   const { id, signed } = headers.at(-1)!;
+
   const bytes = await fetchState(id, ask);
   const state = bytes && deserializeState(bytes);
   if (state === null || !equalBytes(state.root(), signed.header.body.stateRoot)) {
     return `a peer did not send the state of final block ${height}`;
   }
+
   await createChainStore(store, 0n).persist(buildAdoptionBatch(1, headers, state));
   return null;
 }
@@ -141,6 +153,7 @@ async function fetchState(id: Uint8Array, ask: PeerRequest): Promise<Uint8Array 
     const answer = bytes && decode(SnapshotAnswer, bytes);
     if (answer === null || answer.size > MAX_STATE_BYTES) return null;
     if (answer.part.length !== Math.min(SNAPSHOT_PART_BYTES, answer.size - offset)) return null;
+
     parts.push(answer.part);
     if (offset + answer.part.length === answer.size) return concatBytes(...parts);
   }

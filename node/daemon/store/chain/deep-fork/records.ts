@@ -33,6 +33,7 @@ export function deepForkOperations({
     const value = encode(Abandoned, { ...abandoned, atMs: Math.floor(abandoned.atMs) });
     ops.push({ type: 'put', key: abandonedKey(abandoned.tipHeight, abandoned.tipId), value });
   }
+
   return ops;
 }
 
@@ -45,6 +46,7 @@ export async function readWitness(store: Store, damage: Damage[]): Promise<Signe
   } catch (error) {
     if (!isDamage(error)) throw error;
   }
+
   damage.push({ what: 'tip', height: null, hash: null, reason: 'the witness record is corrupt' });
   await store.write([{ type: 'del', key: WITNESS_KEY }], { sync: true });
   return [];

@@ -49,6 +49,7 @@ export async function reportAbandoned(
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const transactions = openFresh(join(folder, 'transactions.csv'));
   const readings = openFresh(join(folder, 'readings.csv'));
+
   const summary: AbandonedSummary = {
     switchedAtMs: branch.atMs,
     forkedAtMs: chain.mainChainAt(branch.forkHeight)?.timestampMs ?? branch.atMs,
@@ -56,6 +57,7 @@ export async function reportAbandoned(
     blocks: branch.tipHeight - branch.forkHeight,
     ...{ unreadableBlocks: 0, dropped: 0, droppedByRegulator: 0, resubmitted: 0 },
   };
+
   try {
     transactions.write(csvText(TRANSACTION_COLUMNS, []));
     const addReading = createReadingWriter(chain.rules.genesis, readings);
@@ -64,18 +66,21 @@ export async function reportAbandoned(
       const row = await resolve(parts, transaction, summary);
       if (row !== null) transactions.write(rowText(TRANSACTION_COLUMNS, [height, ...row]));
     };
+
     for (const { height, id } of blocksOf(store, branch)) {
       const block = await nullIfDamaged(store.block(height, id));
       if (block === null) summary.unreadableBlocks++;
       for (const transaction of block?.transactions ?? []) await add(transaction, height);
     }
     for (const transaction of branch.pending) await add(transaction, null);
+
     transactions.commit();
     readings.commit();
   } finally {
     transactions.close();
     readings.close();
   }
+
   writeFileAtomic(join(folder, SUMMARY_FILE), `${JSON.stringify(summary, null, 2)}\n`);
   return summary;
 }
@@ -98,10 +103,12 @@ function* blocksOf(
     }
     return refs;
   };
+
   const tops: BlockRef[] = [];
   for (let top = { height: tipHeight, id: tipId }; top.height > forkHeight; top = segmentBelow(top).at(-1)!) {
     tops.push(top);
   }
+
   for (const top of tops.reverse()) yield* segmentBelow(top).slice(0, -1).reverse();
 }
 
@@ -113,6 +120,7 @@ async function resolve(
 ): Promise<CsvCell[] | null> {
   const id = transactionId(transaction);
   if (await isIncluded(parts, id)) return null;
+
   const { body } = transaction;
   const kind = kindOf(body);
   const { violation: refusal } = await parts.submit(transaction);
@@ -123,6 +131,7 @@ async function resolve(
     const why = `its branch was abandoned and it cannot re-enter the mempool: ${refusal.message}`;
     parts.onDropped(transaction, violation('TX_EXPIRED', why));
   }
+
   const outcome = refusal === null ? ['resubmitted', null] : ['dropped', refusal.code];
   return [
     toHex(id),
@@ -147,14 +156,17 @@ async function isIncluded({ chain, store }: ReportParts, id: Uint8Array): Promis
 function createReadingWriter(genesis: Genesis, file: AtomicFile): (body: TransactionBody) => void {
   const last = new Map<number, { step: number; importRegisterWh: number; exportRegisterWh: number }>();
   file.write(csvText(READING_COLUMNS, []));
+
   return (body) => {
     if (kindOf(body) !== 'reading' || body.account === NETWORK_OPERATOR) return;
     const { account, step } = body;
     const before = last.get(account);
     if (before !== undefined && step <= before.step) return;
+
     const { importRegisterWh, exportRegisterWh } = payloadOf(body, 'reading');
     last.set(account, { step, importRegisterWh, exportRegisterWh });
     if (before?.step !== step - 1) return;
+
     const interval = [step, step + 1].map((edge) => iso(calendarMs(genesis, edge)));
     const energyWh = [importRegisterWh - before.importRegisterWh, exportRegisterWh - before.exportRegisterWh];
     file.write(rowText(READING_COLUMNS, [accountName(account), ...interval, ...energyWh]));

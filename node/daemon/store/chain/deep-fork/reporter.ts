@@ -24,6 +24,7 @@ export async function openReporter(
       const summary = await reportAbandoned(parts, branch);
       log.warn({ event: 'abandoned', ...summary, dir: parts.dir }, 'reported an abandoned branch');
     }
+
     await store.raw.write([{ type: 'del', key }], { sync: true });
   }
 
@@ -33,6 +34,7 @@ export async function openReporter(
       const tip = chain.tip();
       const isCaughtUp =
         chain.bestHeader() === tip && waiting.every(({ branch }) => tip.timestampMs >= (branch?.atMs ?? 0));
+
       for (const record of isCaughtUp ? waiting.splice(0) : []) {
         running = running
           .then(() => report(record))

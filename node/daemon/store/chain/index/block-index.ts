@@ -93,6 +93,7 @@ export function createBlockIndex(store: Store): BlockIndex {
     commit({ blocks, commit }, records) {
       const entries = isEnabled ? blocks.flatMap(entriesOf) : [];
       if (isEnabled && !isDamaged) entries.push(progressRecord(irreversibleHeight(commit)));
+
       const written = store.write(entries.concat(records), { sync: true });
       const forget = () => unwritten.delete(entries);
       unwritten.add(entries);
@@ -106,6 +107,7 @@ export function createBlockIndex(store: Store): BlockIndex {
         .flat()
         .map(({ key }) => key)
         .filter((key) => compareBytes(key, low) >= 0 && compareBytes(key, high) < 0);
+
       try {
         for await (const entry of store.range(low, high)) {
           if ('damaged' in entry) return await reportDamage('checksum mismatch');
@@ -115,6 +117,7 @@ export function createBlockIndex(store: Store): BlockIndex {
         if (!isDamage(error)) throw error;
         return reportDamage(error.message);
       }
+
       return [...new Set(keys.map(indexedHeightOf))].sort((a, b) => a - b);
     },
   };

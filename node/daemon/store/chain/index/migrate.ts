@@ -37,22 +37,26 @@ export async function migrateIndex(migration: Migration, batchSize = BATCH_SIZE)
   const indexed = Math.max(await indexedHeight(migration), chain.baseHeight());
   const tipHeight = chain.bestHeader().height;
   const irreversible = irreversibleHeight({ tipHeight, finalHeight: chain.final().height });
+
   let pending: StoreOp[][] = [];
   let size = 0;
   const report = (height: number): void => {
     if (indexed < irreversible) log.info({ height, tipHeight }, `indexing blocks: ${height} of ${tipHeight}`);
   };
+
   const flush = async (height: number): Promise<void> => {
     const progress = progressRecord(Math.min(height, irreversible));
     await store.raw.write([...pending.flat(), progress], { sync: true });
     [pending, size] = [[], 0];
     report(height);
   };
+
   report(indexed);
   const { from, to } = heightRange(store.isLight ? 'header' : 'block', indexed + 1, 2 ** 32);
   for await (const { key } of store.raw.range(from, to)) {
     const parsed = parseKey(key);
     if (parsed?.family !== 'block' && parsed?.family !== 'header') continue;
+
     const [block, receipts] = await Promise.all([
       nullIfDamaged(store.block(parsed.height, parsed.id)),
       nullIfDamaged(store.receipts(parsed.id)),
@@ -60,9 +64,11 @@ export async function migrateIndex(migration: Migration, batchSize = BATCH_SIZE)
     const entries = indexEntries(parsed.height, { block, receipts });
     pending.push(entries);
     size += entries.length + 1;
+
     // Another branch may follow at this height.
     if (size >= batchSize) await flush(parsed.height - 1);
   }
+
   if (size > 0) await flush(tipHeight);
   store.index.enable();
 }

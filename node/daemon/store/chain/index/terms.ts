@@ -56,6 +56,7 @@ export function termsOfReceipts(receipts: Receipts): Uint8Array[] {
   if (!hasResults(receipts)) return [];
   const { trades, clearings, settlements, actions } = receipts;
   const traders = trades.flatMap(({ buyer, seller }) => [buyer, seller]);
+
   return [
     TERMS.results,
     ...(actions.length > 0 ? [TERMS.actions] : []),
