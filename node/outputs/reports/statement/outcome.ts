@@ -5,6 +5,12 @@ import { withCurrency, withKwh } from '../format.ts';
 const costText = (nanoEur: string, currency: string): string =>
   `${withCurrency(nanoEur, currency)}${nanoEur.startsWith('-') ? ' (income)' : ''}`;
 
+/** A member who counts as worse off never shows a loss of zero. */
+function formatSaving(nanoEur: string, currency: string): string {
+  const amount = withCurrency(nanoEur, currency).replace('-0.0000', 'a loss under 0.0001');
+  return nanoEur.startsWith('-') ? `${amount} (worse off than stand-alone)` : amount;
+}
+
 /** Name and text of each figure; none before the first settled step. */
 export function outcomeFields(outcome: Outcome | undefined, currency: string): [string, string][] {
   if (outcome === undefined || outcome.members === 0) return [];
@@ -13,9 +19,8 @@ export function outcomeFields(outcome: Outcome | undefined, currency: string): [
   if (savingNanoEur === null || standAloneNanoEur === null) {
     fields.push(['saving', 'unknown: this node lacks an earlier tariff; query an archive node']);
   } else {
-    const verdict = savingNanoEur.startsWith('-') ? ' (worse off than stand-alone)' : '';
     fields.push(
-      ['saving', `${withCurrency(savingNanoEur, currency)}${verdict}`],
+      ['saving', formatSaving(savingNanoEur, currency)],
       [
         'stand-alone cost',
         `${costText(standAloneNanoEur, currency)}, the same metered flows at the aggregator's prices`,
