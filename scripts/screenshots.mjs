@@ -1,7 +1,7 @@
 /**
  * Pictures of every page of the dashboard from a real run, for docs/images.
  *
- * Usage: node scripts/screenshots.mjs [--steps 4] [--out docs/images]
+ * Usage: node scripts/screenshots.mjs [--steps 24] [--out docs/images]
  *
  * Starts a testnet, waits until some steps are settled and an auction had a match, opens each page in Chromium, and
  * ends the testnet. The picture of the Network page comes from `npm run tutorials`.
@@ -24,7 +24,7 @@ const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 706 };
 
 const { values } = readArguments(import.meta.url, {
   options: {
-    steps: { type: 'string', default: '4' },
+    steps: { type: 'string', default: '24' },
     out: { type: 'string', default: join(ROOT, 'docs/images') },
   },
 });
