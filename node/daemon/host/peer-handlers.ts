@@ -1,11 +1,10 @@
 /** Peer-facing topics, protocols and handlers, which differ between full and light nodes. */
 
 import type { LightCore } from '../../chain/core/light/node.ts';
-import { encode, kindOf } from '../../chain/protocol/codec.ts';
+import { encode } from '../../chain/protocol/codec.ts';
 import { LIGHT_PROTOCOLS, type LightProtocol } from '../../chain/protocol/follow-wire.ts';
 import {
   MAX_ANSWER_BYTES,
-  MAX_BATCH,
   PROTOCOLS,
   type Protocol,
   TOPICS,
@@ -25,6 +24,7 @@ import { createCheckpointServer } from '../store/chain/checkpoint/bundle.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import { createLightServer, type LightServer } from '../store/light/light-server.ts';
 import { followPacked, PACKED_FOLLOW } from '../store/light/packed-follow.ts';
+import { createHandOver } from './hand-over.ts';
 import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
 
 /** Full nodes dial new peers at this interval to recover from partitions; light nodes do so far less often. */
@@ -76,24 +76,9 @@ export function createPeerSide(parts: SideParts): PeerSide {
   return parts.config.roles.includes('light') ? lightSide(parts) : fullSide(parts);
 }
 
-/** These are small, and expire within a step or two. */
-const URGENT_KINDS = ['order', 'sealedOrder', 'reveal', 'cancel', 'contract', 'reading', 'observation'];
-const MAX_HANDED_OVER = 4 * MAX_BATCH;
-const HAND_OVER_TIMEOUT_MS = 10_000;
+const HAND_OVER_LIMITS = { timeoutMs: 10_000, maxResponseBytes: MAX_RESPONSE_BYTES };
 
-/** Gossip passes a transaction on once, so a miner that was down or cut off would mine its window without it. */
-async function handOverPending({ chain, network }: SideParts, peer: string): Promise<void> {
-  const pending = chain.core.mempool.list().map(({ transaction }) => transaction);
-  const urgent = pending.filter(({ body }) => URGENT_KINDS.includes(kindOf(body))).slice(0, MAX_HANDED_OVER);
-
-  const limits = { timeoutMs: HAND_OVER_TIMEOUT_MS, maxResponseBytes: MAX_RESPONSE_BYTES };
-  while (urgent.length > 0) {
-    await network().request(peer, 'submit', encode(TransactionBatch, urgent.splice(0, MAX_BATCH)), limits);
-  }
-}
-
-function fullSide(parts: SideParts): PeerSide {
-  const { chain, log, runtime, network } = parts;
+function fullSide({ chain, log, runtime, network }: SideParts): PeerSide {
   const { core, store } = chain;
   const server: LightServer = createLightServer({
     core,
@@ -102,6 +87,11 @@ function fullSide(parts: SideParts): PeerSide {
     submit: (transaction) => runtime().submit(transaction),
   });
   const answerCheckpoint = createCheckpointServer(core.chain);
+  const handOver = createHandOver({
+    mempool: core.mempool,
+    log,
+    send: (peer, batch) => network().request(peer, 'submit', batch, HAND_OVER_LIMITS),
+  });
 
   return {
     options: {
@@ -116,11 +106,7 @@ function fullSide(parts: SideParts): PeerSide {
       onPeerIntroduced(peer, protocols) {
         // A light node serves none of the sync protocols.
         if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
-        if (!protocols.includes('submit')) return;
-
-        handOverPending(parts, peer).catch((err: unknown) =>
-          log.debug({ peer, err }, 'pending transactions not handed over'),
-        );
+        if (protocols.includes('submit')) handOver.start(peer);
       },
       async onRequest({ protocol, from, bytes }) {
         if (protocol === 'checkpoint') return answerCheckpoint(bytes);
@@ -131,7 +117,10 @@ function fullSide(parts: SideParts): PeerSide {
     },
     expectFill: async (step, account) => computeFill(core, step, account),
     request: (...args) => network().request(...args),
-    onTip: server.onTip,
+    onTip() {
+      server.onTip();
+      handOver.onTip();
+    },
     stop: server.stop,
   };
 }
