@@ -21,6 +21,7 @@ async function list(
   const { access } = queries;
   const to = toStep ?? Number.MAX_SAFE_INTEGER;
   const issues = await newestPredictions(queries, { to, count: limit + 1 });
+
   return {
     items: issues.slice(0, limit).map((issue) => ({
       issuedStep: issue.step,
@@ -47,6 +48,7 @@ async function verify(
   const { access } = queries;
   const startedMs = performance.now();
   const genesis = genesisOf(access);
+
   const checked: number[] = [];
   const failures: Result<'audit_verify'>['failures'] = [];
   let predictions = 0;
@@ -54,12 +56,14 @@ async function verify(
     if (checked.length >= most) break;
     const block = await verifyPredictions(genesis, access.store, node);
     if (block === null) continue;
+
     const wanted = block.steps.filter((step) => step >= fromStep && step <= toStep);
     // The steps of an unreadable record are unknown, so its failures are always reported.
     if (wanted.length === 0 && (block.steps.length > 0 || block.failures.length === 0)) {
       if (block.steps.some((step) => step < fromStep)) break;
       continue;
     }
+
     checked.push(...wanted);
     predictions += block.predictions;
     for (const failure of block.failures) {
@@ -67,6 +71,7 @@ async function verify(
       failures.push({ ...failure, member: member === null ? null : nameOf(member) });
     }
   }
+
   return {
     ok: failures.length === 0,
     fromStep: checked.length === 0 ? null : Math.min(...checked),
@@ -96,6 +101,7 @@ async function exported(
       'audit_list lists the steps with predictions',
     );
   }
+
   const { genesis, genesisRoot } = access.core.chain.rules;
   const { receipts } = await walk.receipts(issue.node);
   const wanted = { issuedStep: issue.step, member: account };

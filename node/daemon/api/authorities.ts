@@ -39,6 +39,7 @@ export function getAuthorities(access: NodeAccess): Result<'regulator_getAuthori
   const newest = listNewestByAuthor(tip, tip.height - VOTE_WINDOW + 1, MAX_MINERS);
   const heights = new Map(newest.map(({ author, height }) => [author, height]));
   const { oracles, regulators, regulatorThreshold } = tipAuthorities(access);
+
   return {
     miners: miners.map((miner) => ({ ...minerRow(miner), lastHeight: heights.get(miner.member) ?? null })),
     quorum: quorumOf(miners.length),
@@ -76,12 +77,14 @@ function minerChange(access: NodeAccess, { remove, add, key }: Proposal<'changeM
     if (key !== undefined) throw invalidParams('key: requires "add"');
     return change;
   }
+
   const member = accountOf(access, add);
   const state = tipState(access);
   if (member >= state.memberCount()) throw invalidParams(`add: ${add} is not a member`);
   if (key === undefined && state.miners().some((miner) => miner.member === member)) {
     throw refusalOf({ code: 'AUTHORITY_DUPLICATE', message: `${accountName(member)} is already a miner` });
   }
+
   return { ...change, member, newKey: key === undefined ? state.member(member).key : keyOf(key) };
 }
 
@@ -91,6 +94,7 @@ function thresholdAfter(access: NodeAccess, proposal: Proposal<'changeRegulator'
   const { add, remove, threshold = regulatorThreshold, force } = proposal;
   const kept = regulators.filter((key) => !equalBytes(key, keyOf(remove))).length;
   if (add === undefined || threshold !== kept + 1 || force) return threshold;
+
   throw new WattmeshError({
     code: 'AUTHORITY_LOCKOUT',
     message: 'every later decree would need the new key, so a wrong key could never be corrected',

@@ -38,6 +38,7 @@ export async function readBlock(access: NodeAccess, node: HeaderNode): Promise<B
   if (node.height === 0) return { signedHeader: node.signed, transactions: [] };
   const block = access.core.chain.block(node.idHex) ?? (await access.store.block(node.height, node.id));
   if (block !== null) return block;
+
   requireKept(access.core.chain, node.height);
   throw notFound(
     'BLOCK',

@@ -62,15 +62,18 @@ export async function stepBook(queries: Queries, step: number): Promise<StepBook
   const orders = new Map<string, StepOrder>();
   const cancelled = new Set<string>();
   const contracts: Contract[] = [];
+
   const { base, tip } = await openView(queries);
   if (base.node.height > 0) {
     requireStep({ ...base, firstStep: openSteps(genesisOf(access), clockOf(base.node)).end }, step);
   }
+
   const [cleared] = await blocksOfStep(queries, step, tip);
   const clearing = cleared === undefined ? null : (await walk.digest(cleared)).steps.get(step)!.clearing;
   for (const node of await lookUp(access, TERMS.transactionsOfStep(step), cleared ?? tip)) {
     for (const { body, signatures } of (await readBlock(access, node)).transactions) {
       if (body.step !== step) continue;
+
       const id = toHex(transactionId({ body, signatures }));
       const order = orderIn(body, id);
       const contract = contractIn(body, id);
@@ -80,6 +83,7 @@ export async function stepBook(queries: Queries, step: number): Promise<StepBook
         cancelled.add(`${body.account}/${payloadOf(body, 'cancel').orderSequence}`);
     }
   }
+
   const isCancelled = ({ account, sequence }: StepOrder) => cancelled.has(`${account}/${sequence}`);
   const all = [...orders.values()];
   const listed = all.filter((order) => order.energyWh > 0 && !isCancelled(order));
@@ -103,9 +107,11 @@ export async function auctionOf(queries: Queries, { step, orders, clearing }: St
   const { access } = queries;
   const genesis = genesisOf(access);
   const state = tipState(access);
+
   const zoneOf = (account: number) => state.member(account).neighbourhood;
   let zones = 1;
   for (let i = 0; i < state.memberCount(); i++) zones = Math.max(zones, zoneOf(i) + 1);
+
   const wholesaleMicroEurPerKwh =
     clearing?.wholesaleMicroEurPerKwh ?? genesis.params.defaultWholesaleMicroEurPerKwh;
   const policy = clearing === null ? state.policy() : await policyOf(queries, step);
@@ -125,6 +131,7 @@ function compare(
   let fees = 0n;
   let fund = 0n;
   let revenue = 0n;
+
   for (const fill of auction.fills) {
     const { energyWh, buyerPriceMicroEurPerKwh: paid, sellerPriceMicroEurPerKwh: received } = fill;
     const limit = (row: number) => book.limitMicroEurPerKwh[row]!;
@@ -134,6 +141,7 @@ function compare(
     fund += valueNanoEur(energyWh, paid - received - fill.networkFeeMicroEurPerKwh);
     revenue += valueNanoEur(energyWh, received);
   }
+
   return {
     ...given,
     tradedWh: auction.tradedWh,
@@ -169,6 +177,7 @@ export function bookHandlers(queries: Queries): BookHandlers {
       const { clearing } = found;
       const { auction } = (await auctionOf(queries, found)).inForce;
       const state = tipState(access);
+
       return {
         step,
         cleared: clearing !== null,
@@ -192,6 +201,7 @@ export function bookHandlers(queries: Queries): BookHandlers {
       const found = await stepBook(queries, step);
       const { book, run, inForce } = await auctionOf(queries, found);
       const current = ruleName(found.clearing?.rule ?? inForce.rule);
+
       const rules = Object.entries(AUCTION_RULES).map(([name, rule]) =>
         compare(book, run(rule), { rule: name as Comparison['rule'], inForce: name === current }),
       );

@@ -28,19 +28,24 @@ export async function getCertificate(
   const step = asked.step ?? newest;
   const missing = (message: string) =>
     notFound('CERTIFICATE', message, `request the latest cleared step, ${newest}`);
+
   const cleared = await findClearing(queries, step);
   if (cleared === null) throw missing(`no orders of step ${step} were cleared on the main chain`);
+
   const { node, receipts, index } = cleared;
   const clearing = receipts.clearings[index]!;
   if (!hasCertificate(clearing)) {
     throw invalidParams(`step: only kda auctions have a certificate; step ${step} used another rule`);
   }
+
   const after = stateBeforeNext(queries, node, step);
   if (after === null) throw missing(`the clearing state of step ${step} has been pruned`);
+
   const parts = partsOf(after.state, step);
   const { trades } = receipts;
   const { orders, ...certificate } = certifyStep({ clearing, trades, ...parts });
   const proofs = [...ofReceipts(cleared), ...ofState(after, parts, step)];
+
   // The finality proofs of two blocks share one response.
   const maxFinalityHeaders = MAX_FINALITY_HEADERS / 2;
   return {

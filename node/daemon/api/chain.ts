@@ -63,6 +63,7 @@ function countAuthors(chain: Chain, finalityDepth: number): AuthorCounts {
   const finalHeight = chain.finalOnDisk().height;
   const last = lastCounts.get(chain);
   if (last?.tipHex === tip.idHex && last.finalHeight === finalHeight) return last;
+
   // A healthy chain shows a quorum well within this window; a partition or dead miners do not.
   const recent = authorsAbove(chain, Math.max(0, tip.height - QUORUM_LOOKBACK * finalityDepth));
   const counts = { tipHex: tip.idHex, finalHeight, aboveFinal: authorsAbove(chain, finalHeight), recent };
@@ -91,6 +92,7 @@ function infoOf(access: NodeAccess): Info {
   const final = chain.finalOnDisk();
   const stats = access.core.stats();
   const step = deliveringStep(access);
+
   return {
     chainName: chainName(access),
     genesisHash: chain.genesis.idHex,
@@ -124,6 +126,7 @@ function findNode(access: NodeAccess, { height = 'latest', hash }: Params<'chain
   const node =
     hash === undefined ? chain.mainChainAt(resolveHeight(chain, height)) : (chain.node(hash) ?? null);
   if (node !== null) return node;
+
   throw notFound(
     'BLOCK',
     hash === undefined ? `no block at height ${height} yet` : `unknown block ${hash}`,
@@ -139,6 +142,7 @@ async function getBlock(
   const node = findNode(access, params);
   const block = await readBlock(access, node);
   const entry = await walk.find(node);
+
   return {
     ...headerOf(node),
     marketClockMs: clockOf(node),
@@ -166,12 +170,14 @@ function pageOf(
   const tipHeight = chain.tip().height;
   const direction = order === 'asc' ? 1 : -1;
   const start = order === 'asc' ? (from ?? lowest) : Math.min(from ?? tipHeight, tipHeight);
+
   const nodes: HeaderNode[] = [];
   for (let height = start; nodes.length < limit; height += direction) {
     const node = height < lowest ? null : chain.mainChainAt(height);
     if (node === null) return { nodes, nextFrom: null };
     nodes.push(node);
   }
+
   const next = start + direction * nodes.length;
   return { nodes, nextFrom: next < lowest || next > tipHeight ? null : next };
 }
@@ -194,21 +200,25 @@ export function reorganisationOf(record: ReorgRecord): Result<'chain_getReorgs'>
 /** Runs one verification at a time: it is the most expensive read-only request. */
 function createVerify(access: NodeAccess): RpcHandlers['chain_verify'] {
   let running: { to: number; done: Promise<ChainVerification> } | null = null;
+
   return async (params) => {
     const { chain } = access.core;
     const [from, wanted] = [resolveHeight(chain, params.from), resolveHeight(chain, params.to)];
     const tipHeight = chain.tip().height;
     if ((from ?? 0) > tipHeight) throw invalidParams(`from: the tip is at height ${tipHeight}`);
     if ((from ?? 0) > (wanted ?? tipHeight)) throw invalidParams('from must not exceed to');
+
     if (running !== null && wanted !== undefined && wanted !== running.to) {
       throw limitExceeded('VERIFY_BUSY', 'another verification is running', 'retry when it has finished');
     }
+
     const startedMs = performance.now();
     if (running === null) {
       const to = Math.min(wanted ?? tipHeight, tipHeight);
       running = { to, done: access.verify({ to }) };
     }
     const mine = running;
+
     // Verification starts at the first stored block (genesis on an archive node), whatever `from` is.
     const first = firstKept(chain);
     try {
@@ -246,6 +256,7 @@ export function chainHandlers(queries: Queries): ChainHandlers {
       const { chain } = access.core;
       const from = resolveHeight(chain, params.from);
       if (from !== undefined) requireKept(chain, from);
+
       const { nodes, nextFrom } = pageOf(access, { ...params, from }, firstKept(chain));
       const at = asOf(access);
       const items = [];
@@ -259,6 +270,7 @@ export function chainHandlers(queries: Queries): ChainHandlers {
       const isGenesisOnly = from === 0 && (order === 'desc' || limit === 1);
       const first = isGenesisOnly ? 0 : chain.firstHeader();
       if (from !== undefined && from < first) requireKept(chain, Math.max(1, from));
+
       const { nodes, nextFrom } = pageOf(access, { ...params, from }, first);
       return { items: nodes.map(headerOf), nextFrom, asOf: asOf(access) };
     },

@@ -25,6 +25,7 @@ async function totalsOf(view: View, fromStep: number, toStep: number) {
   const start = await view.boundary(fromStep);
   const until = async (step: number) => combine((await view.boundary(step)).sums, start.sums, -1);
   const sums = await until(toStep + 1);
+
   const { nextToSettle } = view.state.market();
   const settled = toStep < nextToSettle ? sums : await until(Math.max(fromStep, nextToSettle));
   return {
@@ -76,11 +77,13 @@ async function blocksPerMiner(
     firstHeightAt(access.core.chain, deliveryStartMs(genesis, step), view.tip) - 1;
   const start = await view.totals(fromStep === undefined ? view.base.node.height : heightBefore(fromStep));
   const end = await view.totals(toStep === undefined ? view.tip.height : heightBefore(toStep + 1));
+
   const counts = new Map(genesis.miners.map(({ member }) => [member, 0]));
   for (const [author, total] of Object.entries(end.blocksByAuthor)) {
     const blocks = total - (start.blocksByAuthor[Number(author)] ?? 0);
     if (blocks > 0) counts.set(Number(author), blocks);
   }
+
   return [...counts]
     .sort(([a], [b]) => a - b)
     .map(([member, blocks]) => ({ member: accountName(member), blocks }));
@@ -98,6 +101,7 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
       const blocks = await blocksPerMiner(access, view, params);
       const { totals, netImportWh, outcome, residualWh } = await totalsOf(view, fromStep, toStep);
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
+
       return {
         fromStep,
         toStep,

@@ -62,6 +62,7 @@ function decisionsOf(access: NodeAccess, params: Params<'prosumer_getDecisions'>
       remedy: 'query a member node with a household; "wattmesh member status" shows whether it is admitted',
     });
   }
+
   const { kind } = params;
   const steps = cut(kind === 'negotiation' ? [] : agent.decisions(), params);
   const negotiations = cut(kind === 'step' ? [] : agent.negotiations(), params);

@@ -80,6 +80,7 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     () => requireTestnet(queries.access),
     async (access) => (await import('./dev/records.ts')).recordHandlers(access),
   );
+
   return {
     dev_getLinks: async (...call) => (await dev()).dev_getLinks(...call),
     dev_setLinks: async (...call) => (await dev()).dev_setLinks(...call),

@@ -63,22 +63,26 @@ function stepForecast(genesis: Genesis, state: StateStore, first: number, count:
   const current = state.policy();
   const pending = state.pendingPolicies();
   const window = createWindow(calendarOf(params, current), params.prediction);
+
   const newest = rows.reduce((latest, row) => Math.max(latest, row.stepPlus1 - 1), 0);
   const observed: Series = (step) =>
     rowAt(rows, ring, step)?.observedMicroEurPerKwh ??
     (step === newest ? openingWholesale(genesis, state) : null);
   const share: Series = (step) => rowAt(rows, ring, step)?.shareBps || null;
   const homes = sumRegisteredHomes(state);
+
   const wholesale: number[] = [];
   while (wholesale.length < count) {
     const from = { observed, newest, first: first + wholesale.length };
     wholesale.push(...forecastReferences(params.prediction, window, from).prices);
   }
+
   return wholesale.slice(0, count).map((wholesaleMicroEurPerKwh, i) => {
     const step = first + i;
     const policy = policyAt(current, pending, step);
     const predicted = policy === current ? predictedPrice(state, step) : null;
     const tariff = stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
+
     const asked = tariff.buyMicroEurPerKwh;
     const prior = rulesOfStep(state, step).predictsFromMarket
       ? priorShareBps(homes, window, { step, policy, prices: tariff })
@@ -95,10 +99,12 @@ function slotsOf(genesis: Genesis, nowMs: number, horizonMs: number, pricesOf: S
   const { calendarStartMs, stepNominalMs } = genesis.params;
   const stepOf = (utcMs: number) => Math.floor((utcMs - calendarStartMs) / stepNominalMs);
   const timestamp = (utcMs: number) => new Date(utcMs).toISOString().replace('.000', '');
+
   const fromMs = Math.floor(nowMs / QUARTER_MS) * QUARTER_MS;
   const first = stepOf(fromMs);
   const prices = pricesOf(first, stepOf(fromMs + horizonMs - 1) - first + 1);
   if (prices === null) return [];
+
   return Array.from({ length: horizonMs / QUARTER_MS }, (_, i) => {
     const startMs = fromMs + i * QUARTER_MS;
     const endMs = startMs + QUARTER_MS;
@@ -111,6 +117,7 @@ function slotsOf(genesis: Genesis, nowMs: number, horizonMs: number, pricesOf: S
       }
       return Math.round(sum / QUARTER_MS) / 1e6;
     };
+
     const times = { start: timestamp(startMs), end: timestamp(endMs) };
     return { ...times, import: mean('importMicroEurPerKwh'), export: mean('exportMicroEurPerKwh') };
   });

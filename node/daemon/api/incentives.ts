@@ -22,6 +22,7 @@ export function listIncentives(access: NodeAccess): Result<'regulator_listIncent
   const { first, end } = findAnnounceableSteps(genesis, access.core.clockMs());
   const expected = expectedIncentives(genesis, state);
   const stepMs = genesis.params.stepNominalMs;
+
   return {
     items: state.announced().map(({ step, ...announced }) => ({
       step,
@@ -52,6 +53,7 @@ export function announcementLines(
 ): string[] {
   const { timeZone, currency } = localeOf(state.policy());
   const termsOf = expectedTerms(genesis, state);
+
   const runs: { first: number; end: number; text: string }[] = [];
   for (const entry of entries) {
     const { policy, prices } = termsOf(entry.step);
@@ -61,10 +63,12 @@ export function announcementLines(
       return `${RATE_NAMES[field]} ${entry[field] / 1e6} ${currency}/kWh${cap}`;
     });
     const text = rates.join(', ') || 'no levy and no reward';
+
     const last = runs.at(-1);
     if (last?.end === entry.step && last.text === text) last.end++;
     else runs.push({ first: entry.step, end: entry.step + 1, text });
   }
+
   const timeOf = (step: number) =>
     new Date(calendarMs(genesis, step)).toLocaleString('sv', { timeZone }).slice(0, 16);
   return runs.map(

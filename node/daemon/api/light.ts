@@ -16,6 +16,7 @@ export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers
     findMethod(method)?.light ? handler : refuse(method),
   ]);
   const handlers = Object.fromEntries(entries) as RpcHandlers;
+
   return {
     ...handlers,
     billing_getActivity(params, context) {
@@ -26,6 +27,7 @@ export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers
       const checked = await all.chain_verify(params, context);
       const { member } = access.config;
       if (!checked.ok || member === null) return checked;
+
       // The member's receipts must add up to the balance that was proven.
       const id = accountName(member);
       const { firstStep } = await baseOf(access);
@@ -35,6 +37,7 @@ export function lightHandlers(access: NodeAccess, all: RpcHandlers): RpcHandlers
       );
       const { residualNanoEur, asOf } = statement;
       if (residualNanoEur === '0') return checked;
+
       const message = `receipts and balance of ${id} differ by ${residualNanoEur} nanoEUR`;
       return { ...checked, ok: false, firstFailure: { ...asOf, rule: 'LIGHT_BALANCE', message } };
     },

@@ -38,6 +38,7 @@ function levelsOf(orders: readonly OrderEntry[], side: number): Level[] {
   const levels = new Map<number, Level>();
   for (const order of orders) {
     if (order.side !== side || order.energyWh === 0) continue;
+
     const priceMicroEurPerKwh = order.limitMicroEurPerKwh;
     const level = getOrInsert(levels, priceMicroEurPerKwh, () => ({
       priceMicroEurPerKwh,
@@ -47,6 +48,7 @@ function levelsOf(orders: readonly OrderEntry[], side: number): Level[] {
     level.energyWh += order.energyWh;
     level.orders++;
   }
+
   const sign = side === BID ? -1 : 1;
   return [...levels.values()].sort((a, b) => sign * (a.priceMicroEurPerKwh - b.priceMicroEurPerKwh));
 }
@@ -64,11 +66,13 @@ function ownOrders(access: NodeAccess, account: number, step: number): OwnOrder[
     .filter((order) => order.account === account);
   for (const { sequence, order } of access.sealed?.committed(access.core, account, step) ?? [])
     own.push({ sequence, side: order?.side ?? null });
+
   for (const { transaction } of access.core.mempool.list()) {
     const { body } = transaction;
     if (kindOf(body) !== 'order' || body.step !== step || body.account !== account) continue;
     own.push({ sequence: body.sequence, side: payloadOf(body, 'order').side });
   }
+
   return own;
 }
 
@@ -80,6 +84,7 @@ function openStep(access: NodeAccess, account: number, side: number): number {
   for (let step = end - 1; step >= first && clockMs < sendWindow(genesis, step).untilMs; step--) {
     if (ownOrders(access, account, step).every((order) => order.side === side)) return step;
   }
+
   throw rejected(
     { code: 'ORDER_WINDOW_CLOSED', message: 'no open step accepts an order on this side of the book' },
     'retry in the next step, or specify a step',
@@ -92,6 +97,7 @@ function freeSequence(access: NodeAccess, account: number, step: number): number
   const taken = new Set(ownOrders(access, account, step).map((order) => order.sequence));
   for (let sequence = 1; sequence < orderQuota; sequence++) if (!taken.has(sequence)) return sequence;
   if (!taken.has(0)) return 0;
+
   throw rejected(
     { code: 'TX_OVER_QUOTA', message: `the quota of ${orderQuota} orders for step ${step} is exhausted` },
     'place the order in another step',
@@ -120,13 +126,16 @@ async function submitOrder(
       remedy: "use the member's node; node_info shows a node's account",
     });
   }
+
   const { energyWh, limitMicroEurPerKwh } = given;
   const side = given.side === 'buy' ? BID : ASK;
   const step = given.step ?? openStep(access, account, side);
   const sequence = freeSequence(access, account, step);
+
   const payload = { side, energyWh, limitMicroEurPerKwh };
   const order = createBody({ kind: 'order', step, account, sequence, payload });
   const body = sealIfRequired(access, order);
+
   const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
   const id = await submitChecked(access, { body, signatures: [signer.sign(message)] });
   return { id, status: 'pending', step, account: accountName(account), sequence };

@@ -26,12 +26,14 @@ async function register(access: NodeAccess): Promise<Result<'member_register'>> 
     const message = `this node is already member ${accountName(held)}`;
     throw refusalOf({ code: 'TX_DUPLICATE', message }, duplicate);
   }
+
   const { signer, member } = householdOf(access);
   const body = registrationBody(member, lastOpenStep(access));
   if (submittedRegistration(access.core, member.key) !== null) {
     const message = 'a registration for this key is already pending';
     throw refusalOf({ code: 'TX_DUPLICATE', message }, duplicate);
   }
+
   return { ...(await sendSigned(access, { body, signer, duplicate })), registration: toHex(bodyRoot(body)) };
 }
 
@@ -48,6 +50,7 @@ async function appeal(
       remedy: "use the member's node: wattmesh member status",
     });
   }
+
   const body = createBody({
     kind: 'appeal',
     step: lastOpenStep(access),
@@ -55,6 +58,7 @@ async function appeal(
     sequence: 0,
     payload: { action: fromHex(action)!, evidence: fromHex(evidence)! },
   });
+
   const duplicate = 'one appeal per step: see "wattmesh regulator actions", and try again in the next step';
   return { ...(await sendSigned(access, { body, signer, duplicate })), member: accountName(account) };
 }
@@ -73,6 +77,7 @@ function statusOf(access: NodeAccess): Result<'member_status'> {
     nextStep: state.market().nextToClear,
     asOf: asOf(access),
   };
+
   const { member } = access.config;
   if (member !== null && member < state.memberCount()) {
     const { suspendedUntilStep, connectionW, pvWp, batteryWh, creditLimitNanoEur } = state.member(member);
@@ -88,12 +93,14 @@ function statusOf(access: NodeAccess): Result<'member_status'> {
       suspendedUntilStep,
     };
   }
+
   if (key === null) return unknown;
   const waits = waitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
   if (waits !== undefined) {
     const registrationUntilStep = waits.step + REGISTRATION_STEPS;
     return { ...unknown, status: 'registered', registration: toHex(waits.id), registrationUntilStep };
   }
+
   const sent = submittedRegistration(access.core, key);
   return sent === null ? unknown : { ...unknown, status: 'submitted', registration: toHex(bodyRoot(sent)) };
 }

@@ -40,6 +40,7 @@ async function send<K extends 'declare' | 'meter'>(access: NodeAccess, kind: K, 
   const body = createBody({ kind, step: lastOpenStep(access), account, sequence: 0, payload });
   const unsupported = checkTransactionVersion(tipState(access), body);
   if (unsupported !== null) throw refusalOf(unsupported);
+
   const duplicate = 'a member can make one such change per step: try again in the next step';
   return {
     ...(await sendSigned(access, { body, signer: access.signer!, duplicate })),
@@ -55,6 +56,7 @@ export function membershipHandlers(queries: Queries): Handlers {
       const account = ownAccount(access);
       const state = tipState(access);
       const leaveStep = leaveStepOf(access, departure, findDepartureStep(state, account));
+
       return {
         ...(await send(access, 'declare', buildAmendment(account, { leaveStep }))),
         fromStep: leaveStep === NEVER ? null : leaveStep,

@@ -44,11 +44,13 @@ export function meterChangeOf(
   if (access.config.metering === null) {
     throw invalid('this node reads no meter', 'set "metering" in node.json; see docs/guides/meters.md');
   }
+
   const isReplaced = record !== null && isReplacement(record);
   if (closing === undefined) {
     if (!isReplaced) return { closing: NO_ENERGY, opening, base: NO_ENERGY };
     throw invalid('the first meter has been replaced', 'use: wattmesh member replace-meter --correct');
   }
+
   if (record === null) {
     throw invalid('the old meter has no opening register', 'record it first: wattmesh member open-meter');
   }
@@ -56,9 +58,11 @@ export function meterChangeOf(
   if (!correct && isReplaced && isWithin(record.closing, closing, 0)) {
     throw invalid('this replacement is already recorded', 'add --correct to change its figures');
   }
+
   const offset = offsetOf(correct ? { ...record, opening: record.closing } : record);
   const genesis = genesisOf(access);
   const stepWh = connectionLimitWh(genesis, settled.connectionW);
+
   // The gateway may have counted the new meter for a while, or missed the old one's last hours.
   const slackWh = stepWh * stepsPerDay(genesis);
   const start = correct ? NO_ENERGY : record.base;
@@ -66,6 +70,7 @@ export function meterChangeOf(
     (name) => Math.max(start[name], offset[name], settled[name] - slackWh) - offset[name],
   );
   checkClosing(closing, least, 2 * slackWh + stepWh * (state.market().nextToClear - settled.nextStep));
+
   return { closing, opening, base: eachRegister((name) => closing[name] + offset[name]) };
 }
 
@@ -75,6 +80,7 @@ export function meterStatus(access: NodeAccess, account: number): Result<'member
     .meterRecords()
     .find(({ member }) => member === account);
   if (record === undefined) return null;
+
   return {
     opening: record.opening,
     closing: isReplacement(record) ? record.closing : null,
@@ -86,12 +92,14 @@ export function meterStatus(access: NodeAccess, account: number): Result<'member
 async function departedAt(queries: Queries, account: number): Promise<number | null> {
   const { status } = tipState(queries.access).member(account);
   if (status === STATUS.active) return null;
+
   const list = createActionList(queries);
   const filter = {
     member: accountName(account),
     kind: status === STATUS.left ? 'left' : 'expelled',
     limit: 1,
   } as const;
+
   let page = await list(filter);
   while (page.items.length === 0 && page.nextCursor !== null)
     page = await list({ ...filter, cursor: page.nextCursor });
@@ -116,10 +124,12 @@ export async function priceFinalReading(
       'see: wattmesh regulator actions',
     );
   }
+
   const settled = settledMeter(state, index);
   const fromStep = settled.nextStep;
   if (fromStep >= untilStep)
     throw invalid(`${member} has sent its final reading`, 'nothing needs to be booked');
+
   const offset = settled.record ? offsetOf(settled.record) : NO_ENERGY;
   const last = eachRegister((name) => settled[name] - offset[name]);
   checkClosing(
@@ -127,12 +137,14 @@ export async function priceFinalReading(
     last,
     connectionLimitWh(genesisOf(access), settled.connectionW) * (untilStep - fromStep),
   );
+
   const { importWh, exportWh } = eachRegister((name) => params.closing[name] - last[name]);
   const account = state.account(index);
   const amount =
     valueNanoEur(settled.substitutedWh, account.worstRefundMicroEurPerKwh) +
     valueNanoEur(exportWh, account.worstSellMicroEurPerKwh) -
     valueNanoEur(importWh, account.worstBuyMicroEurPerKwh);
+
   return {
     member,
     amountNanoEur: String(amount),

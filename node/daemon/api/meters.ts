@@ -29,6 +29,7 @@ function listed(metering: Metering) {
     const { meterId, map } = meter;
     const latest = metering.store.latest(meterId);
     const close = metering.store.lastClose(meterId);
+
     return {
       meterId,
       payload: map,
@@ -56,6 +57,7 @@ function findMeter(metering: Metering | undefined, meterId: string | undefined) 
   if (metering !== undefined && wanted !== undefined && known.includes(wanted)) {
     return { store: metering.store, wanted };
   }
+
   throw notFound(
     'METER',
     `this node has no meter ${wanted ?? 'configured'}`,
@@ -70,6 +72,7 @@ export function meterHandlers({ access }: Queries): MeterHandlers {
       if (metering === undefined) {
         return { broker: null, isConnected: false, meters: [], outcomes: {}, syncP99Ms: null };
       }
+
       return {
         broker: metering.url,
         isConnected: metering.isConnected(),
@@ -88,6 +91,7 @@ export function meterHandlers({ access }: Queries): MeterHandlers {
       const latest = store.latest(wanted);
       const readings: TopicData<'meter'>[] = [];
       if (latest === null) return { readings };
+
       const before = await store.readingAt(wanted, latest.atMs - HOUR_MS);
       const range = { after: before?.sequence ?? -1, through: latest.sequence };
       for await (const reading of store.readings(wanted, range)) readings.push(meterEvent(reading));

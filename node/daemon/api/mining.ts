@@ -39,6 +39,7 @@ export function miningHandlers({ access }: Queries): MiningHandlers {
     mining_getInfo() {
       const stats = minerOf(access)?.stats() ?? null;
       const { blocksMined, blocksStale } = access.core.stats();
+
       return {
         enabled: stats !== null && access.core.mining(),
         member: author(access),

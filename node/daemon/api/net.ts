@@ -18,6 +18,7 @@ export function netHandlers({ access }: Queries): NetHandlers {
         .arrivals()
         .filter(({ author }) => author !== own)
         .map(({ height, hash, author, delayMs }) => ({ height, hash, author: nameOf(author), delayMs }));
+
       const sorted = blocks.map(({ delayMs }) => delayMs).sort((a, b) => a - b);
       return {
         medianMs: sorted[Math.floor((sorted.length - 1) / 2)] ?? null,

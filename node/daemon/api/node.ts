@@ -28,6 +28,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
   const waiting = access.store.waiting();
   const damaged = access.damage().filter((damage) => !damage.repaired).length;
   const genesisWait = describeGenesisWait(access);
+
   return {
     live: true,
     ready: unready.length === 0 && waiting === null,

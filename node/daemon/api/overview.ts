@@ -21,6 +21,7 @@ function energyOf({ step, sharedWh, members }: StepOutcome, homeOf: ReturnType<t
   const gridWh = sum(members.map((own) => own.netImportWh - Math.sign(own.netImportWh) * own.sharedWh));
   const homes = members.flatMap(({ member }) => homeOf?.(accountName(member), step) ?? []);
   if (homes.length < members.length) return { ...UNKNOWN, sharedWh, gridWh };
+
   return {
     sharedWh,
     gridWh,
@@ -57,6 +58,7 @@ export async function getOverview(
     const all = (await outcomesIn(queries, node, view.policies)).filter(({ step }) => step >= firstStep);
     for (const settled of member === null ? all : ofMember(all, member)) latest.set(settled.step, settled);
   }
+
   const { lab } = access.config;
   const homeOf = lab === null ? null : readHomes(resolve(access.dataDir, lab));
   const day = Array.from({ length }, (_, i) => {
@@ -68,6 +70,7 @@ export async function getOverview(
       ...(settled ? energyOf(settled, homeOf) : UNKNOWN),
     };
   });
+
   const outcome = outcomeOf(sums, member);
   const fund = view.state.systemBalance(FUND);
   return {

@@ -37,6 +37,7 @@ function sharesOf(access: NodeAccess, given: NonNullable<SharingChange['sharesBp
   const shares = new Map(
     Array.isArray(given) ? given.map((bps, member) => [accountName(member), bps]) : Object.entries(given),
   );
+
   const members = new Set(Array.from({ length: tipState(access).memberCount() }, (_, i) => accountName(i)));
   for (const name of shares.keys()) {
     if (!members.has(name))
@@ -44,6 +45,7 @@ function sharesOf(access: NodeAccess, given: NonNullable<SharingChange['sharesBp
         `tariff.sharing.sharesBps: ${name} is not a member (p-0000 to ${accountName(members.size - 1)})`,
       );
   }
+
   return Array.isArray(given) ? given : [...members].map((name) => shares.get(name) ?? 0);
 }
 
@@ -89,6 +91,7 @@ export function changedPolicy(access: NodeAccess, policy: Policy, change: Policy
   if (local !== undefined && !isTimeZone(local.timeZone)) {
     throw invalidParams('tariff.local.timeZone: expected an IANA name, such as Europe/Dublin');
   }
+
   return {
     ...policy,
     ...defined(rest),

@@ -49,6 +49,7 @@ async function newest(
   const [issue] = await newestPredictions(queries, { count: 1 });
   const prediction = issue === undefined ? null : await predictionOf(queries, issue, account);
   if (issue !== undefined && prediction !== null) return { issue, prediction };
+
   throw noPrediction(
     issue === undefined
       ? 'no step has been settled yet'
@@ -72,6 +73,7 @@ async function getCurrent(
 ): Promise<Result<'price_getCurrent'>> {
   const account = accountAsked(queries, member);
   const latest = await newest(queries, account);
+
   const step = Math.max(0, deliveringStep(queries.access));
   // A chain's first steps have no prediction: fall back to the first target.
   const { prediction, i } = (await findTarget(queries, account, { step })) ?? { ...latest, i: 0 };
@@ -132,6 +134,7 @@ async function getForecast(
   const ascending = [...points].sort(
     (a, b) => a.priceMicroEurPerKwh - b.priceMicroEurPerKwh || a.step - b.step,
   );
+
   return {
     member: shownName(account),
     issuedStep: prediction.issuedStep,
@@ -149,6 +152,7 @@ async function getHistory(
   const to = toStep ?? Number.MAX_SAFE_INTEGER;
   // A step is first predicted up to a day of target steps in advance.
   const issues = await newestPredictions(queries, { to, count: limit + 1 + PREDICTION_STEPS });
+
   const items: Result<'price_getHistory'>['items'] = [];
   for (const issue of issues.slice(0, limit)) {
     const { settled } = issue.inputs;
@@ -164,6 +168,7 @@ async function getHistory(
       demandWh: settled.demandWh,
     });
   }
+
   const next = issues[limit];
   return {
     member: shownName(account),
@@ -201,11 +206,13 @@ async function getAccuracy(
   const account = accountAsked(queries, member);
   const perDay = stepsPerDay(genesisOf(queries.access));
   const issues = await newestPredictions(queries, { count: steps + 2 * PREDICTION_STEPS + perDay });
+
   const realised = new Map<number, number>();
   for (const issue of issues) {
     const price = await realisedOf(queries, issue, account);
     if (price !== null) realised.set(issue.step, price);
   }
+
   const compared = issues.slice(0, steps);
   const toStep = compared[0]?.step ?? null;
   const fromStep = compared.at(-1)?.step ?? null;
@@ -216,24 +223,29 @@ async function getAccuracy(
     sameTime: noErrors(),
     modelSameTime: noErrors(),
   }));
+
   let last: number | undefined;
   for (const issue of [...issues].reverse()) {
     last = realised.get(issue.step) ?? last;
     const prediction = await predictionOf(queries, issue, account);
     if (prediction === null || last === undefined) continue;
+
     for (const [i, row] of horizons.entries()) {
       const target = prediction.firstTargetStep + i;
       const price = target >= (fromStep ?? 0) ? realised.get(target) : undefined;
       if (price === undefined) continue;
+
       const predicted = prediction.pricesMicroEurPerKwh[i]!;
       addError(row.model, predicted, price);
       addError(row.last, last, price);
+
       const sameTime = realised.get(target - perDay * Math.ceil((target - issue.step) / perDay));
       if (sameTime === undefined) continue;
       addError(row.sameTime, sameTime, price);
       addError(row.modelSameTime, predicted, price);
     }
   }
+
   return {
     member: shownName(account),
     fromStep,
@@ -277,10 +289,12 @@ async function explain(
   const { issue, prediction, i } = await targetOf(queries, account, { step, issuedStep });
   const { inputs, node } = issue;
   const { params } = genesisOf(queries.access);
+
   const factors: Explained[] = explainCommunity(inputs, params.prediction, i).map((one) => ({
     ...one,
     reason: REASONS[one.factor],
   }));
+
   let running = issue.community.pricesMicroEurPerKwh[i]!;
   let product = 10_000;
   for (let k = 0; account !== NOBODY && k < HOUSEHOLD_FACTORS; k++) {
@@ -291,6 +305,7 @@ async function explain(
     const factor = FACTOR_NAMES[k]!;
     factors.push({ factor, factorBps, priceMicroEurPerKwh: running, reason: REASONS[factor] });
   }
+
   return {
     member: shownName(account),
     issuedStep: issue.step,

@@ -55,6 +55,7 @@ export function proofRow(
   const { access } = queries;
   const { subject, node, encoded, proof } = proven;
   const following = headersAbove(queries, node, headers);
+
   return {
     subject,
     leaf: toHex(proof.leaf),
@@ -144,6 +145,7 @@ async function ofTrade(queries: Queries, id: string): Promise<Proven> {
   if (found === null) {
     throw notFound('TRADE', `trade ${id} not found on the main chain`, 'market_listTrades lists the ids');
   }
+
   const { node, index, entry } = found;
   const { receipts } = entry;
   return {
@@ -160,6 +162,7 @@ async function ofTransaction(queries: Queries, id: string): Promise<Proven> {
     requireWholeChain(queries.access.core.chain, `transaction ${id}`);
     throw notFound('TX', `transaction ${id} not found on the main chain`, 'check its status with tx_get');
   }
+
   const { node, index, transactions } = found;
   return {
     subject: 'transaction',
@@ -175,6 +178,7 @@ async function ofSettlement(
 ): Promise<Proven> {
   const account = accountOf(queries.access, member);
   const nodes = await blocksOfStep(queries, step);
+
   // The last of a step's blocks is the one that settled it, if any did.
   const node = nodes.at(-1);
   const receipts = node === undefined ? null : (await queries.walk.receipts(node)).receipts;
@@ -187,6 +191,7 @@ async function ofSettlement(
       "check the step's phase with market_getStep; settlement starts the step after a member joins",
     );
   }
+
   return {
     subject: 'settlement',
     node,
@@ -205,11 +210,13 @@ async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): 
     (id === null ||
       equalBytes(action.transaction, id) ||
       equalBytes(RegulatorAction.hashTreeRoot(action), id));
+
   const term = id === null ? actionTerm(given.kind) : TERMS.id(id);
   for await (const node of findBlocks(access, term, { order: 'desc' })) {
     const { receipts } = await walk.receipts(node);
     const index = receipts.actions.findLastIndex(fits);
     if (index < 0) continue;
+
     return {
       subject: 'action',
       node,
@@ -217,6 +224,7 @@ async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): 
       proof: proveReceipt(node.signed.header, receipts, { subject: 'action', index }),
     };
   }
+
   requireWholeChain(access.core.chain, 'the action');
   throw notFound(
     'ACTION',
@@ -230,12 +238,14 @@ function stateNode({ access }: Queries, height: NamedHeight | undefined): Header
   const { chain } = access.core;
   const final = chain.final().height;
   const tip = chain.tip().height;
+
   // Block 0 is unsigned, so it proves nothing.
   const first = Math.max(1, firstState(chain));
   const asked = height ?? (final === first ? 'final' : 'latest');
   // The final block on disk can lag behind this one, and its state is then gone.
   const wanted = typeof asked === 'number' ? asked : { final, latest: tip }[asked];
   if (wanted >= first && wanted <= tip) return chain.mainChainAt(wanted)!;
+
   throw invalidParams(
     tip === 0
       ? 'height: only block 0 exists, and it is unsigned'
@@ -249,11 +259,13 @@ function ofBalance(queries: Queries, { account: name, height }: NonNullable<Aske
   const account = accountOf(queries.access, name);
   const { state } = chain.execution(node);
   const { header } = node.signed;
+
   if (isSystemAccount(account)) {
     const subject = 'system-balance';
     const proof = proveState(header, state.tree(), { subject, index: account - SYSTEM_ACCOUNT_BASE });
     return { subject, node, encoded: encode(Balance, state.systemBalance(account)), proof };
   }
+
   if (account >= state.memberCount()) {
     throw notFound('PROSUMER', `${name} was not a member at block ${node.height}`, 'request a later height');
   }

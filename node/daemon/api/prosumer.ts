@@ -40,6 +40,7 @@ export function memberStatusOf(member: { status: number; suspendedUntilStep: num
 function prosumerOf({ state, openStep, miners }: Reading, index: number): Prosumer {
   const member = state.member(index);
   const account = state.account(index);
+
   return {
     id: accountName(index),
     neighbourhood: member.neighbourhood,
@@ -80,12 +81,14 @@ export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
         const isWanted =
           neighbourhood === undefined || reading.state.member(index).neighbourhood === neighbourhood;
         if (!isWanted) continue;
+
         if (items.length === limit) {
           nextCursor = accountName(index);
           break;
         }
         items.push(prosumerOf(reading, index));
       }
+
       return { items, nextCursor, asOf: asOf(access) };
     },
     prosumer_listNames: () => ({ items: listTestnetHomes(genesisOf(access)), asOf: asOf(access) }),
@@ -98,6 +101,7 @@ export function prosumerHandlers({ access }: Queries): ProsumerHandlers {
           'community_getKpis has the balances of such accounts',
         );
       }
+
       const reading = read(access);
       const member = reading.state.member(index);
       const account = reading.state.account(index);

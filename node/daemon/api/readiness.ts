@@ -20,8 +20,10 @@ export function notReadyReasons(core: Core, network: Network): string[] {
   if (network.peers().length === 0) reasons.push('no peers');
   else if (network.meshPeers('block').length === 0) reasons.push('no peers in the gossip mesh');
   reasons.push(...refusedByPeers(network));
+
   const behind = core.chain.bestHeader().height - core.chain.tip().height;
   if (behind > 2) reasons.push(`${behind} blocks behind the best known header`);
+
   const unsafe = core.chain.safeMode();
   if (unsafe !== null) reasons.push(`safe mode: ${unsafe}`);
   return reasons;

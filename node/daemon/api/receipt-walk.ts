@@ -37,17 +37,21 @@ export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk 
   const find = async (node: HeaderNode): Promise<BlockReceipts | null> => {
     const known = decoded.get(node.idHex);
     if (known !== undefined) return known;
+
     const receipts = await read(chain, store, node);
     if (receipts === null) return null;
+
     const ids: string[] = [];
     const tradeId = (index: number) => (ids[index] ??= toHex(Trade.hashTreeRoot(receipts.trades[index]!)));
     const entry = { receipts, tradeId };
     decoded.set(node.idHex, entry);
     return entry;
   };
+
   const receipts = async (node: HeaderNode): Promise<BlockReceipts> => {
     const found = await find(node);
     if (found !== null) return found;
+
     requireKept(chain, node.height);
     throw new WattmeshError({
       code: 'RECEIPTS_MISSING',
@@ -56,6 +60,7 @@ export function createReceiptWalk(chain: Chain, store: ChainStore): ReceiptWalk 
       details: { height: node.height, hash: node.idHex },
     });
   };
+
   const digest = async (node: HeaderNode): Promise<BlockDigest> => {
     const known = digests.get(node.idHex);
     if (known !== undefined) return known;
@@ -71,6 +76,7 @@ async function read(chain: Chain, store: ChainStore, node: HeaderNode): Promise<
   if (node.height === 0) return emptyReceipts();
   const stored = await store.receipts(node.id);
   if (stored !== null) return stored;
+
   // The write may still be pending; a recent block can be executed from memory.
   if (node.height <= firstState(chain) || chain.mainChainAt(node.height) !== node) return null;
   const { receipts } = chain.execution(node);

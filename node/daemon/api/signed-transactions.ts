@@ -77,6 +77,7 @@ export async function sendSigned(
   const { body, signer, duplicate } = given;
   const foreseen = precheck(access, body);
   if (foreseen !== null) throw refusalOf(foreseen, duplicate);
+
   const message = transactionMessage(access.core.chain.rules.genesisRoot, body);
   const { idHex, violation } = await access.submit({ body, signatures: [signer.sign(message)] });
   if (violation !== null) throw refusalOf(violation, duplicate);

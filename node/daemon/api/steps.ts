@@ -32,6 +32,7 @@ export function phaseOf(access: NodeAccess, step: number): StepPhase {
   const genesis = genesisOf(access);
   const clockMs = access.core.clockMs();
   if (step < tipState(access).market().nextToSettle) return 'settled';
+
   const orders = orderWindow(genesis, step);
   const readings = readingWindow(genesis, step);
   if (clockMs < orders.fromMs) return 'waiting';
@@ -47,12 +48,14 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
   if (!Number.isSafeInteger(readings.untilMs) || !Number.isSafeInteger(calendarMs(genesis, step))) {
     throw invalidParams(`step: ${step} is too far in the future`);
   }
+
   const state = tipState(access);
   const market = state.market();
   const openOrders = state.orders(step).filter((order) => order.energyWh > 0).length;
   const phase = phaseOf(access, step);
   const { totals, clearing, feederCheck, settled } = await totalsOf(access, step);
   const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
+
   return {
     step,
     phase,
@@ -80,6 +83,7 @@ async function totalsOf(access: NodeAccess, step: number) {
   const { walk } = queries;
   const view = await openView(queries);
   const nodes = await blocksOfStep(queries, step, view.tip);
+
   const totals = zeroTotals();
   let clearing: ClearingReceipt | null = null;
   let feederCheck: FeederCheck | null = null;
@@ -90,6 +94,7 @@ async function totalsOf(access: NodeAccess, step: number) {
     clearing ??= part.clearing;
     feederCheck ??= part.feederCheck;
   }
+
   const outcomes = nodes.length === 0 ? [] : await outcomesIn(queries, nodes.at(-1)!, view.policies);
   const settled = outcomes.find((outcome) => outcome.step === step);
   return { totals, clearing, feederCheck, settled };

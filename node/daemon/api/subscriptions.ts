@@ -32,10 +32,12 @@ export function createEvents(
     if (notice.disconnected.length > 0 && latest !== undefined) {
       server.emit('reorg', reorganisationOf(latest));
     }
+
     for (const { node } of notice.connected) {
       if (!hasClients()) break;
       server.emit('newBlock', await readSummary(queriesOf(access), node));
     }
+
     for (const step of changedSteps(access, phases)) {
       if (hasClients() && step >= (await firstListedStep(access)))
         server.emit('newStep', await stepStateOf(access, step));
@@ -54,6 +56,7 @@ function changedSteps(access: NodeAccess, phases: Map<number, StepPhase>): numbe
   const { end } = openSteps(access.core.chain.rules.genesis, access.core.clockMs());
   const settled = tipState(access).market().nextToSettle;
   const first = Math.min(settled, ...phases.keys());
+
   const changed: number[] = [];
   for (let step = first; step < end; step++) {
     const phase = phaseOf(access, step);
@@ -61,5 +64,6 @@ function changedSteps(access: NodeAccess, phases: Map<number, StepPhase>): numbe
     if (phase === 'settled') phases.delete(step);
     else phases.set(step, phase);
   }
+
   return changed;
 }

@@ -30,8 +30,10 @@ export function encodeCursor({ height, hash, index }: Position): string {
 export function decodeCursor(queries: Queries, cursor: string): Position {
   const match = /^(\d{1,10})\.(\d{1,6})\.([0-9a-f]{64})$/.exec(cursor);
   if (match === null) throw invalidParams('cursor: invalid for this method');
+
   const position = { height: Number(match[1]), index: Number(match[2]), hash: match[3]! };
   if (queries.access.core.chain.mainChainAt(position.height)?.idHex === position.hash) return position;
+
   throw new WattmeshError({
     code: 'CURSOR_CONFLICT',
     message: `block ${position.height} of the cursor is no longer on the main chain`,
@@ -46,10 +48,12 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
   const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
   const matches = matcher(queries, filter);
   const isAscending = filter.order === 'asc';
+
   const items: Page['items'] = [];
   let nextCursor: string | null = null;
   for await (const node of candidates(queries, filter, start)) {
     if ((await walk.digest(node)).tradeCount === 0) continue;
+
     const entry = await walk.receipts(node);
     for (const index of indices(entry, node.height === start?.height ? start.index : null, isAscending)) {
       if (!matches(entry.receipts.trades[index]!)) continue;
@@ -60,6 +64,7 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
       items.push(rowOf(queries, node, { entry, index }));
     }
   }
+
   return { items, nextCursor, asOf: asOf(access) };
 }
 

@@ -43,16 +43,19 @@ export interface Included {
 export async function findIncluded(queries: Queries, idHex: string): Promise<Included | null> {
   const { access } = queries;
   const { chain } = access.core;
+
   const last = access.transactionStatus(idHex);
   const hint = last.status === 'included' ? chain.node(last.blockHash) : undefined;
   if (hint !== undefined && chain.mainChainAt(hint.height) === hint) {
     const found = await findIn(queries, hint, idHex);
     if (found !== null) return found;
   }
+
   for (const node of await lookUp(access, TERMS.id(fromHex(idHex)!))) {
     const found = await findIn(queries, node, idHex);
     if (found !== null) return found;
   }
+
   return null;
 }
 

@@ -16,6 +16,7 @@ export function treeHandlers({ access }: Queries): Pick<RpcHandlers, 'chain_getT
     mainChain,
     invalid: chain.isInvalid(node.idHex),
   });
+
   return {
     chain_getTree({ depth }) {
       const from = Math.max(1, chain.tip().height - depth + 1);

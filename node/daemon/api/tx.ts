@@ -34,6 +34,7 @@ async function get(queries: Queries, id: string): Promise<Row> {
     const nowhere = { blockHash: null, blockHeight: null, confirmations: 0 };
     return { ...row, status: 'pending', ...nowhere, asOf: asOf(access) };
   }
+
   const included = await findIncluded(queries, id);
   if (included !== null) {
     const { node, index, transactions } = included;
@@ -46,6 +47,7 @@ async function get(queries: Queries, id: string): Promise<Row> {
       asOf: asOf(access),
     };
   }
+
   const last = access.transactionStatus(id);
   if (last.status !== 'dropped') throw unknownTransaction(access, id);
   throw new WattmeshError({
@@ -63,11 +65,13 @@ export function txHandlers(queries: Queries): TxHandlers {
       const transaction = decodeTransaction(hex);
       const id = toHex(transactionId(transaction));
       if (access.core.mempool.get(id) !== undefined) return { id, status: 'pending' };
+
       // Resubmission is idempotent: a client that lost the response may retry.
       const last = access.transactionStatus(id);
       const node = last.status === 'included' ? access.core.chain.node(last.blockHash) : undefined;
       if (node !== undefined && confirmations(access, node) > 0)
         return { id, status: statusIn(queries, node) };
+
       return { id: await submitChecked(access, transaction), status: 'pending' };
     },
     ...timelineHandlers(queries),
@@ -78,6 +82,7 @@ export function txHandlers(queries: Queries): TxHandlers {
       const entries = access.core.mempool
         .list()
         .filter(({ transaction }) => speaker === undefined || senderNameOf(transaction.body) === speaker);
+
       return {
         items: entries.slice(0, limit).map(({ transaction, receivedMs }) => ({
           ...transactionOf(transaction),

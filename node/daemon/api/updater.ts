@@ -20,6 +20,7 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
   // A paced run is short, and few of its many light nodes are ever asked. A query sums what is missing.
   const isOnDemand =
     access.store.isLight === true && pacedSteps() !== undefined && access.config.chain.keepBlocks === null;
+
   let attempted = 0;
   let isRunning = false;
   let isStopped = false;
@@ -41,6 +42,7 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
   return {
     async update(): Promise<void> {
       if (isRunning || isOnDemand) return;
+
       isRunning = true;
       while (!isStopped && !isSyncing() && dueHeight() > attempted) {
         attempted = dueHeight();

@@ -52,6 +52,7 @@ function create(access: NodeAccess, fromStep: number): Inspection {
       remedy: 'for a later version use: wattmesh upgrade schedule',
     });
   }
+
   // Consensus accepts any step in a file, so a mistyped one would activate without notice.
   const genesis = genesisOf(access);
   const earliest = openSteps(genesis, access.core.clockMs()).end + 1 + genesis.params.timeLockSteps;
@@ -61,6 +62,7 @@ function create(access: NodeAccess, fromStep: number): Inspection {
       message: `step ${fromStep} is too early; step ${earliest} is the earliest`,
     });
   }
+
   const genesisHash = access.core.chain.genesis.idHex;
   return sign(access, {
     format: 'wattmesh-upgrade',

@@ -20,6 +20,7 @@ function argumentsOf(given: Params<'lab_act'>): string[] {
     if (sets === undefined) return [verb, '--halves'];
     return [verb, ...sets.map((side) => side.join(',')), ...(oneWay ? ['--one-way'] : [])];
   }
+
   const words = [verb, node!];
   if (verb === 'slow') words.push('--delay', String(delayMs ?? 300), '--jitter', String(jitterMs ?? 0));
   if (verb === 'skew' && (offsetMs ?? 0) >= 0) words.push(`${offsetMs ?? 0}ms`);
@@ -37,12 +38,14 @@ function runCommand(words: readonly string[]): Promise<{ exitCode: number; outpu
       detached: true,
       timeout: ACT_LIMIT_MS,
     });
+
     let output = '';
     const keep = (part: unknown) => {
       output = (output + String(part)).slice(-MAX_OUTPUT);
     };
     child.stdout.on('data', keep);
     child.stderr.on('data', keep);
+
     child.once('error', reject);
     child.once('close', (code) => done({ exitCode: code ?? 255, output }));
   });

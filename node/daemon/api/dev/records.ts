@@ -139,6 +139,7 @@ export function recordHandlers(access: NodeAccess): RecordHandlers {
       const { entries, damagedLines } = await readJournal();
       const decided = entries.filter((entry) => entry.event === 'policy');
       const reported = decided.filter(({ result }) => result.step < steps);
+
       return {
         damagedLines,
         fileHashes: [...new Set(reported.map(({ fileHash }) => fileHash))],

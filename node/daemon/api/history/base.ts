@@ -28,12 +28,14 @@ async function readBase(access: NodeAccess, node: HeaderNode): Promise<Base> {
   const genesis = genesisOf(access);
   const unopened = firstUnopenedStep(access, node);
   if (access.store.isLight) return { node, state: null, firstStep: unopened };
+
   const bytes = await access.store.snapshot(node.height, node.id);
   const state = bytes === null ? null : deserializeState(bytes);
   if (state === null) {
     const message = `the state at block ${node.height}, where this node's history begins, is not on disk`;
     throw new WattmeshError({ code: 'HISTORY_NOT_KEPT', message, remedy: ARCHIVE_REMEDY });
   }
+
   const { nextToClear, nextToSettle } = state.market();
   // Postings are booked to the step that settles next.
   const firstStep = Math.max(nextToClear, nextToSettle + 1, genesis.params.sealedOrders ? unopened : 0);
@@ -45,6 +47,7 @@ export async function baseOf(access: NodeAccess): Promise<Base> {
   const { chain } = access.core;
   const height = chain.baseHeight();
   const isKnown = () => bases.get(access)?.node.height === height;
+
   if (!isKnown()) {
     const base = await readBase(access, chain.mainChainAt(height)!);
     if (!isKnown()) bases.set(access, base);

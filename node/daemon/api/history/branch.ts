@@ -39,6 +39,7 @@ export function firstHeightAt(chain: Chain, clockMs: number, tip = chain.tip()):
     if (clockOf(blockAt(chain, tip, middle)) >= clockMs) high = middle;
     else low = middle + 1;
   }
+
   return low;
 }
 
@@ -76,8 +77,10 @@ export async function firstHeightOfStep(access: NodeAccess, step: number, tip: H
   const { chain } = access.core;
   // Postings made before the market opened belong to step 0.
   if (step === 0) return chain.baseHeight() + 1;
+
   const startMs = deliveryStartMs(chain.rules.genesis, step);
   if (clockOf(tip) < startMs) return tip.height + 1;
+
   const [cleared] = await lookUp(access, TERMS.step(step), tip);
   const isFirst =
     cleared && clockOf(cleared) >= startMs && clockOf(blockAt(chain, tip, cleared.height - 1)) < startMs;

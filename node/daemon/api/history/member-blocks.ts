@@ -35,6 +35,7 @@ async function lastActiveHeight(
     (sums.members[member]?.settledSteps ?? 0) + (blocksByAuthor[member] ?? 0);
   const total = activity(await view.totals());
   const idle = await firstRecord(view, heights, (totals) => activity(totals) === total);
+
   // Steps that were still open at that time can still forfeit a deposit.
   const step = Math.max(
     view.base.firstStep,
@@ -51,11 +52,13 @@ export async function* memberBlocks(
   { from, to }: Heights,
 ): AsyncGenerator<HeaderNode> {
   if (from > to) return;
+
   const seen = await firstRecord(view, { from, to }, ({ sums }) => member in sums.members);
   const first = Math.max(from, seen - TOTALS_INTERVAL);
   const last = isStillBilled(view.state, member)
     ? to
     : await lastActiveHeight(genesis, view, member, { from: first, to });
+
   yield* view.blocks('results', first, last);
   yield* view.blocks('billing', last + 1, to);
 }

@@ -24,8 +24,10 @@ async function clearingBlock(
     for (const node of nodes) if ((await walk.digest(node)).steps.get(step)?.clearing) return node;
     return null;
   };
+
   const indexed = await among(await lookUp(access, TERMS.step(step), settled));
   if (indexed !== null) return indexed;
+
   // Outcomes feed the stored totals, so scan the blocks instead of trusting a missing index entry.
   const first = firstHeightAt(chain, deliveryStartMs(genesisOf(access), step), settled);
   return (await among(blocksFrom(chain, first, settled))) ?? settled;
@@ -39,15 +41,18 @@ export async function outcomesIn(
 ): Promise<StepOutcome[]> {
   const { walk, outcomes } = queries;
   const genesis = genesisOf(queries.access);
+
   const read = async (step: number): Promise<StepOutcome> => {
     const cleared = await clearingBlock(queries, step, node);
     const blocks = await Promise.all(
       (cleared.height === node.height ? [node] : [cleared, node]).map(walk.receipts),
     );
+
     const isOfStep = (receipt: { step: number }) => receipt.step === step;
     const lines = blocks.flatMap(({ receipts }) => receipts.settlements.filter(isOfStep));
     const trades = blocks.flatMap(({ receipts }) => receipts.trades.filter(isOfStep));
     const clearing = blocks[0]!.receipts.clearings.find(isOfStep);
+
     let members = computeMemberOutcomes(lines, trades);
     if (clearing && members.some(({ standAloneNanoEur }) => standAloneNanoEur === null)) {
       const history = await policies(node);
@@ -61,10 +66,12 @@ export async function outcomesIn(
         );
       }
     }
+
     const sharedWh = sharedEnergyWh(lines.filter((_, i) => !members[i]!.isEstimated));
     const nettedWh = lines.reduce((sum, { sharing }) => sum + (sharing?.nettedBoughtWh ?? 0), 0);
     return { step, blockHash: node.idHex, sharedWh, nettedWh, members };
   };
+
   const steps: StepOutcome[] = [];
   for (const [step, { settled }] of (await walk.digest(node)).steps) {
     if (!settled) continue;
@@ -73,6 +80,7 @@ export async function outcomesIn(
     outcomes.set(key, outcome);
     steps.push(outcome);
   }
+
   return steps.sort((a, b) => a.step - b.step);
 }
 

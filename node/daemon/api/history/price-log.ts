@@ -46,6 +46,7 @@ async function predictionsOf(queries: Queries, node: HeaderNode): Promise<readon
   logs.set(queries, log);
   const known = log.get(node.idHex);
   if (known !== undefined) return known;
+
   const made = predictionsIn(node, (await queries.walk.receipts(node)).receipts);
   log.set(node.idHex, made);
   return made;
@@ -56,6 +57,7 @@ export async function* resultsDownFrom(queries: Queries, step: number): AsyncGen
   const { access } = queries;
   const { chain } = access.core;
   const tip = chain.tip();
+
   let to = tip.height;
   if (step < tipState(access).market().nextToSettle) {
     const settled = (await lookUp(access, TERMS.step(step), tip)).at(-1);
@@ -63,6 +65,7 @@ export async function* resultsDownFrom(queries: Queries, step: number): AsyncGen
     // The index lacks the steps of an outage.
     to = settled?.height ?? (await view.boundary(Math.max(step + 1, view.base.firstStep))).endHeight;
   }
+
   yield* findBlocks(access, TERMS.results, { to, order: 'desc' }, tip);
 }
 
@@ -73,6 +76,7 @@ export async function newestPredictions(
 ): Promise<IssuedPrediction[]> {
   const found: IssuedPrediction[] = [];
   const first = Math.max(from, (await baseOf(queries.access)).firstStep);
+
   for await (const node of resultsDownFrom(queries, to)) {
     if (found.length >= count) break;
     const issues = await predictionsOf(queries, node);
@@ -82,6 +86,7 @@ export async function newestPredictions(
       if (issue.step <= to && found.length < count) found.push(issue);
     }
   }
+
   return found;
 }
 

@@ -93,12 +93,14 @@ export async function policiesAt(
     if (history !== undefined) break;
     unread.unshift(changed);
   }
+
   history ??= policiesAtBase(queries, base, atBase?.origin === 0 && atBase.policyHeights.length === 0);
   for (const changed of unread) {
     history = history.copy();
     await history.follow(changed);
     policies.set(changed.idHex, history);
   }
+
   return history;
 }
 
@@ -174,12 +176,14 @@ async function addBlock(
     [node.author]: (before.blocksByAuthor[node.author] ?? 0) + 1,
   };
   if (isEmpty(accumulator, node)) return { ...before, blocksByAuthor };
+
   const { receipts } = await accumulator.queries.walk.receipts(node);
   const { actions, settlements, emptyRanges } = receipts;
   const changesPolicy = actions.some(({ kind }) =>
     ['policy', 'policy-in-force'].includes(ACTION_KINDS[kind]!),
   );
   const policyHeights = changesPolicy ? [...before.policyHeights, node.height] : before.policyHeights;
+
   const parts = await sumsIn(accumulator, node, policyHeights);
   return {
     origin: before.origin,
@@ -202,6 +206,7 @@ async function nearestTotals(accumulator: Accumulator, top: HeaderNode) {
   const { queries, base } = accumulator;
   const { core, store } = queries.access;
   accumulator.atBase ??= (await readTotals<RunningTotals>(store.raw, base.node)) ?? initialTotals(base);
+
   for (let height = top.height; height > base.node.height; ) {
     const node = blockAt(core.chain, top, height);
     const hasRecord = height % TOTALS_INTERVAL === 0;
@@ -211,12 +216,14 @@ async function nearestTotals(accumulator: Accumulator, top: HeaderNode) {
     if (totals?.origin === accumulator.atBase.origin) return { height, totals };
     height -= hasRecord ? TOTALS_INTERVAL : 1;
   }
+
   return { height: base.node.height, totals: accumulator.atBase };
 }
 
 async function accumulate(accumulator: Accumulator, top: HeaderNode, onRecord?: (height: number) => void) {
   const { core, store } = accumulator.queries.access;
   const nearest = await nearestTotals(accumulator, top);
+
   let { totals } = nearest;
   for (const node of blocksFrom(core.chain, nearest.height + 1, top)) {
     totals = await addBlock(accumulator, totals, node);
@@ -224,6 +231,7 @@ async function accumulate(accumulator: Accumulator, top: HeaderNode, onRecord?: 
     await writeTotals(store.raw, node, totals);
     onRecord?.(node.height);
   }
+
   accumulator.totals.set(top.idHex, totals);
   return totals;
 }

@@ -38,6 +38,7 @@ async function transactionsBefore(
   const { fromMs } = commitWindow(genesisOf(access), step);
   const all: Transaction[] = [];
   const { chain } = access.core;
+
   for (const node of blocksFrom(chain, firstHeightAt(chain, fromMs, cleared), cleared)) {
     if (node.height === cleared.height) break;
     all.push(...(await readBlock(access, node)).transactions);
@@ -50,6 +51,7 @@ export async function readEntries(queries: Queries, node: HeaderNode, history: P
   const { access, walk } = queries;
   const genesis = genesisOf(access);
   const { receipts, tradeId } = await walk.receipts(node);
+
   const sealed: { step: number; transactions: Transaction[]; earlier: SealedEntry[] }[] = [];
   for (const { step, unrevealed } of receipts.clearings) {
     if (unrevealed === 0 || genesis.params.depositNanoEur === 0n) continue;
@@ -59,6 +61,7 @@ export async function readEntries(queries: Queries, node: HeaderNode, history: P
     const earlier = state === null ? [] : listHiddenOrders({ state }, step);
     sealed.push({ step, earlier, transactions: await transactionsBefore(access, step, node) });
   }
+
   const linesOf = (member: number): Line[] => {
     const rules = { genesis, member, policyAtClearing: history.atClearing, policies: history.known() };
     return [
@@ -74,6 +77,7 @@ export async function readEntries(queries: Queries, node: HeaderNode, history: P
       ...buildPostingLines(rules, receipts.actions),
     ];
   };
+
   /** Every member that may have a line. */
   const members = (): number[] => {
     const accounts = [
@@ -85,5 +89,6 @@ export async function readEntries(queries: Queries, node: HeaderNode, history: P
     ];
     return [...new Set(accounts)].filter((account) => account < SYSTEM_ACCOUNT_BASE);
   };
+
   return { receipts, linesOf, members };
 }

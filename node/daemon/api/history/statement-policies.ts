@@ -58,6 +58,7 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
             unknownFromStep = Math.min(unknownFromStep, action.fromStep);
             continue;
           }
+
           const [entry] = waiting.splice(at, 1);
           enacted.push(entry!);
           past.unshift(entry!.policy);

@@ -71,6 +71,7 @@ export function combine(a: Sums, b: Sums, sign: 1 | -1): Sums {
 export function addOutcome(sums: Sums, step: StepOutcome): void {
   sums.sharedWh += step.sharedWh;
   sums.nettedWh += step.nettedWh;
+
   for (const outcome of step.members) {
     const { member, costNanoEur, standAloneNanoEur, sharedWh, nettedWh, isEstimated } = outcome;
     const own = memberSums(sums, member);
@@ -78,6 +79,7 @@ export function addOutcome(sums: Sums, step: StepOutcome): void {
     own.savingNanoEur += (standAloneNanoEur ?? 0n) - costNanoEur;
     own.sharedWh += sharedWh;
     own.nettedWh += nettedWh;
+
     own.settledSteps++;
     if (isEstimated) own.estimatedSteps++;
     else sums.netImportWh += Math.max(0, outcome.netImportWh);
@@ -91,6 +93,7 @@ export function outcomeOf(sums: Sums, member: number | null = null): Outcome {
   const settled = (own ? [own] : Object.values(sums.members)).filter(({ settledSteps }) => settledSteps > 0);
   const total = settled.reduce((sum, part) => combineFields(sum, part, 1), ZERO_MEMBER);
   const isPriced = total.unpricedSteps === 0;
+
   return {
     savingNanoEur: isPriced ? moneyToJson(total.savingNanoEur) : null,
     standAloneNanoEur: isPriced ? moneyToJson(total.costNanoEur + total.savingNanoEur) : null,

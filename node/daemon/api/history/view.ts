@@ -98,6 +98,7 @@ async function* readIndexedBlocks(
     found++;
     yield node;
   }
+
   if (found === expected) return;
 
   // The blocks may have been pruned during the query.

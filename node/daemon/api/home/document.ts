@@ -54,13 +54,16 @@ function tasksOf(access: NodeAccess, member: number, warnings: readonly Warning[
   const state = tipState(access);
   const tasks = new Set(warnings.flatMap(({ code }) => TASK_OF[code] ?? []));
   if (isCutOff(access)) tasks.add('offline');
+
   const dueMs = readingWindow(genesis, state.market().nextToSettle).untilMs;
   if (access.nowMs() > dueMs + LATE_BLOCKS * genesis.params.spacingMs) tasks.add('behind');
   for (const { code } of ownCreditWarnings(state, member)) {
     tasks.add(code === 'CREDIT_LOW' ? 'credit-low' : 'credit-exhausted');
   }
+
   const status = memberStatusOf(state.member(member), openSteps(genesis, access.core.clockMs()).first);
   if (status !== 'active') tasks.add(status === 'suspended' ? 'suspended' : 'ended');
+
   const isOrdered = state
     .pendingChanges()
     .some(
@@ -68,6 +71,7 @@ function tasksOf(access: NodeAccess, member: number, warnings: readonly Warning[
         change.member === member && (change.kind === CHANGE.expulsion || change.kind === CHANGE.appealed),
     );
   if (isOrdered) tasks.add('expulsion');
+
   return [...tasks];
 }
 
@@ -111,23 +115,27 @@ function createFigureReader(access: NodeAccess): (member: number, timeZone: stri
   const queries = queriesOf(access);
   const readEnergy = createEnergyReader();
   const boundaries = createLru<string, Sums>(CACHED_BOUNDARIES);
+
   const read = async (member: number, timeZone: string): Promise<Read> => {
     const view = await openView(queries);
     const sumsBefore = async (step: number): Promise<Sums> => {
       const key = `${view.base.node.height}/${step}`;
       const known = boundaries.get(key);
       if (known !== undefined) return known;
+
       const { sums, endHeight } = await view.boundary(step);
       if (endHeight < Math.min(view.tip.height, access.core.chain.finalOnDisk().height))
         boundaries.set(key, sums);
       return sums;
     };
+
     const subject: Subject = { queries, view, member, timeZone, sumsBefore };
     const { months, latest, account } = await readMonths(subject);
     const isRead = latest !== undefined && months[0]!.saving.basis !== 'no-readings';
     const energy = isRead ? await readEnergy(subject, latest) : null;
     return { figures: { months, energy, account }, isSimulated: isSimulated(access, latest?.fromStep ?? 0) };
   };
+
   let last: { tip: string; read: Promise<Read> } | null = null;
   return (member, timeZone) => {
     const tip = access.core.chain.tip().idHex;
@@ -144,6 +152,7 @@ export function createHomeDocument(
   warnings: () => readonly Warning[],
 ): () => Promise<HomeDocument> {
   const readFigures = createFigureReader(access);
+
   return async () => {
     const { member } = access.config;
     const { timeZone, currency } = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
@@ -159,6 +168,7 @@ export function createHomeDocument(
         tasks: isCutOff(access) ? ['offline'] : [],
       };
     }
+
     const tasks = tasksOf(access, member, warnings());
     const prices = tasks.includes('behind') || tasks.includes('ended') ? [] : pricesOf(access);
     return { timeZone, currency, prices, tasks, ...(await readFigures(member, timeZone)) };

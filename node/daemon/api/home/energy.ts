@@ -34,6 +34,7 @@ async function stepsIn({ queries, view, member }: Subject, node: HeaderNode): Pr
   const { receipts } = await queries.walk.receipts(node);
   const lines = receipts.settlements.filter((line) => line.member === member);
   if (lines.length === 0) return [];
+
   const outcomes = await outcomesIn(queries, node, view.policies);
   return lines.map(({ step, importWh, exportWh, correctedWh }) => {
     const { members } = outcomes.find((outcome) => outcome.step === step)!;
@@ -51,6 +52,7 @@ function outputWh({ queries: { access }, member }: Subject, steps: readonly Mete
     const outputs = steps.flatMap(({ step }) => homeOf(accountName(member), step)?.pvWh ?? []);
     return outputs.length === steps.length ? sum(outputs) : null;
   }
+
   if (steps.length === 0) return null;
   const startMs = (step: number): number => calendarMs(genesisOf(access), step);
   const samples = readSolarLog(dataFolder(dataDir).solar);
@@ -66,6 +68,7 @@ function sunOf(subject: Subject, steps: readonly MeteredStep[], exportWh: number
 
 export function createEnergyReader(): (subject: Subject, span: Span) => Promise<HomeEnergy> {
   let progress: Progress | null = null;
+
   return async (subject, { fromStep, untilStep }) => {
     const { queries, view, member } = subject;
     const key = `${member}/${fromStep}`;
@@ -73,12 +76,14 @@ export function createEnergyReader(): (subject: Subject, span: Span) => Promise<
       progress?.key === key && progress.height <= view.tip.height && progress.height >= view.base.node.height
         ? progress
         : { key, height: (await firstHeightOfStep(queries.access, fromStep, view.tip)) - 1, steps: [] };
+
     const finalHeight = Math.min(view.tip.height, queries.access.core.chain.finalOnDisk().height);
     const [final, recent]: [MeteredStep[], MeteredStep[]] = [[...known.steps], []];
     for await (const node of view.blocks('results', known.height + 1, view.tip.height)) {
       (node.height <= finalHeight ? final : recent).push(...(await stepsIn(subject, node)));
     }
     progress = { key, height: Math.max(known.height, finalHeight), steps: final };
+
     const steps = [...final, ...recent].filter(({ step }) => step >= fromStep && step < untilStep);
     const total = (field: keyof MeteredStep): number => sum(steps.map((step) => step[field]));
     return {

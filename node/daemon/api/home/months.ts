@@ -57,6 +57,7 @@ function recentMonths({ queries, view, timeZone }: Subject): MonthSpan[] {
   const genesis = genesisOf(queries.access);
   const spans: MonthSpan[] = [];
   let untilStep = view.state.market().nextToSettle;
+
   while (untilStep > view.base.firstStep && spans.length < MAX_MONTHS) {
     const month = localDateAt(calendarMs(genesis, untilStep - 1), timeZone).slice(0, 7);
     const whole = stepsOfMonth(genesis, month, timeZone);
@@ -64,11 +65,13 @@ function recentMonths({ queries, view, timeZone }: Subject): MonthSpan[] {
     spans.push({ month, fromStep, untilStep, isWhole: fromStep === whole.fromStep });
     untilStep = fromStep;
   }
+
   return spans;
 }
 
 async function ledgerFrom({ queries, view, member }: Subject, fromStep: number): Promise<Ledger> {
   const { genesis, genesisRoot } = queries.access.core.chain.rules;
+
   const postings: Line[] = [];
   const from = await firstHeightOfStep(queries.access, fromStep, view.tip);
   for await (const node of view.blocks('billing', from, view.tip.height)) {
@@ -76,6 +79,7 @@ async function ledgerFrom({ queries, view, member }: Subject, fromStep: number):
     const lines = buildPostingLines({ genesis, member }, receipts.actions);
     postings.push(...lines.filter(({ counterparty }) => counterparty !== FUND));
   }
+
   const hashOf = createHasher(toHex(genesisRoot));
   return { postings, corrections: listCorrections({ hashOf }, { member: accountName(member), postings }) };
 }
@@ -99,9 +103,11 @@ function savingOf(ledger: Ledger, span: MonthSpan, outcome: Outcome, final?: Fin
   if (span.isWhole && final?.untilStep === span.untilStep && settled.equals(final.differenceNanoEur)) {
     return { basis: 'final', standAloneNanoEur: final.standAloneNanoEur, savingNanoEur: final.savingNanoEur };
   }
+
   if (isCleared(ledger, span) || settled.parts.some(({ purpose }) => purpose === 'settlement')) {
     return { basis: 'settled-elsewhere' };
   }
+
   const { standAloneNanoEur, savingNanoEur } = outcome;
   if (standAloneNanoEur === null || savingNanoEur === null) return { basis: 'no-tariff' };
   return { basis: 'provisional', standAloneNanoEur, savingNanoEur };
@@ -114,13 +120,16 @@ async function monthOf(subject: Subject, ledger: Ledger, span: MonthSpan): Promi
   const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
   const outcome = outcomeOf(sums, member);
   if (outcome.members === 0) return null;
+
   const finals = readFinalSavings(dataFolder(queries.access.dataDir).billing, span.month);
   const charged = chargedFor(ledger, span, amountOf(sums, member));
   const saving = savingOf(ledger, span, outcome, finals[accountName(member)]);
+
   // A substituted reading can be 0, which must not be shown as a measurement.
   const { settledSteps, estimatedSteps } = sums.members[member]!;
   const { nextMeteredStep } = subject.view.state.account(member);
   const isUnread = estimatedSteps === settledSteps && nextMeteredStep <= span.untilStep - settledSteps;
+
   return {
     month: span.month,
     fromMs: calendarMs(genesis, span.fromStep),
@@ -136,6 +145,7 @@ async function revisedFor({ member, sumsBefore }: Subject, ledger: Ledger, span:
   const own = ledger.corrections.filter((entry) => overlaps(entry, span));
   const revisions = own.slice(own.findLastIndex(({ purpose }) => purpose === 'clearing') + 1);
   if (!isCleared(ledger, span) || revisions.length === 0) return 0n;
+
   const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
   // An invoice that equals the ledger's charge books no further clearing.
   if (isInvoiced(ledger, span, chargedFor(ledger, span, amountOf(sums, member)))) return 0n;
@@ -150,8 +160,10 @@ async function accountOf(
   const { view, member, sumsBefore } = subject;
   const { creditNanoEur, debitNanoEur } = view.state.account(member);
   const owed = debitNanoEur - creditNanoEur;
+
   const invoiced = spans.find((span) => isCleared(ledger, span));
   if (invoiced === undefined) return { openNanoEur: null, notInvoicedNanoEur: String(owed) };
+
   const later = combine((await view.totals()).sums, await sumsBefore(invoiced.untilStep), -1);
   const since = { fromStep: invoiced.untilStep, untilStep: Number.POSITIVE_INFINITY };
   let notInvoiced = chargedFor(ledger, since, amountOf(later, member));
@@ -165,12 +177,14 @@ export async function readMonths(
 ): Promise<{ months: HomeMonth[]; latest: MonthSpan | undefined; account: HomeAccount }> {
   const spans = recentMonths(subject);
   const ledger = await ledgerFrom(subject, spans.at(-1)?.fromStep ?? subject.view.base.firstStep);
+
   const months: HomeMonth[] = [];
   for (const span of spans) {
     const month = await monthOf(subject, ledger, span);
     // Only the first month is shown with its period, so another partly stored one would look complete.
     if (month !== null && (span.isWhole || months.length === 0)) months.push(month);
   }
+
   const latest = spans.find(({ month }) => month === months[0]?.month);
   return { months, latest, account: await accountOf(subject, ledger, spans) };
 }

@@ -44,6 +44,7 @@ function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendmen
   const { timeZone } = localeOf(state.policy());
   const timeOf = (step: number) => new Date(calendarMs(genesis, step)).toLocaleString('sv', { timeZone });
   const isMiner = state.miners().some(({ member }) => member === amendment.member);
+
   return [
     pvWp !== undefined && `PV ${pvWp} Wp`,
     batteryWh !== undefined && `battery ${batteryWh} Wh`,
@@ -60,6 +61,7 @@ function admissionLines(state: StateStore, body: TransactionBody): string[] {
   const { registration, terms } = readAdmission(body);
   const found = state.registrations().find(({ id }) => equalBytes(id, registration));
   if (found === undefined) return [`registration ${toHex(registration)}`];
+
   const { key, connectionW, creditLimitNanoEur } = { ...found.member, ...terms };
   return [
     `registration ${toHex(registration)}`,
@@ -74,6 +76,7 @@ function authorityLines(state: StateStore, change: AuthorityChange): string[] {
   const holder = state.miners().find(({ key }) => equalBytes(key, oldKey))?.member;
   const of = (account?: number) =>
     role === 'miner' && account !== undefined ? ` of ${accountName(account)}` : '';
+
   return [
     oldKey.some(Boolean) && `remove ${role} key ${toHex(oldKey)}${of(holder)}`,
     newKey.some(Boolean) && `add ${role} key ${toHex(newKey)}${of(member)}`,

@@ -34,6 +34,7 @@ function parse(hex: string): DecreeFile | null {
     const transaction = decode(Transaction, fromHex(hex)!);
     return transaction && { transactions: [transaction], earlier: [], basis: NO_BASIS };
   }
+
   const file = decode(DecreeFile, fromHex(hex.slice(PREFIX.length))!);
   if (file === null || file.transactions.length === 0) return null;
   const policies = [...file.earlier, ...(file.transactions.length > 1 ? file.transactions : [])];
@@ -49,8 +50,10 @@ export function decodeDecreeFile(hex: string): DecreeFile {
       "copy the whole line from the other regulator's output",
     );
   }
+
   const kind = kindOf(actionOf(file).body);
   if (isDecree(kind)) return file;
+
   throw new WattmeshError({
     code: 'COSIGN_KIND',
     message: `a transaction of kind ${kind} needs no regulator`,

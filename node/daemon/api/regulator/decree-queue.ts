@@ -40,6 +40,7 @@ export function nextSequence(access: NodeAccess, after?: number): number {
 export function withLatestExpiry(access: NodeAccess, body: TransactionBody): TransactionBody {
   const kind = kindOf(body);
   let step = body.step + rulesOfState(tipState(access)).decreeLeadSteps;
+
   if (kind === 'policy' || kind === 'upgrade') {
     const { fromStep } = payloadOf(body, kind);
     if (fromStep > 0) step = Math.min(step, fromStep - genesisOf(access).params.timeLockSteps);
@@ -51,6 +52,7 @@ export function withLatestExpiry(access: NodeAccess, body: TransactionBody): Tra
     const { orderWindowMs, stepMs } = genesisOf(access).params;
     step = Math.min(step, payloadOf(body, kind).entries[0]!.step - Math.ceil(orderWindowMs / stepMs));
   }
+
   return { ...body, step: Math.max(body.step, step) };
 }
 
@@ -60,12 +62,14 @@ const postingsOf = (body: TransactionBody) =>
 /** Throws if a pending decree would invalidate this one after it was reported as submitted. */
 export function checkAgainstWaiting(access: NodeAccess, body: TransactionBody): void {
   const others = waitingDecrees(access).filter((other) => !equalBytes(bodyRoot(other), bodyRoot(body)));
+
   const references = new Set(others.flatMap(postingsOf).map(({ reference }) => reference));
   for (const [index, { account, reference }] of postingsOf(body).entries()) {
     if (reference === 0n || !references.has(reference)) continue;
     const message = `entry ${index + 1} (${accountName(account)}): this reference is already submitted`;
     throw refusalOf({ code: 'POSTING_DUPLICATE', message });
   }
+
   const rival = others.find(({ sequence }) => sequence === body.sequence);
   if (rival === undefined) return;
   const message = `a pending ${kindOf(rival)} action has sequence ${body.sequence}`;

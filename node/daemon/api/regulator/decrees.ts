@@ -67,8 +67,10 @@ export function ownKey(access: NodeAccess): OwnKey {
       remedy: 'use a regulator node, or add the key to keys.json as "regulator" and restart',
     });
   }
+
   const regulator = tipAuthorities(access).regulators.findIndex((key) => equalBytes(key, signer.publicKey));
   if (regulator >= 0) return { signer, regulator };
+
   throw new WattmeshError({
     code: 'REGULATOR_KEY_UNKNOWN',
     message: `this node's key ${toHex(signer.publicKey)} is not a regulator key of this community`,
@@ -83,6 +85,7 @@ function summaryOf(body: TransactionBody): Pick<Decree, 'kind' | 'fromStep'> {
     const { fromStep } = payloadOf(body, kind);
     return fromStep === CANCELLED ? { kind: 'cancelUpgrade', fromStep: null } : { kind, fromStep };
   }
+
   if (kind === 'admitWithLimit') return { kind: 'admit', fromStep: null };
   const isLift = kind === 'suspend' && payloadOf(body, kind).untilStep === LIFTED;
   return { kind: isLift ? 'lift' : kind, fromStep: null };
@@ -118,6 +121,7 @@ function bodyOf(
       if (untilStep <= place.step) {
         throw invalidParams(`untilStep: the suspension must end after step ${place.step}`);
       }
+
       const member = accountOf(access, proposal.member);
       const payload = { member, untilStep, evidence: bytesOf(proposal.evidence) };
       return createBody({ kind: 'suspend', ...place, payload });
@@ -185,8 +189,10 @@ function checkPosition(access: NodeAccess, body: TransactionBody): void {
     .registrations()
     .find(({ id }) => equalBytes(id, registration));
   if (found === undefined) return;
+
   const { latitudeMicroDeg, longitudeMicroDeg } = found.member;
   if ([latitudeMicroDeg, longitudeMicroDeg].every((at) => at % LOCATION_GRID_MICRO_DEG === 0)) return;
+
   throw new WattmeshError({
     code: 'ADMIT_POSITION',
     message: 'the household registered its exact position, which the member list would make public',
@@ -199,15 +205,18 @@ function checkDecree(access: NodeAccess, body: TransactionBody): void {
   const unsupported = checkTransactionVersion(tipState(access), body);
   if (unsupported !== null) throw refusalOf(unsupported);
   if (summaryOf(body).kind === 'admit') checkPosition(access, body);
+
   if (access.core.clockMs() >= orderWindow(genesisOf(access), body.step).untilMs) {
     throw refusalOf({
       code: 'TX_WINDOW_CLOSED',
       message: `the transaction expired at the start of step ${body.step}`,
     });
   }
+
   checkAgainstWaiting(access, body);
   const refused = precheck(access, body);
   if (refused === null) return;
+
   const { adminSequence: sequence } = tipState(access).market();
   const inTurn = refused.code === 'ADMIN_SEQUENCE_AHEAD' ? precheck(access, { ...body, sequence }) : refused;
   if (inTurn !== null) throw refusalOf(inTurn);
@@ -229,6 +238,7 @@ function checkFile(access: NodeAccess, file: DecreeFile): void {
       .join(),
   );
   if (new Set(signers).size > 1) throw badSignature('the transactions of this action have different signers');
+
   for (const { body } of [...file.transactions].reverse()) checkDecree(access, body);
   if (isPolicyFile(file)) checkPolicyFile(access, file, scheduleOfFile(access, file));
 }
@@ -240,6 +250,7 @@ function decreeOf(access: NodeAccess, file: DecreeFile): Decree {
   const votes = votesOf(access, transaction);
   const missing = Math.max(0, regulatorThreshold - votes.length);
   const isSingleAndSigned = missing === 0 && file.transactions.length === 1;
+
   return {
     status: missing === 0 ? 'pending' : 'partly-signed',
     id: missing === 0 ? transactionIdHex(transaction) : null,
@@ -264,6 +275,7 @@ function decreeOf(access: NodeAccess, file: DecreeFile): Decree {
 /** Checks and signs the file, and submits it if it then has all its signatures. */
 async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: DecreeFile): Promise<Decree> {
   checkFile(access, given);
+
   const transactions = given.transactions.map((transaction) => {
     const { body } = transaction;
     const others = votesOf(access, transaction).filter((vote) => vote.regulator !== regulator);
@@ -272,9 +284,11 @@ async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: De
     );
     return { body, signatures: votes.map(({ signature }) => signature) };
   });
+
   const file = { ...given, transactions };
   const decree = decreeOf(access, file);
   if (decree.missing > 0) return decree;
+
   if (isPolicyFile(file)) checkPolicyTurn(access, file);
   for (const transaction of transactions) {
     const { violation } = await access.submit(transaction);
@@ -291,9 +305,11 @@ export async function propose(access: NodeAccess, proposal: Proposal, after?: st
   for (const transaction of earlier) {
     if (votesOf(access, transaction).length === 0) throw badSignature('the earlier action is unsigned');
   }
+
   const sequence = nextSequence(access, previous && actionOf(previous).body.sequence);
   const schedule = scheduleBefore(access, sequence, earlier);
   const draft = bodyOf(access, proposal, sequence, schedule);
+
   const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
   const body = needsCosigners ? withLatestExpiry(access, draft) : draft;
   const { bodies, basis } =
@@ -313,6 +329,7 @@ const badSignature = (message: string): WattmeshError =>
 function votesOf(access: NodeAccess, { body, signatures }: Transaction): Vote[] {
   const { verifier } = access.core.chain.rules;
   const message = messageOf(access, body);
+
   const votes: Vote[] = [];
   for (const [index, signature] of signatures.entries()) {
     const regulator = tipAuthorities(access).regulators.findIndex((publicKey) =>
@@ -322,6 +339,7 @@ function votesOf(access: NodeAccess, { body, signatures }: Transaction): Vote[] 
       throw badSignature(`signature ${index} is ${regulator < 0 ? 'not from a regulator' : 'a duplicate'}`);
     votes.push({ regulator, signature });
   }
+
   return votes.sort(byRegulator);
 }
 

@@ -30,15 +30,18 @@ export function leaveStepOf(
     throw invalidParams('give only one of fromDate, fromStep and cancel');
   }
   if (cancel) return NEVER;
+
   // Another step may open before the transaction reaches a block.
   const earliest = lastOpenStep(access) + 2;
   const { timeZone } = localeOf(tipState(access).policy());
   const step = fromDate === undefined ? fromStep : firstStepOfDate(genesisOf(access), fromDate, timeZone);
+
   if (step === undefined && scheduled !== null && scheduled <= earliest) {
     const message = `the membership already ends at step ${scheduled}`;
     throw rejected({ code: 'TX_DUPLICATE', message }, 'name a later date to postpone it, or use --cancel');
   }
   if (step === undefined || step >= earliest) return step ?? earliest;
+
   throw rejected(
     {
       code: 'AMEND_RANGE',
@@ -53,11 +56,13 @@ function checkRequestedLimit(access: NodeAccess, registration: Uint8Array): void
   const state = tipState(access);
   const requested = state.registrations().find(({ id }) => equalBytes(id, registration))?.member;
   if (requested === undefined || !rulesOfState(state).hasMembership) return;
+
   const limits = genesisOf(access)
     .members.flatMap(({ connectionW, creditLimitNanoEur }) => (connectionW > 0 ? [creditLimitNanoEur] : []))
     .sort((a, b) => Number(a - b));
   const usual = limits[limits.length >> 1] ?? 0n;
   if (requested.creditLimitNanoEur <= usual) return;
+
   throw new WattmeshError({
     code: 'ADMIT_CREDIT_LIMIT',
     message: `the household asks for a credit limit of ${amountText(state, requested.creditLimitNanoEur)}, above the usual ${amountText(state, usual)}`,
@@ -82,6 +87,7 @@ export function membershipBody(
 ): TransactionBody {
   const state = tipState(access);
   if (proposal.kind === 'admit') return admissionBody(access, proposal, place);
+
   if (proposal.kind === 'post') {
     const entries = proposal.entries.map((entry) => ({
       ...entry,
@@ -92,11 +98,13 @@ export function membershipBody(
     }));
     return createBody({ kind: 'post', ...place, payload: { entries } });
   }
+
   const member = accountOf(access, proposal.member);
   if (proposal.kind === 'endMembership') {
     const leaveStep = leaveStepOf(access, proposal, findDepartureStep(state, member));
     return createBody({ kind: 'amend', ...place, payload: buildAmendment(member, { leaveStep }) });
   }
+
   const { creditLimitNanoEur, meterKey } = proposal;
   const payload = buildAmendment(member, {
     ...proposal,

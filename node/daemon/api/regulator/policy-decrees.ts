@@ -32,6 +32,7 @@ export function scheduleBefore(
   const state = tipState(access);
   const known = [...earlier.map(({ body }) => body), ...waitingDecrees(access)];
   const byTurn = new Map(known.map((body) => [queuePosition(access, body.sequence), body]));
+
   const queued = [...byTurn]
     .filter(([turn, body]) => isPolicy(body) && turn >= 0 && turn < queuePosition(access, sequence))
     .sort(([a], [b]) => a - b)
@@ -51,11 +52,13 @@ export function policyBodies(
   const genesis = genesisOf(access);
   const change = entryOf(body);
   const entries = [change, ...carryForward(genesis, schedule, change)].reverse();
+
   let sequence = body.sequence;
   const bodies = entries.map((payload, index) => {
     if (index > 0) sequence = nextSequence(access, sequence);
     return createBody({ kind: 'policy', step: body.step, account: 0, sequence, payload });
   });
+
   const isPlain =
     bodies.length === 1 &&
     queuePosition(access, body.sequence) === 0 &&
@@ -86,6 +89,7 @@ export function checkPolicyFile(access: NodeAccess, file: DecreeFile, schedule: 
   const genesis = genesisOf(access);
   const change = entryOf(actionOf(file).body);
   checkShape(access, file);
+
   if (file.basis.length > 0) {
     if (!equalBytes(file.basis, basisOf(schedule, change.fromStep)))
       throw stale('the schedule of tariffs and policies is not the one that this change was proposed for');
@@ -94,6 +98,7 @@ export function checkPolicyFile(access: NodeAccess, file: DecreeFile, schedule: 
   } else if (carryForward(genesis, schedule, change).length > 0) {
     throw stale('a tariff or policy that is scheduled for a later date would undo this change');
   }
+
   const own = file.transactions.map(({ body }) => body);
   const others = waitingDecrees(access).filter(
     (body) => isPolicy(body) && !own.some((mine) => equalBytes(bodyRoot(mine), bodyRoot(body))),
@@ -102,6 +107,7 @@ export function checkPolicyFile(access: NodeAccess, file: DecreeFile, schedule: 
     others.some(({ sequence }) => queuePosition(access, sequence) > queuePosition(access, own[0]!.sequence))
   )
     throw stale('a change that follows this one is already submitted, and may undo it');
+
   const count = tipState(access).pendingPolicies().length + others.length + own.length;
   if (count > MAX_PENDING) {
     throw refusalOf({

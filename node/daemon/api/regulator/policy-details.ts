@@ -20,6 +20,7 @@ export function policyDetails(
   const rowOf = ({ policy, fromStep }: PendingPolicy) => effectivePolicyRow(access, policy, fromStep);
   const dateOf = ({ policy, fromStep }: PendingPolicy) =>
     `${startText(policyStartMs(genesisOf(access), fromStep), localeOf(policy).timeZone)} (step ${fromStep})`;
+
   const changes = after.entries
     .filter((entry) => signed.includes(entry))
     .flatMap((entry) => {
@@ -30,6 +31,7 @@ export function policyDetails(
         ...indented(lines.length > 0 ? lines : ['no price, fee or holiday']),
       ];
     });
+
   const now = { policy: after.current, fromStep: tipState(access).market().nextToClear };
   const periods = [
     { heading: 'now', policy: rowOf(now) },

@@ -25,15 +25,18 @@ function trackActions(chain: Chain, walk: ReceiptWalk) {
   let read: { node: HeaderNode; actions: readonly RegulatorAction[] }[] = [];
   // Only actions ordered by this process matter, and they cannot end up in a deeper block.
   const startHeight = chain.tip().height - MAX_REORG_DEPTH;
+
   return async (aboveHeight: number, tip: HeaderNode): Promise<RegulatorAction[]> => {
     const isOnBranch = ({ height, idHex }: HeaderNode) =>
       height <= tip.height && blockAt(chain, tip, height).idHex === idHex;
     read = read.filter(({ node }) => node.height > aboveHeight);
     while (read.length > 0 && !isOnBranch(read.at(-1)!.node)) read.pop();
+
     const readHeight = read.at(-1)?.node.height ?? Math.max(aboveHeight, startHeight);
     for (const node of blocksFrom(chain, readHeight + 1, tip)) {
       read.push({ node, actions: (await walk.receipts(node)).receipts.actions });
     }
+
     read = read.filter(
       ({ node, actions }) => actions.length > 0 || node.height >= tip.height - MAX_REORG_DEPTH,
     );
@@ -54,6 +57,7 @@ function trackAnnouncements(access: NodeAccess, note: (body: TransactionBody) =>
   const { chain } = access.core;
   const { genesis } = chain.rules;
   let read: HeaderNode | null = null;
+
   return async (tip: HeaderNode): Promise<void> => {
     if (read === null) {
       const clockMs = access.core.clockMs();
@@ -61,6 +65,7 @@ function trackAnnouncements(access: NodeAccess, note: (body: TransactionBody) =>
       const sinceMs = clockMs - (end - first + 1) * genesis.params.stepMs;
       read = blockAt(chain, tip, firstHeightAt(chain, sinceMs, tip) - 1);
     }
+
     read = rewindToBranch(chain, read, tip);
     for (const node of blocksFrom(chain, Math.max(read.height, chain.baseHeight()) + 1, tip)) {
       for (const { body } of (await readBlock(access, node)).transactions)
@@ -84,15 +89,18 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
       remedy: 'remove "policyFile" from node.json',
     });
   }
+
   const walk = createReceiptWalk(chain, access.store);
   let observedHeight = chain.final().height;
   // A founded community's members must not be punished for a block that may still be dropped.
   const observeTip = chain.rules.genesis.membersOnly ? undefined : regulator.observeTip;
   let observedTip = chain.final();
   const startHeight = chain.tip().height;
+
   const actionsAbove = trackActions(chain, walk);
   const readAnnouncements =
     regulator.noteAnnouncement && trackAnnouncements(access, regulator.noteAnnouncement);
+
   return async () => {
     const [tip, final] = [chain.tip(), chain.final()];
     if (observeTip !== undefined) {
@@ -109,13 +117,17 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
       regulator.observe(receipts, tipState(access), node.id, access.core.clockMs());
       observedHeight = node.height;
     }
+
     const unconfirmed = await actionsAbove(Math.max(final.height, chain.baseHeight()), tip);
     await readAnnouncements?.(tip);
+    // The tip moved during the reads; the call for the new tip issues the decrees.
     if (chain.tip() !== tip) return;
+
     // One batch at a time keeps the sequence numbers free of gaps. Decrees queued behind an expired one need its number
     // to be reused.
     const taken = new Set(waitingDecrees(access).map(({ sequence }) => sequence));
     if (taken.has(tipState(access).market().adminSequence)) return;
+
     for (const body of regulator.decrees(tipState(access), access.core.clockMs(), unconfirmed)) {
       if (taken.has(body.sequence)) return;
       const signatures = [signer.sign(transactionMessage(chain.rules.genesisRoot, body))];

@@ -40,6 +40,7 @@ function policyOf(settings: Settings, hasSharing: boolean): Policy {
   const { locale, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...withoutLocal } = withoutPrices;
   const { sharingNetwork, sharingLevies, sharingVat, ...withoutCharges } = withoutLocal;
   const { key, sharesBps, lossProtection, fundReserveNanoEur, ...policy } = withoutCharges;
+
   const sharing = {
     key,
     sharesBps,
@@ -59,6 +60,7 @@ function policyOf(settings: Settings, hasSharing: boolean): Policy {
     ...(hasSharing && { sharing }),
     ...(locale && { local: { ...locale, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh } }),
   };
+
   return { ...policy, tariff };
 }
 
@@ -101,18 +103,22 @@ export function carryForward(
   const changed = settingsOf(genesis, change.policy);
   let before = settingsOf(genesis, policyAt(schedule.current, schedule.entries, change.fromStep));
   let carried = differences(before, changed);
+
   const replacements: PendingPolicy[] = [];
   for (const { fromStep, policy } of schedule.entries) {
     if (fromStep <= change.fromStep) continue;
+
     const entry = settingsOf(genesis, policy);
     const stated = statedBy(before, entry);
     carried = carried.filter((name) => !stated.includes(name));
     if (carried.length === 0) break;
+
     const merged = { ...entry, ...Object.fromEntries(carried.map((name) => [name, changed[name]])) };
     const hasSharing = [policy, change.policy].some(({ tariff }) => tariff.sharing !== undefined);
     replacements.push({ fromStep, policy: policyOf(merged, hasSharing) });
     before = entry;
   }
+
   return replacements;
 }
 
@@ -122,6 +128,7 @@ export function revertsPending(genesis: Grant, schedule: PolicySchedule, change:
   const earlier = [schedule.current, ...due.map(({ policy }) => policy)].map((policy) =>
     settingsOf(genesis, policy),
   );
+
   const changed = settingsOf(genesis, change.policy);
   return differences(earlier.pop()!, changed).some((name) =>
     earlier.some((old) => isSame(old, changed, name)),

@@ -46,6 +46,7 @@ function pendingChangesOf(state: StateStore): Page['pending'] {
     action: null,
     key: null,
   }));
+
   return [...policies, ...changes, ...upgrades].sort((a, b) => a.fromStep - b.fromStep);
 }
 
@@ -55,6 +56,7 @@ async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorActi
   const root = toHex(action.transaction);
   const { transactions } = isOrdered ? await readBlock(access, node) : { transactions: [] };
   const transaction = transactions.find(({ body }) => toHex(bodyRoot(body)) === root);
+
   return {
     kind: ACTION_KINDS[action.kind]!,
     member: member === NOBODY ? null : accountName(member),
@@ -94,6 +96,7 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
       (account === null || action.member === account) &&
       (filter.kind === undefined || ACTION_KINDS[action.kind] === filter.kind);
     const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
+
     const items: Row[] = [];
     const page = (nextCursor: string | null): Page => ({
       items,
@@ -101,6 +104,7 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
       nextCursor,
       asOf: asOf(access),
     });
+
     let looked = 0;
     for await (const node of findBlocks(access, actionTerm(filter.kind), {
       to: start?.height,
@@ -108,6 +112,7 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
     })) {
       const { height, idHex: hash } = node;
       if (looked++ === MAX_BLOCKS) return page(encodeCursor({ height, hash, index: LAST_INDEX }));
+
       const { actions } = (await walk.receipts(node)).receipts;
       const last = height === start?.height ? Math.min(start.index, actions.length - 1) : actions.length - 1;
       for (let index = last; index >= 0; index--) {
@@ -116,6 +121,7 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
         items.push(await rowOf(access, node, actions[index]!));
       }
     }
+
     return page(null);
   };
 }

@@ -57,6 +57,7 @@ export function regulatorHandlers(queries: Queries): RegulatorHandlers {
       const fund = state.systemBalance(FUND);
       const { params } = genesisOf(access);
       const { regulators, regulatorThreshold } = tipAuthorities(access);
+
       return {
         ...effectivePolicyRow(access, state.policy(), state.market().nextToClear),
         fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),

@@ -52,6 +52,7 @@ export async function startOf(
   fromStep: number,
 ): Promise<Start> {
   if (fromStep <= base.firstStep) return base;
+
   const { genesis } = chain.rules;
   const beforeMs = Math.min(orderWindow(genesis, fromStep).fromMs, deliveryStartMs(genesis, fromStep - 1));
   const upTo = firstHeightAt(chain, beforeMs) - 1;
@@ -76,6 +77,7 @@ function replays(
       fromStep,
       toStep,
     });
+
   return { actual: replayUnder(null), simulated: replayUnder(askedPolicy(access, asked)) };
 }
 
@@ -85,6 +87,7 @@ function checkLength(access: NodeAccess, start: Start, { toStep }: Asked, maxBlo
   const settledMs = toStep === undefined ? Infinity : readingWindow(genesisOf(access), toStep).untilMs;
   const length = Math.min(chain.tip().height, firstHeightAt(chain, settledMs)) - start.node.height;
   if (length <= maxBlocks) return;
+
   throw limitExceeded(
     'POLICY_REPLAY_TOO_LARGE',
     `the replay needs ${length} blocks; the limit is ${maxBlocks}`,
@@ -106,9 +109,11 @@ export async function simulatePolicy(
   const base = await baseOf(access);
   if (given.toStep !== undefined) requireStep(base, given.toStep);
   const asked = { ...given, fromStep: Math.max(given.fromStep, base.firstStep) };
+
   const start = await startOf(access, base, asked.fromStep);
   const both = replays(access, start, asked);
   checkLength(access, start, asked, maxBlocks);
+
   let last: HeaderNode = start.node;
   let blocks = 0;
   for (const node of blocksFrom(access.core.chain, start.node.height + 1)) {
@@ -120,13 +125,16 @@ export async function simulatePolicy(
       author: node.author,
       bodies: transactions.map(({ body }) => body),
     };
+
     both.actual.take(block);
     both.simulated.take(block);
     blocks++;
     last = node;
+
     const { toStep = Number.POSITIVE_INFINITY } = asked;
     if (both.actual.nextToSettle() > toStep && both.simulated.nextToSettle() > toStep) break;
   }
+
   const exact = equalBytes(both.actual.stateRoot(), last.signed.header.body.stateRoot);
   const rows = rowsOf(differenceOf(both));
   const { steps } = both.actual.tally();

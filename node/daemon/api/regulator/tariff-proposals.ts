@@ -33,6 +33,7 @@ function localeFor(policies: readonly Policy[], proposal: Proposal): Locale {
   const fixed = policies.find(({ tariff }) => tariff.local !== undefined);
   const locale = { ...localeOf(fixed ?? policies[0]!) };
   if (proposal.kind === 'calendar') return locale;
+
   for (const key of ['timeZone', 'currency'] as const) {
     const given = proposal[key] ?? locale[key];
     if (fixed !== undefined && given !== locale[key]) {
@@ -40,6 +41,7 @@ function localeFor(policies: readonly Policy[], proposal: Proposal): Locale {
     }
     locale[key] = given;
   }
+
   return locale;
 }
 
@@ -48,12 +50,14 @@ function startOf(access: NodeAccess, proposal: Proposal, timeZone: string, openS
   const { fromDate, fromStep } = proposal;
   if (fromDate !== undefined && fromStep !== undefined)
     throw invalidParams('give fromDate or fromStep, not both');
+
   const earliest = openStep + genesis.params.timeLockSteps;
   const step = fromDate === undefined ? (fromStep ?? earliest) : firstStepOfDate(genesis, fromDate, timeZone);
   if (fromDate !== undefined && step < earliest) {
     const first = nextDate(localDateAt(calendarMs(genesis, earliest - 1), timeZone));
     throw invalidParams(`fromDate: ${fromDate} is too early; the time lock allows ${first} or later`);
   }
+
   if ((step - earliest) * genesis.params.stepNominalMs > MAX_YEARS_AHEAD * 366 * DAY_MS) {
     throw invalidParams(`the start is more than ${MAX_YEARS_AHEAD} years ahead; choose an earlier one`);
   }
@@ -63,14 +67,17 @@ function startOf(access: NodeAccess, proposal: Proposal, timeZone: string, openS
 function parseTariff(text: string, currency: string): TariffSpec {
   const refusal = ({ path, message }: { path: PropertyKey[]; message: string }) =>
     invalidParams(`${['tariff', ...path].join('.')}: ${message}`);
+
   let value: unknown;
   try {
     ({ value } = readJsonText(text));
   } catch (error) {
     throw error instanceof JsonTextError ? invalidParams(`tariff: invalid JSON5: ${error.message}`) : error;
   }
+
   const parsed = tariffSchema.safeParse(value);
   if (!parsed.success) throw refusal(parsed.error.issues[0]!);
+
   const problem = currencyProblemOf(parsed.data, currency);
   if (problem !== null) throw refusal(problem);
   const offChain = offChainKeyOf(parsed.data);
@@ -86,6 +93,7 @@ function withNewCalendar(tariff: Tariff, startMs: number, holidays: string[] | u
   if (holidays === undefined && local.calendar.holidays.length > 0) {
     throw invalidParams('holidays: the tariff has holidays; list them again, for example "IT"');
   }
+
   const calendar = buildCalendar(localeOf({ tariff }).timeZone, startMs, holidays ?? []);
   return { ...tariff, local: { ...local, calendar } };
 }
@@ -102,18 +110,21 @@ export function tariffPayload(
   const fromStep = startOf(access, proposal, locale.timeZone, openStep);
   const base = policyAt(current, entries, fromStep);
   const startMs = calendarMs(genesis, fromStep);
+
   if (proposal.kind === 'calendar') {
     return {
       policy: { ...base, tariff: withNewCalendar(base.tariff, startMs, proposal.holidays) },
       fromStep,
     };
   }
+
   const sharing = sharingTerms(genesis, base.tariff);
   const written = toChainTariff(parseTariff(proposal.tariff, locale.currency), {
     ...locale,
     startMs,
     sharing,
   });
+
   const tariff = tariffOfVersion(written, stepVersion(tipState(access), fromStep));
   const { sharedMicroEurPerKwh } = base.tariff;
   return { policy: { ...base, tariff: { ...tariff, sharedMicroEurPerKwh } }, fromStep };

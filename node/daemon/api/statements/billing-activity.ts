@@ -44,10 +44,12 @@ async function activityOf(
   const within = posted.filter(({ line }) => line.step < untilStep);
   const actual = readings.filter(({ substituted }) => !substituted);
   const settled = ofMember(steps, member);
+
   const isItemised = detail === 'lines';
   // Labelling reads block bodies, so for totals only the page's first and last reading are sampled.
   const sample = isItemised ? readings : [...actual.slice(0, 1), ...actual.slice(-1)];
   const labelled = await labelSimulated(queries.access, member, sample);
+
   const rows = (entries: Posted[]) => entries.map((entry) => rowOf(queries, entry));
   return {
     member: accountName(member),
@@ -106,6 +108,7 @@ export function createActivityPage(queries: Queries, asked: Asked, members: read
         for (const line of entries.linesOf(member))
           if (line.step >= asked.fromStep) posted.push({ node, line });
       }
+
       const { settlements, actions } = entries.receipts;
       addActions(actions);
       const settled = settlements.filter(isAsked);

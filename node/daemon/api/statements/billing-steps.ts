@@ -52,6 +52,7 @@ async function startReplay(access: NodeAccess, base: Base, fromStep: number): Pr
     const message = 'final settlement needs the blocks of the period, which a light node does not store';
     throw new WattmeshError({ code: 'HISTORY_NOT_KEPT', message, remedy: ARCHIVE_REMEDY });
   }
+
   const genesis = genesisOf(access);
   const start = await startOf(access, base, fromStep);
   const state = start.state?.fork() ?? createGenesisState(genesis);
@@ -71,6 +72,7 @@ async function advance(access: NodeAccess, replay: Replay, untilStep: number, li
   for (let blocks = 0; blocks < limits.blocks && work < limits.readings; blocks++) {
     if (replay.state.market().nextToSettle >= untilStep) break;
     if (blocks % BLOCKS_PER_TURN === 0) await new Promise(setImmediate);
+
     requireKept(chain, replay.node.height + 1);
     const node = chain.mainChainAt(replay.node.height + 1)!;
     const bodies = (await readBlock(access, node)).transactions.map(({ body }) => body);
@@ -78,10 +80,12 @@ async function advance(access: NodeAccess, replay: Replay, untilStep: number, li
       { height: node.height, clockMs: clockOf(node), author: node.author },
       bodies,
     );
+
     for (const step of steps) replay.steps.push(step);
     replay.node = node;
     work += steps.reduce((sum, { readings }) => sum + readings.length, bodies.length);
   }
+
   if (equalBytes(replay.state.root(), replay.node.signed.header.body.stateRoot)) return;
   throw new WattmeshError({
     code: 'BILLING_MISMATCH',
@@ -126,14 +130,17 @@ export async function recordedPage(
   const at = waiting.findIndex(({ nextStep }) => nextStep === fromStep);
   const replay = at < 0 ? await startReplay(access, base, fromStep) : waiting.splice(at, 1)[0]!;
   await advance(access, replay, untilStep, limits);
+
   const most = Math.ceil(limits.readings / replay.state.memberCount());
   const steps = replay.steps.splice(
     0,
     Math.min(most, replay.steps.filter(({ step }) => step < untilStep).length),
   );
+
   const reached = replay.steps[0]?.step ?? replay.state.market().nextToSettle;
   replay.nextStep = Math.min(untilStep, Math.max(fromStep, reached));
   if (replay.nextStep < untilStep && waiting.push(replay) > MAX_PAUSED) waiting.shift();
+
   return {
     ...itemsOf(steps),
     grantNanoEur: moneyToJson(genesisOf(access).grantNanoEur),

@@ -58,10 +58,12 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
   const genesis = genesisOf(access);
   const locale = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
   const monthOf = (step: number) => localDateAt(calendarMs(genesis, step), locale.timeZone).slice(0, 7);
+
   const view = await openView(queries);
   const finalUntil = (await view.totals(finalHeightOf(queries, view))).nextToSettle;
   const month = asked ?? monthOf(Math.max(0, finalUntil - 1));
   const { fromStep, untilStep } = stepsOfMonth(genesis, month, locale.timeZone);
+
   if (untilStep === 0) {
     throw new WattmeshError({
       code: 'DATE_INVALID',
@@ -69,6 +71,7 @@ async function getPeriod(queries: Queries, asked: string | undefined): Promise<R
       remedy: `choose ${monthOf(0)} or later`,
     });
   }
+
   return {
     community: chainName(access),
     genesisHash: access.core.chain.genesis.idHex,
@@ -92,6 +95,7 @@ function finalSavings(
   const { timeZone } = { ...DEFAULT_LOCALE, ...declaredLocale(access) };
   const month = localDateAt(calendarMs(genesis, fromStep), timeZone).slice(0, 7);
   if (stepsOfMonth(genesis, month, timeZone).fromStep !== fromStep) return {};
+
   const savings = readFinalSavings(dataFolder(access.dataDir).billing, month);
   return Object.fromEntries(Object.entries(savings).filter(([, saving]) => saving.untilStep === untilStep));
 }
@@ -132,6 +136,7 @@ async function readBlockPage(
   const { chain } = access.core;
   const { fromStep, untilStep, cursor } = params;
   const { tip, state } = view;
+
   const lastHeight = Math.min((await view.boundary(untilStep)).endHeight, finalHeightOf(queries, view));
   const { stepMs, spacingMs } = genesisOf(access).params;
   const length = Math.ceil((limits.readings / state.memberCount()) * (stepMs / spacingMs));
@@ -145,6 +150,7 @@ async function readBlockPage(
   for (const blocks of [view.blocks('results', from, to), afterwards]) {
     for await (const node of blocks) await page.add(node, await view.policies(node));
   }
+
   return { page, nextCursor: isLast ? null : cursorOf(blockAt(chain, tip, to)) };
 }
 
@@ -226,12 +232,14 @@ async function getActivity(
   const isLast = nextCursor === null;
   const laterOf = isLast ? await sumLaterLines(queries, view, params.untilStep, only) : () => 0n;
   const finals = isLast ? finalSavings(queries, params) : {};
+
   const items = (await page.items()).map((item, i) => {
     const { creditNanoEur, debitNanoEur } = state.account(members[i]!);
     const laterNanoEur = moneyToJson(laterOf(members[i]!));
     const balanceNanoEur = moneyToJson(creditNanoEur - debitNanoEur);
     return { ...item, laterNanoEur, balanceNanoEur, final: finals[item.member] };
   });
+
   return { items, genesisRoot: toHex(access.core.chain.rules.genesisRoot), nextCursor, asOf: view.asOf };
 }
 

@@ -59,6 +59,7 @@ async function collectSteps(
       member,
       own.map((line) => readingOf(queries, node, line)),
     );
+
     for (const reading of readings) steps.get(reading.step)?.readings.push(reading);
     for (const outcome of ofMember(await outcomesIn(queries, node, view.policies), member)) {
       steps.get(outcome.step)?.settled.push(outcome);
@@ -76,6 +77,7 @@ async function collectSteps(
     kept.openingNanoEur = balance;
     for (const { line } of kept.posted) balance += line.amountNanoEur;
   }
+
   return [...steps.values()];
 }
 

@@ -76,6 +76,7 @@ export function totalsOf(lines: readonly Line[]): Statement['totals'] {
   const parts = Object.fromEntries(
     TARIFF_PARTS.map((part) => [part, split.reduce((total, tariff) => total + tariff[part], 0n)]),
   ) as unknown as TariffParts;
+
   return {
     valueNanoEur: sum('valueNanoEur'),
     feeNanoEur: sum('feeNanoEur'),

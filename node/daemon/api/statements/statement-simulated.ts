@@ -25,6 +25,7 @@ const TestnetNodes = z.object({ nodes: z.array(z.object({ name: z.string(), memb
 function periodsOf({ config, dataDir }: NodeAccess, member: number): Periods {
   if (member === config.member) return readSimulatedPeriods(dataDir);
   if (config.lab === null) return [];
+
   const manifest = resolve(dataDir, config.lab, 'manifest.json');
   if (!existsSync(manifest)) return [];
   const node = readJsonFile(manifest, TestnetNodes).nodes.find((entry) => entry.member === member);
@@ -67,6 +68,7 @@ export async function labelSimulated(
       (!substituted && (await lacksTelemetry(access, member, reading)));
     readings.push({ ...reading, simulated });
   }
+
   const isSimulatedNow =
     isOpen(periods) || (member === access.config.member && isSimulatedInNode(access.config));
   const isUnread = readings.every(({ substituted }) => substituted);

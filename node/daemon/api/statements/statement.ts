@@ -31,6 +31,7 @@ async function getStatement(
   const { access } = queries;
   const member = memberOf(access, asked.id);
   const { chain } = access.core;
+
   const view = await openView(queries);
   const firstStep = await findFirstStatementStep(queries, view, member);
   const { fromStep, toStep } = clampToStoredSteps({ ...view, base: { ...view.base, firstStep } }, asked);
@@ -42,8 +43,10 @@ async function getStatement(
   const { later } = await splitBalance(queries, view, member, toStep + 1);
   const amount = lines.reduce((sum, { line }) => sum + line.amountNanoEur, 0n);
   const closing = balance - later;
+
   for (const [i, reading] of readings.entries()) reading.outcome = totalOutcome([settled[i]!]);
   lines.sort((a, b) => a.line.step - b.line.step || a.node.height - b.node.height);
+
   return {
     member: accountName(member),
     community: chainName(access),
@@ -108,6 +111,7 @@ async function collect(
     readings.push(...own.map((line) => readingOf(queries, node, line)));
     settled.push(...ofMember((await outcomesIn(queries, node, view.policies)).filter(isAsked), member));
   }
+
   return { lines, readings, settled };
 }
 

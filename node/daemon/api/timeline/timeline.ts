@@ -40,12 +40,14 @@ async function readTimeline(queries: Queries, id: string): Promise<Timeline | nu
     const trade = await followTrade(queries, transaction!.body, id);
     return { ...known, status, block: describeBlock(included.node), trade };
   }
+
   if (last.status === 'dropped') {
     const { code, message } = last.violation;
     // The core also reports an orphaned transaction as expired, although a block did include it in time.
     const isExpired = code === 'TX_EXPIRED' && !reorg && !message.includes('orphaned');
     return { ...known, status: isExpired ? 'expired' : 'dropped', dropped: { code, message } };
   }
+
   return pending === undefined ? null : { ...known, status: 'pending' };
 }
 

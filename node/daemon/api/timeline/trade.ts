@@ -126,6 +126,7 @@ export async function followTrade(
   const isSettled = step < tipState(queries.access).market().nextToSettle;
   const blocks = await blocksOfStep(queries, step);
   const book = await stepBook(queries, step);
+
   const order = [...book.orders, ...book.cancelled].find(
     (held) => held.account === account && held.sequence === sequence,
   );
@@ -143,12 +144,14 @@ export async function followTrade(
   const { lines, readings, totals } = await statementHandlers(queries).prosumer_getStatement(range, {
     access: 'read',
   });
+
   const follow = (): Promise<Outcome> | Outcome => {
     if (kind === 'contract') return followContract(body, lines);
     if (order !== undefined) return followOrder(queries, book, order, lines);
     const deposit = lines.filter(({ receiptId }) => receiptId === id);
     return { lines: deposit, combined: false, unfilled: { energyWh: 0, ...because('not-revealed') } };
   };
+
   const settlement = {
     block: describeBlock(blocks.at(-1)!),
     reading: readings[0] ?? null,
