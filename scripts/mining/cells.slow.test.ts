@@ -2,16 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { latestTimestampMs } from '../../node/chain/consensus/header.ts';
 import { blocksAfterSleep, equilibriumTarget, spacingUnderLies } from './difficulty-cells.ts';
 import { searchConflicts } from './finality-cells.ts';
-import { oneQuorum, twoQuorums } from './finality-rules.ts';
 import { catchUp, eyalSirer, rosenfeld, selfishMining, staleRate } from './fork-cells.ts';
-import {
-  BY_ADMITTED_MINERS,
-  BY_RECENT_AUTHORS,
-  deaths,
-  insider,
-  NO_SPACING,
-  secretBranch,
-} from './spacing-cells.ts';
+import { deaths, insider, secretBranch } from './spacing-cells.ts';
 import { createWorld } from './world.ts';
 
 const T = 5000;
@@ -108,6 +100,7 @@ describe('forks', () => {
       confirmations: 6,
       spacingMs: T,
       races: 1000,
+      stamp: 'clock',
     });
     expect(probability).toBeGreaterThan(0.8 * expected);
     expect(probability).toBeLessThan(2 * expected);
@@ -117,30 +110,27 @@ describe('forks', () => {
 describe('author spacing', () => {
   const one = { spacingMs: T, finalityDepth: 36, insiders: 1, share: 0.995 };
 
-  it('bounds an insider by a third from genesis on only when admitted miners count', () => {
-    expect(insider({ ...one, form: NO_SPACING }, 3).share).toBeGreaterThan(0.98);
-    expect(insider({ ...one, form: BY_RECENT_AUTHORS }, 3).share).toBeGreaterThan(0.98);
-    const bounded = insider({ ...one, form: BY_ADMITTED_MINERS }, 3);
+  it('bounds an insider by a third from genesis on', () => {
+    expect(insider({ ...one, isSpaced: false }, 3).share).toBeGreaterThan(0.98);
+    const bounded = insider({ ...one, isSpaced: true }, 3);
     expect(bounded.share).toBeLessThan(0.35);
     expect(bounded.finalWithin60).toBeGreaterThan(0.95);
   });
 
   it('keeps a chain going with one miner of ten', () => {
-    const { firstTenMinutes } = deaths({ spacingMs: T, form: BY_ADMITTED_MINERS, dead: 9 }, 5);
+    const { firstTenMinutes } = deaths({ spacingMs: T, isSpaced: true, dead: 9 }, 5);
     expect(firstTenMinutes).toBeGreaterThan(5);
   });
 
   it('counts every block of the survivors: half of the miners reach the nominal pace again', () => {
-    const { nextHour } = deaths({ spacingMs: T, form: NO_SPACING, dead: 5 }, 5);
+    const { nextHour } = deaths({ spacingMs: T, isSpaced: false, dead: 5 }, 5);
     expect(nextHour / 720).toBeGreaterThan(0.93);
     expect(nextHour / 720).toBeLessThan(1.03);
   });
 
   it('prevents two insiders from overtaking in secret, but not three', () => {
-    const form = BY_ADMITTED_MINERS;
-    expect(secretBranch({ spacingMs: T, insiders: 2, power: 199, form })).toBeNull();
-    expect(secretBranch({ spacingMs: T, insiders: 2, power: 199, form: BY_RECENT_AUTHORS })).not.toBeNull();
-    expect(secretBranch({ spacingMs: T, insiders: 3, power: 199, form })).not.toBeNull();
+    expect(secretBranch({ spacingMs: T, insiders: 2, power: 199 })).toBeNull();
+    expect(secretBranch({ spacingMs: T, insiders: 3, power: 199 })).not.toBeNull();
   });
 });
 
@@ -148,17 +138,15 @@ describe('finality', () => {
   const given = { depth: 12, miners: 10, blocks: 400, seeds: 10 };
 
   it('breaks under a fixed partition exactly when both sides reach seven authors', () => {
-    for (const rule of [oneQuorum, twoQuorums]) {
-      expect(searchConflicts({ ...given, rule, equivocators: 3, firstSide: 3 }).conflicts).toBe(0);
-      expect(searchConflicts({ ...given, rule, equivocators: 4, firstSide: 2 }).conflicts).toBe(0);
-      expect(searchConflicts({ ...given, rule, equivocators: 4, firstSide: 3 }).conflicts).toBe(10);
-    }
+    expect(searchConflicts({ ...given, equivocators: 3, firstSide: 3 }).conflicts).toBe(0);
+    expect(searchConflicts({ ...given, equivocators: 4, firstSide: 2 }).conflicts).toBe(0);
+    expect(searchConflicts({ ...given, equivocators: 4, firstSide: 3 }).conflicts).toBe(10);
   });
 
-  it('holds under two quorums against three equivocators where one quorum breaks', () => {
+  it('holds under moving partitions against three equivocators, but not six', () => {
     const moving = { ...given, equivocators: 3, firstSide: null, blocks: 1500, seeds: 20 };
-    expect(searchConflicts({ ...moving, rule: oneQuorum }).conflicts).toBeGreaterThan(0);
-    const safe = searchConflicts({ ...moving, rule: twoQuorums });
+    expect(searchConflicts({ ...moving, equivocators: 6 }).conflicts).toBeGreaterThan(0);
+    const safe = searchConflicts(moving);
     expect(safe.conflicts).toBe(0);
     expect(safe.finalPer100).toBeGreaterThan(20);
   });

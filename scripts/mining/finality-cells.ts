@@ -1,15 +1,15 @@
 /** Attacks on finality: shifting partitions, miners that go offline and return, and equivocating miners. */
+
+import { fixedFinality } from '../../node/chain/consensus/finality.ts';
 import { ancestorAt, type HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 import { mean } from '../../node/platform/util/statistics.ts';
 import { communityRate, equilibriumTarget } from './difficulty-cells.ts';
-import type { FinalityGiven, FinalityRule } from './finality-rules.ts';
 import { overSeeds, rngOf } from './statistics.ts';
 import { createWorld, type MinerOptions, type MiningWorld, type SimMiner } from './world.ts';
 
 const SPACING_MS = 5000;
 
 export interface SplitOptions {
-  rule: (given: FinalityGiven) => FinalityRule;
   depth: number;
   miners: number;
   /** Miners that sign on both sides of every partition and deny it. */
@@ -45,12 +45,11 @@ function createWitness() {
 
 /** Searches for conflicting final blocks. */
 export function searchConflicts(options: SplitOptions): SplitResult {
-  const { rule, depth, miners, equivocators, firstSide, blocks, seeds } = options;
-  const finality = { depth, minerCount: miners };
+  const { depth, miners, equivocators, firstSide, blocks, seeds } = options;
   const label = `splits ${depth} ${miners} ${equivocators} ${firstSide}`;
   const runs = overSeeds(label, seeds, (seed) => {
     const witness = createWitness();
-    const { world, move } = splitWorld(options, rule(finality), seed, witness.see);
+    const { world, move } = splitWorld(options, seed, witness.see);
     let done = 0;
     while (done < blocks && !witness.conflict()) {
       if (firstSide === null) move();
@@ -71,7 +70,6 @@ export function searchConflicts(options: SplitOptions): SplitResult {
 /** Assigns each miner a side; an equivocator is two miners with one author, one fixed on each side. */
 function splitWorld(
   options: SplitOptions,
-  finality: FinalityRule,
   seed: bigint,
   onFinal: (node: HeaderNode) => void,
 ): { world: MiningWorld; move: () => void } {
@@ -88,7 +86,7 @@ function splitWorld(
   const world = createWorld({
     seed,
     spacingMs: SPACING_MS,
-    finality,
+    finality: fixedFinality({ depth: options.depth, minerCount: miners }),
     miners: specs,
     startTarget: equilibriumTarget(communityRate(SPACING_MS), SPACING_MS),
     delayMs: (from, to) => (sides[from.index] === sides[to.index] ? 0 : null),

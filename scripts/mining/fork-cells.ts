@@ -176,10 +176,12 @@ export function catchUp(given: {
   confirmations: number;
   spacingMs: number;
   races: number;
+  /** The attacker's timestamps. */
+  stamp: 'clock' | 'earliest';
 }): CatchUpResult {
-  const { q, confirmations, spacingMs, races } = given;
+  const { q, confirmations, spacingMs, races, stamp } = given;
   const fork = steadyBranch(spacingMs);
-  const rng = rngOf(1n, `catch-up ${q} ${confirmations} ${spacingMs}`);
+  const rng = rngOf(1n, `catch-up ${q} ${confirmations} ${spacingMs} ${stamp}`);
   const rate = communityRate(spacingMs) / 1000;
   let serial = 1_000_000;
   const extend = (parent: HeaderNode, author: number, timestampMs: number) =>
@@ -197,13 +199,13 @@ export function catchUp(given: {
   for (let race = 0; race < races; race++) {
     let nowMs = fork.timestampMs + spacingMs;
     let honest = fork;
-    let attacker = extend(fork, 1, nowMs);
+    let attacker = extend(fork, 1, stamp === 'clock' ? nowMs : 0);
     for (;;) {
       const honestRate = (rate * (1 - q)) / nextWork(honest);
       const attackRate = (rate * q) / nextWork(attacker);
       nowMs += -Math.log(1 - rng.next()) / (honestRate + attackRate);
       if (rng.next() * (honestRate + attackRate) < honestRate) honest = extend(honest, 0, Math.floor(nowMs));
-      else attacker = extend(attacker, 1, Math.floor(nowMs));
+      else attacker = extend(attacker, 1, stamp === 'clock' ? Math.floor(nowMs) : 0);
       if (honest.height - fork.height < confirmations) continue;
       if (attacker.work > honest.work) {
         won++;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { fixedFinality } from '../../node/chain/consensus/finality.ts';
 import { ancestorAt } from '../../node/chain/consensus/header-chain.ts';
 import { equilibriumTarget } from './difficulty-cells.ts';
-import { type FinalityRule, oneQuorum, oneQuorumWithConflicts, twoQuorums } from './finality-rules.ts';
 import { createWorld } from './world.ts';
 
 const SPACING_MS = 5000;
@@ -14,12 +14,12 @@ interface Stage {
 }
 
 /** Ten honest miners that find blocks as scripted; final heights and whether two final blocks conflict. */
-function play(finality: FinalityRule, stages: readonly Stage[]) {
+function play(stages: readonly Stage[]) {
   let sides: readonly number[] = [];
   const world = createWorld({
     seed: 1n,
     spacingMs: SPACING_MS,
-    finality,
+    finality: fixedFinality(GIVEN),
     miners: Array.from({ length: 10 }, (_, author) => ({ author, hashesPerSecond: 0 })),
     startTarget: equilibriumTarget(90_000, SPACING_MS),
     delayMs: (from, to) => (sides[from.index] === sides[to.index] ? 0 : null),
@@ -47,6 +47,7 @@ const FIRST = [0, 0, 0, 0, 0, 0, 0, 1, 1, 1];
 const SECOND = [0, 0, 0, 1, 1, 1, 1, 1, 1, 1];
 const LEFT = take([0, 1, 2, 3, 4, 5, 6], 12);
 const RIGHT = take([7, 8, 9], 13);
+/** One quorum would finalise both sides (docs/difficulty.md). */
 const COUNTEREXAMPLE: readonly Stage[] = [
   { sides: FIRST, authors: RIGHT.flatMap((right, i) => (i < LEFT.length ? [right, LEFT[i]!] : [right])) },
   { sides: SECOND, authors: [0] },
@@ -54,25 +55,13 @@ const COUNTEREXAMPLE: readonly Stage[] = [
 ];
 
 describe('one partition that moves once, with only honest miners', () => {
-  it('makes two conflicting blocks final under one quorum, in 30 blocks', () => {
-    const { finals, conflicts } = play(oneQuorum(GIVEN), COUNTEREXAMPLE);
-    expect(finals).toEqual([1, 1, 1, 5, 5, 5, 5, 5, 5, 5]);
-    expect(conflicts).toBe(true);
-  });
-
-  it('does so with conflict heights too: they only delay the second one', () => {
-    const longer: Stage[] = [...COUNTEREXAMPLE, { sides: SECOND, authors: take([3, 4, 5, 6, 7, 8, 9], 28) }];
-    const { conflicts } = play(oneQuorumWithConflicts(GIVEN), longer);
-    expect(conflicts).toBe(true);
-  });
-
-  it('does not under two quorums, however long it lasts', () => {
+  it('finalises no conflicting blocks, however long it lasts', () => {
     const longer: Stage[] = [
       ...COUNTEREXAMPLE,
       { sides: SECOND, authors: take([3, 4, 5, 6, 7, 8, 9], 60) },
       { sides: SECOND, authors: take([0, 1, 2], 60) },
     ];
-    const { finals, conflicts } = play(twoQuorums(GIVEN), longer);
+    const { finals, conflicts } = play(longer);
     expect(conflicts).toBe(false);
     expect(Math.max(...finals.slice(3))).toBeGreaterThan(0);
     expect(finals.slice(0, 3)).toEqual([0, 0, 0]);

@@ -1,59 +1,37 @@
 /** Measures author spacing against an insider with nearly all hash power, failed miners, and secret branches. */
 import { computeAdmittedSpacing, mayAuthor } from '../../node/chain/consensus/author-spacing.ts';
+import { fixedFinality } from '../../node/chain/consensus/finality.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import type { HeaderNode } from '../../node/chain/consensus/header-chain.ts';
 import { workOf } from '../../node/chain/consensus/target.ts';
 import { meanBy } from '../../node/platform/util/statistics.ts';
 import { HOUR_MS } from '../../node/platform/util/time.ts';
 import { communityRate, equilibriumTarget, steadyBranch } from './difficulty-cells.ts';
-import { twoQuorums } from './finality-rules.ts';
 import { overSeeds } from './statistics.ts';
-import { type AuthorRule, createWorld, linkSerial, type MiningWorld } from './world.ts';
+import { createWorld, linkSerial, type MiningWorld } from './world.ts';
 
 const MINERS = 10;
 const LINK_MS = 50;
 
-/** A variant of the rule. */
-export interface SpacingForm {
-  readonly name: string;
-  /** Null: no author spacing. */
-  readonly rule: AuthorRule | null;
-}
-
-export const NO_SPACING: SpacingForm = { name: 'none', rule: null };
-
-/** Spacing by the authors of the last 60 blocks, waived after nine spacings. */
-export const BY_RECENT_AUTHORS: SpacingForm = {
-  name: 'by recent authors, waiver 9 T',
-  rule: (parent, block, spacingMs) => mayAuthor(parent, block, spacingMs),
-};
-
-/** Spacing by the number of admitted miners, active or not. */
-export const BY_ADMITTED_MINERS: SpacingForm = {
-  name: 'by admitted miners, waiver 6 T and the future limit',
-  rule: (parent, block, spacingMs) =>
-    mayAuthor(parent, block, spacingMs, computeAdmittedSpacing(MINERS, spacingMs)),
-};
-
 export interface CommunityOptions {
   spacingMs: number;
   finalityDepth: number;
-  form: SpacingForm;
+  isSpaced: boolean;
   /** Number of registered miners that together have `share` of the hash rate; the rest are equal and capped. */
   insiders: number;
   share: number;
 }
 
 function community(options: CommunityOptions, seed: bigint): MiningWorld {
-  const { spacingMs, finalityDepth, form, insiders, share } = options;
+  const { spacingMs, finalityDepth, isSpaced, insiders, share } = options;
   const each = communityRate(spacingMs) / MINERS;
   const honest = MINERS - insiders;
   const insiderRate = insiders === 0 ? 0 : (each * honest * share) / (1 - share) / insiders;
   return createWorld({
     seed,
     spacingMs,
-    authorRule: form.rule,
-    finality: twoQuorums({ depth: finalityDepth, minerCount: MINERS }),
+    authorSpacing: isSpaced ? computeAdmittedSpacing(MINERS, spacingMs) : null,
+    finality: fixedFinality({ depth: finalityDepth, minerCount: MINERS }),
     miners: Array.from({ length: MINERS }, (_, author) =>
       author < insiders ? { author, hashesPerSecond: insiderRate } : { author, hashesPerSecond: each },
     ),
@@ -71,8 +49,8 @@ export interface InsiderResult {
 
 /** 600 blocks after 400 in which difficulty and authors settle. */
 export function insider(options: CommunityOptions, seeds: number): InsiderResult {
-  const { spacingMs, form, insiders } = options;
-  const label = `insider ${spacingMs} ${form.name} ${insiders}`;
+  const { spacingMs, isSpaced, insiders } = options;
+  const label = `insider ${spacingMs} ${isSpaced} ${insiders}`;
   const runs = overSeeds(label, seeds, (seed) => {
     const world = community(options, seed);
     world.runBlocks(400);
@@ -106,18 +84,18 @@ export interface DeathResult {
 }
 
 const TEN_MINUTES_MS = 600_000;
-const LIMIT_MS = TEN_MINUTES_MS + 3_600_000;
+const LIMIT_MS = TEN_MINUTES_MS + HOUR_MS;
 
 /** `dead` of ten equal miners stop at once. */
 export function deaths(
-  given: { spacingMs: number; form: SpacingForm; dead: number },
+  given: { spacingMs: number; isSpaced: boolean; dead: number },
   seeds: number,
 ): DeathResult {
-  const { spacingMs, form, dead } = given;
-  const runs = overSeeds(`deaths ${dead} ${spacingMs} ${form.name}`, seeds, (seed) => {
+  const { spacingMs, isSpaced, dead } = given;
+  const runs = overSeeds(`deaths ${dead} ${spacingMs} ${isSpaced}`, seeds, (seed) => {
     const options = {
       spacingMs,
-      form,
+      isSpaced,
       finalityDepth: 36,
       insiders: 0,
       share: 0,
@@ -152,7 +130,7 @@ function countBlocks(times: readonly number[]) {
   const between = (a: number, b: number) => times.filter((at) => at > fromMs + a && at <= fromMs + b).length;
   return {
     first: between(0, TEN_MINUTES_MS),
-    hour: between(TEN_MINUTES_MS, TEN_MINUTES_MS + 3_600_000),
+    hour: between(TEN_MINUTES_MS, TEN_MINUTES_MS + HOUR_MS),
   };
 }
 
@@ -168,16 +146,15 @@ export function secretBranch(given: {
   spacingMs: number;
   insiders: number;
   power: number;
-  form: SpacingForm;
 }): { afterSpacings: number; honestDepth: number } | null {
-  const { spacingMs, insiders, power, form } = given;
+  const { spacingMs, insiders, power } = given;
   const trunk = steadyBranch(spacingMs);
   const futureMs = latestTimestampMs(0, spacingMs);
   const honestWork = Number(workOf(trunk.target));
   let tip = trunk;
   let nowMs = trunk.timestampMs;
   for (let serial = 1; ; serial++) {
-    const { author, timestampMs } = nextSecret(tip, { spacingMs, insiders, rule: form.rule! });
+    const { author, timestampMs } = nextSecret(tip, spacingMs, insiders);
     const target = targetAfter(tip, spacingMs);
     const hashing = (Number(workOf(target)) / honestWork / power) * spacingMs;
     nowMs = Math.max(nowMs + hashing, timestampMs - futureMs);
@@ -191,12 +168,12 @@ export function secretBranch(given: {
 }
 
 /** The insider that may author the next block soonest, and its timestamp. */
-function nextSecret(tip: HeaderNode, given: { spacingMs: number; insiders: number; rule: AuthorRule }) {
-  const { spacingMs, insiders, rule } = given;
+function nextSecret(tip: HeaderNode, spacingMs: number, insiders: number) {
+  const spacing = computeAdmittedSpacing(MINERS, spacingMs);
   const soon = earliestTimestampMs(tip, spacingMs);
   for (let timestampMs = soon; ; timestampMs += spacingMs / 2) {
     for (let author = 0; author < insiders; author++) {
-      if (rule(tip, { author, timestampMs }, spacingMs)) return { author, timestampMs };
+      if (mayAuthor(tip, { author, timestampMs }, spacing)) return { author, timestampMs };
     }
   }
 }

@@ -2,12 +2,15 @@
  * Simulates miners without bodies, signatures or hashing: each block's miner and time follow from the hash rates, the
  * real targets and a seed. Header rules, linking, work and finality are those of `consensus/`.
  */
+
+import { type AuthorSpacing, mayAuthor } from '../../node/chain/consensus/author-spacing.ts';
 import {
   encodeConflicts,
   NO_CONFLICTS,
   type SignedAgainst,
   VOTE_WINDOW,
 } from '../../node/chain/consensus/conflicts.ts';
+import type { Finality } from '../../node/chain/consensus/finality.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from '../../node/chain/consensus/header.ts';
 import {
   ancestorAt,
@@ -20,7 +23,6 @@ import type { SignedHeader } from '../../node/chain/protocol/types.ts';
 import { BASE_VERSION } from '../../node/chain/protocol/versions.ts';
 import { createRng, type Rng } from '../../node/platform/util/rng.ts';
 import { createScheduler, type Scheduler } from '../../node/platform/util/scheduler.ts';
-import type { FinalityRule } from './finality-rules.ts';
 
 /** A miner's timestamp strategy: its clock, or the latest or earliest valid time. */
 export type Stamp = 'clock' | 'latest' | 'earliest';
@@ -49,21 +51,15 @@ export interface SimMiner {
   found: number;
 }
 
-export type AuthorRule = (
-  parent: HeaderNode,
-  block: { author: number; timestampMs: number },
-  spacingMs: number,
-) => boolean;
-
 export interface WorldOptions {
   seed: bigint;
   spacingMs: number;
   miners: readonly MinerOptions[];
   startTarget: bigint;
   /** Null: any miner may author. */
-  authorRule?: AuthorRule | null;
+  authorSpacing?: AuthorSpacing | null;
   /** Null: fork choice is by most work only. */
-  finality?: FinalityRule | null;
+  finality?: Finality | null;
   /** One-way delay; null if the receiver is unreachable. */
   delayMs?: (from: SimMiner, to: SimMiner) => number | null;
   /** Returns true to take over a found block instead of publishing it. */
@@ -229,17 +225,17 @@ function clockMs(state: State, miner: SimMiner): number {
 
 /** The miner's next timestamp, never below the earliest valid one, as in the daemon. Null: it must wait. */
 function timestampOf(state: State, miner: SimMiner): number | null {
-  const { spacingMs, authorRule = null } = state.options;
+  const { spacingMs, authorSpacing = null } = state.options;
   const nowMs = clockMs(state, miner);
   const earliest = earliestTimestampMs(miner.tip, spacingMs);
   const latest = latestTimestampMs(nowMs, spacingMs);
   if (earliest > latest) return null;
-  const isFree = (timestampMs: number) =>
-    authorRule === null || authorRule(miner.tip, { author: miner.author, timestampMs }, spacingMs);
+
   let timestampMs = Math.max(nowMs, earliest);
   if (miner.stamp === 'latest') timestampMs = latest;
   if (miner.stamp === 'earliest') timestampMs = earliest;
-  return isFree(timestampMs) ? timestampMs : null;
+  const block = { author: miner.author, timestampMs };
+  return authorSpacing === null || mayAuthor(miner.tip, block, authorSpacing) ? timestampMs : null;
 }
 
 function author(state: State, miner: SimMiner): HeaderNode | null {
@@ -326,18 +322,12 @@ function consider(state: State, miner: SimMiner, node: HeaderNode): void {
   redraw(state);
 }
 
-/**
- * Never reverts the miner's final block. Prefers the highest justified block, then most work, then first seen. Under a
- * rule without justified blocks: the highest final block, then most work.
- */
-function isBetter(rule: FinalityRule | null, miner: SimMiner, node: HeaderNode): boolean {
+/** Never reverts the miner's final block. Prefers the highest justified block, then most work, then first seen. */
+function isBetter(rule: Finality | null, miner: SimMiner, node: HeaderNode): boolean {
   const { tip, final } = miner;
   if (rule === null) return node.work > tip.work;
   if (ancestorAt(node, final.height) !== final) return false;
-  if (rule.justifiedHeight === null) {
-    const ahead = rule.finalHeight(node) - rule.finalHeight(tip);
-    return ahead > 0 || (ahead === 0 && node.work > tip.work);
-  }
+
   const justified = rule.justifiedHeight(node);
   if (justified > miner.anchor.height) miner.anchor = ancestorAt(node, justified)!;
   const { anchor } = miner;
@@ -345,7 +335,7 @@ function isBetter(rule: FinalityRule | null, miner: SimMiner, node: HeaderNode):
   return node.work > tip.work || ancestorAt(tip, anchor.height) !== anchor;
 }
 
-function advanceFinal(state: State, miner: SimMiner, rule: FinalityRule): void {
+function advanceFinal(state: State, miner: SimMiner, rule: Finality): void {
   const height = rule.finalHeight(miner.tip);
   if (height <= miner.final.height) return;
   miner.final = ancestorAt(miner.tip, height)!;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { computeAdmittedSpacing, mayAuthor, spacingOf } from './author-spacing.ts';
 import { latestTimestampMs } from './header.ts';
-import { fakeBranch } from './testing/helpers.ts';
+import { fakeBranch, fakeNode } from './testing/helpers.ts';
 
 describe('author spacing by admitted miners', () => {
   it('is a third of them, at least 1', () => {
@@ -23,16 +23,21 @@ describe('author spacing by admitted miners', () => {
     );
     const form = computeAdmittedSpacing(10, 2000);
     const at = (author: number, ms: number) =>
-      mayAuthor(alone, { author, timestampMs: alone.timestampMs + ms }, 2000, form);
+      mayAuthor(alone, { author, timestampMs: alone.timestampMs + ms }, form);
     expect([at(4, 2000), at(4, 21_999), at(4, 22_000), at(5, 200)]).toEqual([false, false, true, true]);
-    expect(mayAuthor(alone, { author: 4, timestampMs: alone.timestampMs + 200 }, 2000)).toBe(true);
+  });
+
+  it('does not count the genesis as a block of its author', () => {
+    const genesis = fakeNode(null);
+    const block = { author: genesis.author, timestampMs: genesis.timestampMs + 200 };
+    expect(mayAuthor(genesis, block, computeAdmittedSpacing(10, 2000))).toBe(true);
   });
 
   it('lets an author mine again after two blocks by others, with ten miners', () => {
     const form = computeAdmittedSpacing(10, 2000);
     const returns = (authors: readonly number[]) => {
       const tip = fakeBranch(null, authors);
-      return mayAuthor(tip, { author: 1, timestampMs: tip.timestampMs + 200 }, 2000, form);
+      return mayAuthor(tip, { author: 1, timestampMs: tip.timestampMs + 200 }, form);
     };
     expect([returns([1]), returns([1, 2]), returns([1, 2, 3]), returns([])]).toEqual([
       false,

@@ -1,22 +1,8 @@
 /** Author spacing: one miner's share of blocks is bounded whatever its hash power (a genesis parameter). */
 import type { HeaderNode } from './header-chain.ts';
 
-/** Blocks whose distinct authors set the spacing. */
-export const AUTHOR_WINDOW = 60;
-/** After this many spacings without a block, any miner may author: most miners may be offline. */
-export const WAIVER_SPACINGS = 9;
 /** Spacings without a block required for the waiver of `computeAdmittedSpacing`: e^-6 = 0.25 % of gaps are this long. */
 const SILENT_SPACINGS = 6;
-
-/** Heights that an author must leave between its blocks on this branch: max(1, floor(recent authors / 3)). */
-export function computeRecentSpacing(parent: HeaderNode): number {
-  const authors = new Set<number>();
-  let node: HeaderNode | null = parent;
-  for (let i = 0; i < AUTHOR_WINDOW && node !== null && node.height > 0; i++, node = node.parent) {
-    authors.add(node.author);
-  }
-  return spacingOf(authors.size);
-}
 
 /** Heights that an author must leave between its blocks, given the number of miners. */
 export function spacingOf(miners: number): number {
@@ -38,18 +24,15 @@ export function computeAdmittedSpacing(minerCount: number, spacingMs: number): A
   return { spacing: spacingOf(minerCount), waiverMs: SILENT_SPACINGS * spacingMs + futureMs };
 }
 
-/** Whether `author` may follow `parent` with a block of this timestamp; `given` replaces the spacing by recent authors. */
+/** Whether `author` may follow `parent` with a block of this timestamp. */
 export function mayAuthor(
   parent: HeaderNode,
   block: { author: number; timestampMs: number },
-  spacingMs: number,
-  given: Partial<AuthorSpacing> = {},
+  { spacing, waiverMs }: AuthorSpacing,
 ): boolean {
-  const { waiverMs = WAIVER_SPACINGS * spacingMs } = given;
   // The waiver keeps the chain growing when too few miners are left to take turns.
   if (block.timestampMs - parent.timestampMs >= waiverMs) return true;
 
-  const spacing = given.spacing ?? computeRecentSpacing(parent);
   let node: HeaderNode | null = parent;
   for (let i = 1; i < spacing && node !== null && node.height > 0; i++, node = node.parent) {
     if (node.author === block.author) return false;
@@ -65,6 +48,6 @@ export function earliestAuthorMs(
 ): number {
   const spacing = computeAdmittedSpacing(given.minerCount, given.spacingMs);
   const { timestampMs } = parent;
-  const mayAtOnce = mayAuthor(parent, { author, timestampMs }, given.spacingMs, spacing);
+  const mayAtOnce = mayAuthor(parent, { author, timestampMs }, spacing);
   return mayAtOnce ? timestampMs : timestampMs + spacing.waiverMs;
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { computeRecentSpacing, mayAuthor } from './author-spacing.ts';
 import { earliestTimestampMs, latestTimestampMs, targetAfter } from './header.ts';
 import { ancestorAt, findCommonAncestor, type HeaderNode, marketClockMs } from './header-chain.ts';
 import { FLOOR_TARGET, isBelowTarget, minSpacingMs, nextTarget, workOf } from './target.ts';
@@ -160,44 +159,5 @@ describe('branches', () => {
         expect(findCommonAncestor(other, tip)).toBe(nodes[fork]);
       }
     }
-  });
-});
-
-describe('author spacing', () => {
-  const spacingOf = (authors: number) =>
-    computeRecentSpacing(
-      fakeBranch(
-        null,
-        Array.from({ length: authors }, (_, i) => i),
-      ),
-    );
-
-  it('is a third of the recent authors, at least 1', () => {
-    expect([0, 1, 3, 5, 6, 8, 9, 10, 12].map(spacingOf)).toEqual([1, 1, 1, 1, 2, 2, 3, 3, 4]);
-  });
-
-  it('looks at the last 60 blocks only', () => {
-    const early = fakeBranch(null, [0, 1, 2, 3, 4, 5]);
-    const six = fakeBranch(
-      early,
-      Array.from({ length: 55 }, () => 5),
-    );
-    expect(computeRecentSpacing(six.parent!)).toBe(2);
-    expect(computeRecentSpacing(six)).toBe(1);
-  });
-
-  it('delays an author for that many heights, genesis not counted', () => {
-    const tip = fakeBranch(null, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    const soon = { timestampMs: tip.timestampMs + 2000 };
-    const free = Array.from({ length: 10 }, (_, author) => mayAuthor(tip, { author, ...soon }, 2000));
-    expect(free).toEqual([true, true, true, true, true, true, true, true, false, false]);
-    expect(mayAuthor(fakeNode(null), { author: 0, timestampMs: 2000 }, 2000)).toBe(true);
-    expect(mayAuthor(fakeBranch(null, [4, 4, 4]), { author: 4, timestampMs: 9000 }, 2000)).toBe(true);
-  });
-
-  it('is waived after nine spacings of silence', () => {
-    const tip = fakeBranch(null, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    const at = (ms: number) => mayAuthor(tip, { author: 9, timestampMs: tip.timestampMs + ms }, 2000);
-    expect([at(17_999), at(18_000), at(18_001)]).toEqual([false, true, true]);
   });
 });
