@@ -19,7 +19,7 @@ const START_HEIGHT = 34;
 /** The core mines as member 0. */
 const MINER = 0;
 /** Small enough for a fuzz input to exceed. */
-const LIMITS = { mempoolCount: 12, laterBlocks: 1, incompleteBlocks: 2, sideHeaders: 64, bodyRequests: 2 };
+const LIMITS = { mempoolCount: 12, futureBlocks: 1, incompleteBlocks: 2, sideHeaders: 64, bodyRequests: 2 };
 const MAX_RESPONSE_BYTES = 1_114_112;
 
 type Request = Extract<Effect, { type: 'request' }>;
@@ -119,10 +119,10 @@ function checkAnswer(subject: Subject, answer: Answering): void {
 function checkSizes({ core, connected }: Subject): void {
   const sizes = core.sizes();
   invariant(sizes.mempool! <= LIMITS.mempoolCount, `${sizes.mempool} pending transactions`);
-  invariant(sizes.later! <= LIMITS.laterBlocks, `${sizes.later} future blocks queued`);
+  invariant(sizes.futureBlocks! <= LIMITS.futureBlocks, `${sizes.futureBlocks} future blocks queued`);
   invariant(
-    sizes.incompletes! <= LIMITS.incompleteBlocks,
-    `${sizes.incompletes} blocks wait for transactions`,
+    sizes.incompleteBlocks! <= LIMITS.incompleteBlocks,
+    `${sizes.incompleteBlocks} blocks wait for transactions`,
   );
   invariant(sizes.pendingRequests! <= PROTOCOLS.length * connected.size, `${sizes.pendingRequests} requests`);
   // A response is accepted in full; the excess is pruned at the next chain change.

@@ -189,7 +189,7 @@ const PREDICTION: readonly Entry[] = [
   {
     name: 'prediction-for-the-expelled',
     file: 'node/chain/market/prediction/predict.ts',
-    find: 'if (household.status !== 0) continue;',
+    find: 'if (household.status !== STATUS.active) continue;',
     replace: '',
     why: 'expelled members go on being predicted',
   },

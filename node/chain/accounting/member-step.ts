@@ -10,7 +10,13 @@ import {
 } from '../market/sharing/savings.ts';
 import type { AggregatorPrices } from '../market/tariff.ts';
 import { AGGREGATOR } from '../protocol/accounts.ts';
-import { METERINGS, type SettlementLine, TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
+import {
+  METERINGS,
+  type SettlementLine,
+  SUBSTITUTED,
+  TRADE_KINDS,
+  type Trade,
+} from '../protocol/receipts.ts';
 import { valueNanoEur } from '../protocol/units.ts';
 
 /** Posted after the settlement, and counted in the step that they respond to. */
@@ -48,7 +54,7 @@ export function inferMetering(line: SettlementLine, own: readonly Trade[]) {
   };
 
   if (line.correctedWh > 0 || (purchase && sale)) return { metering: 'catch-up' as const, prices };
-  return { metering: METERINGS[line.flags & 1]!, prices };
+  return { metering: (line.flags & SUBSTITUTED) === 0 ? 'exact' : 'substituted', prices };
 }
 
 /**

@@ -10,6 +10,7 @@ import { stepsPerDay } from '../market/windows.ts';
 import { FUND } from '../protocol/accounts.ts';
 import { ACTION_KINDS } from '../protocol/action-kinds.ts';
 import type { IncentiveRates } from '../protocol/incentives.ts';
+import { STATUS } from '../protocol/membership.ts';
 import type { ClearingReceipt, Receipts } from '../protocol/receipts.ts';
 import type { ClearedStep } from '../protocol/state.ts';
 import type { StateStore } from '../protocol/state-store.ts';
@@ -70,7 +71,7 @@ function createTimeline(state: StateStore) {
   let pending = state.pendingPolicies();
   const memberships = Array.from({ length: state.memberCount() }, (_, member) => ({
     fromStep: 0,
-    untilStep: state.member(member).status === 0 ? Number.POSITIVE_INFINITY : 0,
+    untilStep: state.member(member).status === STATUS.active ? Number.POSITIVE_INFINITY : 0,
   }));
   const clearings = new Map<number, ClearingReceipt>();
   let taken = { receipts: null as Receipts | null, actions: 0 };

@@ -10,6 +10,7 @@ import {
   type Receipts,
   RegulatorAction,
   SettlementLine,
+  SUBSTITUTED,
   TRADE_KINDS,
   type Trade,
 } from '../protocol/receipts.ts';
@@ -143,7 +144,7 @@ export function buildSharingLines(genesis: Genesis, settled: SettlementLine): Li
     valueNanoEur: 0n,
     ...NOTHING,
     tariff: null,
-    substituted: (settled.flags & 1) !== 0,
+    substituted: (settled.flags & SUBSTITUTED) !== 0,
     corrected: settled.correctedWh > 0,
     receiptId: toHex(SettlementLine.hashTreeRoot(settled)),
   };

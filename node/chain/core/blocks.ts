@@ -18,6 +18,7 @@ import {
   penalise,
   type Verdict,
 } from './machine.ts';
+import { PENALTY } from './penalties.ts';
 
 /** Adds an announced block, and tells gossip whether to relay it. */
 export function onBlockGossip(
@@ -38,7 +39,7 @@ export function onBlockGossip(
  * the verdict waits for the body, which any relaying peer has.
  */
 function addBlock(machine: Machine, announcement: BlockAnnouncement, from: string): Verdict | 'incomplete' {
-  const { chain, sync, later } = machine;
+  const { chain, sync, futureBlocks } = machine;
   const { signedHeader } = announcement;
   const { parent: parentId, author } = signedHeader.header.body;
   const parent = chain.node(toHex(parentId));
@@ -50,8 +51,8 @@ function addBlock(machine: Machine, announcement: BlockAnnouncement, from: strin
       sync.askHeaders(from);
       return 'ignore';
     case 'later':
-      later.push({ announcement, from, dueWallMs: result.dueMs });
-      if (later.length > machine.limits.laterBlocks) later.shift();
+      futureBlocks.push({ announcement, from, dueWallMs: result.dueMs });
+      if (futureBlocks.length > machine.limits.futureBlocks) futureBlocks.shift();
       return 'ignore';
     case 'deep':
     case 'stale':
@@ -59,7 +60,7 @@ function addBlock(machine: Machine, announcement: BlockAnnouncement, from: strin
     case 'invalid':
       // Blocks are relayed before execution, so the sender may not know yet that the parent is invalid.
       if (result.violation.code === 'BLOCK_PARENT_INVALID') return 'ignore';
-      penalise(machine, from, 100, result.violation);
+      penalise(machine, from, PENALTY.fatal, result.violation);
       return 'reject';
     default: {
       // A main-chain block is already executed: its body is on disk or pruned.
@@ -76,7 +77,7 @@ function addBlock(machine: Machine, announcement: BlockAnnouncement, from: strin
 
       const refused = chain.addBody(result.node, block);
       if (refused) {
-        penalise(machine, from, 50, refused);
+        penalise(machine, from, PENALTY.major, refused);
         return 'reject';
       }
 
@@ -94,20 +95,20 @@ function addHeader({ chain, producer, now }: Machine, signed: SignedHeader): Hea
 
 /** Holds an announcement with missing transactions until its body arrives; evicts the oldest first. */
 function keepIncomplete(machine: Machine, incomplete: IncompleteAnnouncement): void {
-  const { incompletes, limits } = machine;
-  incompletes.set(toHex(blockId(incomplete.announcement.signedHeader.header)), incomplete);
-  if (incompletes.size <= limits.incompleteBlocks) return;
+  const { incompleteBlocks, limits } = machine;
+  incompleteBlocks.set(toHex(blockId(incomplete.announcement.signedHeader.header)), incomplete);
+  if (incompleteBlocks.size <= limits.incompleteBlocks) return;
 
-  const [idHex, { messageId, from }] = incompletes.entries().next().value!;
-  incompletes.delete(idHex);
+  const [idHex, { messageId, from }] = incompleteBlocks.entries().next().value!;
+  incompleteBlocks.delete(idHex);
   emit(machine, { type: 'verdict', messageId, from, verdict: 'ignore' });
 }
 
 /** Validates a held announcement against the body, so that one listing other transactions is not relayed. */
 function validateIncomplete(machine: Machine, node: HeaderNode, { transactions }: Block): void {
-  const incomplete = machine.incompletes.get(node.idHex);
+  const incomplete = machine.incompleteBlocks.get(node.idHex);
   if (incomplete === undefined) return;
-  machine.incompletes.delete(node.idHex);
+  machine.incompleteBlocks.delete(node.idHex);
 
   const { announcement, messageId, from } = incomplete;
   const byId = new Map(transactions.map((transaction) => [transactionIdHex(transaction), transaction]));
@@ -117,7 +118,12 @@ function validateIncomplete(machine: Machine, node: HeaderNode, { transactions }
     equalBytes(transactionsRoot(reconstructed.transactions), node.signed.header.body.transactionsRoot);
 
   if (!matchesBody) {
-    penalise(machine, from, 50, violation('PEER_BLOCKS', 'block transactions differ from the announcement'));
+    penalise(
+      machine,
+      from,
+      PENALTY.major,
+      violation('PEER_BLOCKS', 'block transactions differ from the announcement'),
+    );
   }
   emit(machine, { type: 'verdict', messageId, from, verdict: matchesBody ? 'accept' : 'reject' });
 }
@@ -130,7 +136,7 @@ export function onBlocksAnswer(
   const { peer, blocks, asked } = answer;
   if (blocks.some((block, i) => toHex(blockId(block.signedHeader.header)) !== asked[i])) {
     machine.sync.failed(peer);
-    return penalise(machine, peer, 50, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
+    return penalise(machine, peer, PENALTY.major, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
   }
 
   for (const block of blocks) if (!repair(machine, block)) addBlock(machine, announce(block), peer);
@@ -173,14 +179,24 @@ export function onHeadersAnswer(
     const result = addHeader(machine, signed);
     if (result.outcome === 'added') added++;
     // A peer answers with its main chain, which it has executed.
-    if (result.outcome === 'invalid') penalise(machine, peer, 100, result.violation);
+    if (result.outcome === 'invalid') penalise(machine, peer, PENALTY.fatal, result.violation);
     if (result.outcome === 'known' && machine.chain.isInvalid(result.node.idHex)) {
-      penalise(machine, peer, 100, violation('BLOCK_PARENT_INVALID', 'peer chain contains an invalid block'));
+      penalise(
+        machine,
+        peer,
+        PENALTY.fatal,
+        violation('BLOCK_PARENT_INVALID', 'peer chain contains an invalid block'),
+      );
       break;
     }
     // A block named in the locator may have been pruned since the request.
     if (result.outcome === 'orphan' && !asked.includes(toHex(signed.header.body.parent))) {
-      penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));
+      penalise(
+        machine,
+        peer,
+        PENALTY.minor,
+        violation('PEER_HEADERS', 'the headers do not follow the locator'),
+      );
     }
     if (result.outcome === 'deep') machine.deepForks.examine(peer);
     if (result.outcome !== 'added' && result.outcome !== 'known') break;
@@ -194,14 +210,14 @@ export function onHeadersAnswer(
 }
 
 /** Retries deferred blocks that are now due. */
-export function retryLater(machine: Machine): void {
-  if (machine.later.length === 0) return;
+export function retryFutureBlocks(machine: Machine): void {
+  if (machine.futureBlocks.length === 0) return;
 
   const { wallMs } = machine.now;
-  const due = machine.later.filter((entry) => entry.dueWallMs <= wallMs);
+  const due = machine.futureBlocks.filter((entry) => entry.dueWallMs <= wallMs);
   if (due.length === 0) return;
 
-  machine.later = machine.later.filter((entry) => entry.dueWallMs > wallMs);
+  machine.futureBlocks = machine.futureBlocks.filter((entry) => entry.dueWallMs > wallMs);
   for (const { announcement, from } of due) addBlock(machine, announcement, from);
   advance(machine);
 }

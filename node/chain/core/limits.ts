@@ -11,7 +11,7 @@ export interface CoreLimits {
   /** Verified transaction ids remembered, so that a signature is checked once. */
   readonly knownTransactions: number;
   /** Deferred blocks with a future timestamp; the oldest is evicted first. */
-  readonly laterBlocks: number;
+  readonly futureBlocks: number;
   /** Announced blocks with missing transactions; the oldest is evicted first. */
   readonly incompleteBlocks: number;
   /** Side-branch headers; the author with the most leaves loses the weakest first. */
@@ -31,7 +31,7 @@ export const DEFAULT_LIMITS: CoreLimits = {
   mempoolCount: 10_000,
   mempoolBytes: 16 * 1024 * 1024,
   knownTransactions: 30_000,
-  laterBlocks: 64,
+  futureBlocks: 64,
   incompleteBlocks: 64,
   sideHeaders: 4096,
   headersAhead: 4096,

@@ -52,8 +52,8 @@ export interface Machine extends Persister {
   /** Mining ends with the next own block. */
   minesOnce: boolean;
   /** Mining is paused until peers have supplied any blocks this node may have lost, or the wait times out. */
-  listening: boolean;
-  listenUntilMs: number;
+  awaitsLostBlocks: boolean;
+  awaitsUntilMs: number;
   /** Height downloaded so far by a node that started empty on an existing chain; null for any other. */
   resyncedHeight: number | null;
   /** Whether the safe-mode notice has been emitted. */
@@ -67,14 +67,15 @@ export interface Machine extends Persister {
   outboxDueMs: number;
   outboxSentMs: number;
   /** Blocks deferred because of a future timestamp. */
-  later: { announcement: BlockAnnouncement; from: string; dueWallMs: number }[];
+  futureBlocks: { announcement: BlockAnnouncement; from: string; dueWallMs: number }[];
   /** Announced blocks with missing transactions, by id; each is relayed only after its body arrives. */
-  readonly incompletes: Map<string, IncompleteAnnouncement>;
+  readonly incompleteBlocks: Map<string, IncompleteAnnouncement>;
   /** The batch that switches to a deep fork. Once set, the node neither moves its tip nor mines. */
   switchBatch: number | null;
   /** Own blocks by the batch that makes them durable. */
   unpublished: Map<number, BlockAnnouncement>;
-  sealed: Set<string>;
+  /** Recent own blocks, for counting those that become stale. */
+  minedIds: Set<string>;
 }
 
 export function emit(machine: Machine, effect: Effect): void {
@@ -113,7 +114,7 @@ export function admit(machine: Machine, transaction: Transaction): Admission {
 
 /** Moves to the best branch and notifies listeners. Returns the batch that persists the change, or null. */
 export function advance(machine: Machine, authored: PersistBatch['authored'] = null): number | null {
-  const { chain, mempool, stats, sealed } = machine;
+  const { chain, mempool, stats, minedIds } = machine;
   if (machine.switchBatch !== null) return null;
 
   const { connected, disconnected, invalid } = chain.advance(mempool.isKnown);
@@ -130,7 +131,7 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
     stats.reorganisations++;
     stats.blocksReplaced += disconnected.length;
     stats.deepestReorganisation = Math.max(stats.deepestReorganisation, disconnected.length);
-    stats.blocksStale += disconnected.filter((node) => sealed.has(node.idHex)).length;
+    stats.blocksStale += disconnected.filter((node) => minedIds.has(node.idHex)).length;
   }
 
   const batch = persist(machine, { connected, authored });

@@ -77,7 +77,7 @@ export function setUpgradeFile(machine: Machine, upgrade: Transaction): Violatio
 /**
  * Maximum time that a node with lost records waits for peers, which may lack them too. Each resynced block resets it.
  */
-const LISTEN_MS = 60_000;
+const LOST_BLOCKS_WAIT_MS = 60_000;
 
 /**
  * Whether mining must wait. It waits until a peer has reported its status and this node lacks neither work nor a
@@ -87,9 +87,10 @@ function awaitsInitialSync(machine: Machine): boolean {
   const { chain, sync, now } = machine;
   // There is nothing to build on until the snapshot has arrived.
   if (machine.transfer !== null) return true;
-  if (!machine.listening) return false;
+  if (!machine.awaitsLostBlocks) return false;
 
-  if (machine.listenUntilMs === Number.POSITIVE_INFINITY) machine.listenUntilMs = now.monoMs + LISTEN_MS;
+  if (machine.awaitsUntilMs === Number.POSITIVE_INFINITY)
+    machine.awaitsUntilMs = now.monoMs + LOST_BLOCKS_WAIT_MS;
   const best = sync.bestPeerStatus();
   const tip = chain.tip();
   const hasWork = best !== null && best.work <= tip.work;
@@ -98,12 +99,13 @@ function awaitsInitialSync(machine: Machine): boolean {
 
   const { resyncedHeight } = machine;
   // Matching a peer proves nothing while the tip is old: the peer may have started empty too.
-  const isStale = resyncedHeight !== null && tip.timestampMs < now.wallMs - LISTEN_MS;
-  if (isStale && !hasAll && tip.height > resyncedHeight) machine.listenUntilMs = now.monoMs + LISTEN_MS;
+  const isStale = resyncedHeight !== null && tip.timestampMs < now.wallMs - LOST_BLOCKS_WAIT_MS;
+  if (isStale && !hasAll && tip.height > resyncedHeight)
+    machine.awaitsUntilMs = now.monoMs + LOST_BLOCKS_WAIT_MS;
   if (isStale) machine.resyncedHeight = tip.height;
 
-  machine.listening = (isStale || !hasAll) && now.monoMs < machine.listenUntilMs;
-  return machine.listening;
+  machine.awaitsLostBlocks = (isStale || !hasAll) && now.monoMs < machine.awaitsUntilMs;
+  return machine.awaitsLostBlocks;
 }
 
 /**
@@ -149,7 +151,7 @@ export function onMined(
   chain.addBody(added.node, block);
   chain.addExecution(added.node, job.execution);
 
-  rememberSealed(machine, added.node.idHex);
+  rememberMined(machine, added.node.idHex);
   stats.blocksMined++;
   if (machine.minesOnce) setMining(machine, false);
 
@@ -173,9 +175,9 @@ function isPropagated({ mempool, now }: Machine): (transaction: Transaction) => 
 }
 
 /** Records an own block. The oldest is evicted once no reorganisation can reach it. */
-function rememberSealed({ sealed }: Machine, idHex: string): void {
-  sealed.add(idHex);
-  if (sealed.size > MAX_REORG_DEPTH) sealed.delete(sealed.values().next().value!);
+function rememberMined({ minedIds }: Machine, idHex: string): void {
+  minedIds.add(idHex);
+  if (minedIds.size > MAX_REORG_DEPTH) minedIds.delete(minedIds.values().next().value!);
 }
 
 /** Publishes the own block that waited for this batch, or restarts after a deep switch. */

@@ -11,7 +11,7 @@ import { decode, transactionIdHex } from '../protocol/codec.ts';
 import type { Block, SignedHeader } from '../protocol/types.ts';
 import { Status } from '../protocol/wire.ts';
 import type { ChainStart } from './block-tree.ts';
-import { onBlockGossip, onBlocksAnswer, onDamaged, onHeadersAnswer, retryLater } from './blocks.ts';
+import { onBlockGossip, onBlocksAnswer, onDamaged, onHeadersAnswer, retryFutureBlocks } from './blocks.ts';
 import { type Chain, createChain } from './chain.ts';
 import { createDeepForks } from './deep-fork/downloads.ts';
 import { followDeepFork } from './deep-fork/follow.ts';
@@ -31,6 +31,7 @@ import { createMempool, type Mempool } from './mempool.ts';
 import type { MinerKeys } from './miner-identity.ts';
 import { onMined, onPersisted, produce, setMining, setUpgradeFile } from './mining.ts';
 import { type AuthorOmissions, createOmissions } from './omissions.ts';
+import { PENALTY } from './penalties.ts';
 import { createProducer, type Signed } from './producer.ts';
 import { answerRequest } from './server.ts';
 import { onSnapshotAnswer, planNextPart } from './snapshot-sync.ts';
@@ -116,7 +117,7 @@ export function createCore(options: CoreOptions): Core {
       handle(machine, event);
 
       if (machine.switchBatch === null) machine.deepForks.resume(machine);
-      retryLater(machine);
+      retryFutureBlocks(machine);
       flushOutbox(machine);
       produce(machine);
 
@@ -168,8 +169,8 @@ function createMachine(options: CoreOptions): Machine {
     effects: [],
     mining: options.mining && producer !== null,
     minesOnce: false,
-    listening: options.isDamaged ?? false,
-    listenUntilMs: Number.POSITIVE_INFINITY,
+    awaitsLostBlocks: options.isDamaged ?? false,
+    awaitsUntilMs: Number.POSITIVE_INFINITY,
     resyncedHeight: options.isResyncing ? 0 : null,
     notifiedSafeMode: false,
     poolVersion: 0,
@@ -177,13 +178,13 @@ function createMachine(options: CoreOptions): Machine {
     outbox: [],
     outboxDueMs: Number.POSITIVE_INFINITY,
     outboxSentMs: Number.NEGATIVE_INFINITY,
-    later: [],
-    incompletes: new Map(),
+    futureBlocks: [],
+    incompleteBlocks: new Map(),
     nextBatch: 1,
     storedWitness: null,
     switchBatch: null,
     unpublished: new Map(),
-    sealed: new Set(),
+    minedIds: new Set(),
     repairs: new Map(
       (options.damagedHeights ?? []).map((height) => {
         const node = chain.mainChainAt(height)!;
@@ -261,13 +262,14 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
 
   const answer = answerRequest(chain, event);
   if (answer.type === 'respond' && answer.bytes === null) {
-    penalise(machine, from, 20, violation('PEER_MALFORMED', `malformed ${protocol} request`));
+    penalise(machine, from, PENALTY.minor, violation('PEER_MALFORMED', `malformed ${protocol} request`));
   }
   emit(machine, answer);
 }
 
 function measureCollections(machine: Machine): Record<string, number> {
-  const { chain, mempool, later, incompletes, outbox, unpublished, sealed, repairs, sync } = machine;
+  const { chain, mempool, futureBlocks, incompleteBlocks, outbox, unpublished, minedIds, repairs, sync } =
+    machine;
   const pool = mempool.stats();
   const { sideHeaders, bodies, states } = chain.sizes();
   return {
@@ -276,11 +278,11 @@ function measureCollections(machine: Machine): Record<string, number> {
     states,
     mempool: pool.count,
     mempoolBytes: pool.bytes,
-    later: later.length,
-    incompletes: incompletes.size,
+    futureBlocks: futureBlocks.length,
+    incompleteBlocks: incompleteBlocks.size,
     outbox: outbox.length,
     unpublished: unpublished.size,
-    sealed: sealed.size,
+    minedIds: minedIds.size,
     repairs: repairs.size,
     pendingRequests: sync.pendingRequests(),
   };
@@ -294,7 +296,7 @@ function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null)
       return penalise(
         machine,
         answer.peer,
-        50,
+        PENALTY.major,
         violation('PEER_MALFORMED', `malformed ${answer.protocol} response`),
       );
     case 'status': {
@@ -303,7 +305,7 @@ function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null)
       return penalise(
         machine,
         answer.peer,
-        100,
+        PENALTY.fatal,
         violation('PEER_WRONG_CHAIN', 'the peer is on another chain'),
       );
     }
@@ -321,9 +323,9 @@ function onAnswer(machine: Machine, requestId: number, bytes: Uint8Array | null)
 }
 
 function nextWakeMs(machine: Machine): number {
-  const { now, later } = machine;
+  const { now, futureBlocks } = machine;
   let next = Math.min(machine.outboxDueMs, machine.sync.nextWakeMs());
-  for (const { dueWallMs } of later) next = Math.min(next, now.monoMs + dueWallMs - now.wallMs);
+  for (const { dueWallMs } of futureBlocks) next = Math.min(next, now.monoMs + dueWallMs - now.wallMs);
   if (machine.mining) next = Math.min(next, now.monoMs + machine.limits.rebuildMs);
   return Math.max(next, now.monoMs);
 }

@@ -13,6 +13,7 @@ import { SNAPSHOT_PART_BYTES, type SnapshotAnswer, SnapshotRequest } from '../pr
 import type { Chain } from './chain.ts';
 import type { PersistBatch } from './events.ts';
 import { advance, emit, type Machine, penalise } from './machine.ts';
+import { PENALTY } from './penalties.ts';
 import type { SnapshotRequestPlan, Transfer } from './snapshot-transfer.ts';
 import { SNAPSHOT_INTERVAL } from './snapshots.ts';
 
@@ -108,7 +109,12 @@ function finish(machine: Machine, transfer: Transfer, target: HeaderNode): void 
   if (others.length === 0) {
     transfer.refused.add(only!);
     machine.sync.failed(only!);
-    penalise(machine, only!, 100, violation('PEER_SNAPSHOT', 'the snapshot does not match the block'));
+    penalise(
+      machine,
+      only!,
+      PENALTY.fatal,
+      violation('PEER_SNAPSHOT', 'the snapshot does not match the block'),
+    );
   }
   transfer.isStrict = true;
   restart(transfer);

@@ -3,6 +3,7 @@ import { decode, encode, prepareIds, transactionIdHex } from '../protocol/codec.
 import type { Transaction } from '../protocol/types.ts';
 import { MAX_BATCH, TransactionBatch } from '../protocol/wire.ts';
 import { admit, emit, type Machine, penalise } from './machine.ts';
+import { PENALTY } from './penalties.ts';
 
 /** Local transactions are batched for this long: gossip costs far more per message than per byte. */
 export const PUBLISH_DELAY_MS = 50;
@@ -21,7 +22,7 @@ export function onTransactionGossip(
   for (const transaction of batch ?? []) {
     const admission = admit(machine, transaction);
     if (admission.outcome === 'invalid') {
-      penalise(machine, from, 20, admission.violation);
+      penalise(machine, from, PENALTY.minor, admission.violation);
       verdict = 'reject';
       break;
     }

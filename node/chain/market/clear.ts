@@ -2,6 +2,7 @@
 
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { FUND, NETWORK_OPERATOR } from '../protocol/accounts.ts';
+import { STATUS } from '../protocol/membership.ts';
 import { TRADE_KINDS, type TradeKind } from '../protocol/receipts.ts';
 import type { Agreement, ClearedStep, OrderEntry, Position } from '../protocol/state.ts';
 import { BPS_ONE, ceilDiv, floorDiv, valueNanoEur } from '../protocol/units.ts';
@@ -88,7 +89,7 @@ export function clearStep(context: BlockContext, step: number): void {
 /** Departed members, and miner-only ones, which have no connection. */
 function listUnbilledMembers({ state }: BlockContext): number[] {
   return [...Array(state.memberCount()).keys()].filter(
-    (member) => state.member(member).status !== 0 || state.member(member).connectionW === 0,
+    (member) => state.member(member).status !== STATUS.active || state.member(member).connectionW === 0,
   );
 }
 

@@ -5,6 +5,7 @@ import type { Receipts, Trade } from '../protocol/receipts.ts';
 import type { ClearedStep, ContractEntry, OrderEntry } from '../protocol/state.ts';
 import type { StateStore } from '../protocol/state-store.ts';
 import type { Genesis } from '../protocol/types.ts';
+import { BID } from './clearing/interface.ts';
 import { createLedger, type Ledger } from './ledger.ts';
 import type { StepInput } from './sharing/payments.ts';
 
@@ -96,7 +97,7 @@ export function createBlockContext(given: BlockInput): BlockContext {
   const noteOrder = (index: Map<number, BookUse>, position: number, order: OrderEntry): void => {
     const use = ensureBookUse(index, order.account);
     use.orders.set(order.sequence, position);
-    if (order.side === 0) use.buyWh += order.energyWh;
+    if (order.side === BID) use.buyWh += order.energyWh;
     else use.sellWh += order.energyWh;
   };
 
@@ -152,7 +153,7 @@ export function createBlockContext(given: BlockInput): BlockContext {
       const position = use.orders.get(sequence)!;
       const order = state.orders(step)[position]!;
 
-      if (order.side === 0) use.buyWh -= order.energyWh;
+      if (order.side === BID) use.buyWh -= order.energyWh;
       else use.sellWh -= order.energyWh;
       state.setOrder(step, position, { ...order, energyWh: 0 });
     },

@@ -1,4 +1,6 @@
 /** Builds a step's auction book and terms from its orders, and runs the rule that the genesis selects. */
+
+import { STATUS } from '../protocol/membership.ts';
 import type { OrderEntry } from '../protocol/state.ts';
 import type { Genesis, Member, Policy } from '../protocol/types.ts';
 import type { Auction, AuctionRule, AuctionTerms } from './clearing/auction.ts';
@@ -34,7 +36,7 @@ export function mayTrade(
   { status, suspendedUntilStep }: Pick<Member, 'status' | 'suspendedUntilStep'>,
   step: number,
 ): boolean {
-  return energyWh > 0 && status === 0 && suspendedUntilStep <= step;
+  return energyWh > 0 && status === STATUS.active && suspendedUntilStep <= step;
 }
 
 /** Row i of the book is order i, by ascending account and sequence; `zoneOf` gives the neighbourhood of an account. */

@@ -2,7 +2,7 @@
 
 import { AGGREGATOR, FUND } from '../protocol/accounts.ts';
 import type { SettledIncentives } from '../protocol/incentives.ts';
-import { type SettlementLine, type Sharing, TRADE_KINDS } from '../protocol/receipts.ts';
+import { type SettlementLine, type Sharing, SUBSTITUTED, TRADE_KINDS } from '../protocol/receipts.ts';
 import { valueNanoEur } from '../protocol/units.ts';
 import { audit } from './audit.ts';
 import { addTrade, type BlockContext } from './context.ts';
@@ -66,7 +66,7 @@ export function settleStep(context: BlockContext, step: number): void {
       boughtWh: metered.boughtWh,
       soldWh: metered.soldWh,
       correctedWh: metered.correctedWh,
-      flags: metered.metering === 'substituted' ? 1 : 0,
+      flags: metered.metering === 'substituted' ? SUBSTITUTED : 0,
       p2pSteps,
       gridSteps,
       bonusBps,

@@ -62,6 +62,9 @@ export const ClearingReceipt = new ContainerType(
 
 export const METERINGS = ['exact', 'substituted', 'catch-up'] as const;
 
+/** Bit of `SettlementLine.flags`: the step had no reading. */
+export const SUBSTITUTED = 1;
+
 /** A member's netting and rewards in a step of version 6. None of this money appears in a `Trade`. */
 const Sharing = new ContainerType(
   {

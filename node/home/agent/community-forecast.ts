@@ -2,6 +2,7 @@
 
 import { followsWholesale } from '../../chain/market/tariff.ts';
 import { stepsPerDay } from '../../chain/market/windows.ts';
+import { SUBSTITUTED } from '../../chain/protocol/receipts.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
@@ -50,7 +51,6 @@ interface Expected extends CommunityStepForecast {
   readonly persistence: number;
 }
 
-const SUBSTITUTED = 1;
 /** Minimum weight of the latest day in a time-of-day mean. */
 const LATEST_WEIGHT = 0.25;
 /** Share of the latest forecast error that remains an hour later. */

@@ -39,6 +39,7 @@ export function createDeviceSteps(
 ): (step: number) => readonly DeviceStep[] {
   if (deviceSteps !== undefined) return deviceSteps;
   if (flexible.length === 0) return () => NO_DEVICES;
+
   const clock = localClock(genesis.policy);
   const calendar = { ...period, offsetMs: (utcMs: number) => clock(utcMs).offsetMs };
   const steps = new Map<number, DeviceStep[]>();
@@ -53,6 +54,7 @@ export function createDeviceSteps(
           calendarMs(genesis, step),
           calendarMs(genesis, step + 1),
         );
+
         const owedBeforeWh =
           step === 0 ? start?.uncontrolled.flexible[i]?.owedWh : steps.get(step - 1)?.[i]?.usualOwedWh;
         const { chargedWh, owedWh } = chargeFlexible(limits, owedBeforeWh ?? 0);
@@ -76,29 +78,36 @@ interface DeviceProblem {
 function greatestGain({ limits, day, netWh, steps }: DeviceProblem): number {
   let [highest, lowest] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
   for (let t = 0; t < day.length; t++) {
+    // Beyond the meter's limits, the tariff no longer bounds the gain.
     if (netWh[t]! < -limits.exportWh || netWh[t]! + steps[t]!.maxWh > limits.importWh) {
       return Number.POSITIVE_INFINITY;
     }
+
     highest = Math.max(highest, day[t]!.rates.buy);
     lowest = Math.min(lowest, day[t]!.rates.sell);
   }
   return highest - lowest;
 }
 
-/** The cheapest charge in each step, inconvenience included. At equal prices the device charges as early as it can. */
-function planDevice(problem: DeviceProblem): number[] {
-  const { load, owedWh, limits, day, steps, netWh } = problem;
+/** Energy that a device may charge in a step at one price. */
+interface Offer {
+  readonly wh: number;
+  readonly price: number;
+  /** How much later steps can charge for less. */
+  readonly laterWh: number;
+}
+
+/** The offers of each step. Works backwards, so that the curve always holds the prices of the later steps. */
+function listOffers({ load, limits, day, steps, netWh }: DeviceProblem): Offer[][] {
   const shiftCost = load.shiftCostMicroEurPerKwh;
-  const { needWh: firstNeedWh, usualWh: firstUsualWh, usualOwedWh } = steps[0]!;
-  const isAsUsual = owedWh + firstNeedWh === firstUsualWh + usualOwedWh;
-  if (isAsUsual && shiftCost >= greatestGain(problem)) return steps.map(({ usualWh }) => usualWh);
   const curve = new ValueCurve(steps.at(-1)!.slackWh, day.at(-1)!.rates.buy + shiftCost);
-  // By step: energies that may be charged, and how much to leave for later steps instead.
-  const offers = steps.map((): { wh: number; price: number; laterWh: number }[] => []);
+  const offers = steps.map((): Offer[] => []);
+
   let t = steps.length - 1;
   const offer = (wh: number, price: number) =>
     offers[t]!.push({ wh, price, laterWh: curve.cheaperWh(price) });
   const offerShifted = (wh: number, price: number) => offer(wh, price + shiftCost);
+
   for (; t >= 0; t--) {
     const { needWh, maxWh, usualWh } = steps[t]!;
     const { rates, demandWh } = day[t]!;
@@ -108,18 +117,36 @@ function planDevice(problem: DeviceProblem): number[] {
           ? localIncome(rates, priceAt(rates.band, SHORTAGE_POSITION))
           : localCost(rates, priceAt(rates.band, SHIFTED_POSITION));
       const ladder = { rates, limits, demandWh, localPrice };
+
+      // Only energy beyond the usual charge is an inconvenience.
       forEachTranche(ladder, netWh[t]!, netWh[t]! + usualWh, offer);
       forEachTranche(ladder, netWh[t]! + usualWh, netWh[t]! + maxWh, offerShifted);
       for (const { wh, price } of offers[t]!) curve.offerCharge(wh, price);
     }
     if (t > 0) curve.stepBack(needWh, steps[t - 1]!.slackWh);
   }
+  return offers;
+}
+
+/** The cheapest charge in each step, inconvenience included. At equal prices the device charges as early as it can. */
+function planDevice(problem: DeviceProblem): number[] {
+  const { load, owedWh, steps } = problem;
+
+  // A device that is on its usual schedule stays there if no shift can pay for the inconvenience.
+  const first = steps[0]!;
+  const isAsUsual = owedWh + first.needWh === first.usualWh + first.usualOwedWh;
+  if (isAsUsual && load.shiftCostMicroEurPerKwh >= greatestGain(problem))
+    return steps.map(({ usualWh }) => usualWh);
+
+  // Each offer is taken for the energy that later steps cannot charge for less.
+  const offers = listOffers(problem);
   let leftWh = owedWh;
   return steps.map((step, index) => {
     let wantedWh = 0;
     for (const { wh, laterWh } of offers[index]!) {
       wantedWh += Math.max(0, Math.min(wh, leftWh + step.needWh - wantedWh - laterWh));
     }
+
     const result = chargeFlexible(step, leftWh, wantedWh);
     leftWh = result.owedWh;
     return result.chargedWh;
@@ -143,16 +170,16 @@ export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): F
   const { flexible = [], start } = terms;
   const stepsAt = createDeviceSteps(genesis, terms);
   const decided = new Map<number, number[]>();
-  let latest = { step: 0, totalsWh: [] as number[], chargesWh: [] as number[][] };
+  let latestPlan = { step: 0, totalsWh: [] as number[], chargesWh: [] as number[][] };
   /** The energy owed to each device before `step`. */
-  let known = { step: 0, owedWh: flexible.map((_, i) => start?.stores.flexible[i]?.owedWh ?? 0) };
+  let lastMetered = { step: 0, owedWh: flexible.map((_, i) => start?.stores.flexible[i]?.owedWh ?? 0) };
 
-  const run = (step: number, owedWh: readonly number[]) =>
+  const chargeAsDecided = (step: number, owedWh: readonly number[]) =>
     stepsAt(step).map((limits, i) => chargeFlexible(limits, owedWh[i]!, decided.get(step)?.[i]));
   const owedBefore = (step: number): number[] => {
-    let { owedWh } = known;
-    for (let at = Math.max(known.step, step - KEPT_STEPS); at < step; at++) {
-      owedWh = run(at, owedWh).map((device) => device.owedWh);
+    let { owedWh } = lastMetered;
+    for (let at = Math.max(lastMetered.step, step - KEPT_STEPS); at < step; at++) {
+      owedWh = chargeAsDecided(at, owedWh).map((device) => device.owedWh);
     }
     return owedWh;
   };
@@ -161,13 +188,15 @@ export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): F
   return {
     wantedWh: (step) => decided.get(step) ?? null,
     expectedWh: (step) =>
-      latest.totalsWh[step - latest.step] ??
+      latestPlan.totalsWh[step - latestPlan.step] ??
       sum(decided.get(step) ?? stepsAt(step).map(({ usualWh }) => usualWh)),
     plan(step, day, limits) {
       const owedWh = owedBefore(step);
       const netWh = day.map(({ loadWh, pvWh }) => loadWh - pvWh);
       const totalsWh = day.map(() => 0);
       const devices = day.map((_, t) => stepsAt(step + t));
+
+      // Each device plans around the load of those before it.
       const chargesWh = flexible.map((load, i) => {
         const steps = devices.map((each) => each[i]!);
         const plannedWh = planDevice({ load, owedWh: owedWh[i]!, limits, day, steps, netWh });
@@ -177,19 +206,21 @@ export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): F
         }
         return plannedWh;
       });
-      latest = { step, totalsWh, chargesWh };
+
+      latestPlan = { step, totalsWh, chargesWh };
     },
     decide(step) {
       decided.set(
         step,
-        latest.chargesWh.map((plannedWh) => plannedWh[step - latest.step]!),
+        latestPlan.chargesWh.map((plannedWh) => plannedWh[step - latestPlan.step]!),
       );
       if (decided.size > KEPT_STEPS) decided.delete(decided.keys().next().value!);
     },
     learn({ step, flexible: reported }) {
       // Devices that do not report are assumed to have followed the plan.
-      const devices = reported ?? run(step, owedBefore(step));
-      if (step >= known.step) known = { step: step + 1, owedWh: devices.map(({ owedWh }) => owedWh) };
+      const devices = reported ?? chargeAsDecided(step, owedBefore(step));
+      if (step >= lastMetered.step)
+        lastMetered = { step: step + 1, owedWh: devices.map(({ owedWh }) => owedWh) };
       return sum(devices.map(({ chargedWh }) => chargedWh));
     },
   };

@@ -3,6 +3,7 @@ import { legFeeMicroEurPerKwh } from '../../chain/market/fees.ts';
 import { type AggregatorPrices, stepPrices } from '../../chain/market/tariff.ts';
 import { calendarMs } from '../../chain/market/windows.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
+import { SUBSTITUTED } from '../../chain/protocol/receipts.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import type { ExpectedStep } from './forecast-errors.ts';
 import type { ChainNews, MarketView } from './interface.ts';
@@ -10,7 +11,6 @@ import { createPriceMemory } from './price-memory.ts';
 import { outsidePrices, priceBand, referenceOf } from './pricing.ts';
 import { createSizing, type SizedOrder, type SizingName } from './sizing.ts';
 
-const SUBSTITUTED = 1;
 /** Maximum steps awaiting an outcome; older ones are assumed never to get one. */
 const MAX_WAITING = 256;
 

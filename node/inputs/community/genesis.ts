@@ -1,5 +1,6 @@
 /** Builds the genesis from a manifest. */
 
+import { STATUS } from '../../chain/protocol/membership.ts';
 import type { Genesis, Member } from '../../chain/protocol/types.ts';
 import { versionField } from '../../chain/protocol/versions.ts';
 import { presetOf } from './configured.ts';
@@ -53,7 +54,7 @@ export function buildGenesis(manifest: Manifest): Genesis {
       key: publicKeyOf(keys[i]!.account),
       meterKey: publicKeyOf(keys[i]!.meter),
       ...home,
-      status: 0,
+      status: STATUS.active,
       suspendedUntilStep: 0,
       creditLimitNanoEur: manifest.community
         ? creditLimitOf(manifest.community.file, i, creditLimitNanoEur)

@@ -9,11 +9,14 @@ export interface RegisterReading {
   readonly wh: number;
 }
 
+/** Readings that are closer together are regrouped into quarter hours. */
+const FINEST_GRID_MS = 5 * MINUTE_MS;
+
 /** Whether sorted times are off any grid of whole minutes. */
 export function isIrregular(times: readonly number[]): boolean {
   const stepMs = usualDistance(times);
   const onGrid = (gridMs: number) => times.every((ms) => (ms - times[0]!) % gridMs === 0);
-  return stepMs % MINUTE_MS !== 0 || !(onGrid(stepMs) || onGrid(5 * MINUTE_MS));
+  return stepMs % MINUTE_MS !== 0 || !(onGrid(stepMs) || onGrid(FINEST_GRID_MS));
 }
 
 const MAX_PIECES_PER_INTERVAL = 50;
@@ -27,15 +30,18 @@ export function rebin(intervals: readonly Interval[], stepMs: number, originMs =
   const bins: Interval[] = [];
   const pieces = intervals.reduce((sum, { startMs, endMs }) => sum + (endMs - startMs) / stepMs, 0);
   const isTooMany = pieces > FREE_PIECES + MAX_PIECES_PER_INTERVAL * intervals.length;
+
   for (const interval of intervals) {
     if (isTooMany && interval.endMs - interval.startMs > MAX_PIECES_PER_INTERVAL * stepMs) {
       bins.push(interval);
       continue;
     }
+
     for (let startMs = interval.startMs; startMs < interval.endMs; ) {
       const binMs = originMs + Math.floor((startMs - originMs) / stepMs) * stepMs;
       const endMs = Math.min(interval.endMs, binMs + stepMs);
       const wh = (interval.wh * (endMs - startMs)) / (interval.endMs - interval.startMs);
+
       const last = bins.at(-1);
       const open = last?.endMs === startMs && last.startMs >= binMs ? bins.pop() : undefined;
       bins.push({ startMs: open?.startMs ?? startMs, endMs, wh: wh + (open?.wh ?? 0) });
@@ -45,23 +51,30 @@ export function rebin(intervals: readonly Interval[], stepMs: number, originMs =
   return bins;
 }
 
+const MIN_JUMP_WH = 100_000;
+const JUMP_PER_MEDIAN_RISE = 100;
+
 /** An increase that is far above the usual ones. */
 function jumpLimitWh(readings: readonly RegisterReading[]): number {
   const rises = readings
     .slice(1)
     .map(({ wh }, i) => wh - readings[i]!.wh)
     .filter((wh) => wh > 0);
-  return Math.max(100_000, rises.length < 2 ? 0 : 100 * nearestRankQuantile(rises, 0.5));
+  return Math.max(MIN_JUMP_WH, rises.length < 2 ? 0 : JUMP_PER_MEDIAN_RISE * nearestRankQuantile(rises, 0.5));
 }
 
 /** Drops spikes, dips after which the register continues where it was, and zeros before the first true reading. */
 function withoutGlitches(readings: readonly RegisterReading[]): RegisterReading[] {
   const limitWh = jumpLimitWh(readings);
   const kept: RegisterReading[] = [];
-  let change = 0;
+  let nextChange = 0;
   for (const [i, reading] of readings.entries()) {
-    while (change <= i || readings[change]?.wh === reading.wh) change++;
-    const [before, { wh }, after = Number.NaN] = [kept.at(-1)?.wh, reading, readings[change]?.wh];
+    // A glitch may last several readings, so each is compared with the next different one.
+    while (nextChange <= i || readings[nextChange]?.wh === reading.wh) nextChange++;
+    const { wh } = reading;
+    const before = kept.at(-1)?.wh;
+    const after = readings[nextChange]?.wh ?? Number.NaN;
+
     const isGlitch =
       before === undefined
         ? wh === 0 && after > limitWh
@@ -71,39 +84,52 @@ function withoutGlitches(readings: readonly RegisterReading[]): RegisterReading[
   return kept;
 }
 
-/** Differences of readings in order of time. `holds` says that an unchanged register is not reported. */
+/** Halfway between a punctual reading and one after a missed reading. */
+const MISSED_READING_FACTOR = 1.5;
+
+/** Differences of readings in order of time. */
 export function registerIntervals(
   all: readonly RegisterReading[],
-  holds: boolean,
+  reportsChangesOnly: boolean,
   notify: (notice: string) => void,
 ) {
   const distinct = all.filter(({ atMs }, i) => atMs !== all[i + 1]?.atMs);
   const readings = withoutGlitches(distinct);
   if (readings.length < distinct.length)
     notify(`register readings ignored as spikes or dips: ${distinct.length - readings.length}`);
+
   const steps = readings
     .slice(1)
     .map(({ atMs, wh }, i) => ({ startMs: readings[i]!.atMs, endMs: atMs, wh: wh - readings[i]!.wh }));
   const times = distinct.map(({ atMs }) => atMs);
   const usualMs = usualDistance(times);
   const limitWh = jumpLimitWh(readings);
+
+  // The limit grows with the gap, because a long gap holds more energy.
   const isReset = ({ startMs, endMs, wh }: Interval) =>
     wh < 0 || wh > limitWh * Math.max(1, (endMs - startMs) / Math.max(HOUR_MS, usualMs));
   const resets = steps.filter(isReset);
   if (resets.length > 0)
     notify(`register resets or meter changes: ${resets.length}, the first at ${isoTime(resets[0]!.endMs)}`);
+
   const largestWh = steps.reduce((most, step) => (isReset(step) ? most : Math.max(most, step.wh)), 0);
   // After a restart from zero the reading is the energy since then. After any other jump the energy is unknown.
   const intervals = steps
     .map((step, i) => (isReset(step) ? { ...step, wh: readings[i + 1]!.wh } : step))
     .filter(({ wh }) => wh >= 0 && wh <= largestWh);
-  const isRegular = !isIrregular(times) && usualMs >= 5 * MINUTE_MS;
+
+  const isRegular = !isIrregular(times) && usualMs >= FINEST_GRID_MS;
   const binMs = usualMs < 2 * QUARTER_MS ? QUARTER_MS : HOUR_MS;
-  const longestMs =
-    1.5 * Math.min(HOUR_MS, holds && !isRegular ? HOUR_MS : Math.max(usualMs, isRegular ? 0 : binMs));
+
+  // Energy counts as interpolated where a reading was missed, and always where readings are hours apart.
+  // A register that reports only its changes may be silent for an hour without missing any.
+  const irregularGapMs = reportsChangesOnly ? HOUR_MS : Math.max(usualMs, binMs);
+  const expectedGapMs = Math.min(HOUR_MS, isRegular ? usualMs : irregularGapMs);
+  const longestMs = MISSED_READING_FACTOR * expectedGapMs;
   const interpolated: Period[] = intervals.filter(
     ({ startMs, endMs, wh }) => wh > 0 && endMs - startMs > longestMs,
   );
+
   return {
     intervals: isRegular ? rebin(intervals, usualMs, times[0]) : rebin(intervals, binMs),
     interpolated,

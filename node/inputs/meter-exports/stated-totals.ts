@@ -12,10 +12,14 @@ interface StatedTotal {
   readonly line: number;
   readonly cell: Cell;
   /** The sets of values that it may be the sum of. */
-  readonly blocks: readonly (readonly number[])[];
+  readonly candidates: readonly (readonly number[])[];
 }
 
-const TOTAL = /\b(?:(?:sub|tages)?(?:total\w*|summe)|totaal|sum|somma|gesamt)\b/;
+const RELATIVE_TOLERANCE = 0.005;
+const MIN_TOLERANCE = 0.005;
+/** A row that holds a day has at least a value per hour. */
+const DAY_COLUMNS = 24;
+const TOTAL_LABEL = /\b(?:(?:sub|tages)?(?:total\w*|summe)|totaal|sum|somma|gesamt)\b/;
 
 /** A total in a row follows or precedes its values, or is that of the whole file. */
 function listRowTotals(
@@ -28,15 +32,21 @@ function listRowTotals(
   const skipped = new Set(table.skippedLines);
   const rows = grid.rows.filter(
     (row) =>
-      skipped.has(row.line) && isSummaryRow(row) && TOTAL.test(wordsOf(String(row.cells.find(Boolean)))),
+      skipped.has(row.line) &&
+      isSummaryRow(row) &&
+      TOTAL_LABEL.test(wordsOf(String(row.cells.find(Boolean)))),
   );
 
   const all = rows.length > 0 ? [...values] : [];
-  const between = (from = 0, to = Number.POSITIVE_INFINITY) =>
+  const valuesBetweenLines = (from = 0, to = Number.POSITIVE_INFINITY) =>
     all.filter((_, i) => timeline.line[i]! > from && timeline.line[i]! < to);
   return rows.map(({ line, cells }, i): StatedTotal => {
-    const blocks = [between(rows[i - 1]?.line, line), between(line, rows[i + 1]?.line), all];
-    return { line, cell: cells[position] ?? '', blocks };
+    const candidates = [
+      valuesBetweenLines(rows[i - 1]?.line, line),
+      valuesBetweenLines(line, rows[i + 1]?.line),
+      all,
+    ];
+    return { line, cell: cells[position] ?? '', candidates };
   });
 }
 
@@ -54,21 +64,22 @@ function listPeriodTotals(
     const [from, to] = [firstFrom(ms), firstFrom(ms + lengthMs)];
     const coveredMs = endMs.subarray(from, to).reduce((sum, end, i) => sum + end - startMs[from + i]!, 0);
     const cell = textAt(rows[index]!, position);
-    return coveredMs === lengthMs ? { line, cell, blocks: [[...values.subarray(from, to)]] } : [];
+    return coveredMs === lengthMs ? { line, cell, candidates: [[...values.subarray(from, to)]] } : [];
   });
 }
 
 /** A file with a row per day was turned into a row per interval, which left out its column of totals. */
 function listDayTotals(raw: Grid, table: Table, { timeline }: Column, values: Float64Array): StatedTotal[] {
   const header = raw.rows.find(({ line }) => line === table.headerLine);
-  if (header === undefined || header.cells.length <= 24 || table.names.length >= 24) return [];
+  if (header === undefined || header.cells.length <= DAY_COLUMNS || table.names.length >= DAY_COLUMNS)
+    return [];
 
-  const column = header.cells.findIndex((cell) => TOTAL.test(wordsOf(String(cell))));
+  const column = header.cells.findIndex((cell) => TOTAL_LABEL.test(wordsOf(String(cell))));
   const byLine = new Map<number, number[]>();
   for (const [i, value] of values.entries()) getOrInsert(byLine, timeline.line[i]!, () => []).push(value);
   return raw.rows.flatMap((row) =>
     byLine.has(row.line)
-      ? { line: row.line, cell: textAt(row, column), blocks: [byLine.get(row.line)!] }
+      ? { line: row.line, cell: textAt(row, column), candidates: [byLine.get(row.line)!] }
       : [],
   );
 }
@@ -76,23 +87,34 @@ function listDayTotals(raw: Grid, table: Table, { timeline }: Column, values: Fl
 /** The unit of the totals' last digit. Zeros at the end of every one of several totals are padding. */
 function findPrecision(totals: readonly StatedTotal[]): number {
   const fraction = totals.length > 2 ? /[.,](\d*?)0*\D*$/ : /[.,](\d+)\D*$/;
-  return (
-    10 ** -totals.reduce((most, { cell }) => Math.max(most, fraction.exec(String(cell))?.[1]?.length ?? 0), 0)
-  );
+  const decimals = totals.map(({ cell }) => fraction.exec(String(cell))?.[1]?.length ?? 0);
+  return 10 ** -decimals.reduce((most, count) => Math.max(most, count), 0);
 }
 
-/** A total may be in another unit, and rounded or cut off, and each value may be rounded. A block with gaps fits any total. */
-function isSum(total: number, block: readonly number[], hours: number, precision: number): boolean {
-  const sum = Math.abs(block.reduce((sofar, value) => sofar + value, 0));
-  const isRoundedTo = (step: number) =>
-    block.every((value) => Math.abs(value / step - Math.round(value / step)) < 1e-6);
-  const rounding = (block.length * ([1, 0.1, 0.01].find(isRoundedTo) ?? 0.001)) / 2;
+/** How far a sum can be off if each value was rounded to the last digit that any of them uses. */
+function boundRoundingError(values: readonly number[]): number {
+  const isRoundedTo = (unit: number) =>
+    values.every((value) => Math.abs(value / unit - Math.round(value / unit)) < 1e-6);
+  const unit = [1, 0.1, 0.01].find(isRoundedTo) ?? 0.001;
+  return (values.length * unit) / 2;
+}
 
-  const factors = [1, 1e-3, 1e3].flatMap((scale) => [scale, scale * hours]);
-  const fits = (factor: number) =>
-    Math.abs(sum * factor - total) <=
-    rounding * factor + 0.005 * total + Math.max(0.005, sum * factor > total ? precision : precision / 2);
-  return block.length > 0 && (Number.isNaN(sum) || factors.some(fits));
+function isSum(total: number, values: readonly number[], intervalHours: number, precision: number): boolean {
+  if (values.length === 0) return false;
+
+  // Values with gaps fit any total.
+  const magnitude = Math.abs(values.reduce((sofar, value) => sofar + value, 0));
+  if (Number.isNaN(magnitude)) return true;
+
+  // The total may have another prefix (Wh, kWh, MWh), and be an energy where the values are powers.
+  const factors = [1, 1e-3, 1e3].flatMap((prefix) => [prefix, prefix * intervalHours]);
+  const valuesError = boundRoundingError(values);
+  return factors.some((factor) => {
+    // Cutting a total off lowers it by up to a unit of its last digit; rounding raises it by at most half a unit.
+    const expected = magnitude * factor;
+    const totalError = Math.max(MIN_TOLERANCE, expected > total ? precision : precision / 2);
+    return Math.abs(expected - total) <= valuesError * factor + RELATIVE_TOLERANCE * total + totalError;
+  });
 }
 
 /** The first total that is not the sum of its values, as a clause. `grid` is `raw` as it was reshaped into `table`. */
@@ -105,7 +127,7 @@ export function findWrongTotal(
   const { values, timeline } = column;
   if (!(values instanceof Float64Array)) return undefined;
 
-  const hours = (timeline.endMs[0]! - timeline.startMs[0]!) / HOUR_MS;
+  const intervalHours = (timeline.endMs[0]! - timeline.startMs[0]!) / HOUR_MS;
   const stated = [
     ...listPeriodTotals(table, column, values, position),
     ...listRowTotals(grid, table, column, values, position),
@@ -113,11 +135,14 @@ export function findWrongTotal(
   ];
 
   const precision = findPrecision(stated);
-  const wrong = stated.find(({ cell, blocks }) => {
+  const wrong = stated.find(({ cell, candidates }) => {
+    // A total may use another decimal mark than the values.
     const totals = [parseNumber(cell, 'point'), parseNumber(cell, 'comma')].filter(Number.isFinite);
     return (
       totals.length > 0 &&
-      !totals.some((total) => blocks.some((block) => isSum(Math.abs(total), block, hours, precision)))
+      !totals.some((total) =>
+        candidates.some((summands) => isSum(Math.abs(total), summands, intervalHours, precision)),
+      )
     );
   });
   return wrong && `the total ${wrong.cell} on line ${wrong.line} is not the sum of "${column.name}"`;

@@ -18,6 +18,7 @@ import { withVerifiedSignature } from '../block-tree.ts';
 import type { PersistBatch } from '../events.ts';
 import { ifReadable } from '../header-archive.ts';
 import { emit, type Machine } from '../machine.ts';
+import { PENALTY } from '../penalties.ts';
 import { persist } from '../persist.ts';
 import { SNAPSHOT_INTERVAL } from '../snapshots.ts';
 import {
@@ -110,7 +111,7 @@ function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boo
         ({ signedHeader }, i) => wanted[i] && equalBytes(blockId(signedHeader.header), wanted[i].id),
       )
     ) {
-      source.penalise(50, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
+      source.penalise(PENALTY.major, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
       return true;
     }
 
@@ -136,7 +137,7 @@ function executeAndStage(
     const execution = source.chain.executeOn(download.last.state, child);
     if (isViolation(execution)) {
       // A peer serves only blocks that it has executed.
-      source.penalise(100, execution);
+      source.penalise(PENALTY.fatal, execution);
       return false;
     }
 

@@ -8,6 +8,7 @@ import type { SignedHeader } from '../../protocol/types.ts';
 import { HeadersAnswer, HeadersRequest, MAX_HEADERS, type Protocol, Status } from '../../protocol/wire.ts';
 import type { Chain } from '../chain.ts';
 import { ifReadable } from '../header-archive.ts';
+import { PENALTY } from '../penalties.ts';
 import { encodeOwnStatus } from '../sync-messages.ts';
 import {
   type CompetingBranch,
@@ -52,7 +53,8 @@ export function* requestFromPeer<T>(
     if (answer === null) continue;
 
     const value = decode(type, answer);
-    if (value === null) source.penalise(50, violation('PEER_MALFORMED', `malformed ${protocol} response`));
+    if (value === null)
+      source.penalise(PENALTY.major, violation('PEER_MALFORMED', `malformed ${protocol} response`));
     return value;
   }
   return null;
@@ -92,7 +94,7 @@ function linkHeaders(source: Source, rival: CompetingBranch, headers: readonly S
     if (!equalBytes(signed.header.body.parent, rival.top.id)) break;
 
     const refusal = ifReadable(() => extend(source.chain, rival, signed, source.wallMs()));
-    if (refusal?.outcome === 'invalid') source.penalise(100, refusal.violation);
+    if (refusal?.outcome === 'invalid') source.penalise(PENALTY.fatal, refusal.violation);
     if (refusal !== null) break;
     nodes.push(rival.top);
   }

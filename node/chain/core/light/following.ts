@@ -17,6 +17,7 @@ import { readState } from '../../protocol/state-parts.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { endsBelowDeepFork } from '../deep-fork/search.ts';
 import { buildLocator, chooseRequestStart } from '../locator.ts';
+import { PENALTY } from '../penalties.ts';
 import { checkFacts, checkOwn, executionOf } from './check.ts';
 import {
   type FullPeer,
@@ -95,7 +96,12 @@ export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, byte
   const answer = decode(FollowAnswer, bytes);
   if (answer === null || answer.facts.length !== answer.headers.length) {
     if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
-    return penalise(machine, asked.peer, 50, violation('PEER_MALFORMED', 'malformed follow response'));
+    return penalise(
+      machine,
+      asked.peer,
+      PENALTY.major,
+      violation('PEER_MALFORMED', 'malformed follow response'),
+    );
   }
 
   const before = machine.blocks.size;
@@ -131,7 +137,7 @@ function importBlock(
   const { chain, now } = machine;
   const wrong = checkFacts(signed, facts, account);
   if (wrong !== null) {
-    penalise(machine, peer, 100, wrong);
+    penalise(machine, peer, PENALTY.fatal, wrong);
     return false;
   }
 
@@ -139,9 +145,14 @@ function importBlock(
   const result = chain.addHeader(signed, now.wallMs);
   if (result.outcome === 'known') return true;
   if (result.outcome === 'deep') machine.deepForks.examine(peer);
-  if (result.outcome === 'invalid') penalise(machine, peer, 100, result.violation);
+  if (result.outcome === 'invalid') penalise(machine, peer, PENALTY.fatal, result.violation);
   if (result.outcome === 'orphan') {
-    penalise(machine, peer, 20, violation('PEER_HEADERS', 'the headers do not follow the locator'));
+    penalise(
+      machine,
+      peer,
+      PENALTY.minor,
+      violation('PEER_HEADERS', 'the headers do not follow the locator'),
+    );
   }
   if (result.outcome !== 'added') return false;
 
@@ -177,7 +188,7 @@ function importState(machine: LightMachine, { peer, account }: PendingFollow, fa
   const scope = scopeAfter(genesis, known.node, account);
   const parts = readState(facts, scope, { version, stateRoot, members: machine.members });
   if (parts === null) {
-    penalise(machine, peer, 100, violation('PEER_PROOF', 'the state does not match the header'));
+    penalise(machine, peer, PENALTY.fatal, violation('PEER_PROOF', 'the state does not match the header'));
     return false;
   }
 
@@ -209,7 +220,7 @@ function crossCheck(
 ): boolean {
   const wrong = checkOwn(node.signed.header.body, own, account);
   if (wrong !== null) {
-    penalise(machine, peer, 100, wrong);
+    penalise(machine, peer, PENALTY.fatal, wrong);
     return false;
   }
 
@@ -223,14 +234,14 @@ function crossCheck(
   const missed = own.filter(({ transaction }) => !held.has(transactionIdHex(transaction)));
   const withheld = violation('PEER_WITHHELD', `peer omitted a transaction of block ${node.height}`);
   if (transactions.length + missed.length > own.length) {
-    penalise(machine, peer, 100, withheld);
+    penalise(machine, peer, PENALTY.fatal, withheld);
     return false;
   }
 
   known.reportedBy = null;
   if (missed.length === 0) return true;
 
-  penalise(machine, first, 100, withheld);
+  penalise(machine, first, PENALTY.fatal, withheld);
   known.facts?.own.push(...missed);
   transactions.push(...missed.map(({ transaction }) => transaction));
   machine.corrected.push(known);

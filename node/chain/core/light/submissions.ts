@@ -6,6 +6,7 @@ import { decode, encode, transactionIdHex } from '../../protocol/codec.ts';
 import { SubmitAnswer } from '../../protocol/follow-wire.ts';
 import type { Transaction } from '../../protocol/types.ts';
 import { MAX_BATCH, TransactionBatch } from '../../protocol/wire.ts';
+import { PENALTY } from '../penalties.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 import {
   clockMs,
@@ -79,7 +80,7 @@ export function onSubmitAnswer(
 ): void {
   const answer = bytes === null ? null : decode(SubmitAnswer, bytes);
   if (bytes !== null && answer?.length !== ids.length) {
-    penalise(machine, peer, 50, violation('PEER_MALFORMED', 'malformed submit response'));
+    penalise(machine, peer, PENALTY.major, violation('PEER_MALFORMED', 'malformed submit response'));
   }
 
   const text = new TextDecoder();

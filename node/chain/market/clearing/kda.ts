@@ -49,18 +49,18 @@ function boughtWh(margin: ZoneMargin, netWh: number): number {
 
 /**
  * Fill ranges of every zone's marginal bids and asks for which net imports can sum to zero at the maximum volume.
-
+ *
  * A zone's volume grows with its import until its marginal bids are full, then stays constant while imports displace
- * its marginal asks. So at the optimum either every zone is at or below that point (bids are rationed) or every zone is
- * at or above it (asks are rationed).
+ * its marginal asks. So at the optimum either every zone is at or below that saturating import (bids are rationed) or
+ * every zone is at or above it (asks are rationed).
  */
 export function computeMarginRanges(margins: readonly (ZoneMargin | null)[]) {
-  const turn = margins.map((margin) => {
+  const saturatingImportWh = margins.map((margin) => {
     if (margin === null) return 0;
-    const bothFull = margin.bidsAboveWh + margin.bidsAtWh - margin.asksBelowWh - margin.asksAtWh;
-    return Math.min(Math.max(bothFull, margin.netLowWh), margin.netHighWh);
+    const bothFullWh = margin.bidsAboveWh + margin.bidsAtWh - margin.asksBelowWh - margin.asksAtWh;
+    return Math.min(Math.max(bothFullWh, margin.netLowWh), margin.netHighWh);
   });
-  const rationBids = turn.reduce((sum, wh) => sum + wh, 0) >= 0;
+  const rationBids = saturatingImportWh.reduce((sum, wh) => sum + wh, 0) >= 0;
 
   const bids: MarginRange[] = [];
   const asks: MarginRange[] = [];
@@ -73,8 +73,8 @@ export function computeMarginRanges(margins: readonly (ZoneMargin | null)[]) {
       continue;
     }
 
-    const low = rationBids ? margin.netLowWh : turn[zone]!;
-    const high = rationBids ? turn[zone]! : margin.netHighWh;
+    const low = rationBids ? margin.netLowWh : saturatingImportWh[zone]!;
+    const high = rationBids ? saturatingImportWh[zone]! : margin.netHighWh;
     const boughtLow = boughtWh(margin, low);
     const boughtHigh = boughtWh(margin, high);
 
@@ -108,11 +108,11 @@ export function fillOrders(book: Book, margins: readonly (ZoneMargin | null)[]):
   const marginalBids: number[] = [];
   const marginalAsks: number[] = [];
   for (let i = 0; i < count; i++) {
-    const at = price[zone[i]!]!;
+    const marginPrice = price[zone[i]!]!;
     const limit = limitMicroEurPerKwh[i]!;
-    if (limit === at) {
+    if (limit === marginPrice) {
       if (energyWh[i] !== 0) (side[i] === BID ? marginalBids : marginalAsks).push(i);
-    } else if (side[i] === BID ? limit > at : limit < at) {
+    } else if (side[i] === BID ? limit > marginPrice : limit < marginPrice) {
       filledWh[i] = energyWh[i]!;
     }
   }

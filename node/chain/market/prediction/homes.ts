@@ -4,6 +4,7 @@
  */
 
 import { DAY_MS } from '../../../platform/util/time.ts';
+import { STATUS } from '../../protocol/membership.ts';
 import type { StateStore } from '../../protocol/state-store.ts';
 import { BPS_ONE, clamp } from '../../protocol/units.ts';
 import { computePoolPrices } from '../sharing/terms.ts';
@@ -55,7 +56,7 @@ export function sumRegisteredHomes(state: Pick<StateStore, 'member' | 'memberCou
   const homes = { demandW: 0, pvWp: 0, batteryWh: 0, latitude: 0, longitude: 0 };
   for (let i = 0; i < state.memberCount(); i++) {
     const member = state.member(i);
-    if (member.status !== 0 || member.connectionW === 0) continue;
+    if (member.status !== STATUS.active || member.connectionW === 0) continue;
 
     if (homes.pvWp === 0) {
       homes.latitude = Math.floor(member.latitudeMicroDeg / 10_000);

@@ -1,5 +1,6 @@
 /** The chain's own price prediction: after a settled step, for the community and every active member. */
 
+import { STATUS } from '../../protocol/membership.ts';
 import { PREDICTION_STEPS } from '../../protocol/prediction-params.ts';
 import { type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import type { PriceRow } from '../../protocol/state.ts';
@@ -303,7 +304,7 @@ function predictHouseholds(
       ledger.change(member, own);
     }
 
-    if (household.status !== 0) continue;
+    if (household.status !== STATUS.active) continue;
     if (context.skipsMemberPredictions) continue;
     const factorsBps = [...fixed, own.ownFactorBps];
     predictions.push(

@@ -2,6 +2,7 @@
 
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { bodyRoot, kindOf, payloadOf } from '../../protocol/codec.ts';
+import { STATUS } from '../../protocol/membership.ts';
 import { isAcceptableKey } from '../../protocol/signing.ts';
 import type { Account, Registration } from '../../protocol/state.ts';
 import { MAX_REGISTRATIONS, MAX_ZONES, type Member, type TransactionBody } from '../../protocol/types.ts';
@@ -55,7 +56,7 @@ function listWaiting(context: BlockContext): Registration[] {
 
 /** Checks the requirements that apply to every household, at genesis or on joining. */
 export function checkHousehold(context: BlockContext, member: Member): Violation | null {
-  if (member.status !== 0 || member.suspendedUntilStep !== 0) {
+  if (member.status !== STATUS.active || member.suspendedUntilStep !== 0) {
     return violation('REGISTER_MEMBER', 'a household must register as active');
   }
   if (!isAcceptableKey(member.key) || !isAcceptableKey(member.meterKey)) {

@@ -9,7 +9,7 @@ import {
 } from '../../protocol/accounts.ts';
 import { bodyRoot, payloadOf } from '../../protocol/codec.ts';
 import { currencyScale } from '../../protocol/currency-scale.ts';
-import { MAX_REFERENCES, POSTING_KINDS, type Posting } from '../../protocol/membership.ts';
+import { MAX_REFERENCES, POSTING_KINDS, type Posting, STATUS } from '../../protocol/membership.ts';
 import { rulesOfState } from '../../protocol/versions.ts';
 import { addAction } from '../actions.ts';
 import type { BlockContext } from '../context.ts';
@@ -109,7 +109,7 @@ function createDuplicateCheck({ state }: BlockContext): (posting: Posting) => Vi
 /** Rewards and penalties are reduced, not rejected: balances change while the transaction awaits inclusion. */
 function limitPolicyAmount({ state, ledger }: BlockContext, posting: Posting): bigint {
   const { account, amountNanoEur } = posting;
-  if (state.member(account).status !== 0) return 0n;
+  if (state.member(account).status !== STATUS.active) return 0n;
 
   const fund = ledger.balanceNanoEur(FUND);
   return flowOf(posting).sign > 0n && fund < amountNanoEur ? fund : amountNanoEur;

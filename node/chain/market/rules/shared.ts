@@ -57,7 +57,7 @@ export function checkMember(context: BlockContext, account: number): Violation |
   if (account >= context.state.memberCount()) return violation('TX_UNKNOWN_ACCOUNT', `no member ${account}`);
 
   const { status } = context.state.member(account);
-  if (status !== 0)
+  if (status !== STATUS.active)
     return violation(
       'TX_EXPELLED',
       `member ${account} ${status === STATUS.left ? 'has left' : 'was expelled'}`,

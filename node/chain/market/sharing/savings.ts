@@ -1,6 +1,12 @@
 /** Shared energy, stand-alone cost and savings, from receipts alone. */
 import type { SettledIncentives } from '../../protocol/incentives.ts';
-import { METERINGS, type SettlementLine, type Sharing, type Trade } from '../../protocol/receipts.ts';
+import {
+  METERINGS,
+  type SettlementLine,
+  type Sharing,
+  SUBSTITUTED,
+  type Trade,
+} from '../../protocol/receipts.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import type { AggregatorPrices } from '../tariff.ts';
 
@@ -63,7 +69,9 @@ export function sharedEnergyWh(lines: readonly SettlementLine[]): number {
   let importsWh = 0;
   let exportsWh = 0;
   for (const { importWh, exportWh, correctedWh, flags, sharing } of lines) {
-    const isExact = sharing ? METERINGS[sharing.metering] === 'exact' : flags === 0 && correctedWh === 0;
+    const isExact = sharing
+      ? METERINGS[sharing.metering] === 'exact'
+      : (flags & SUBSTITUTED) === 0 && correctedWh === 0;
     if (!isExact) continue;
     importsWh += Math.max(0, importWh - exportWh);
     exportsWh += Math.max(0, exportWh - importWh);

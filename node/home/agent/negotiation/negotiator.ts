@@ -38,6 +38,8 @@
  * The caller delivers `included` for the blocks up to a height before the `tick` with that height, ticks soon after
  * other events and after `idleUntilMs`, and never calls with a time before the last one.
  */
+
+import { BID } from '../../../chain/market/clearing/interface.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import {
   contextFault,
@@ -303,7 +305,7 @@ function publishIntent(session: Session, pace: Pace): void {
   const maxWh = commitments.freeWh();
   budget.noteSent();
   session.effects.push({ type: 'publish', intent: { account, step, side, minWh, maxWh, expiryMs } });
-  const reason = `a ${side === 0 ? 'deficit' : 'surplus'} to trade; expects ${expected}, limit ${options.limitMicroEurPerKwh}`;
+  const reason = `a ${side === BID ? 'deficit' : 'surplus'} to trade; expects ${expected}, limit ${options.limitMicroEurPerKwh}`;
   decide(session, { kind: 'intent', energyWh: maxWh, reason });
 }
 

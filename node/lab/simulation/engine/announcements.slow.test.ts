@@ -45,7 +45,7 @@ describe('an announced block', () => {
     expect(asked.map(toHex)).toEqual([mined.node.idHex]);
     expect(verdictsOf(give('alice'))).toEqual([['alice', 'accept']]);
     expect(victim.core.chain.tip().idHex).toBe(mined.node.idHex);
-    expect(victim.core.sizes().incompletes).toBe(0);
+    expect(victim.core.sizes().incompleteBlocks).toBe(0);
   });
 
   it('needs no response when another peer announces the missing transactions', () => {

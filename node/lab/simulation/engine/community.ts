@@ -8,6 +8,7 @@ import { deliveryStartMs, openSteps, readingWindow, stepAt } from '../../../chai
 import { NETWORK_OPERATOR } from '../../../chain/protocol/accounts.ts';
 import { createBody, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { GenesisDocument } from '../../../chain/protocol/genesis-file.ts';
+import { CHANGE, STATUS } from '../../../chain/protocol/membership.ts';
 import { type Signer, transactionMessage } from '../../../chain/protocol/signing.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Genesis, Member, Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
@@ -103,7 +104,7 @@ export function createSimCommunity(
       const pair = members[node]!;
       const state = core.chain.execution(core.chain.tip()).state;
       const out: Transaction[] = [];
-      if (state.member(node).status === 0) {
+      if (state.member(node).status === STATUS.active) {
         out.push(...traded(agent, pair, core));
         for (const body of agent.contracts(core)) {
           out.push(sign(body, pair.account, members[payloadOf(body, 'contract').buyer]!.account));
@@ -146,7 +147,7 @@ function household({ account, meter }: KeyPair, i: number): Member {
     residents: 2,
     areaM2: 90,
     yearBuilt: 1980,
-    status: 0,
+    status: STATUS.active,
     suspendedUntilStep: 0,
     creditLimitNanoEur: 100_000_000_000n,
   };
@@ -234,7 +235,9 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
     readings: createSimMeter(account, rng, firstStep),
     /** Appeals once against a pending expulsion. */
     appeals(core: Core, state: StateStore): TransactionBody[] {
-      const mine = state.pendingChanges().find(({ kind, member }) => kind === 0 && member === account);
+      const mine = state
+        .pendingChanges()
+        .find(({ kind, member }) => kind === CHANGE.expulsion && member === account);
       if (mine === undefined || equalBytes(mine.transaction, appealed)) return [];
       appealed = mine.transaction.slice();
       const step = openSteps(genesisOf(core), core.clockMs()).first;
@@ -294,7 +297,7 @@ function createNewcomer(member: Member, given: { rng: Rng; root: Uint8Array }) {
     /** Null while peers may not know of its admission. */
     joined(state: StateStore): SimMember | null {
       const account = accountOf(state);
-      if (account < 0 || state.member(account).status !== 0) return null;
+      if (account < 0 || state.member(account).status !== STATUS.active) return null;
       const { nextToSettle } = state.market();
       const { nextMeteredStep: firstStep } = state.account(account);
       if (!agents.has(account) && nextToSettle <= firstStep + 1) return null;

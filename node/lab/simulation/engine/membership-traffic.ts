@@ -24,9 +24,9 @@ export interface MembershipView {
 const pick = <T>(rng: Rng, values: readonly T[]): T => values[rng.below(values.length)]!;
 
 function randomPosting(rng: Rng, { members, nextToSettle }: MembershipView): Posting {
-  const kind = rng.below(7);
+  const kind = rng.below(POSTING_KINDS.length);
   const flaws = [
-    { kind: 7 },
+    { kind: POSTING_KINDS.length },
     { account: pick(rng, [AGGREGATOR, FUND, members.length]) },
     { amountNanoEur: pick(rng, [0n, 10n ** 10n + 1n, 10n ** 15n + 1n]) },
     { reference: BigInt(rng.below(2)) },
@@ -35,9 +35,9 @@ function randomPosting(rng: Rng, { members, nextToSettle }: MembershipView): Pos
   ];
   return {
     kind,
-    account: kind === 2 ? FUND : rng.below(members.length),
+    account: POSTING_KINDS[kind] === 'deposit' ? FUND : rng.below(members.length),
     amountNanoEur: 10n ** BigInt(6 + rng.below(5)),
-    reference: kind >= 5 ? 0n : BigInt(1 + rng.below(40)),
+    reference: kind >= POSTING_KINDS.indexOf('reward') ? 0n : BigInt(1 + rng.below(40)),
     fromStep: Math.max(0, nextToSettle - 1 - rng.below(3)),
     untilStep: nextToSettle,
     importWh: rng.below(200) - 100,

@@ -4,6 +4,7 @@ import { payloadOf } from '../../../chain/protocol/codec.ts';
 import type { PendingChange } from '../../../chain/protocol/state.ts';
 import { type Policy, type SharingTerms, TransactionBody } from '../../../chain/protocol/types.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
+import { CHANGE, STATUS } from './codes.ts';
 import { waitingOf } from './joining-rules.ts';
 import { isAcceptable } from './keys.ts';
 import { areLocalTermsInRange, priceLimitOf } from './local-terms.ts';
@@ -11,9 +12,6 @@ import { grossPrice } from './prices.ts';
 import { type Progress, type ReferenceState, versionOfStep, withAction, withMember } from './state.ts';
 import { type Check, decreeTiming, orderTiming } from './timing.ts';
 
-const EXPULSION = 0;
-const KEY_CHANGE = 1;
-const APPEALED = 2;
 const MOST_PENDING = 64;
 const LONGEST_SUSPENSION = 672;
 const MOST_OFFENCES = 8;
@@ -41,7 +39,7 @@ export function activeChecks(state: ReferenceState, member: number): Check[] {
   const found = state.members[member];
   return [
     ['TX_UNKNOWN_ACCOUNT', found === undefined],
-    ['TX_EXPELLED', found !== undefined && found.status !== 0],
+    ['TX_EXPELLED', found !== undefined && found.status !== STATUS.active],
   ];
 }
 
@@ -50,7 +48,8 @@ function fullCheck({ pendingPolicies, pendingChanges }: ReferenceState): Check {
 }
 
 function isExpulsionOf(member: number): (change: PendingChange) => boolean {
-  return (change) => change.member === member && (change.kind === EXPULSION || change.kind === APPEALED);
+  return (change) =>
+    change.member === member && (change.kind === CHANGE.expulsion || change.kind === CHANGE.appealed);
 }
 
 const isZero = (bytes: Uint8Array): boolean => bytes.every((byte) => byte === 0);
@@ -89,7 +88,7 @@ function withPending(
   const fromStep = state.nextToClear + genesis.params.timeLockSteps;
   const transaction = TransactionBody.hashTreeRoot(body);
   const pendingChanges = [...state.pendingChanges, { ...change, fromStep, transaction }];
-  const kind = change.kind === KEY_CHANGE ? 'rotate-key' : 'expel';
+  const kind = change.kind === CHANGE.key ? 'rotate-key' : 'expel';
   return withAction({ ...progress, state: { ...state, pendingChanges } }, kind, {
     member: change.member,
     fromStep,
@@ -110,7 +109,7 @@ export function expelChecks({ state }: Progress, body: TransactionBody): Check[]
 
 export function applyExpel(progress: Progress, body: TransactionBody): Progress {
   const { member } = payloadOf(body, 'expel');
-  return withPending(progress, body, { kind: EXPULSION, member, key: NONE });
+  return withPending(progress, body, { kind: CHANGE.expulsion, member, key: NONE });
 }
 
 export function rotateChecks({ state }: Progress, body: TransactionBody): Check[] {
@@ -133,7 +132,7 @@ export function rotateChecks({ state }: Progress, body: TransactionBody): Check[
 
 export function applyRotate(progress: Progress, body: TransactionBody): Progress {
   const { member, key } = payloadOf(body, 'rotateKey');
-  return withPending(progress, body, { kind: KEY_CHANGE, member, key });
+  return withPending(progress, body, { kind: CHANGE.key, member, key });
 }
 
 function areTermsInRange(terms: SharingTerms, limit: number): boolean {
@@ -215,10 +214,12 @@ export function applyAppeal(progress: Progress, body: TransactionBody): Progress
   const { state, genesis } = progress;
   const { nextToClear } = state;
   const pendingChanges = state.pendingChanges.map((change) =>
-    change.kind === EXPULSION && change.member === member && equalBytes(change.transaction, transaction)
+    change.kind === CHANGE.expulsion &&
+    change.member === member &&
+    equalBytes(change.transaction, transaction)
       ? {
           ...change,
-          kind: APPEALED,
+          kind: CHANGE.appealed,
           fromStep: Math.max(change.fromStep, nextToClear + genesis.params.timeLockSteps),
         }
       : change,

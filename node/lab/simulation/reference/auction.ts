@@ -1,5 +1,6 @@
 /** The rule `kda` of docs/protocol.md, section 10.1, by trying every price at which anything changes. */
 import { assert } from '../../../platform/util/errors.ts';
+import { SIDE } from './codes.ts';
 import { greatest, least, movedInto, quotientDown, sumOf } from './numbers.ts';
 
 export interface AuctionOrder {
@@ -215,8 +216,8 @@ function ration(
 function fill(orders: readonly AuctionOrder[], margins: readonly (Margin | null)[]): bigint[] {
   const at = (order: AuctionOrder) => order.limitMicroEurPerKwh === margins[order.zone]?.price;
   const rule = rationing(margins);
-  const bids = orders.filter((order) => order.side === 0 && at(order));
-  const asks = orders.filter((order) => order.side === 1 && at(order));
+  const bids = orders.filter((order) => order.side === SIDE.bid && at(order));
+  const asks = orders.filter((order) => order.side === SIDE.ask && at(order));
   const rationedBids = ration(bids, rule.bids, rule.bidsTotal);
   const rationedAsks = ration(asks, rule.asks, rule.asksTotal);
   return orders.map((order) => {
@@ -225,7 +226,7 @@ function fill(orders: readonly AuctionOrder[], margins: readonly (Margin | null)
     const rationed = rationedBids.get(order) ?? rationedAsks.get(order);
     if (rationed !== undefined) return rationed;
     const { limitMicroEurPerKwh: limit, side, energyWh } = order;
-    return (side === 0 ? limit > margin.price : limit < margin.price) ? energyWh : 0n;
+    return (side === SIDE.bid ? limit > margin.price : limit < margin.price) ? energyWh : 0n;
   });
 }
 
@@ -263,8 +264,8 @@ function pricesOf(
 export function clearAuction(orders: readonly AuctionOrder[], fees: readonly bigint[]): AuctionOutcome {
   const zones = fees.map((fee, zone) => ({
     fee,
-    bids: orders.filter((order) => order.zone === zone && order.side === 0),
-    asks: orders.filter((order) => order.zone === zone && order.side === 1),
+    bids: orders.filter((order) => order.zone === zone && order.side === SIDE.bid),
+    asks: orders.filter((order) => order.zone === zone && order.side === SIDE.ask),
   }));
   if (zones.every(({ bids }) => bids.length === 0) || zones.every(({ asks }) => asks.length === 0)) {
     return { filledWh: orders.map(() => 0n), zonePriceMicroEurPerKwh: zones.map(() => null) };
@@ -275,7 +276,7 @@ export function clearAuction(orders: readonly AuctionOrder[], fees: readonly big
   const flows = zones.map((_, zone) => {
     const of = (side: number) =>
       sumOf(filledWh.filter((_, i) => orders[i]!.zone === zone && orders[i]!.side === side));
-    return { bought: of(0), sold: of(1) };
+    return { bought: of(SIDE.bid), sold: of(SIDE.ask) };
   });
   return { filledWh, zonePriceMicroEurPerKwh: pricesOf(zones, hub, flows) };
 }

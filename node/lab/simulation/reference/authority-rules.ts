@@ -5,84 +5,105 @@ import { payloadOf } from '../../../chain/protocol/codec.ts';
 import { TransactionBody } from '../../../chain/protocol/types.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { adminChecks, withNextAdminSequence } from './admin-rules.ts';
+import { STATUS } from './codes.ts';
 import { isAcceptable } from './keys.ts';
 import { ACTIONS, type Progress, type ReferenceState, withAction, withExtension } from './state.ts';
 import type { Check } from './timing.ts';
 
 const [MINER, ORACLE, REGULATOR] = [0, 1, 2];
-const LEAST = [10, 3, 1];
-const MOST = [1024, 16, 16];
+const MAX_THRESHOLD = 4;
+
+// Indexed by role.
+const MIN_KEYS = [10, 3, 1];
+const MAX_KEYS = [1024, 16, 16];
 const RECEIPTS = ['miner-change', 'oracle-change', 'regulator-change'] as const;
 
-type Holder = Pick<Progress, 'genesis' | 'state'>;
+type Chain = Pick<Progress, 'genesis' | 'state'>;
 
+/** A key of zeros stands for none. */
 const isSet = (key: Uint8Array | undefined): boolean => key?.some((byte) => byte !== 0) ?? false;
 
-export function currentAuthorities({ genesis, state }: Holder): Authorities {
+export function currentAuthorities({ genesis, state }: Chain): Authorities {
   const { regulatorThreshold, regulators, oracles } = state.extension?.authorities ?? genesis;
   return { regulatorThreshold, regulators, oracles };
 }
 
-export const isOracle = (holder: Holder, account: number): boolean =>
-  isSet(currentAuthorities(holder).oracles[account]);
+export const isOracle = (chain: Chain, account: number): boolean =>
+  isSet(currentAuthorities(chain).oracles[account]);
 
-export function keysOfRole(holder: Holder, role: number): Uint8Array[] {
-  const { oracles, regulators } = currentAuthorities(holder);
-  return [holder.state.miners.map(({ key }) => key), oracles.filter(isSet), regulators][role] ?? [];
+export function keysOfRole(chain: Chain, role: number): Uint8Array[] {
+  const { oracles, regulators } = currentAuthorities(chain);
+  return [chain.state.miners.map(({ key }) => key), oracles.filter(isSet), regulators][role] ?? [];
 }
 
 export function authorityChecks(progress: Progress, body: TransactionBody): Check[] {
   const { role, oldKey, newKey, member, threshold } = payloadOf(body, 'authority');
   const { state, receipts } = progress;
   const keys = keysOfRole(progress, role);
-  const holds = (key: Uint8Array) => keys.some((held) => equalBytes(held, key));
+  const hasRole = (key: Uint8Array) => keys.some((held) => equalBytes(held, key));
+
   const [removes, adds] = [isSet(oldKey), isSet(newKey)];
-  const count = keys.length + (adds ? 1 : 0) - (removes ? 1 : 0);
-  const seats = role === MINER && adds;
-  const staying = state.miners.filter(({ key }) => !equalBytes(key, oldKey));
+  const countAfter = keys.length + (adds ? 1 : 0) - (removes ? 1 : 0);
+  const addsMiner = role === MINER && adds;
+  const remainingMiners = state.miners.filter(({ key }) => !equalBytes(key, oldKey));
+
   return [
     ...adminChecks(progress, body),
     ['TX_VERSION', state.extension === null],
-    ['AUTHORITY_FORM', role > REGULATOR || (member > 0 && !seats)],
+
+    // Only a new miner names a member. Only regulators have a threshold, which may change without a key.
+    ['AUTHORITY_FORM', role > REGULATOR || (member > 0 && !addsMiner)],
     ['AUTHORITY_FORM', role < REGULATOR && (threshold > 0 || (!removes && !adds))],
-    ['AUTHORITY_UNKNOWN', removes && !holds(oldKey)],
+
+    ['AUTHORITY_UNKNOWN', removes && !hasRole(oldKey)],
     ['REGISTER_KEY', adds && !isAcceptable(newKey)],
-    ['AUTHORITY_DUPLICATE', holds(newKey) || (seats && staying.some((miner) => miner.member === member))],
-    ['AUTHORITY_COUNT', count > MOST[role]! || (removes && !adds && count < LEAST[role]!)],
+    [
+      'AUTHORITY_DUPLICATE',
+      hasRole(newKey) || (addsMiner && remainingMiners.some((miner) => miner.member === member)),
+    ],
+    ['AUTHORITY_COUNT', countAfter > MAX_KEYS[role]! || (removes && !adds && countAfter < MIN_KEYS[role]!)],
+
+    // A block changes at most one miner.
     [
       'AUTHORITY_BUSY',
       role === MINER && receipts.actions.some(({ kind }) => ACTIONS[kind] === 'miner-change'),
     ],
-    ['TX_UNKNOWN_ACCOUNT', seats && member >= state.members.length],
-    ['TX_EXPELLED', seats && (state.members[member]?.status ?? 0) !== 0],
-    ['AUTHORITY_THRESHOLD', role === REGULATOR && (threshold === 0 || threshold > 4 || threshold > count)],
+
+    ['TX_UNKNOWN_ACCOUNT', addsMiner && member >= state.members.length],
+    ['TX_EXPELLED', addsMiner && (state.members[member]?.status ?? STATUS.active) !== STATUS.active],
+    [
+      'AUTHORITY_THRESHOLD',
+      role === REGULATOR && (threshold === 0 || threshold > MAX_THRESHOLD || threshold > countAfter),
+    ],
   ];
 }
 
-/** The keys with `newKey` in the first place of `oldKey`, or at the end. Either may be zero. */
-function swapped(keys: readonly Uint8Array[], { oldKey, newKey }: AuthorityChange): Uint8Array[] {
+/** Puts `newKey` in the place of `oldKey`. An addition has a zero `oldKey`, so it fills a vacant place or goes last. */
+function replaceKey(keys: readonly Uint8Array[], { oldKey, newKey }: AuthorityChange): Uint8Array[] {
   const at = [...keys, oldKey].findIndex((key) => equalBytes(key, oldKey));
   return keys.toSpliced(at, 1, newKey);
 }
 
-function changedState(
+function applyChange(
   progress: Progress,
   change: AuthorityChange,
-  leaver: number | undefined,
+  removedMiner: number | undefined,
 ): ReferenceState {
   const { state } = progress;
   if (change.role === MINER) {
-    const miners = swapped(keysOfRole(progress, MINER), change)
+    const miners = replaceKey(keysOfRole(progress, MINER), change)
       .filter(isSet)
       .map((key) => state.miners.find((miner) => miner.key === key) ?? { member: change.member, key });
-    return { ...state, miners, offences: state.offences.filter(({ author }) => author !== leaver) };
+    return { ...state, miners, offences: state.offences.filter(({ author }) => author !== removedMiner) };
   }
+
+  // An oracle's place is its account number, so a removed one leaves its place vacant.
   const before = currentAuthorities(progress);
   const changed =
     change.role === ORACLE
-      ? { oracles: swapped(before.oracles, change) }
+      ? { oracles: replaceKey(before.oracles, change) }
       : {
-          regulators: swapped(before.regulators, change).filter(isSet),
+          regulators: replaceKey(before.regulators, change).filter(isSet),
           regulatorThreshold: change.threshold,
         };
   return withExtension(state, { authorities: { ...before, ...changed } });
@@ -90,9 +111,10 @@ function changedState(
 
 export function applyAuthority(progress: Progress, body: TransactionBody): Progress {
   const change = payloadOf(body, 'authority');
-  const leaver = progress.state.miners.find(({ key }) => equalBytes(key, change.oldKey))?.member;
-  const state = changedState(progress, change, leaver);
-  const miner = isSet(change.newKey) ? change.member : leaver!;
+  const removedMiner = progress.state.miners.find(({ key }) => equalBytes(key, change.oldKey))?.member;
+  const state = applyChange(progress, change, removedMiner);
+
+  const miner = isSet(change.newKey) ? change.member : removedMiner!;
   return withNextAdminSequence(
     withAction({ ...progress, state }, RECEIPTS[change.role]!, {
       member: change.role === MINER ? miner : NOBODY,

@@ -6,6 +6,7 @@ import { AGGREGATOR } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { Receipts, Trade } from '../../../chain/protocol/receipts.ts';
 import type { Params, Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
+import { EXACT_METERING } from './codes.ts';
 import { takenWh } from './invariants.ts';
 import { STATIC_KEY } from './netting.ts';
 import { clearedStepOf, type ReferenceState } from './state.ts';
@@ -71,7 +72,7 @@ export function fullyNettedSteps(parent: ReferenceState, { settlements }: Receip
       settlements.every(
         ({ step: own, sharing }) =>
           own !== step ||
-          (sharing?.metering === 0 && sharing.sellMicroEurPerKwh <= sharing.buyMicroEurPerKwh),
+          (sharing?.metering === EXACT_METERING && sharing.sellMicroEurPerKwh <= sharing.buyMicroEurPerKwh),
       )
     );
   });

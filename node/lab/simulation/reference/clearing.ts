@@ -3,6 +3,7 @@
 import { FUND, NETWORK_OPERATOR } from '../../../chain/protocol/accounts.ts';
 import type { Trade } from '../../../chain/protocol/receipts.ts';
 import type { ClearedStep } from '../../../chain/protocol/state.ts';
+import { NO_RULE, SIDE, STATUS, TRADE } from './codes.ts';
 import { type Match, matchBook, type Row } from './matching.ts';
 import { balanceNanoEur, pay } from './money.ts';
 import { greatest, least, quotientDown, quotientUp, sumOf } from './numbers.ts';
@@ -25,7 +26,7 @@ import {
 
 const ONE_BPS = 10_000n;
 /** A step whose sell price exceeds its buy price. */
-const NO_AUCTION = { matches: [], zonePrices: [], rule: 255 };
+const NO_AUCTION = { matches: [], zonePrices: [], rule: NO_RULE };
 
 /** A trade between two members, before payment. */
 interface MemberTrade {
@@ -62,7 +63,7 @@ function rankHash(step: number, order: ReferenceOrder): bigint {
 function openRows(state: ReferenceState, step: number): Row[] {
   const orders = bookOf(state, step).orders.filter((order) => {
     const member = state.members[order.account]!;
-    return order.energyWh > 0n && member.status === 0 && member.suspendedUntilStep <= step;
+    return order.energyWh > 0n && member.status === STATUS.active && member.suspendedUntilStep <= step;
   });
   orders.sort((a, b) => a.account - b.account || a.sequence - b.sequence);
   const ranked = orders.map((order) => ({ order, hash: rankHash(step, order) }));
@@ -104,7 +105,7 @@ function releaseReserves(before: ReferenceState, step: number): ReferenceState {
 
 function departedOf({ members }: ReferenceState): number[] {
   return members.flatMap(({ status, connectionW }, member) =>
-    status === 0 && connectionW > 0 ? [] : [member],
+    status === STATUS.active && connectionW > 0 ? [] : [member],
   );
 }
 
@@ -114,7 +115,7 @@ function contractTrades(state: ReferenceState, step: number): MemberTrade[] {
     ({ seller, buyer }) => !departed.includes(seller) && !departed.includes(buyer),
   );
   return binding.map((contract) => ({
-    kind: 0,
+    kind: TRADE.p2p,
     seller: contract.seller,
     buyer: contract.buyer,
     energyWh: contract.energyWh,
@@ -128,7 +129,15 @@ function auctionTrades(state: ReferenceState, matches: readonly Match[], referen
   return matches.map(({ ask, bid, energyWh, sellerPrice, buyerPrice }) => {
     const networkFee = feeBetween(state, ask.zone, bid.zone, reference);
     const rest = buyerPrice - sellerPrice - networkFee;
-    return { kind: 1, seller: ask.account, buyer: bid.account, energyWh, sellerPrice, networkFee, rest };
+    return {
+      kind: TRADE.auction,
+      seller: ask.account,
+      buyer: bid.account,
+      energyWh,
+      sellerPrice,
+      networkFee,
+      rest,
+    };
   });
 }
 
@@ -225,7 +234,8 @@ function offersOf(
   { fees, grid }: ReturnType<typeof auctionTerms>,
 ): ClearedStep['offers'] {
   const cheap = rows.filter(
-    (row) => row.side === 1 && row.limitMicroEurPerKwh + fees[row.zone]! + greatest(...fees) < grid.buy,
+    (row) =>
+      row.side === SIDE.ask && row.limitMicroEurPerKwh + fees[row.zone]! + greatest(...fees) < grid.buy,
   );
   const unfilledWh = (row: Row) =>
     row.energyWh - sumOf(matches.filter(({ ask }) => ask.rank === row.rank).map(({ energyWh }) => energyWh));

@@ -1,6 +1,7 @@
 /** Contracts between two members in the reference model. */
 import { payloadOf } from '../../../chain/protocol/codec.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
+import { SIDE } from './codes.ts';
 import { headroomChecks, traderChecks } from './headroom.ts';
 import { priceLimitOf } from './local-terms.ts';
 import { feeBetween } from './prices.ts';
@@ -57,8 +58,18 @@ export function contractChecks(progress: Progress, body: TransactionBody): Check
   const { energyWh } = contract;
   return [
     ...general,
-    ...headroomChecks(progress, step, { account: seller, side: 1, energyWh, worstNanoEur: reserves.seller }),
-    ...headroomChecks(progress, step, { account: buyer, side: 0, energyWh, worstNanoEur: reserves.buyer }),
+    ...headroomChecks(progress, step, {
+      account: seller,
+      side: SIDE.ask,
+      energyWh,
+      worstNanoEur: reserves.seller,
+    }),
+    ...headroomChecks(progress, step, {
+      account: buyer,
+      side: SIDE.bid,
+      energyWh,
+      worstNanoEur: reserves.buyer,
+    }),
   ];
 }
 

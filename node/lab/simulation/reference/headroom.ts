@@ -1,4 +1,6 @@
 /** A member's remaining headroom in a step, over orders and contracts together, in the reference model. */
+
+import { SIDE, STATUS } from './codes.ts';
 import { balanceNanoEur } from './money.ts';
 import { sumOf } from './numbers.ts';
 import { bookOf, type Progress, type ReferenceState } from './state.ts';
@@ -9,16 +11,16 @@ export function traderChecks(state: ReferenceState, account: number, step: numbe
   const member = state.members[account];
   return [
     ['TX_UNKNOWN_ACCOUNT', member === undefined],
-    ['TX_EXPELLED', member !== undefined && member.status !== 0],
+    ['TX_EXPELLED', member !== undefined && member.status !== STATUS.active],
     ['TX_SUSPENDED', member !== undefined && member.suspendedUntilStep > step],
   ];
 }
 
-/** Energy of a member's orders and contracts on a side of a step: 0 buys, 1 sells. */
+/** Energy of a member's orders and contracts on a side of a step. */
 function sideWh(state: ReferenceState, step: number, account: number, side: number): bigint {
   const { orders, contracts } = bookOf(state, step);
   const own = orders.filter((entry) => entry.account === account && entry.side === side);
-  const agreed = contracts.filter((entry) => (side === 0 ? entry.buyer : entry.seller) === account);
+  const agreed = contracts.filter((entry) => (side === SIDE.bid ? entry.buyer : entry.seller) === account);
   return sumOf([...own, ...agreed].map((entry) => entry.energyWh));
 }
 

@@ -3,6 +3,7 @@
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../../../chain/protocol/accounts.ts';
 import type { Receipts, SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
 import { type Genesis, MAX_STEP_ENTRIES } from '../../../chain/protocol/types.ts';
+import { TRADE } from './codes.ts';
 import { balanceNanoEur } from './money.ts';
 import { quotientDown, sumOf } from './numbers.ts';
 import { partiesOf } from './posting-rules.ts';
@@ -17,8 +18,6 @@ import {
 } from './state.ts';
 
 const SYSTEM_ACCOUNTS = [AGGREGATOR, NETWORK_OPERATOR, FUND, TREASURY];
-const GRID_BUY = 2;
-const GRID_SELL = 3;
 
 function accountsOf(state: ReferenceState): number[] {
   return [...state.members.keys(), ...SYSTEM_ACCOUNTS];
@@ -161,7 +160,7 @@ function brokenTrades({ trades }: Receipts): string[] {
     if (trade.seller === trade.buyer) broken.push(`${name} is with oneself`);
     const sellsGrid = trade.seller === AGGREGATOR;
     const buysGrid = trade.buyer === AGGREGATOR;
-    if (sellsGrid !== (trade.kind === GRID_BUY) || buysGrid !== (trade.kind === GRID_SELL)) {
+    if (sellsGrid !== (trade.kind === TRADE.gridBuy) || buysGrid !== (trade.kind === TRADE.gridSell)) {
       broken.push(`${name} of kind ${trade.kind} is between ${trade.seller} and ${trade.buyer}`);
     }
     return broken;
@@ -169,7 +168,7 @@ function brokenTrades({ trades }: Receipts): string[] {
 }
 
 function brokenLine(receipts: Receipts, line: SettlementLine): string[] {
-  const grid = receipts.trades.filter((trade) => trade.step === line.step && trade.kind >= GRID_BUY);
+  const grid = receipts.trades.filter((trade) => trade.step === line.step && trade.kind >= TRADE.gridBuy);
   const metered = BigInt(line.importWh) - BigInt(line.exportWh) - BigInt(line.correctedWh);
   const agreed = BigInt(line.boughtWh) - BigInt(line.soldWh) + nettedWh(line);
   const traded = takenWh(grid, line.member);
@@ -215,7 +214,9 @@ function brokenEnergy(result: ReferenceResult): string[] {
     ...brokenRegisters(result),
   ];
   for (const clearing of receipts.clearings) {
-    const fills = receipts.trades.filter((trade) => trade.step === clearing.step && trade.kind < GRID_BUY);
+    const fills = receipts.trades.filter(
+      (trade) => trade.step === clearing.step && trade.kind < TRADE.gridBuy,
+    );
     const filledWh = sumOf(fills.map((trade) => BigInt(trade.energyWh)));
     if (filledWh !== BigInt(clearing.tradedWh)) {
       broken.push(`step ${clearing.step}: ${filledWh} Wh filled, ${clearing.tradedWh} Wh said to be traded`);

@@ -3,6 +3,7 @@ import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { Registration } from '../../../chain/protocol/state.ts';
 import { type Member, TransactionBody } from '../../../chain/protocol/types.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
+import { STATUS } from './codes.ts';
 import { isAcceptable } from './keys.ts';
 import { newAccount, type Progress, type ReferenceState, withAction } from './state.ts';
 import { type Check, connectionWh, meterLimitWh, orderTiming } from './timing.ts';
@@ -27,7 +28,7 @@ function householdChecks({ state, genesis }: Progress, household: Member): Check
   const limitWh = meterLimitWh(state.members.length + 1);
   const carries = ({ connectionW }: Member) => connectionWh(genesis, connectionW);
   return [
-    ['REGISTER_MEMBER', household.status !== 0 || household.suspendedUntilStep !== 0],
+    ['REGISTER_MEMBER', household.status !== STATUS.active || household.suspendedUntilStep !== 0],
     ['REGISTER_KEY', !isAcceptable(household.key) || !isAcceptable(household.meterKey)],
     ['REGISTER_MEMBER', household.neighbourhood >= ZONES || household.creditLimitNanoEur > MAX_CREDIT],
     ['REGISTER_FULL', state.members.some((member) => carries(member) > limitWh)],

@@ -1,5 +1,6 @@
 /** The clearing rules other than `kda` in the reference model, written from their docstrings, and fill pairing. */
 import { type AuctionOrder, clearAuction } from './auction.ts';
+import { NO_RULE, SIDE } from './codes.ts';
 import { least, quotientDown, sumOf } from './numbers.ts';
 import type { StepPrices } from './prices.ts';
 
@@ -33,7 +34,7 @@ type Rule = (rows: readonly Row[], terms: RuleTerms) => Matching;
 type Filled = Map<Row, bigint>;
 type Pair = Pick<Match, 'ask' | 'bid' | 'energyWh'>;
 
-const isBid = (row: Row): boolean => row.side === 0;
+const isBid = (row: Row): boolean => row.side === SIDE.bid;
 
 /** Fills paired inside each zone, ascending, then across zones; both sides by ascending rank. */
 function pairUp(filled: Filled, zoneCount: number): Pair[] {
@@ -152,10 +153,10 @@ const tradeReduction: Rule = (rows, { fees }) => {
     rows
       .filter((row) => row.side === side)
       .sort((a, b) => {
-        const better = side === 0 ? atHub(b) - atHub(a) : atHub(a) - atHub(b);
+        const better = side === SIDE.bid ? atHub(b) - atHub(a) : atHub(a) - atHub(b);
         return better === 0n ? a.rank - b.rank : Number(better);
       });
-  const [bids, asks] = [best(0), best(1)];
+  const [bids, asks] = [best(SIDE.bid), best(SIDE.ask)];
   const ends = [bids, asks].flatMap((side) =>
     side.map((_, i) => sumOf(side.slice(0, i + 1).map((row) => row.energyWh))),
   );
@@ -219,8 +220,6 @@ const midMarketRate: Rule = (rows, { fees, grid }) => {
 
 const RULES: readonly Rule[] = [kda, pairwiseMidpoint, tradeReduction, midMarketRate];
 const MID_MARKET_RATE = 3;
-/** Receipt code: the book was too thin for the rule. */
-const THIN = 255;
 
 /** Clears a book by the genesis's rule, or at the posted rate if a side has too few members. */
 export function matchBook(
@@ -230,7 +229,7 @@ export function matchBook(
 ): Matching & { rule: number } {
   const membersOf = (side: number) =>
     new Set(rows.filter((row) => row.side === side).map((row) => row.account)).size;
-  const thin = Math.min(membersOf(0), membersOf(1)) < choice.thinMarketMembers;
+  const thin = Math.min(membersOf(SIDE.bid), membersOf(SIDE.ask)) < choice.thinMarketMembers;
   const matching = RULES[thin ? MID_MARKET_RATE : choice.clearingRule]!(rows, terms);
-  return { ...matching, rule: thin ? THIN : choice.clearingRule };
+  return { ...matching, rule: thin ? NO_RULE : choice.clearingRule };
 }

@@ -3,21 +3,20 @@ import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { Amendment } from '../../../chain/protocol/membership.ts';
 import { TransactionBody } from '../../../chain/protocol/types.ts';
 import { activeChecks, complaintChecks } from './admin-rules.ts';
+import { CHANGE } from './codes.ts';
 import { isAcceptable } from './keys.ts';
 import { type Progress, withAction, withExtension, withMember } from './state.ts';
 import { type Check, connectionWh, meterLimitWh } from './timing.ts';
 import { firstUnopenedStep } from './upgrade-rules.ts';
 
 const [PV, BATTERY, LEAVE, CONNECTION, CREDIT, METER_KEY] = [1, 2, 4, 8, 16, 32];
-const DEPARTURE = 3;
-const METER_KEY_CHANGE = 4;
 const NEVER = 2 ** 32 - 1;
 
 export function amendmentChecks({ state, genesis }: Progress, body: TransactionBody): Check[] {
   const given = body.payload.value as Amendment;
   const has = (bit: number) => (given.fields & bit) !== 0;
   const isLeaving = state.pendingChanges.some(
-    ({ kind, member }) => kind === DEPARTURE && member === given.member,
+    ({ kind, member }) => kind === CHANGE.departure && member === given.member,
   );
   const stepWh = connectionWh(genesis, given.connectionW);
   return [
@@ -46,18 +45,18 @@ export function applyAmendment(begun: Progress, body: TransactionBody): Progress
     ...(has(CREDIT) && { creditLimitNanoEur: given.creditLimitNanoEur }),
   });
   const pendingChanges = state.pendingChanges.filter(
-    (change) => !(has(LEAVE) && change.kind === DEPARTURE && change.member === member),
+    (change) => !(has(LEAVE) && change.kind === CHANGE.departure && change.member === member),
   );
   let progress = has(PV | BATTERY | CONNECTION | CREDIT) ? withAction(begun, 'member-updated', now) : begun;
   if (has(METER_KEY)) {
     const fromStep = state.nextToClear + begun.genesis.params.timeLockSteps;
-    pendingChanges.push({ fromStep, kind: METER_KEY_CHANGE, member, key: given.meterKey, transaction });
+    pendingChanges.push({ fromStep, kind: CHANGE.meterKey, member, key: given.meterKey, transaction });
     progress = withAction(progress, 'rotate-meter-key', { ...now, fromStep });
   }
   if (has(LEAVE) && given.leaveStep === NEVER) progress = withAction(progress, 'leave-cancelled', now);
   else if (has(LEAVE)) {
     const fromStep = Math.max(given.leaveStep, firstUnopenedStep(begun));
-    pendingChanges.push({ fromStep, kind: DEPARTURE, member, key: new Uint8Array(32), transaction });
+    pendingChanges.push({ fromStep, kind: CHANGE.departure, member, key: new Uint8Array(32), transaction });
     progress = withAction(progress, 'leave', { ...now, fromStep });
   }
   return { ...progress, state: { ...state, pendingChanges } };

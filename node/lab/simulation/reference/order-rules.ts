@@ -1,6 +1,7 @@
 /** Orders and cancellations in the reference model: docs/protocol.md, section 9.2. */
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
+import { STATUS } from './codes.ts';
 import { headroomChecks, traderChecks } from './headroom.ts';
 import {
   bookOf,
@@ -65,7 +66,7 @@ export function cancelChecks(progress: Progress, body: TransactionBody): Check[]
   return [
     ...orderTiming(progress, step),
     ['TX_UNKNOWN_ACCOUNT', member === undefined],
-    ['TX_EXPELLED', member !== undefined && member.status !== 0],
+    ['TX_EXPELLED', member !== undefined && member.status !== STATUS.active],
     ['CANCEL_SEQUENCE', payloadOf(body, 'cancel').orderSequence !== sequence],
     ['ORDER_NOT_OPEN', !open],
   ];

@@ -2,15 +2,16 @@
 import { NOBODY } from '../../../chain/protocol/accounts.ts';
 import type { PendingChange } from '../../../chain/protocol/state.ts';
 import type { Policy } from '../../../chain/protocol/types.ts';
+import { CHANGE, STATUS } from './codes.ts';
 import { type Progress, type ReferenceState, versionOfStep, withAction, withMember } from './state.ts';
 
 function applyChange(progress: Progress, change: PendingChange): Progress {
   const { member, fromStep, transaction } = change;
   const byKind = [
-    ['expelled', { status: 1 }],
+    ['expelled', { status: STATUS.expelled }],
     ['key-rotated', { key: change.key }],
-    ['expelled', { status: 1 }],
-    ['left', { status: 2 }],
+    ['expelled', { status: STATUS.expelled }],
+    ['left', { status: STATUS.left }],
     ['meter-key-rotated', { meterKey: change.key }],
   ] as const;
   const [name, fields] = byKind[change.kind]!;
@@ -45,7 +46,9 @@ export function applyPending(begun: Progress, step: number): Progress {
       ...progress.state,
       pendingPolicies: pendingPolicies.filter((entry) => !isDue(entry)),
       pendingChanges: pendingChanges.filter(
-        (entry) => !isDue(entry) && (entry.kind !== 3 || progress.state.members[entry.member]!.status === 0),
+        (entry) =>
+          !isDue(entry) &&
+          (entry.kind !== CHANGE.departure || progress.state.members[entry.member]!.status === STATUS.active),
       ),
     },
   };

@@ -3,16 +3,20 @@ import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../../../chain/pro
 import { payloadOf } from '../../../chain/protocol/codec.ts';
 import { POSTING_KINDS, type Posting } from '../../../chain/protocol/membership.ts';
 import { TransactionBody } from '../../../chain/protocol/types.ts';
+import { STATUS } from './codes.ts';
 import { scaleOf } from './local-terms.ts';
 import { balanceNanoEur, pay, purseOf } from './money.ts';
 import { least } from './numbers.ts';
 import { type Progress, type ReferenceState, versionOfState, withAction, withExtension } from './state.ts';
 import type { Check } from './timing.ts';
 
+const PAYOUT = 1;
 const DEPOSIT = 2;
+const CORRECTION_DEBIT = 4;
 const REWARD = 5;
+const PENALTY = 6;
 const OTHER_SIDE = [TREASURY, TREASURY, TREASURY, AGGREGATOR, AGGREGATOR, FUND, FUND];
-const DEBITS = [1, 4, 6];
+const DEBITS = [PAYOUT, CORRECTION_DEBIT, PENALTY];
 
 /** Payer and payee. */
 export function partiesOf(kind: number, account: number): [number, number] {
@@ -21,7 +25,7 @@ export function partiesOf(kind: number, account: number): [number, number] {
 
 function entryChecks(state: ReferenceState, entry: Posting, earlier: readonly Posting[]): Check[] {
   const { kind, account, amountNanoEur, reference, fromStep, untilStep } = entry;
-  if (kind > 6) return [['POSTING_RANGE', true]];
+  if (kind > PENALTY) return [['POSTING_RANGE', true]];
   const { references, policyNextStep } = state.extension!.postings;
   const byPolicy = kind >= REWARD;
   const accounts = [...state.members.keys(), ...(kind < DEPOSIT ? [AGGREGATOR, NETWORK_OPERATOR] : [])];
@@ -56,7 +60,7 @@ export function postChecks({ state, receipts }: Progress, body: TransactionBody)
 
 function amountOf(state: ReferenceState, { kind, account, amountNanoEur }: Posting): bigint {
   if (kind < REWARD) return amountNanoEur;
-  if (state.members[account]!.status !== 0) return 0n;
+  if (state.members[account]!.status !== STATUS.active) return 0n;
   if (kind === REWARD) return least(amountNanoEur, balanceNanoEur(state, FUND));
   return amountNanoEur;
 }

@@ -1,6 +1,7 @@
 /** The prior share and the book of the price prediction in the reference model: docs/protocol.md, section 11.2. */
 import type { BookOutlook, PredictionInputs } from '../../../chain/protocol/receipts.ts';
 import { auctionOf } from './clearing.ts';
+import { SIDE, STATUS } from './codes.ts';
 import type { Row } from './matching.ts';
 import { greatest, least, movedInto, quotientDown, sumOf } from './numbers.ts';
 import { computeMeanPrice, computeShare, ONE, times } from './prediction-figures.ts';
@@ -34,7 +35,9 @@ const cos = (angle: bigint): bigint => sin(angle + 9000n);
 
 /** Expected supply as a share of demand. */
 function supplyShare({ state, genesis: { params } }: Progress, step: number): bigint {
-  const homes = state.members.filter(({ status, connectionW }) => status === 0 && connectionW > 0);
+  const homes = state.members.filter(
+    ({ status, connectionW }) => status === STATUS.active && connectionW > 0,
+  );
   const place = homes.find(({ pvWp }) => pvWp > 0);
   if (place === undefined) return 0n;
   const total = (of: 'pvWp' | 'batteryWh') => least(10n ** 10n, sumOf(homes.map((home) => BigInt(home[of]))));
@@ -83,10 +86,10 @@ export function bookOutlook(
     agreedWh: Number(agreedWh),
     agreedMicroEurPerKwh: Number(computeMeanPrice(agreedWh, paid) ?? 0n),
     bidWh: Number(
-      unfilledWh((row) => row.side === 0 && row.limitMicroEurPerKwh > pool) +
-        unfilledWh((row) => row.side === 0 && row.limitMicroEurPerKwh <= pool) / 5n,
+      unfilledWh((row) => row.side === SIDE.bid && row.limitMicroEurPerKwh > pool) +
+        unfilledWh((row) => row.side === SIDE.bid && row.limitMicroEurPerKwh <= pool) / 5n,
     ),
-    askWh: Number(unfilledWh((row) => row.side === 1 && row.limitMicroEurPerKwh < pool)),
+    askWh: Number(unfilledWh((row) => row.side === SIDE.ask && row.limitMicroEurPerKwh < pool)),
     shortWh: Number(settled.needWh),
     spareWh: Number(settled.spareWh),
     poolMicroEurPerKwh: Number(pool),

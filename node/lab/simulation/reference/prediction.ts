@@ -1,6 +1,7 @@
 /** The price prediction in the reference model: docs/protocol.md, section 11.2. */
 import { NOBODY } from '../../../chain/protocol/accounts.ts';
 import { type Prediction, PredictionInputs } from '../../../chain/protocol/receipts.ts';
+import { STATUS } from './codes.ts';
 import { greatest, least, movedInto, quotientDown, sumOf } from './numbers.ts';
 import { reportedValue } from './observations.ts';
 import {
@@ -318,7 +319,7 @@ export function predict(
   const inputs = inputsOf(progress, row, households);
   const community = communityOf(progress, inputs.value);
   for (const household of households) progress = learned(progress, household, inputs.value.settled);
-  const active = households.filter(({ member }) => progress.state.members[member]!.status === 0);
+  const active = households.filter(({ member }) => progress.state.members[member]!.status === STATUS.active);
   const predictions = active.map((household) =>
     householdOf(progress, household, { community, inputs: inputs.value }),
   );

@@ -1,6 +1,7 @@
 /** Settlement of a delivered step in the reference model: docs/protocol.md, sections 11, 11.3 and 11.4. */
 
 import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../../../chain/protocol/accounts.ts';
+import { TRADE } from './codes.ts';
 import { type Metered, readMeter, rememberUsage } from './metering.ts';
 import { pay } from './money.ts';
 import { greatest, least, quotientDown, sumOf } from './numbers.ts';
@@ -18,9 +19,6 @@ import {
   withBook,
 } from './state.ts';
 
-const GRID_BUY = 2;
-const GRID_SELL = 3;
-
 interface GridTrade {
   readonly kind: number;
   readonly member: number;
@@ -33,7 +31,7 @@ interface GridTrade {
 function tradeWithAggregator(progress: Progress, step: number, trade: GridTrade): Progress {
   const { kind, member, energyWh, price, penaltyNanoEur } = trade;
   const book = bookOf(progress.state, step);
-  const [seller, buyer] = kind === GRID_BUY ? [AGGREGATOR, member] : [member, AGGREGATOR];
+  const [seller, buyer] = kind === TRADE.gridBuy ? [AGGREGATOR, member] : [member, AGGREGATOR];
   const paid = pay(progress.state, buyer, seller, energyWh * price);
   const receipt = {
     step,
@@ -62,9 +60,9 @@ function gridTrades(line: SettledLine): GridTrade[] {
   const soldWh = line.gridSoldWh - BigInt(sharing?.nettedSoldWh ?? 0);
   const boughtWh = line.gridBoughtWh - BigInt(sharing?.nettedBoughtWh ?? 0);
   return [
-    { kind: GRID_SELL, member, energyWh: soldWh, price: prices.sell, penaltyNanoEur: 0n },
-    { kind: GRID_BUY, member, energyWh: boughtWh, price: prices.buy, penaltyNanoEur },
-    { kind: GRID_SELL, member, energyWh: correctedWh, price: prices.refund, penaltyNanoEur: 0n },
+    { kind: TRADE.gridSell, member, energyWh: soldWh, price: prices.sell, penaltyNanoEur: 0n },
+    { kind: TRADE.gridBuy, member, energyWh: boughtWh, price: prices.buy, penaltyNanoEur },
+    { kind: TRADE.gridSell, member, energyWh: correctedWh, price: prices.refund, penaltyNanoEur: 0n },
   ].filter(({ energyWh }) => energyWh > 0n);
 }
 

@@ -12,6 +12,7 @@ import type {
   Registration,
 } from '../../../chain/protocol/state.ts';
 import type { Genesis, Member, Miner, Policy, Upgrade } from '../../../chain/protocol/types.ts';
+import { SIDE } from './codes.ts';
 
 export interface Purse {
   readonly creditNanoEur: bigint;
@@ -290,7 +291,7 @@ export function withReserve(state: ReferenceState, member: number, amountNanoEur
 /** `max(0, value)` for a bid, `max(0, -value)` for an ask, at the limit. */
 export function worstCaseNanoEur(order: ReferenceOrder): bigint {
   const value = order.energyWh * order.limitMicroEurPerKwh;
-  const cost = order.side === 0 ? value : -value;
+  const cost = order.side === SIDE.bid ? value : -value;
   return cost > 0n ? cost : 0n;
 }
 

@@ -5,6 +5,7 @@ import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import * as admin from './admin-rules.ts';
 import { applyAuthority, authorityChecks, isOracle } from './authority-rules.ts';
+import { STATUS } from './codes.ts';
 import { applyContract, contractChecks } from './contract-rules.ts';
 import { announceChecks, applyAnnouncement } from './incentives.ts';
 import { admitChecks, applyAdmit, applyRegister, registerChecks } from './joining-rules.ts';
@@ -85,7 +86,7 @@ function meterChecks({ state, genesis }: Progress, body: TransactionBody): Check
   const cleared = clearedStepOf(state, step);
   const isStillBilled = cleared !== undefined && !cleared.departed.includes(account);
   return [
-    ['TX_EXPELLED', member.status !== 0 && !isStillBilled],
+    ['TX_EXPELLED', member.status !== STATUS.active && !isStillBilled],
     ['READING_BACKWARDS', step < settled.nextMeteredStep],
     ...moveChecks(importWh, exportWh, least(carriedWh, meterLimitWh(state.members.length))),
   ];

@@ -1,5 +1,6 @@
 /** Behaviours of hostile members. Each has the keys and the view of an honest node. */
 import { latestTimestampMs } from '../../../chain/consensus/header.ts';
+import { BID } from '../../../chain/market/clearing/interface.ts';
 import { announce, BlockAnnouncement } from '../../../chain/protocol/announcement.ts';
 import { blockId, createBody, decode, encode, transactionsRoot } from '../../../chain/protocol/codec.ts';
 import { headerMessage } from '../../../chain/protocol/signing.ts';
@@ -126,7 +127,7 @@ function badBody(): Behaviour {
 
 function sampleOrder(machine: Machine) {
   const account = machine.options.miner!.member;
-  const payload = { side: 0, energyWh: 1, limitMicroEurPerKwh: 100_000 };
+  const payload = { side: BID, energyWh: 1, limitMicroEurPerKwh: 100_000 };
   const body = createBody({ kind: 'order', step: 1, account, sequence: 0, payload });
   return { body, signatures: [new Uint8Array(64).fill(7)] };
 }

@@ -339,13 +339,13 @@ function capsOf(world: World): [name: string, cap: number][] {
   return Object.entries({
     mempool: limits.mempoolCount,
     mempoolBytes: limits.mempoolBytes,
-    later: limits.laterBlocks,
-    incompletes: limits.incompleteBlocks,
+    futureBlocks: limits.futureBlocks,
+    incompleteBlocks: limits.incompleteBlocks,
     // One branch is exempt from the limit, because it may win.
     sideHeaders: limits.sideHeaders + MAX_BRANCH,
     outbox: 2000,
     unpublished: 64,
-    sealed: 720,
+    minedIds: 720,
     states: 2000,
     bodies: limits.sideHeaders + 2000,
     pendingRequests: 4 * world.machines.length + 8,

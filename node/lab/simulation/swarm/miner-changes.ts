@@ -3,8 +3,9 @@ import { heightOf, pendingSets } from '../../../chain/consensus/miner-set.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { openSteps } from '../../../chain/market/windows.ts';
 import { indexOfKey, MIN_MINERS, NO_KEY } from '../../../chain/protocol/authorities.ts';
-import type { AuthorityChange } from '../../../chain/protocol/authority-types.ts';
+import { AUTHORITY_ROLES, type AuthorityChange } from '../../../chain/protocol/authority-types.ts';
 import { blockId, createBody } from '../../../chain/protocol/codec.ts';
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import type { SimCommunity } from '../engine/community.ts';
@@ -33,9 +34,9 @@ function dueChange(
     const oldKey = remove === null ? NO_KEY : members[remove]!.account.publicKey;
     const newKey = add === null ? NO_KEY : members[add]![add === remove ? 'meter' : 'account'].publicKey;
     const isDone = add === null ? indexOfKey(keys, oldKey) < 0 : indexOfKey(keys, newKey) >= 0;
-    const isPossible = add === null ? keys.length > MIN_MINERS : state.member(add).status === 0;
+    const isPossible = add === null ? keys.length > MIN_MINERS : state.member(add).status === STATUS.active;
     if (atMs <= nowMs && !isDone && isPossible)
-      return { role: 0, oldKey, newKey, member: add ?? 0, threshold: 0 };
+      return { role: AUTHORITY_ROLES.indexOf('miner'), oldKey, newKey, member: add ?? 0, threshold: 0 };
   }
   return null;
 }

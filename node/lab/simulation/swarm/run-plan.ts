@@ -40,7 +40,7 @@ const TINY: Partial<CoreLimits> = {
   mempoolCount: 12,
   mempoolBytes: 4000,
   knownTransactions: 20,
-  laterBlocks: 2,
+  futureBlocks: 2,
   sideHeaders: 200,
   statusMs: 1000,
   bodyRequests: 1,

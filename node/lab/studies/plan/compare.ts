@@ -24,33 +24,36 @@ export interface Alternatives {
 type Case = keyof PlanCases<unknown>;
 
 /** Cost and net import of the community plus the non-members. */
-function sideOf(inside: Evaluation, outside: readonly AloneMember[], name: Case) {
+function sumCostAndImport(community: Evaluation, nonMembers: readonly AloneMember[], name: Case) {
   const aloneCost = (member: AloneMember) =>
     name === 'netted' ? member.uncontrolledCost : member.controlledAloneCost;
   return {
-    cost: cents(inside[name].cost + total(outside.map(aloneCost))),
-    netImportWh: inside[name].netImportWh + total(outside.map(({ netImportWh }) => netImportWh[name])),
+    cost: cents(community[name].cost + total(nonMembers.map(aloneCost))),
+    netImportWh: community[name].netImportWh + total(nonMembers.map(({ netImportWh }) => netImportWh[name])),
   };
 }
 
-/** By name, in the netted case. */
-function billsOf(inside: Evaluation, outside: readonly AloneMember[]): Map<string, number> {
+/** Each household's cost after incentives, by name. */
+function listNettedBills(community: Evaluation, nonMembers: readonly AloneMember[]): Map<string, number> {
   return new Map([
-    ...outside.map(({ name, uncontrolledCost }) => [name, uncontrolledCost] as const),
-    ...inside.members.map(({ name, nettedCost, incentive }) => [name, nettedCost - incentive] as const),
+    ...nonMembers.map(({ name, uncontrolledCost }) => [name, uncontrolledCost] as const),
+    ...community.members.map(({ name, nettedCost, incentive }) => [name, nettedCost - incentive] as const),
   ]);
 }
 
-function leavingOf({ today, changed }: Alternatives): AloneMember[] {
+function findLeavers({ today, changed }: Alternatives): AloneMember[] {
   const staying = new Set(changed.members.map(({ name }) => name));
   return today.members.filter(({ name }) => !staying.has(name));
 }
 
-function outcomeOf(alternatives: Alternatives, assumptions: Assumptions, name: Case) {
+function computeOutcome(alternatives: Alternatives, assumptions: Assumptions, name: Case) {
   const { investment = 0, lifetimeYears, runningCostPerYear = 0 } = alternatives.variant;
   const perYear = YEAR_DAYS / assumptions.days;
-  const before = sideOf(alternatives.today, alternatives.joining, name);
-  const after = sideOf(alternatives.changed, leavingOf(alternatives), name);
+
+  // Both sides cover the same people: joiners stand alone before the change, and leavers after it.
+  const before = sumCostAndImport(alternatives.today, alternatives.joining, name);
+  const after = sumCostAndImport(alternatives.changed, findLeavers(alternatives), name);
+
   const yearlyGain = cents((before.cost - after.cost) * perYear - runningCostPerYear);
   const avoidedKwh = (before.netImportWh - after.netImportWh) / 1000;
   return {
@@ -67,9 +70,9 @@ function outcomeOf(alternatives: Alternatives, assumptions: Assumptions, name: C
 }
 
 /** By name, each member's gain from controlling its own devices without a community. */
-function ownGainsOf(inside: Evaluation, outside: readonly AloneMember[]): Map<string, number> {
+function listControlGains(community: Evaluation, nonMembers: readonly AloneMember[]): Map<string, number> {
   return new Map(
-    [...outside, ...inside.members].map((each) => [
+    [...nonMembers, ...community.members].map((each) => [
       each.name,
       each.uncontrolledCost - each.controlledAloneCost,
     ]),
@@ -77,9 +80,9 @@ function ownGainsOf(inside: Evaluation, outside: readonly AloneMember[]): Map<st
 }
 
 /** Without owners, each member keeps the change in its own devices' gain, for example under another tariff. */
-function ownExtrasOf(alternatives: Alternatives, days: number): number[] {
-  const before = ownGainsOf(alternatives.today, alternatives.joining);
-  const after = ownGainsOf(alternatives.changed, leavingOf(alternatives));
+function compareControlGains(alternatives: Alternatives, days: number): number[] {
+  const before = listControlGains(alternatives.today, alternatives.joining);
+  const after = listControlGains(alternatives.changed, findLeavers(alternatives));
   return alternatives.parties.map(({ name }) => ((after.get(name)! - before.get(name)!) * YEAR_DAYS) / days);
 }
 
@@ -87,33 +90,47 @@ function ownExtrasOf(alternatives: Alternatives, days: number): number[] {
  * Yearly, by party. Settlement divides the netted case. How members would divide a gain from coordination depends on
  * the prices that they agree on, so it is counted for the owners.
  */
-function gainsOf(alternatives: Alternatives, days: number, totals: PlanCases<number>): PlanCases<number[]> {
+function divideGains(
+  alternatives: Alternatives,
+  days: number,
+  totals: PlanCases<number>,
+): PlanCases<number[]> {
   const { parties, variant } = alternatives;
-  const before = billsOf(alternatives.today, alternatives.joining);
-  const after = billsOf(alternatives.changed, leavingOf(alternatives));
-  const own = parties.map(({ name }) => (((before.get(name) ?? 0) - after.get(name)!) * YEAR_DAYS) / days);
-  const earned = total(own.filter((_, i) => parties[i]!.earnsForOwners)) - (variant.runningCostPerYear ?? 0);
+  const before = listNettedBills(alternatives.today, alternatives.joining);
+  const after = listNettedBills(alternatives.changed, findLeavers(alternatives));
+  const billSavings = parties.map(
+    ({ name }) => (((before.get(name) ?? 0) - after.get(name)!) * YEAR_DAYS) / days,
+  );
+
+  // What a party earns for the owners is divided by their shares, after running costs.
+  const ownersIncome =
+    total(billSavings.filter((_, i) => parties[i]!.earnsForOwners)) - (variant.runningCostPerYear ?? 0);
   const netted = centsAddingUp(
-    parties.map(({ share, earnsForOwners }, i) => (earnsForOwners ? 0 : own[i]!) + share * earned),
+    parties.map(
+      ({ share, earnsForOwners }, i) => (earnsForOwners ? 0 : billSavings[i]!) + share * ownersIncome,
+    ),
     totals.netted,
   );
-  const extra = centsAddingUp(
+
+  const coordination = centsAddingUp(
     parties.some(({ share }) => share > 0)
       ? parties.map(({ share }) => share * (totals.optimum - totals.netted))
-      : ownExtrasOf(alternatives, days),
+      : compareControlGains(alternatives, days),
   );
-  return { netted, optimum: netted.map((gain, i) => cents(gain + extra[i]!)) };
+  return { netted, optimum: netted.map((gain, i) => cents(gain + coordination[i]!)) };
 }
 
 /** A total loss that appears in no member's own figure is unallocated, so any member may bear it. */
-function losersOf(members: readonly PlanStake[], optimumGain: number) {
-  const lostCases = (member: PlanStake) =>
+function findLosers(members: readonly PlanStake[], optimumGain: number) {
+  const countLosingCases = (member: PlanStake) =>
     Object.values(member.netPresentValue ?? member.yearlyGain).filter((gain) => gain < 0).length;
   const names = (test: (member: PlanStake) => boolean) => members.filter(test).map(({ name }) => name);
   const isUndividedLoss = optimumGain < 0 && members.every(({ yearlyGain }) => yearlyGain.optimum >= 0);
+
+  // A loser loses in both the netted and the optimum case, a possible loser in one.
   return {
-    losers: names((member) => lostCases(member) === 2),
-    possibleLosers: names((member) => isUndividedLoss || lostCases(member) === 1),
+    losers: names((member) => countLosingCases(member) === 2),
+    possibleLosers: names((member) => isUndividedLoss || countLosingCases(member) === 1),
   };
 }
 
@@ -123,24 +140,26 @@ export function compare(
 ): Omit<PlanComparison, 'pessimistic'> {
   const { variant, parties } = alternatives;
   const { investment = 0, lifetimeYears = null, runningCostPerYear = 0 } = variant;
-  const outcomes = byCase((name) => outcomeOf(alternatives, assumptions, name));
-  const gains = gainsOf(
+  const outcomes = byCase((name) => computeOutcome(alternatives, assumptions, name));
+  const gains = divideGains(
     alternatives,
     assumptions.days,
     byCase((name) => outcomes[name].yearlyGain),
   );
-  const paid = centsAddingUp(parties.map(({ share }) => share * investment));
-  const factor = lifetimeYears === null ? null : annuityFactor(assumptions.discountPercent, lifetimeYears);
-  const values =
-    factor && byCase((name) => centsAddingUp(gains[name].map((gain, i) => gain * factor - paid[i]!)));
+
+  const invested = centsAddingUp(parties.map(({ share }) => share * investment));
+  const annuity = lifetimeYears === null ? null : annuityFactor(assumptions.discountPercent, lifetimeYears);
+  const presentValues =
+    annuity && byCase((name) => centsAddingUp(gains[name].map((gain, i) => gain * annuity - invested[i]!)));
+
   const members = parties.map(
     ({ name, role, share }, i): PlanStake => ({
       name,
       role,
       ownerPercent: roundTo(100 * share, 2),
-      investment: paid[i]!,
+      investment: invested[i]!,
       yearlyGain: byCase((each) => gains[each][i]!),
-      netPresentValue: values ? byCase((each) => values[each][i]!) : null,
+      netPresentValue: presentValues ? byCase((each) => presentValues[each][i]!) : null,
     }),
   );
   const ownersGain = byCase((name) => cents(total(gains[name].filter((_, i) => parties[i]!.share > 0))));
@@ -158,7 +177,7 @@ export function compare(
       }),
     ),
     members,
-    ...losersOf(members, outcomes.optimum.yearlyGain),
+    ...findLosers(members, outcomes.optimum.yearlyGain),
     notes: ownerNotes(variant, parties),
   };
 }

@@ -1,6 +1,7 @@
 /** Reads a testnet's blocks by RPC and collects their data for a range of steps. */
 
 import type { PolicyAmounts } from '../../../chain/accounting/member-step.ts';
+import { BID } from '../../../chain/market/clearing/interface.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
 import { Policy } from '../../../chain/protocol/types.ts';
 import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
@@ -75,7 +76,7 @@ function ordersOf(block: Block): OrderSeen[] {
     return {
       step: transaction.step,
       account: transaction.account,
-      side: side === 0 ? 'buy' : 'sell',
+      side: side === BID ? 'buy' : 'sell',
       energyWh: energyWh ?? 0,
       limitMicroEurPerKwh: limitMicroEurPerKwh ?? 0,
     } as const;

@@ -17,7 +17,12 @@ import {
 import { accountFromName, accountName } from '../../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { NEIGHBOURHOODS, type Neighbourhood } from '../../../chain/protocol/presets/neighbourhoods.ts';
-import { type SettlementLine, TRADE_KINDS, type Trade } from '../../../chain/protocol/receipts.ts';
+import {
+  type SettlementLine,
+  SUBSTITUTED,
+  TRADE_KINDS,
+  type Trade,
+} from '../../../chain/protocol/receipts.ts';
 import type { Genesis, Member } from '../../../chain/protocol/types.ts';
 import { findStatuses, type Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
@@ -207,7 +212,7 @@ function prosumerRow(source: RowSource): Record<(typeof PROSUMER_COLUMNS)[number
     market_price_micro_eur_per_kwh: wholesale,
     bonus_bps: line.bonusBps,
     penalty_bps: line.penaltyBps,
-    reading_substituted: line.flags & 1,
+    reading_substituted: line.flags & SUBSTITUTED,
     bonus_nano_eur: paid.bonusNanoEur,
     penalty_nano_eur: paid.penaltyNanoEur,
     network_fee_nano_eur: paid.feeNanoEur,

@@ -6,7 +6,7 @@ import { accountName, NOBODY } from '../../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../../chain/protocol/action-kinds.ts';
 import { kindOf } from '../../../../chain/protocol/codec.ts';
 import type { ProvenFact } from '../../../../chain/protocol/proof-check.ts';
-import { METERINGS, TRADE_KINDS } from '../../../../chain/protocol/receipts.ts';
+import { METERINGS, SUBSTITUTED, TRADE_KINDS } from '../../../../chain/protocol/receipts.ts';
 import { type JsonValue, jsonOf } from '../../../../daemon/rpc/codec.ts';
 import { toHex } from '../../../../platform/util/bytes.ts';
 
@@ -22,7 +22,7 @@ function named(fact: ProvenFact): object {
     }
     case 'settlement': {
       const { step, member, flags, reasons, sharing, incentives, ...rest } = fact.value;
-      const substituted = (flags & 1) !== 0;
+      const substituted = (flags & SUBSTITUTED) !== 0;
       const netting = sharing && { ...sharing, metering: METERINGS[sharing.metering] ?? sharing.metering };
       return {
         step,
