@@ -32,6 +32,7 @@ function diskSyncP99Ms(dir: string): number {
   const path = join(dir, 'calibration.tmp');
   const file = openSync(path, 'w');
   const block = Buffer.alloc(BYTES, 1);
+
   const times: number[] = [];
   try {
     for (let i = 0; i < SYNCS; i++) {
@@ -44,6 +45,7 @@ function diskSyncP99Ms(dir: string): number {
     closeSync(file);
     rmSync(path, { force: true });
   }
+
   return quantile(times, 0.99);
 }
 
@@ -51,12 +53,14 @@ function diskSyncP99Ms(dir: string): number {
 export function startCalibration(dir: string): () => Calibration {
   const lag = monitorEventLoopDelay({ resolution: 10 });
   lag.enable();
+
   return () => {
     lag.disable();
     // The histogram holds whole delays of a 10 ms timer.
     const timerLagP99Ms = Math.max(0, lag.percentile(99) / 1e6 - 10);
     const diskMs = diskSyncP99Ms(dir);
     const loadPerCore = loadavg()[0]! / availableParallelism();
+
     return {
       diskSyncP99Ms: Math.round(diskMs * 10) / 10,
       timerLagP99Ms: Math.round(timerLagP99Ms * 10) / 10,

@@ -104,6 +104,7 @@ function describeFate(fate: string, transactions: readonly RevertedTransaction[]
   const kinds = [...new Set(transactions.map(({ kind }) => kind))].sort();
   const counts = kinds.map((kind) => `${kind} ${transactions.filter((each) => each.kind === kind).length}`);
   const listed = transactions.slice(0, MAX_LISTED);
+
   return [
     `  ${transactions.length} ${fate}: ${counts.join(', ')}`,
     ...listed.map(({ id, kind, account, step }) => `    ${id}  ${kind} of ${account}, step ${step}`),

@@ -100,6 +100,7 @@ export async function healAndWait(
         remedy: 'compare the nodes: wattmesh testnet status',
       });
     }
+
     await readBodies(after, bodies);
     await delay(POLL_MS, undefined, { signal: start.signal });
     after = await survey();
@@ -109,6 +110,7 @@ export async function healAndWait(
   await readBodies(after, bodies);
   const { sides, dropped } = compareSides(before, after);
   const droppedBlocks = dropped.reduce((sum, { blocks, fork }) => sum + blocks[0]!.height - fork!.height, 0);
+
   const droppedHashes = dropped.flatMap(({ blocks }) => blocks.map(({ hash }) => hash)).reverse();
   const read = droppedHashes.filter((hash) => bodies.has(hash)).map((hash) => bodies.get(hash)!);
   const sent = new Map(read.flat().map((transaction) => [transaction.id, transaction]));

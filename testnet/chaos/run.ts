@@ -136,6 +136,7 @@ async function playScenario(network: Network, run: Run): Promise<Check> {
   const name = 'the scenario ran to its end';
   const { scenario, options } = run;
   const { signal } = network.start;
+
   try {
     await raceSignal(scenario.run(createHandle(network, options.seed), createContext(network, run)), signal);
     return checkThat(name, true, `${run.events.length} events`);
@@ -159,6 +160,7 @@ async function observeScenario(network: Network, run: Run): Promise<ChaosResult>
 
   checks.push(await awaitFinalTransactions(network, run));
   checks.push(await playScenario(network, run));
+
   log(run, 'faults finished; checking convergence, finality and transaction outcomes');
   const verdict = await raceSignal(network.watch().judge(), network.start.signal);
 
@@ -183,6 +185,7 @@ async function observeScenario(network: Network, run: Run): Promise<ChaosResult>
   );
   const logFiles = named.map((name) => dataFolder(nodeFolder(testnet.dir, name)).log);
   const logLines = named.slice(0, MAX_QUOTED_LOGS).flatMap((name) => readLastLines(testnet, name));
+
   const samples = network
     .watch()
     .observer.samples.map(({ atMs, heights }) => ({ atMs: atMs - run.startMs, heights }));
@@ -230,6 +233,7 @@ export async function runChaos(
     onProgress: () => {},
     onNote: print,
   };
+
   const network = ownNetwork(testnet, { start, onFault: (event) => noteFault(run, event) });
 
   try {

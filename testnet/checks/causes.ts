@@ -71,6 +71,7 @@ export function createExplain(
   const recorded = nodes.flatMap(({ node, activity }) =>
     (activity?.disturbances ?? []).map((disturbance) => ({ node, ...disturbance })),
   );
+
   // A stopped node cannot be asked since when; its last block shows that it still ran.
   const absences = manifest.nodes
     .filter(({ name }) => stopped.includes(name))
@@ -91,6 +92,7 @@ export function createExplain(
 
     // The meters record a step before they publish its last reading.
     if (isReading && stopped.includes(METERS) && step >= lastMeteredStep) return 'the meters were stopped';
+
     // Earlier faults of a stopped node are in its journal, which cannot be read.
     const absent = owners.find(({ name }) => stopped.includes(name));
     if (absent !== undefined) return `${absent.name} was stopped`;

@@ -111,6 +111,7 @@ export function checkBalances(evidence: MarketEvidence): Check {
   const apart = homes.reduce((sum, home) => sum + home.apart, 0);
   const wrong = homes.flatMap((home) => (2 * home.apart > home.compared ? home.node : []));
   const summary = `readings compared: ${compared}${apart === 0 ? '' : `, more than ${ROUNDING_WH} Wh apart: ${apart}`}`;
+
   return concludeCheck('load, sun and battery of the homes agree with their meters in most steps', {
     ...describeGaps(evidence),
     observed: compared,
@@ -131,6 +132,7 @@ export function checkFeeder(evidence: MarketEvidence): Check {
   if (!hasOperator || nodes.some(({ deliveries }) => deliveries.length > 0)) {
     return concludeCheck(name, { skip: 'no meter reads the feeder of this testnet' });
   }
+
   if (manifest.nodes.some(({ meter }) => meter !== undefined)) {
     return concludeCheck(name, { skip: 'the simulated feeder does not carry the energy of a real meter' });
   }
@@ -148,6 +150,7 @@ export function checkFeeder(evidence: MarketEvidence): Check {
   const whole = [...byStep].flatMap(([step, lines]) =>
     step >= fromStep && lines.length === homes && isRead(step) && isRead(step - 1) ? step : [],
   );
+
   const isOutside = new Map(data.feederChecks.map(({ step, outside }) => [step, outside]));
   const agreed = whole.filter((step) => isOutside.get(step) === false);
   const apart = whole.filter((step) => isOutside.get(step) !== false && isSound(step) && isSound(step - 1));
@@ -157,6 +160,7 @@ export function checkFeeder(evidence: MarketEvidence): Check {
     apart.length === 0
       ? `steps compared: ${compared}`
       : `missing or outside tolerance in step ${apart.join(' ')}, of ${compared} compared`;
+
   return concludeCheck(name, {
     observed: compared,
     evidence: summary,

@@ -56,6 +56,7 @@ export function checkOrders(evidence: MarketEvidence): Check {
       each.step < steps ? { ...each, record, member: accountName(record.node.member!) } : [],
     ),
   );
+
   const mined = indexMined(data);
   const absent = decided.filter(
     ({ kind, member, step, energyWh }) => !mined.has(`${kind} ${member} ${step} ${energyWh}`),
@@ -85,6 +86,7 @@ export function checkOrders(evidence: MarketEvidence): Check {
   const counts = `${reached} of ${decided.length} orders and contracts`;
   const summary = causes.length === 0 ? counts : `${counts}; the others: ${countCauses(causes)}`;
   const idle = manifest.agents === false ? 'the homes have no agents' : 'no agent recorded an order';
+
   return concludeCheck(NAME, {
     observed: reached,
     evidence: summary,

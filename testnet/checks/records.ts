@@ -140,6 +140,7 @@ export async function askRecords(
 ): Promise<RunRecords> {
   const urls = new Map(addresses.map(({ name, url }) => [name, url]));
   const reach = (name: string) => callAt(urls.get(name)!);
+
   const problems: string[] = [];
   const noteFailure = (source: string) => (error: unknown) => {
     if (!(error instanceof WattmeshError)) throw error;
@@ -152,6 +153,7 @@ export async function askRecords(
     const record = parseRecord(manifest, node, await call('lab_getRecord', { steps }));
     return [{ ...record, activity: await askActivity(call, { fromStep, steps }) }];
   };
+
   const asked = manifest.nodes.filter(({ name }) => urls.has(name));
   const answers = await mapNodes(asked, (node) => askRecord(node).catch(noteFailure(node.name)));
   const nodes = answers.flat();

@@ -41,6 +41,7 @@ export function staleCheck(
   const chance = (rate: number) => STANDARD_ERRORS * Math.sqrt((rate * (1 - rate)) / mined);
   const high = Math.min(maxRate ?? 1, explained + TOLERANCE);
   const low = maxRate === null ? 0 : Math.max(0, explained - TOLERANCE);
+
   const seen = stale / mined;
   const percent = (rate: number) => (100 * rate).toFixed(1);
   const [least, most] = [Math.max(0, low - chance(low)), high + chance(high)];

@@ -44,6 +44,7 @@ async function verifyNode(
   };
   const verdict = { ...unknown, name: address.name, height };
   if (call === null) return { ...verdict, problem: `no response at ${address.url}` };
+
   try {
     const { peerId, roles } = await call('node_info', {});
     const result = await call('chain_verify', { from: 0, to: height });
@@ -53,6 +54,7 @@ async function verifyNode(
       failure === null
         ? `checked ${result.checked} blocks from ${result.from} to ${result.to} instead of all up to ${height}`
         : `block ${failure.height}: ${failure.message} (${failure.rule})`;
+
     return {
       ...verdict,
       peerId,

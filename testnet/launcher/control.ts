@@ -70,11 +70,14 @@ async function endAlone(testnet: Testnet, name: string): Promise<ProcessRecord> 
   const record = readNodeProcess(testnet.dir, name);
   const running = readRunningFile(root);
   if (record === null || running === null) throw notRunning(name);
+
   await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
   const endMs = performance.now() + END_LIMIT_MS;
+
   const ports = portsOf(requireNode(testnet, name));
   const isGone = async () => (await mapPool(ports, ports.length, isPortFree)).every((free) => free);
   while (!(await isGone()) && performance.now() < endMs) await delay(POLL_MS);
+
   forgetNodeProcess(testnet.dir, name);
   return record;
 }
@@ -86,6 +89,7 @@ async function endAlone(testnet: Testnet, name: string): Promise<ProcessRecord> 
 export async function killNode(testnet: Testnet, name: string): Promise<ProcessRecord> {
   if (name !== METERS) requireNode(testnet, name);
   if (sharersOf(testnet, name).length > 0) return endAlone(testnet, name);
+
   const record = readNodeProcess(testnet.dir, name);
   if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunning(name);
   await waitForExit([record], KILL_LIMIT_MS);
@@ -96,6 +100,7 @@ export async function killNode(testnet: Testnet, name: string): Promise<ProcessR
 async function startBySupervisor(testnet: Testnet, name: string, options: StartOptions): Promise<string> {
   requestStart(testnet.dir, name);
   const root = nodeFolder(testnet.dir, name);
+
   const endMs = performance.now() + options.startLimitMs;
   while (performance.now() < endMs) {
     options.signal.throwIfAborted();
@@ -104,6 +109,7 @@ async function startBySupervisor(testnet: Testnet, name: string, options: StartO
     if (record !== null && isRunning(record) && running?.pid === record.pid) return running.url;
     await delay(POLL_MS);
   }
+
   throw new WattmeshError({
     code: 'NODE_START_TIMEOUT',
     message: `the testnet supervisor did not start node ${name}`,
@@ -124,9 +130,11 @@ export async function startDownNode(testnet: Testnet, name: string, options: Sta
       details: { node: name },
     });
   }
+
   if (!options.bound && livingSupervisor(testnet.dir) !== null) {
     return startBySupervisor(testnet, name, options);
   }
+
   const ports = await holdPorts(portsOf(node));
   await ports.releaseAll();
   const { running } = await startNode(testnet, node, options);
@@ -160,6 +168,7 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
   const graceMs = nodeGraceMs * Math.max(1, manifest.nodes.length / NODES_PER_GRACE);
   // When a node is slow, the meters wait about one grace period for it before they exit.
   const metersGraceMs = 2 * graceMs;
+
   const supervisor = livingSupervisor(dir);
   const isSupervised = supervisor !== null && supervisor.pid !== process.pid;
   if (isSupervised) {
@@ -169,6 +178,7 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
     for (const record of stubborn) signalProcess(record, 'SIGKILL');
     await waitForExit(stubborn, KILL_LIMIT_MS);
   }
+
   const meters = runningMeters(dir);
   const nodes = [...runningNodes(dir, manifest)];
   // The meters exit once their last readings are acknowledged, which needs the nodes' brokers.
@@ -179,11 +189,13 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
     await stopNodes(dir, nodes, graceMs),
     await stopUnverifiedNodes(testnet, graceMs),
   ];
+
   const result = stages.reduce((total, stage) => ({
     stopped: total.stopped + stage.stopped,
     killed: total.killed + stage.killed,
     left: [...total.left, ...stage.left],
   }));
+
   rmSync(faultsPath(dir), { force: true });
   forgetSupervisor(dir);
 

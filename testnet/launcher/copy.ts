@@ -78,6 +78,7 @@ async function readdressNode({ dir, manifest }: Testnet, node: ManifestNode): Pr
   config.p2p.port = node.p2pPort;
   config.p2p.seeds = await seedAddresses(manifest, node);
   if (config.metering !== null && node.mqttPort !== null) config.metering.port = node.mqttPort;
+
   writeFileAtomic(folder.config, `${JSON.stringify(config, null, 2)}\n`);
   writeFileAtomic(folder.copyId, randomUUID());
 
@@ -111,6 +112,7 @@ export async function copyTestnet(from: string, to: string, only?: string): Prom
       !PROCESS_STATE.test(basename(path)) && path !== faultsPath(source) && path !== manifestPath(source)
     );
   };
+
   createEmptyFolder(dir);
   await cp(source, dir, { recursive: true, dereference: true, filter: isCopied });
 

@@ -78,6 +78,7 @@ async function connectAll(testnet: Testnet, ports: PortRange, options: StartOpti
     started.map(({ node, running }) => ({ name: node.name, url: running.url })),
     options,
   );
+
   if (meters !== null) await waitForMeters(testnet.dir, meters, options);
   return started;
 }
@@ -118,6 +119,7 @@ export async function startFirstTime(
   const restoreFolders = snapshotFolders(testnet);
   let ports = reserved;
   let beganMs = performance.now();
+
   for (let starts = 1; ; starts++) {
     const started = await connectAll(testnet, ports, options);
     const nowMs = options.pacer?.nowMs() ?? Date.now();
@@ -125,6 +127,7 @@ export async function startFirstTime(
       await releaseMiners(testnet, options);
       return started;
     }
+
     const tookMs = performance.now() - beganMs;
     const took = `${Math.round(tookMs / 1000)} s`;
     if (starts === MAX_STARTS) {
@@ -134,9 +137,11 @@ export async function startFirstTime(
         remedy: 'try again when this computer is less busy',
       });
     }
+
     options.onNote?.(`The start took ${took}, too long for the first step: starting again with more time`);
     await killAll(testnet);
     restoreFolders();
+
     beganMs = performance.now();
     testnet.manifest = scheduled(testnet.manifest, RETRY_MARGIN * tookMs);
     writeGenesis(testnet.dir, testnet.manifest);

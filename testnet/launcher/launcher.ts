@@ -125,6 +125,7 @@ async function startProcess(
   const folders = roots.flatMap((root) => ['--data-dir', root]);
   const isHeld = options.holdsMiners && nodes.some(({ roles }) => roles.includes('miner'));
   const settings = isHeld ? ['--set', 'mining.enabled=false'] : [];
+
   const { record, child, release } = await spawnProcess({
     script: options.nodeScript,
     args: ['start', ...folders, ...settings, ...(options.bound ? ['--die-with-parent'] : [])],
@@ -135,6 +136,7 @@ async function startProcess(
     ...(options.pacer && { youngHeapMb: PACED_YOUNG_HEAP_MB }),
     ...(nodes.length > 1 ? { youngHeapMb: SHARED_YOUNG_HEAP_MB } : {}),
   });
+
   // Give the chain's nodes priority over household planning.
   if (nodes.every(isLight)) yieldToOthers(record);
   for (const { name } of nodes) {
@@ -158,12 +160,14 @@ async function waitForAnswer(
   const { options, process: record, child } = given;
   const endMs = performance.now() + options.startLimitMs;
   const root = nodeFolder(testnet.dir, node.name);
+
   for (;;) {
     options.signal.throwIfAborted();
     const running = readRunningFile(root);
     if (running !== null && running.pid === record.pid && (await answers(running.url))) {
       return { node, process: record, running };
     }
+
     if (child.exitCode !== null || child.signalCode !== null || !isRunning(record)) {
       throw crashed(node.name, root, await howItEnded(child));
     }
@@ -196,9 +200,11 @@ export async function startNodes(
       }
     }
   };
+
   const lanes = Array.from({ length: availableParallelism() }, lane);
   const results = await Promise.allSettled(lanes);
   await ports.releaseAll();
+
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   return started.sort((a, b) => nodes.indexOf(a.node) - nodes.indexOf(b.node));
 }
@@ -235,15 +241,18 @@ async function waitForNodes(
   const peersWanted = Math.min(READY_PEERS, nodes.length - 1);
   const limitMs = options.readyLimitMs * Math.max(1, nodes.length / NODES_PER_LIMIT);
   const endMs = performance.now() + limitMs;
+
   let left = nodes;
   for (;;) {
     options.signal.throwIfAborted();
     const lacks = await mapPool(left, PARALLEL_ASKS, ({ url }) => missing(url, peersWanted, height));
     const laggards = left.flatMap(({ name }, i) => (lacks[i] === null ? [] : [`${name} (${lacks[i]})`]));
+
     // Do not poll ready nodes again, to limit the load on a large testnet.
     left = left.filter((_, i) => lacks[i] !== null);
     options.onProgress(nodes.length - laggards.length, nodes.length, what);
     if (laggards.length === 0) return;
+
     if (performance.now() > endMs) {
       throw new WattmeshError({
         code: 'TESTNET_NOT_READY',

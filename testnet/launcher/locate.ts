@@ -95,6 +95,7 @@ export function locateTestnet<T>(schema: ZodType<T>, dir: string | undefined): {
       remedy: 'start one: wattmesh testnet up',
     });
   }
+
   const manifest = readManifestAs(schema, chosen);
   if (manifest === null) {
     throw new WattmeshError({
@@ -104,6 +105,7 @@ export function locateTestnet<T>(schema: ZodType<T>, dir: string | undefined): {
       details: { dir: chosen },
     });
   }
+
   return { dir: chosen, manifest };
 }
 

@@ -65,6 +65,7 @@ export function formatLogLine(line: LogLine): string {
   const date = new Date(line.timeMs);
   const pad = (value: number, width: number) => String(value).padStart(width, '0');
   const clock = `${pad(date.getHours(), 2)}:${pad(date.getMinutes(), 2)}:${pad(date.getSeconds(), 2)}.${pad(date.getMilliseconds(), 3)}`;
+
   const fields = Object.entries(line.fields).map(([key, value]) => ` ${key}=${fieldText(value)}`);
   const time = line.timeMs === 0 ? '-'.repeat(12) : clock;
   return `${time} ${line.node} ${line.level.toUpperCase().padEnd(5)} ${line.message}${fields.join('')}`;
@@ -90,6 +91,7 @@ export interface LineReader {
 export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_INFINITY): LineReader {
   let offset = -1;
   let rest = Buffer.alloc(0);
+
   return {
     read() {
       let file: number;
@@ -98,6 +100,7 @@ export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_IN
       } catch {
         return [];
       }
+
       try {
         const { size } = fstatSync(file);
         const skipsFirst = offset < 0 && size > maxBackBytes;
@@ -106,6 +109,7 @@ export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_IN
           offset = 0;
           rest = Buffer.alloc(0);
         }
+
         const parts = [rest];
         while (offset < size) {
           const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, size - offset));
@@ -114,6 +118,7 @@ export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_IN
           parts.push(chunk.subarray(0, got));
           offset += got;
         }
+
         const all = Buffer.concat(parts);
         const end = all.lastIndexOf(0x0a) + 1;
         rest = all.subarray(end);

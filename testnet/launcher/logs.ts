@@ -42,6 +42,7 @@ export async function readLogs(
       lastMs: 0,
     }));
   });
+
   const collect = (): LogLine[] => {
     const lines = readers.flatMap((source) =>
       source.reader.read().map((text) => {
@@ -56,6 +57,7 @@ export async function readLogs(
       .map(({ line }) => line)
       .filter((line) => matchesFilter(line, options.filter));
   };
+
   for (const line of collect().slice(-options.tail)) print(line);
   while (options.follow && !options.signal.aborted) {
     await delay(FOLLOW_POLL_MS, undefined, { signal: options.signal }).catch(() => {});

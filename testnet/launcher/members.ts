@@ -35,6 +35,7 @@ export async function addNode(testnet: Testnet): Promise<{ testnet: Testnet; nod
   const manifest = readManifest(dir) ?? testnet.manifest;
   const ports = await reservePorts(2);
   await ports.releaseAll();
+
   const node: ManifestNode = {
     name: newNodeName(manifest),
     roles: [],
@@ -46,6 +47,7 @@ export async function addNode(testnet: Testnet): Promise<{ testnet: Testnet; nod
     mqttPort: null,
     home: null,
   };
+
   const [other] = manifest.nodes;
   writeNodeFolder(nodeFolder(dir, node.name), {
     genesis: readFileSync(dataFolder(nodeFolder(dir, other!.name)).genesis, 'utf8'),
@@ -69,6 +71,7 @@ export async function addNode(testnet: Testnet): Promise<{ testnet: Testnet; nod
       regulator: null,
     }),
   });
+
   const next = { ...manifest, nodes: [...manifest.nodes, node] };
   writeManifest(dir, next);
   return { testnet: { dir, manifest: next }, node };
@@ -88,8 +91,10 @@ export async function removeNode(testnet: Testnet, name: string): Promise<Testne
       details: { node: name },
     });
   }
+
   const record = runningNodes(dir, manifest).get(name);
   if (record !== undefined) await stopNodes(dir, [[name, record]], STOP_GRACE_MS);
+
   const next = { ...manifest, nodes };
   writeManifest(dir, next);
   rmSync(nodeFolder(dir, name), { recursive: true, force: true });

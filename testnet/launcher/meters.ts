@@ -31,6 +31,7 @@ export async function startMeters(
 ): Promise<ProcessRecord | null> {
   const running = runningMeters(dir);
   if (running !== null || !hasMeters(manifest)) return running;
+
   const folder = processFolder(dir, METERS);
   mkdirSync(folder, { recursive: true });
   rmSync(join(folder, METERS_CONNECTED_FILE), { force: true });
@@ -44,6 +45,7 @@ export async function startMeters(
     bound: options.bound,
     pacer: options.pacer,
   });
+
   writeNodeProcess(dir, METERS, { ...record, startedMs: Date.now() });
   release();
   return record;
@@ -57,6 +59,7 @@ export async function waitForMeters(
 ): Promise<void> {
   const folder = processFolder(dir, METERS);
   const endMs = performance.now() + readyLimitMs;
+
   while (!existsSync(join(folder, METERS_CONNECTED_FILE))) {
     signal.throwIfAborted();
     const hasExited = !isRunning(meters);
@@ -71,6 +74,7 @@ export async function waitForMeters(
         details: { laggards: [METERS], logLines: tailOf(METERS, [join(folder, 'output.log')], CRASH_LINES) },
       });
     }
+
     await delay(POLL_MS);
   }
 }

@@ -72,6 +72,7 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
       { method: 'mining_getInfo' },
     ]);
     const [info, peers, mining] = [resultOf(answers[0]), resultOf(answers[1]), resultOf(answers[2])];
+
     const up = {
       height: info.height,
       hash: info.hash,
@@ -101,6 +102,7 @@ async function viewCommunity(call: RpcCall, info: Result<'chain_getInfo'>): Prom
   try {
     const [kpis, prices] = await Promise.all([call('community_getKpis', {}), lastPrices(call, info.step)]);
     const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = kpis.energy;
+
     return {
       step: info.step,
       phase: info.phase,
@@ -128,6 +130,7 @@ export async function observe(addresses: readonly NodeAddress[], lagBlocks = 0):
     const { info } = views[i]!;
     return info === null || address.isLight === true ? [] : [{ address, info }];
   });
+
   const highest = Math.max(...full.map(({ info }) => info.height));
   const chosen = full.find(({ info }) => info.height >= highest - lagBlocks);
   return {

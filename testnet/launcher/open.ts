@@ -45,6 +45,7 @@ function configureReview(root: string): void {
   config.mining.enabled = false;
   config.p2p.seeds = [];
   config.oracle = null;
+
   writeFileAtomic(path, JSON.stringify(config));
 }
 

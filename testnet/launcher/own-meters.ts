@@ -23,15 +23,18 @@ export function withOwnMeters(manifest: Manifest, options: readonly string[]): M
   for (const option of options) {
     const [, name, payload, device = null] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(option) ?? [];
     if (name === undefined || payload === undefined) throw invalid(option, 'expected NODE=PAYLOAD');
+
     const node = nodes.find((candidate) => candidate.name === name);
     if (node === undefined || node.member === null) throw invalid(option, `unknown member node ${name}`);
     if (!node.roles.includes('prosumer')) throw invalid(option, `${name} only mines and has no household`);
     if (seen.has(name)) throw invalid(option, `${name} already has a meter`);
     seen.add(name);
+
     node.meter = { id: accountName(node.member), payload, device };
     const issue = MeterConfig.safeParse(node.meter).error?.issues[0];
     if (issue !== undefined) throw invalid(option, `${issue.path.join('.')}: ${issue.message}`);
   }
+
   return { ...manifest, nodes };
 }
 

@@ -151,6 +151,7 @@ export function startPacer(options: PacerOptions): Pacer {
     endRound: () => {},
     isStopped: false,
   };
+
   const rounds = runRounds(state);
   let releasedMs: number | null = null;
 
@@ -170,6 +171,7 @@ export function startPacer(options: PacerOptions): Pacer {
         followers.add(follower);
         void sendPace(follower, { pace: state.pace, steps }, options);
       });
+
       child.once('disconnect', () => {
         followers.delete(follower);
         takeReport(follower, null);

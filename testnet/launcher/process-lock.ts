@@ -40,9 +40,11 @@ export function acquireLock(folder: string): { path: string; fd: number } {
     const old = resolve(folder, name);
     if (LOCK_FILE.test(name) && !isLockHeld(old)) rmSync(old, { force: true });
   }
+
   const path = resolve(folder, `process-${randomUUID()}.lock`);
   const fd = openSync(path, constants.O_CREAT | constants.O_RDWR | lockFlags().acquire, 0o600);
   if (isLockHeld(path)) return { path, fd };
+
   closeSync(fd);
   rmSync(path);
   throw new WattmeshError({

@@ -31,6 +31,7 @@ function linuxBirth(pid: number): string | null {
   const [state] = fields;
   const threads = Number(fields[17]);
   const startTicks = fields[19];
+
   // The main thread becomes a zombie first; ports and file locks are released when the last thread exits.
   const hasExited = state === 'X' || (state === 'Z' && threads <= 1);
   if (hasExited || startTicks === undefined) return null;
@@ -129,6 +130,7 @@ export async function stopProcesses(records: readonly ProcessRecord[], graceMs: 
   // A paused process handles SIGTERM only after it resumes.
   resumeProcesses(running);
   const stubborn = await waitForExit(running, graceMs);
+
   for (const record of stubborn) signalProcess(record, 'SIGKILL');
   const left = await waitForExit(stubborn, 5000);
   return { stopped: running.length - stubborn.length, killed: stubborn.length - left.length, left };
@@ -179,6 +181,7 @@ export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
     `--v8-pool-size=${V8_THREADS}`,
     ...(options.flags ?? []),
   ];
+
   const child = spawn(process.execPath, [...flags, options.script, ...options.args], {
     detached: true,
     stdio: ['pipe', output, output, ...(lock === null ? [] : [lock.fd]), ...(pacer ? ['ipc' as const] : [])],
@@ -190,9 +193,11 @@ export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
     },
     windowsHide: true,
   });
+
   pacer?.attach(child);
   closeSync(output);
   if (lock !== null) closeSync(lock.fd);
+
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('spawn', () => {
@@ -200,6 +205,7 @@ export function spawnProcess(options: SpawnOptions): Promise<SpawnedProcess> {
       child.on('error', () => {});
       child.stdin?.on('error', () => {});
       if (!options.bound) child.unref();
+
       const pid = child.pid!;
       const birth = lock === null ? (birthOf(pid) ?? 'ended at once') : LOCK_PREFIX + lock.path;
       const release = (): void => {

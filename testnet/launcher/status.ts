@@ -92,6 +92,7 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
     height: node.view?.height ?? null,
     peers: views.get(node.name)?.peers ?? [],
   }));
+
   const meters = hasMeters(manifest) ? inspectMeters(dir) : null;
   return {
     dir,
@@ -110,6 +111,7 @@ function rowOf({ name, roles, state, paused, pid, rpc, view }: NodeStatus): stri
   const shown = view === null ? null : view;
   const number = (value: number | undefined | null) =>
     value === undefined || value === null ? '-' : String(value);
+
   return [
     name,
     roles.join(','),
@@ -134,6 +136,7 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
     community === null
       ? noSummaryText(up > 0)
       : `height ${community.height}  final ${community.finalHeight}  step ${community.step} ${community.phase}  trades ${community.trades}`;
+
   const titles = [
     'NODE',
     'ROLES',

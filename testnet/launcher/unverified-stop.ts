@@ -37,6 +37,7 @@ export async function stopUnverifiedNodes({ dir, manifest }: Testnet, graceMs: n
     const record = legacyRecord(dir, name) ?? findHandStarted(dir, name);
     if (record !== null && (await requestShutdown(nodeFolder(dir, name), record))) stopping.push(record);
   }
+
   const left = await waitForExit(stopping, graceMs, pidExists);
   const meters = stopping.length > 0 ? legacyRecord(dir, METERS) : null;
   return {

@@ -90,6 +90,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   try {
     const metered = withOwnMeters(movePorts(planned, ports.base), options.meters ?? []);
     if (options.rpcPort) metered.nodes[0]!.rpcPort = options.rpcPort;
+
     const warmed = await options.prepareHomes?.(metered);
     const manifest =
       options.speed === undefined ? scheduled(metered) : backdate(metered, options.steps, options.backdateMs);
@@ -115,6 +116,7 @@ async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions
   if (!isDeepStrictEqual(withOwnMeters(manifest, options.meters ?? []), manifest)) {
     throw exists(dir, 'contains a testnet that was created without this --meter');
   }
+
   const running = runningNodes(dir, manifest);
   const down = manifest.nodes.filter((node) => !running.has(node.name));
   const ports = await holdPorts(down.flatMap(portsOf));
@@ -207,6 +209,7 @@ export async function bringUp(opened: Opened, options: StartOptions): Promise<Up
     const after = runningNodes(dir, manifest);
     const ours = [...after].filter(([name]) => !before.has(name)).map(([, record]) => record);
     const meters = hadMeters ? null : runningMeters(dir);
+
     // The meters would wait for brokers that are stopping. Their readings are spooled, so a kill loses none.
     await stopProcesses(meters === null ? [] : [meters], 0);
     await stopProcesses(ours, STOP_GRACE_MS);

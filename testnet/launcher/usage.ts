@@ -38,8 +38,10 @@ const NONE: Traffic = { receivedBytes: 0, sentBytes: 0 };
 /** Null: the process has ended. */
 function figuresOf(pid: number): ProcessFigures | null {
   if (birthOf(pid) === null) return null;
+
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+
   const status = readFileSync(`/proc/${pid}/status`, 'latin1');
   const memoryKb = Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0);
   const cpuSeconds = (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
@@ -61,6 +63,7 @@ function groupsOf({ dir, manifest }: Testnet): RoleGroup[] {
       pids: [...new Set(names.map((name) => running.get(name)!.pid))],
     };
   };
+
   const meters = runningMeters(dir);
   const homes = manifest.nodes.filter(({ mqttPort }) => mqttPort !== null).length;
   return [
@@ -76,18 +79,21 @@ export async function readCounters(
   addresses: readonly NodeAddress[],
 ): Promise<Counters | null> {
   if (process.platform !== 'linux') return null;
+
   const atMs = performance.now();
   const pids = groupsOf(testnet).flatMap((group) => group.pids);
   const processes = pids.flatMap((pid) => {
     const figures = figuresOf(pid);
     return figures === null ? [] : [[pid, figures] as const];
   });
+
   const traffic = await mapPool(addresses, availableParallelism(), (address) =>
     nodeCall(address)('net_traffic', {}).then(
       (told) => [[address.name, told] as const],
       () => [],
     ),
   );
+
   return { atMs, processes: new Map(processes), traffic: new Map(traffic.flat()) };
 }
 
@@ -111,6 +117,7 @@ export function usageBetween(groups: readonly RoleGroup[], before: Counters, aft
     const cpuSeconds = pids.map((pid) =>
       grown(before.processes.get(pid)?.cpuSeconds ?? 0, after.processes.get(pid)?.cpuSeconds ?? 0),
     );
+
     return [
       {
         role,

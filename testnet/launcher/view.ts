@@ -37,6 +37,7 @@ function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): str
     .map((role) => role[0]);
   const name = `${node.name.padEnd(5)} ${marks.join('').padEnd(4)}`;
   if (node.up === null) return `${name} ${node.isSlow ? colors.yellow('SLOW') : colors.red('DOWN')}`;
+
   const { height, hash, finalHeight, peers, blocksMined, hashesPerSecond } = node.up;
   const cells = [
     String(height).padStart(7),
@@ -52,6 +53,7 @@ function nodeLine(node: NodeView, roles: readonly string[], colors: Colors): str
 /** Empty if the step's auction matched nothing, which is usual when contracts already cover the orders. */
 function pricesText(community: CommunityView): string {
   if (community.prices === null) return '';
+
   const prices = community.prices.microEurPerKwh;
   const low = priceText(Math.min(...prices), { decimals: 3 });
   const high = priceText(Math.max(...prices), { decimals: 3 });
@@ -79,6 +81,7 @@ export function noSummaryText(isAnyUp: boolean): string {
 function communityLines(frame: ViewFrame, colors: Colors): string[] {
   const { community } = frame.view;
   if (community === null) return [colors.red(noSummaryText(frame.view.nodes.some(({ up }) => up !== null)))];
+
   const final = community.finality ? String(community.finalHeight) : `${community.finalHeight} (no quorum)`;
   const market = `market ${kwhText(community.auctionWh, { decimals: 1 })} kWh, contracts ${kwhText(community.p2pWh, { decimals: 1 })} kWh`;
   const grid = `aggregator ${kwhText(community.gridBuyWh, { decimals: 1 })} kWh bought, ${kwhText(community.gridSellWh, { decimals: 1 })} kWh sold`;
@@ -146,6 +149,7 @@ export function createStepLines(): (frame: ViewFrame) => string | null {
   let shownStep = Number.NEGATIVE_INFINITY;
   let shownProgress = 0;
   let isOutageShown = false;
+
   return (frame) => {
     const { community } = frame.view;
     if (community === null) {
@@ -153,6 +157,7 @@ export function createStepLines(): (frame: ViewFrame) => string | null {
       isOutageShown = true;
       return plainLine(frame);
     }
+
     const step = Math.max(-1, Math.min(community.step, frame.steps));
     if (step <= shownStep && frame.progress < shownProgress + PROGRESS_PER_LINE) return null;
 
@@ -176,6 +181,7 @@ export function fitLine(line: string, width: number): string {
       out += kept;
     }
   }
+
   return out;
 }
 

@@ -22,6 +22,7 @@ export function drawFlips(
 ): Flip[] {
   const total = files.reduce((sum, { bytes }) => sum + bytes, 0);
   if (total === 0) return [];
+
   const rng = createRng(options.seed);
   return Array.from({ length: options.count }, () => {
     let offset = Math.floor(rng.next() * total);
@@ -51,12 +52,14 @@ export function corruptFiles(
       details: { node: name },
     });
   }
+
   for (const { file, offset } of flips) {
     const path = join(folder, file);
     const bytes = readFileSync(path);
     bytes[offset]! ^= 0x10;
     writeFileSync(path, bytes);
   }
+
   return flips;
 }
 

@@ -121,6 +121,7 @@ export function listSides({ dir, manifest }: Testnet): string[][] {
     const side = isSkewed ? name : String(findRule(faults, name, 'partition')?.peers);
     getOrInsert(sides, side, () => []).push(name);
   }
+
   return [...sides.values()];
 }
 
@@ -149,6 +150,7 @@ export function partitionSets(testnet: Testnet, given: readonly (readonly string
     if (seen.has(name)) throw badPartition(`node ${name} appears in two sets`);
     seen.add(name);
   }
+
   const rest = testnet.manifest.nodes.map(({ name }) => name).filter((name) => !seen.has(name));
   const sets = [...named, rest].filter((set) => set.length > 0);
   if (sets.length < 2) throw badPartition('a partition needs two sides');
@@ -190,6 +192,7 @@ export async function partition(
   const sets = partitionSets(testnet, named);
   const faults = readFaults(testnet.dir);
   const sender = sets[0]!;
+
   for (const set of sets) {
     const others = sets.filter((other) => other !== set).flat();
     const peers = others.map((name) => readPeerId(testnet, name));
@@ -202,6 +205,7 @@ export async function partition(
     for (const name of set)
       setRule(faults, name, 'partition', options.oneWay && set !== sender ? null : rule);
   }
+
   writeFaults(testnet.dir, faults);
   return { sets, silent: await imposeEverywhere(testnet) };
 }
@@ -259,6 +263,7 @@ export function pauseNode(testnet: Testnet, name: string): void {
       details: { node: name, sharers },
     });
   }
+
   const node = signal(testnet, name, 'SIGSTOP');
   markStopped(nodeFolder(testnet.dir, name));
 

@@ -132,6 +132,7 @@ async function startNode(state: State, name: string, resync: boolean): Promise<s
     });
     return launch();
   });
+
   clearStopMark(processFolder(testnet.dir, name));
   state.down.delete(name);
 

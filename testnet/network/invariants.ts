@@ -97,6 +97,7 @@ function listTransactionInvariants(observation: Observation, nodes: readonly Man
   const reverted = accounts?.confirmedLost.length ?? 0;
   const before =
     finalBeforeFault === null ? '' : `, ${finalBeforeFault} of them final before the first fault`;
+
   return [
     [
       finalName,

@@ -170,6 +170,7 @@ function raise(state: State, hash: string, standing: Standing): void {
 function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainView): void {
   const memory = state.nodes.get(node) ?? { chain: new Map(), tip: null, finalHeight: 0 };
   state.nodes.set(node, memory);
+
   for (const { height, hash } of blocks) {
     const before = memory.chain.get(height);
     // A block that a corrupted node temporarily followed in place of its final block was never final.
@@ -177,13 +178,16 @@ function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainV
     if (before !== undefined && before !== hash && wasFinal) {
       onReplaced(state, { node, height, before, hash, isFinal: height <= finalHeight });
     }
+
     memory.chain.set(height, hash);
     getOrInsert(state.places, hash, () => ({ height, nodes: new Set<string>() })).nodes.add(node);
     if (!state.bodies.has(hash)) state.wanted.set(hash, { node, hash, height });
     raise(state, hash, 'included');
   }
+
   // A shorter chain may be the better one.
   for (let height = tip.height + 1; memory.chain.delete(height); height++);
+
   const confirmedUntil = tip.height - state.confirmationDepth + 1;
   const lowest = blocks[0]?.height ?? tip.height;
   const from = memory.tip === null ? lowest : Math.min(memory.finalHeight, lowest);
@@ -195,6 +199,7 @@ function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainV
       raise(state, hash, 'final');
     } else if (height <= confirmedUntil) raise(state, hash, 'confirmed');
   }
+
   memory.tip = tip;
   // A restarted node may report a lower final height; keep the highest reported.
   memory.finalHeight = Math.max(memory.finalHeight, finalHeight);
@@ -253,6 +258,7 @@ function account(state: State, reference: string): Accounts | null {
     staleBlocks: [...state.standings.keys()].filter((hash) => !main.has(hash)).length,
     blocks: state.standings.size,
   };
+
   for (const { id, kind, account: speaker, best, blocks } of state.transactions.values()) {
     const isIn = [...blocks].some((hash) => main.has(hash));
     if (best === 'final') accounts.final++;
@@ -261,10 +267,12 @@ function account(state: State, reference: string): Accounts | null {
       if ([...blocks].some((hash) => !main.has(hash))) accounts.reincluded.push(id);
       continue;
     }
+
     const held = heldOf(state, blocks);
     if (best === 'final') accounts.finalLost.push({ id, ...held });
     if (RANK[best] >= RANK.confirmed) accounts.confirmedLost.push({ id, ...held });
     accounts.outside.push({ id, kind, account: speaker, wasIncluded: blocks.size > 0, ...held });
   }
+
   return accounts;
 }

@@ -71,6 +71,7 @@ async function readChain(state: State, address: NodeAddress): Promise<void> {
       next = { height: height - 1, hash: parent };
     }
   }
+
   ledger.onView(name, { tip, finalHeight: info.finalHeight, blocks: blocks.reverse() });
 }
 
@@ -123,6 +124,7 @@ export function startObserver(
     floor: null,
     isStopped: false,
   };
+
   const { heights, finals } = state;
   const samples: HeightSample[] = [];
   const errors: unknown[] = [];
@@ -134,6 +136,7 @@ export function startObserver(
         .catch((error: unknown) => void errors.push(error))
         .finally(() => tasks.delete(key)),
     );
+
   const runAfresh = async (key: string, task: () => Promise<void>): Promise<void> => {
     await tasks.get(key);
     await runOnce(key, task);
@@ -150,6 +153,7 @@ export function startObserver(
       if (address.isLight && !isSlowRound) continue;
       void runOnce(address.name, () => pollNode(state, address, isSlowRound && !address.isLight));
     }
+
     void runOnce('bodies', () => readBodies(state));
   }, PERIOD_MS);
 

@@ -20,6 +20,7 @@ export interface TipView {
 export function joined(views: readonly TipView[], reference: readonly BlockRef[]): Set<string> {
   const chain = new Map(reference.map(({ height, hash }) => [height, hash]));
   const top = reference[0]?.height ?? 0;
+
   // The newest block may have a competitor, so its parent decides.
   const follows = ({ blocks }: TipView) =>
     blocks.length > 0 &&
@@ -57,6 +58,7 @@ export async function waitForOneTip(
 ): Promise<TipWait> {
   const startMs = performance.now();
   const times = new Map<string, number>();
+
   for (;;) {
     options.signal.throwIfAborted();
     const all = listRunning();
@@ -69,6 +71,7 @@ export async function waitForOneTip(
     const highest = views.reduce((best, view) =>
       (view.blocks[0]?.height ?? -1) > (best.blocks[0]?.height ?? -1) ? view : best,
     );
+
     const source = all.find(({ name }) => name === highest.name)!;
     const reference = highest.blocks.length === 0 ? [] : await lastBlocks(source, REFERENCE_BLOCKS);
     const inside = joined(views, reference);
@@ -79,12 +82,14 @@ export async function waitForOneTip(
       if (!inside.has(name)) times.delete(name);
       else if (!times.has(name)) times.set(name, elapsedMs);
     }
+
     if (wanted.every((name) => times.has(name)) || elapsedMs > options.limitMs) {
       const missing = views
         .filter(({ name }) => wanted.includes(name) && !times.has(name))
         .map(({ name, blocks }) => ({ name, tip: blocks[0] ?? null }));
       return { times, missing, top: reference[0] ?? null };
     }
+
     await delay(PERIOD_MS);
   }
 }

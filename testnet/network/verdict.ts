@@ -79,6 +79,7 @@ async function waitOneTip({ testnet, start }: State, names: readonly string[] | 
   const tips = missing.map(({ name, tip }) => `${name} ${tip?.height ?? 'unreachable'}`);
   const when =
     listSides(testnet).length > 1 ? 'a partition or clock skew remains, and' : `after ${limitMs / 1000} s`;
+
   const split: Violation = {
     invariant: 'all nodes share one tip',
     nodes: missing.map(({ name }) => name),
@@ -165,6 +166,7 @@ async function observeRecovery(state: State): Promise<Observation & { height: nu
   const causes = disturbances.flatMap(({ cause, untilMs }) =>
     untilMs === null || untilMs > state.beganMs ? cause : [],
   );
+
   const couldFork =
     FORKING_FAULTS.some((fault) => faults.has(fault)) ||
     causes.some((cause) => cause !== 'down' && cause !== 'meter');

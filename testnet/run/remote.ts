@@ -94,6 +94,7 @@ async function findTestnet(options: RemoteOptions): Promise<{
     const value = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
     return value === null ? { awaited: `the node at ${url}` } : { value };
   };
+
   const found = await waitFor(poll, Date.now() + waitMs, options);
   if ('awaited' in found) {
     throw new WattmeshError({
@@ -136,6 +137,7 @@ function createFinalityPoll(run: FinishedRun): () => Promise<Polled<number>> {
   const { testnet, steps, addresses } = run;
   const { manifest } = testnet;
   const hasPolicy = manifest.policyFile !== undefined;
+
   // Only the regulator's node knows when the policy's decisions are final.
   const full = addresses.filter(
     ({ isLight }, i) => !isLight && (!hasPolicy || manifest.nodes[i]!.roles.includes('regulator')),
@@ -239,6 +241,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     listStopped: () => stopped,
     startOptions: { signal },
   };
+
   const untilMs =
     waitMs === undefined
       ? Math.max(Date.now(), manifest.timeMs) + 2 * expectedMs(preset, steps) + RESTART_LIMIT_MS

@@ -93,6 +93,7 @@ async function readBooks(
   if (!data.complete) return { ...books, audit: null, calendar: { startMs: 0, stepMs: 0 } };
 
   const call = callAt(data.url);
+
   const priceFile = localCopies ? localCopies.prices : manifest.prices?.file;
   const publishedPrices = await loadPublishedPrices(preset, manifest, priceFile);
   if (manifest.prices && !publishedPrices) {
@@ -154,6 +155,7 @@ export async function judge(run: FinishedRun, ending: Ending): Promise<Summary> 
   const nodes = verification.nodes.map(({ isRead: _, finalHeight: __, ...node }) => node);
   const { kpis, ...findings } = await findingsOf(run, books);
   const { mined, stale, propagationMs } = measureMining(evidence);
+
   const summary = summarise({
     ...findings,
     kpis: kpis?.kpis,
@@ -191,15 +193,18 @@ async function findingsOf(
   const asked = await askReferences(call, { steps, stepMs: genesis.params.stepNominalMs });
   const references = { ...asked, ...(audit === null ? {} : { audit }) };
   const kpis = runKpis(data, { genesis, flowsOf, references });
+
   const settled = pricedSteps(data, { genesis, flowsOf });
   const outcome = withUnusedEnergy(
     outcomeOf(kpis.kpis, localeOf(genesis.policy)),
     memberEnds(genesis, settled, models),
   );
+
   const changes = objectiveChanges(genesis, data.policies ?? [], steps);
   // The estimate studies the genesis objective, which says little about a run that changed it.
   const effect = changes.length > 0 ? null : ((await measureEffect?.(testnet.manifest)) ?? null);
   const metered = tallyFlows(genesis, models, settled);
+
   return {
     customPolicy,
     kpis,

@@ -35,6 +35,7 @@ async function stopMining(testnet: Testnet): Promise<string[]> {
   const miners = testnet.manifest.nodes.filter(
     ({ name, roles }) => roles.includes('miner') && running.has(name),
   );
+
   const notes = miners.map(async ({ name }) => {
     try {
       await adminCall(testnet, name)('mining_stop', {});
@@ -93,6 +94,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     onProgress: (done, total, what) => output.progress(done, total, what),
     onNote: (text) => output.line(text),
   };
+
   const network = ownNetwork(testnet, { start, pacing: speed === undefined ? null : { speed, steps } });
   const { clock, start: startOptions } = network;
 

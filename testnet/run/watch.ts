@@ -49,6 +49,7 @@ function frameOf(watch: Watch, view: TestnetView): ViewFrame {
   const totalMs = expectedMs(preset, steps);
   const clockMs = view.community?.marketClockMs ?? testnet.manifest.timeMs;
   const doneMs = Math.min(totalMs, Math.max(0, clockMs - testnet.manifest.timeMs));
+
   return {
     title: `wattmesh testnet ${preset.name}  (${testnet.dir})`,
     view,
@@ -101,21 +102,25 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
   const limitMs = 2 * expectedMs(preset, steps) + 180_000;
   const nowMs = (): number => startOptions.pacer?.nowMs() ?? performance.now();
   const endMs = nowMs() + limitMs;
+
   const full = addresses.filter(({ isLight }) => isLight !== true);
   const hasPolicy = watch.testnet.manifest.policyFile !== undefined;
   const poll = createPoller(addresses);
   let settled: number | null = null;
   let firstFinalMs: number | null = null;
+
   while (nowMs() < endMs) {
     startOptions.signal.throwIfAborted();
     // Read before the nodes' heights, so that those cover the policy's last transactions.
     const isDecided = hasPolicy && (await askPolicyComplete(watch));
     const view = await poll({ finalHeight: firstFinalMs === null ? null : settled });
     output.frame(frameOf(watch, view));
+
     const finals = view.nodes.flatMap((node) => (node.up === null ? [] : [node.up.finalHeight]));
     const isDelivered = (view.community?.step ?? steps) >= steps;
     if (!hasPolicy && isDelivered) settled ??= await findSettled(full, steps - 1);
     else if (isDecided && finals.length > 0) settled ??= Math.max(...finals);
+
     const height = settled;
     if (height !== null && finals.length > 0 && Math.max(...finals) >= height) {
       firstFinalMs ??= nowMs();
@@ -124,8 +129,10 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
         return checkThat(name, true, `by block ${height}`);
       }
     }
+
     await delay(isDelivered ? LAST_POLL_MS : POLL_MS, undefined, { signal: startOptions.signal });
   }
+
   const missing = hasPolicy ? "no final decision from the regulator's node" : 'never settled';
   const reached = settled === null ? missing : `settled by block ${settled}, which is not final`;
   return checkThat(name, false, `${reached} after ${durationText(limitMs)}`);

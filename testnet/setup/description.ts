@@ -86,6 +86,7 @@ export async function planTestnet(
     protocol,
     miners: checkMiners(description.miners),
   };
+
   const { warmUpDays, startHour, date: givenDate } = chooseStart(description, chain);
   const date = keepsCalendar ? undefined : givenDate;
   const preset = presetOf({ ...chain, date, startHour });
@@ -112,6 +113,7 @@ export async function planTestnet(
 export function listSettings(manifest: Manifest) {
   const { community, prices, nodes } = manifest;
   const lightNodes = nodes.filter(({ roles }) => roles.includes('light')).length;
+
   return {
     '--preset': manifest.preset,
     '--config': manifest.config,
@@ -139,6 +141,7 @@ export async function listGivenSettings(
   const prices =
     description.prices === undefined ? null : await loadRunPrices(presetOf(existing), description);
   const asked = listSettings({ ...existing, community: community?.plan, prices: prices?.source ?? null });
+
   const given = {
     '--preset': description.preset,
     '--config': description.config,

@@ -115,6 +115,7 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   const warmUpDays = options.warmUpDays ?? (held ? (held.warmUpDays ?? 0) : undefined);
   const protectMembers = options.protectMembers ?? (held ? (held.protectMembers ?? true) : undefined);
   const keepsCalendar = held?.prices != null && held.date === undefined;
+
   const manifest = await planTestnet(
     { ...options, warmUpDays, protectMembers },
     { timeMs, protocol, keepsCalendar },
@@ -129,6 +130,7 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
     // It decides which nodes a process folder holds; other folders follow it.
     ...(!(isProcess && stored) && { '--nodes-per-process': undefined }),
   });
+
   const changes = describeChanges(list(held), list(manifest));
   const chainName = genesis && new TextDecoder().decode(genesis.name);
   if (!stored && chainName !== chainNameOf(manifest)) changes.push(`--preset or --seed (chain ${chainName})`);
@@ -208,6 +210,7 @@ async function writeFolders(
   writeManifest(dataDir, manifest);
 
   const urls = manifest.nodes.map(({ name }) => rpcUrlAt(places.get(name)!));
+
   const changed = folders.flatMap(({ node, root }) => {
     const folder = dataFolder(root);
     makePrivateFolder(root);
@@ -219,6 +222,7 @@ async function writeFolders(
     writeTestnetFile(root, node, { manifest, urls, metersUrl, steps: options.steps });
     return writeConfig(options, plan, { node, root });
   });
+
   return { dataDir, chainName: chainNameOf(manifest), isNew, changed: [...new Set(changed)] };
 }
 
@@ -269,6 +273,7 @@ export async function writeMachineFolder(
   const written = await writeFolders(options, plan, folders);
   const first = nodes[0]!;
   const { peerId } = identityFromSeed(keySeedsOf(plan.manifest, first).peer);
+
   return {
     ...written,
     node: first.name,

@@ -78,6 +78,7 @@ export function placeNodes(manifest: Manifest, placement: Placement): Places {
       places.set(node.name, { host, p2pPort: p2pPort + offset, rpcPort: rpcPort + offset });
     }
   }
+
   return places;
 }
 

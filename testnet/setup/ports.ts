@@ -123,15 +123,18 @@ export async function reservePorts(count: number, base?: number): Promise<PortRa
         details: { base, count },
       });
     }
+
     const held = await hold(listPorts(base, count));
     if (typeof held !== 'number') return rangeOf(base, held);
     throw busy(held, 'choose another --port-base, or omit it to select a free range');
   }
+
   let taken = 0;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const range = await claimRange(count);
     if (typeof range !== 'number') return range;
     taken = range;
   }
+
   throw busy(taken, `free some ports between ${FIRST_PORT} and ${LAST_PORT}, or set --port-base`);
 }

@@ -14,6 +14,7 @@ const QUICK_ATTACKS = 4;
 
 async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void> {
   const { manifest, dir } = context.testnet;
+
   // The attacker holds the key of a miner; that miner itself is not the target.
   const [targetName, traitorName] = draw(context.rng, context.miners, 2);
   const target = manifest.nodes.find(({ name }) => name === targetName)!;
@@ -33,6 +34,7 @@ async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void>
     signal: context.signal,
     log: context.log,
   });
+
   const height = await context.topHeight();
   for (const report of reports) {
     count(context.figures, `attack ${report.outcome}`);

@@ -20,6 +20,7 @@ async function killAndReturn(
   for (const name of names) await net.kill(name);
   await Promise.all(names.map((name) => net.start(name)));
   const deadMs = performance.now() - startMs;
+
   const times = await context.waitOneTip({ names, limitMs: 2 * BACK_MAX_MS });
   for (const ms of times.values()) figures.backAtTipMs.push(deadMs + ms);
 }
@@ -54,14 +55,17 @@ export const killNineOfTen: Scenario = {
     for (const name of victims) await net.kill(name);
     await net.advance({ seconds: context.quick ? 10 : 30 });
     context.log(`the last miner mined ${(await context.topHeight()) - before} blocks alone`);
+
     const startMs = performance.now();
     // Start two at a time, as an operator would; all at once they would compete for the CPU.
     for (let i = 0; i < victims.length; i += 2) {
       await Promise.all(victims.slice(i, i + 2).map((name) => net.start(name)));
     }
     const startedMs = performance.now() - startMs;
+
     const times = await context.waitOneTip({ names: victims, limitMs: 2 * BACK_MAX_MS });
     for (const ms of times.values()) context.figures.backAtTipMs.push(startedMs + ms);
+
     context.bar({
       name: 'one tip after the last start',
       valueMs: quantile([...times.values()], 1),
@@ -79,6 +83,7 @@ export const rollingRestart: Scenario = {
       await net.stop(name);
       await net.start(name);
       const downMs = performance.now() - startMs;
+
       const times = await context.waitOneTip({ names: [name], limitMs: BACK_MAX_MS });
       for (const ms of times.values()) context.figures.backAtTipMs.push(downMs + ms);
     }

@@ -15,9 +15,11 @@ export async function healToOneTip(context: ChaosContext, endFaults: () => Promi
   const startMs = performance.now();
   await endFaults();
   const endedMs = performance.now() - startMs;
+
   const waited = await context.waitOneTip({ limitMs: ONE_TIP_LIMIT_MS });
   const times = [...waited.values()].map((ms) => endedMs + ms);
   context.figures.oneTipMs.push(...times);
+
   const slowest = quantile(times, 1);
   context.log(`converged after ${(slowest / 1000).toFixed(1)} s`);
   context.bar({ name: 'one tip after heal', valueMs: slowest, limitMs: ONE_TIP_MS });

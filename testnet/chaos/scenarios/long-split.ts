@@ -51,6 +51,7 @@ export const longSplit: Scenario = {
     const sides = [four, context.names.filter((name) => !four.includes(name))];
     const reportsOf = (name: string) => readSummaries(folderOf(context, name).abandoned).length;
     const earlier = new Map(context.names.map((name) => [name, reportsOf(name)]));
+
     const conclude = (name: string, held: boolean, evidence: string): void =>
       context.conclude(name, {
         observed: 1,

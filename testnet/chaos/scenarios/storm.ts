@@ -79,9 +79,11 @@ async function oneFault(storm: Storm): Promise<void> {
   const { rng } = context;
   const touched = new Set(standing.flatMap(({ node }) => node ?? []));
   const isCut = standing.some(({ node }) => node === null);
+
   const fault = rng.below(ON_NODES.length + 1);
   if (fault === ON_NODES.length) return isCut ? undefined : cutLinks(storm);
   if (touched.size >= MAX_DOWN) return;
+
   const [name] = draw(
     rng,
     context.names.filter((candidate) => !touched.has(candidate)),
@@ -110,6 +112,7 @@ export const storm: Scenario = {
       await net.advance({ seconds: between(context.rng, ...GAP_MS) / 1000 });
       await endDue(state, performance.now());
     }
+
     await endDue(state, Number.POSITIVE_INFINITY);
     await healToOneTip(context, () => net.heal());
   },
