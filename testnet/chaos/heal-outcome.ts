@@ -87,6 +87,7 @@ export function compareSides(before: LabNetwork, after: LabNetwork): { sides: Si
     const droppedBlocks = side === winner || lost === undefined ? 0 : lost.blocks[0]!.height - keptHeight;
     return { nodes, won: side === winner, keptHeight, droppedBlocks };
   });
+
   return { sides, dropped: [...new Set(losers.flatMap(({ lost }) => lost ?? []))] };
 }
 

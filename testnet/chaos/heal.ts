@@ -48,6 +48,7 @@ async function readBodies(network: LabNetwork, bodies: Bodies): Promise<void> {
           hash,
           transactions: 'full',
         });
+
         const full = transactions.filter((transaction) => typeof transaction !== 'string');
         bodies.set(
           hash,

@@ -69,11 +69,13 @@ export function checkTotals(evidence: MarketEvidence): Check {
       const text = `${node.name} has ${importWh} Wh import and ${exportWh} Wh export by step ${step} (meter: ${importRegisterWh} and ${exportRegisterWh})`;
       return { node: node.name, step, readings: i + 1, isEqual, text };
     });
+
     return totals.findLast(({ step, isEqual }) => isEqual || isCalm(evidence, member, step)) ?? [];
   });
 
   const wrong = compared.filter(({ isEqual }) => !isEqual);
   const readings = compared.reduce((sum, home) => sum + home.readings, 0);
+
   return concludeCheck("each home's total energy on the chain equals its meter's", {
     ...describeGaps(evidence),
     observed: compared.length,

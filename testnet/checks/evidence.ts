@@ -68,5 +68,6 @@ export async function gatherEvidence(
     const chain = await readChain({ url, call: callAt(url) }, known).catch(ignoreSilence);
     if (chain?.data.complete) return { ...known, ...chain };
   }
+
   return { ...known, data: NO_DATA, missing: [] };
 }

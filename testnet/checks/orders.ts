@@ -43,6 +43,7 @@ function findRefusal(
     (each) =>
       each.activity?.refused.filter(({ parties }) => parties?.includes(member) ?? each === record) ?? [],
   );
+
   return refusals.find(matches)?.code ?? (hasExpired ? 'TX_EXPIRED' : null);
 }
 

@@ -24,6 +24,7 @@ function listEmptyLines({ data, fromStep, steps }: MarketEvidence, homes: Readon
       for (const member of homes) lines.push({ member, step, substituted: true });
     }
   }
+
   return lines;
 }
 

@@ -90,6 +90,7 @@ async function askHomeLines(call: RpcCall, homes: number, steps: number): Promis
     const page = await call('lab_getHomes', { fromStep, steps: Math.min(steps, fromStep + stepsPerCall) });
     lines.push(...page.lines);
   }
+
   return lines;
 }
 
@@ -221,5 +222,6 @@ export function listExpired(nodes: readonly Pick<NodeRecord, 'expired'>[]): Expi
     const firstMs = byId.get(each.id)?.receivedMs;
     if (firstMs === undefined || (each.receivedMs ?? firstMs) < firstMs) byId.set(each.id, each);
   }
+
   return [...byId.values()];
 }

@@ -63,6 +63,7 @@ export function backdate(manifest: Manifest, steps: number | undefined, leastMs 
 function snapshotFolders({ dir, manifest }: Testnet): () => void {
   const roots = manifest.nodes.map(({ name }) => nodeFolder(dir, name));
   const kept = new Set(roots.flatMap((root) => readdirSync(root).map((name) => join(root, name))));
+
   return () => {
     const paths = roots.flatMap((root) => readdirSync(root).map((name) => join(root, name)));
     for (const path of [...paths.filter((path) => !kept.has(path)), processFolder(dir, METERS)]) {
@@ -91,6 +92,7 @@ export async function releaseMiners(
   const waitMs = Math.max(0, manifest.timeMs - Date.now());
   const when = waitMs < 1000 ? 'now' : `in ${Math.round(waitMs / 1000)} s`;
   onNote?.(`Nodes and meters are connected: mining starts ${when}`);
+
   while (Date.now() < manifest.timeMs) await delay(manifest.timeMs - Date.now(), undefined, { signal });
   pacer?.setMaxRate(1);
 

@@ -43,6 +43,7 @@ export function parseLogLine(node: string, text: string): LogLine {
   try {
     const record = JSON.parse(text) as Record<string, unknown>;
     if (typeof record !== 'object' || record === null || Array.isArray(record)) throw new TypeError(text);
+
     const fields = Object.fromEntries(Object.entries(record).filter(([key]) => !DULL.has(key)));
     const message = typeof record.msg === 'string' ? record.msg : '';
     return { node, timeMs: timeOf(record.time), level: levelOf(record.level), message, fields };
@@ -54,6 +55,7 @@ export function parseLogLine(node: string, text: string): LogLine {
 function fieldText(value: unknown): string {
   if (typeof value === 'string') return /^[^\s"=]+$/.test(value) ? value : JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);
+
   const { message, code } = value as { message?: unknown; code?: unknown };
   return typeof message === 'string'
     ? JSON.stringify(code ? `${code}: ${message}` : message)

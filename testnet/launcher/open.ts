@@ -31,6 +31,7 @@ function chooseNode(testnet: Testnet, name: string | undefined): ManifestNode {
 
   const node = requireNode(testnet, name);
   if (full.includes(node)) return node;
+
   throw usageError(
     `node ${name} does not hold the whole chain`,
     `choose one of: ${full.map((one) => one.name).join(', ')}`,

@@ -120,6 +120,7 @@ async function runRounds(state: State): Promise<void> {
 
     if (pace.rate === 0 && !state.isStanding)
       await delay(Math.max(0, Math.ceil(pace.realMs - readMachineMs())));
+
     state.isStanding = pace.rate === 0;
     if (state.isStanding) for (const resolve of waiting.splice(0)) resolve();
 
@@ -135,6 +136,7 @@ async function runRounds(state: State): Promise<void> {
     state.pace = continuePace(pace, rate, { realMs: readMachineMs(), systemMs: Date.now() });
     state.isStanding &&= state.pace.rate === 0;
   }
+
   for (const resolve of waiting) resolve();
 }
 

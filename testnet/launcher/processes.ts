@@ -69,6 +69,7 @@ export function signalProcess(record: ProcessRecord, signal: NodeJS.Signals): bo
       remedy: 'use "wattmesh testnet kill" and "wattmesh testnet start", or run the testnet in WSL',
     });
   }
+
   if (!isRunning(record)) return false;
   try {
     process.kill(record.pid, signal);
@@ -96,6 +97,7 @@ export async function waitForExit(
     await delay(POLL_MS);
     left = left.filter(isAlive);
   }
+
   return left;
 }
 

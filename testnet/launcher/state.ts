@@ -77,6 +77,7 @@ export function runningNodes(dir: string, manifest: Manifest): Map<string, Proce
     const record = readNodeProcess(dir, name);
     if (record !== null && isRunning(record)) running.set(name, record);
   }
+
   return running;
 }
 

@@ -10,6 +10,7 @@ import { type ProcessRecord, type StopResult, stopProcesses, waitForExit } from 
 export async function requestShutdown(root: string, { pid }: ProcessRecord): Promise<boolean> {
   const running = readRunningFile(root);
   if (running?.pid !== pid) return false;
+
   try {
     await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
     return true;

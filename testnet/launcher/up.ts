@@ -127,6 +127,7 @@ async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions
 export async function openTestnet(options: UpOptions): Promise<Opened> {
   if (options.preset !== undefined) requirePreset(options.preset);
   if (options.dir === undefined) return createTestnet(options);
+
   const dir = resolve(options.dir);
   const manifest = readManifest(dir);
   return manifest === null ? createTestnet(options) : reopenTestnet(dir, manifest, options);
@@ -155,6 +156,7 @@ function upNodes({ dir, manifest }: Testnet): UpNode[] {
     const dataDir = nodeFolder(dir, node.name);
     const running = readRunningFile(dataDir);
     if (running === null) throw new Error(`node ${node.name} did not write running.json`);
+
     const p2p = running.p2p[0] ?? '';
     return { name: node.name, pid: running.pid, rpc: running.url, p2p, roles: [...node.roles], dataDir };
   });

@@ -148,6 +148,7 @@ const ROLE_NAMES = { full: 'full nodes', light: 'light nodes', homes: 'simulated
 /** Human-readable lines; none if the usage is unknown. */
 export function usageLines(usage: Usage | null): string[] {
   if (usage === null) return [];
+
   const { seconds, roles } = usage;
   return [
     `Resource usage in the ${seconds.toFixed(0)} s since all nodes were ready`,

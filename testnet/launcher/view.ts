@@ -200,6 +200,7 @@ export function createScreen(out: { write(text: string): unknown; columns?: numb
       const visible = lines
         .slice(0, rows)
         .map((line) => fitLine(toPrintable(line), (out.columns ?? 100) - 1));
+
       const up = drawn > 0 ? `\x1b[${drawn}A` : '';
       out.write(`${up}${visible.map((line) => `\r\x1b[2K${line}\n`).join('')}\x1b[0J`);
       drawn = visible.length;

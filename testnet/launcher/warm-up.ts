@@ -36,9 +36,11 @@ export async function startMining(miners: readonly RpcCall[], options: WarmUpOpt
     await miner('mining_start', {});
     const mined = await heightAfter(miner, height, options);
     await miner('mining_stop', {});
+
     // The next miner must have the block, or it would mine a rival.
     height = await heightAfter(miners[turn + 1]!, mined - 1, options);
     if (height >= WARM_UP_BLOCKS) break;
   }
+
   await Promise.all(miners.map((miner) => miner('mining_start', {})));
 }

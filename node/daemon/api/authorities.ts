@@ -64,6 +64,7 @@ function miningKeyOf(access: NodeAccess, member: number): Uint8Array {
     .miners()
     .find((held) => held.member === member);
   if (miner !== undefined) return miner.key;
+
   throw refusalOf({
     code: 'AUTHORITY_UNKNOWN',
     message: `${accountName(member)} is not a miner, or is already being removed`,

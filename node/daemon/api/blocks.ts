@@ -153,6 +153,7 @@ export function sharingOf(sharing: Sharing): NonNullable<SettlementRow['sharing'
 /** Empty unless an announced rate applied. */
 export function incentivesField(incentives: SettlementLine['incentives']): Pick<SettlementRow, 'incentives'> {
   if (incentives === undefined) return {};
+
   const { levyNanoEur, rewardNanoEur } = incentives;
   return {
     incentives: {

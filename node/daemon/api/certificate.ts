@@ -83,6 +83,7 @@ function stateBeforeNext({ access }: Queries, cleared: HeaderNode, step: number)
   const { chain } = access.core;
   const node = chain.mainChainAt(Math.max(cleared.height, firstState(chain, chain.finalOnDisk())));
   if (node === null) return null;
+
   const { state } = chain.execution(node);
   return state.market().nextToClear === step + 1 ? { node, state } : null;
 }
@@ -90,6 +91,7 @@ function stateBeforeNext({ access }: Queries, cleared: HeaderNode, step: number)
 function partsOf(state: StateStore, step: number) {
   const { gindex } = State.getPathInfo(['steps', step % STEP_RING]);
   const members = Array.from({ length: state.memberCount() }, (_, index) => state.member(index));
+
   return {
     members,
     policy: state.policy(),
@@ -103,6 +105,7 @@ function ofReceipts({ node, receipts, index }: Cleared): Proven[] {
     { subject: 'clearing', index, encoded: encode(ClearingReceipt, receipts.clearings[index]!) },
     { subject: 'trades', index: 0, encoded: encode(Receipts.fields.trades, receipts.trades) },
   ] as const;
+
   const proofs = proveReceipts(node.signed.header, receipts, wanted);
   return wanted.map(({ subject, encoded }, i) => ({ subject, node, encoded, proof: proofs[i]! }));
 }

@@ -56,6 +56,7 @@ function balancesOf(state: StateStore): Kpis['balances'] {
   const members = state
     .accounts()
     .reduce((sum, account) => sum + account.creditNanoEur - account.debitNanoEur, 0n);
+
   return {
     membersNanoEur: moneyToJson(members),
     aggregatorNanoEur: system(AGGREGATOR),

@@ -22,6 +22,7 @@ const invalid = (message: string, remedy: string) =>
 function checkClosing(closing: Registers, least: Registers, spanWh: number): void {
   for (const name of REGISTERS) {
     if (closing[name] >= least[name] && closing[name] <= least[name] + spanWh) continue;
+
     const [given, from, to] = [closing[name], least[name], least[name] + spanWh].map((wh) => wh / 1000);
     throw invalid(
       `a closing ${name.slice(0, -2)} register of ${given} kWh does not fit the readings so far: expected ${from} to ${to} kWh`,

@@ -30,6 +30,7 @@ function switchMining(access: NodeAccess, on: boolean): { enabled: boolean } {
       remedy: 'use a node with the miner role; node_info lists the roles',
     });
   }
+
   access.setMining(on);
   return { enabled: access.core.mining() };
 }

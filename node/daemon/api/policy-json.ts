@@ -70,6 +70,7 @@ export function effectivePolicyRow(access: NodeAccess, policy: Policy, step: num
 export function policyRow(policy: Policy): PolicyRow {
   const { objective, bonusTiers, penaltyTiers, zoneFeeMicroEurPerKwh, tariff } = policy;
   const { aggregatorFeeBps, networkFeeBps, minerFeeShareBps } = policy;
+
   return {
     objective: OBJECTIVE_NAMES[objective] ?? 'none',
     aggregatorFeeBps,

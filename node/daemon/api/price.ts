@@ -105,9 +105,11 @@ async function findTarget(
     const first = issue.community.firstTargetStep;
     const i = (step ?? first) - first;
     if (i < 0 || i >= PREDICTION_STEPS) continue;
+
     const prediction = await predictionOf(queries, issue, account);
     if (prediction !== null) return { issue, prediction, i };
   }
+
   return null;
 }
 
@@ -119,6 +121,7 @@ async function targetOf(
 ): Promise<{ issue: IssuedPrediction; prediction: Prediction; i: number }> {
   const found = await findTarget(queries, account, wanted);
   if (found !== null) return found;
+
   const whose = account === NOBODY ? 'of the community' : `for ${nameOf(account)}`;
   const target = wanted.step === undefined ? 'any step' : `step ${wanted.step}`;
   throw noPrediction(`no prediction ${whose} covers ${target}`);

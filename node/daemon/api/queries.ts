@@ -42,6 +42,7 @@ export function queriesOf(access: NodeAccess): Queries {
     };
     known.set(access, queries);
   }
+
   return queries;
 }
 

@@ -31,6 +31,7 @@ function statusOf(
 function inspect(access: NodeAccess, file: CheckpointFile): Inspection {
   const { chain } = access.core;
   const review = reviewCheckpoint(chain, file);
+
   return {
     file,
     status: statusOf(review, chain.checkpoints.has(fromHex(file.blockHash)!)),

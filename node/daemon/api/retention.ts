@@ -21,6 +21,7 @@ export function firstState(chain: Chain, final = chain.final()): number {
 export function requireWholeChain(chain: Chain, subject: string): void {
   const firstHeight = firstKept(chain);
   if (firstHeight === 0) return;
+
   throw new WattmeshError({
     code: 'HISTORY_NOT_KEPT',
     message: `${subject} is not in the stored blocks: this node stores blocks from height ${firstHeight}`,
@@ -33,6 +34,7 @@ export function requireWholeChain(chain: Chain, subject: string): void {
 export function requireKept(chain: Chain, height: number): void {
   const first = firstKept(chain);
   if (height >= first || height === 0) return;
+
   throw new WattmeshError({
     code: 'HISTORY_NOT_KEPT',
     message: `block ${height} is unavailable: this node stores blocks from height ${first}`,

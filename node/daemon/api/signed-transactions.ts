@@ -62,6 +62,7 @@ export function refusalOf(
 export function lastOpenStep(access: NodeAccess): number {
   const { first, end } = openSteps(genesisOf(access), access.core.clockMs());
   if (end > first) return end - 1;
+
   throw new WattmeshError({
     code: 'TX_WINDOW_NOT_OPEN',
     message: 'the first order window has not opened',

@@ -21,6 +21,7 @@ export function precheck(access: NodeAccess, body: TransactionBody): Violation |
 export async function submitChecked(access: NodeAccess, transaction: Transaction): Promise<string> {
   const foreseen = precheck(access, transaction.body);
   if (foreseen !== null) throw rejected(foreseen);
+
   const { idHex, violation } = await access.submit(transaction);
   if (violation !== null) throw rejected(violation);
   return idHex;

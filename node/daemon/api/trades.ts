@@ -78,6 +78,7 @@ async function* candidates(
   const { step, order } = filter;
   // Throws for a pruned step.
   if (step !== undefined) await blocksOfStep(queries, step);
+
   const bounds = order === 'asc' ? { from: start?.height } : { to: start?.height };
   yield* findBlocks(access, narrowestTerm(queries, filter), { ...bounds, order });
 }
@@ -99,6 +100,7 @@ function matcher(queries: Queries, filter: Filter): (trade: Trade) => boolean {
   const { step } = filter;
   const kind = filter.kind === undefined ? null : TRADE_KINDS.indexOf(filter.kind);
   const account = filter.member === undefined ? null : accountOf(queries.access, filter.member);
+
   return (trade) =>
     (step === undefined || trade.step === step) &&
     (kind === null || trade.kind === kind) &&
@@ -129,6 +131,7 @@ export async function findTrade(
     const index = entry.receipts.trades.findIndex((_, i) => entry.tradeId(i) === id);
     if (index >= 0) return { node, index, entry };
   }
+
   requireWholeChain(queries.access.core.chain, `trade ${id}`);
   return null;
 }

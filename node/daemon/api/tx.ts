@@ -18,6 +18,7 @@ function decodeTransaction(hex: string): Transaction {
   const bytes = fromHex(hex);
   const transaction = bytes === null ? null : decode(Transaction, bytes);
   if (transaction !== null) return transaction;
+
   throw rejected(
     { code: 'TX_MALFORMED', message: 'these bytes are not the canonical SSZ encoding of a transaction' },
     'encode it as specified in docs/protocol.md, without trailing bytes',

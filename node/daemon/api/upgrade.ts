@@ -25,6 +25,7 @@ function statusOf(access: NodeAccess, file: UpgradeFile, missing: number): Inspe
 function inspect(access: NodeAccess, file: UpgradeFile): Inspection {
   const { signedBy, missing } = verifyUpgradeFile(access.core, file);
   const activationMs = activationDateMs(genesisOf(access), file);
+
   return {
     file,
     chainName: chainName(access),
@@ -86,6 +87,7 @@ export function upgradeHandlers({ access }: Queries): Pick<RpcHandlers, keyof ty
           remedy: 'install the file on the miners',
         });
       }
+
       await access.upgrade.install(file);
       return inspect(access, file);
     },

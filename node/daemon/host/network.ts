@@ -43,10 +43,12 @@ function routeIntents(
     state: () => chain.execution(chain.tip()).state,
     nowMs: () => wallMs(node),
   });
+
   return (message) => {
     const { topic, messageId, from, bytes } = message;
     const hasAgent = isProven(chain.execution(chain.tip()).state) && node.member.services.agent !== null;
     if (hasAgent && ownTopics.includes(topic)) return node.member.onIntent(message);
+
     const intent = check(topic, bytes);
     report(messageId, from, typeof intent === 'string' ? intent : 'accept');
   };

@@ -306,6 +306,7 @@ async function loadState(
       log.error({ height, err }, 'cannot rebuild the state below a deep fork: will retry');
     return null;
   });
+
   dispatch(runtime, { type: 'answer', requestId, bytes });
 }
 

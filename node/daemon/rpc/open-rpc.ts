@@ -51,6 +51,7 @@ export function openRpcDocument(): OpenRpcDocument {
 function build(): OpenRpcDocument {
   const schemas: Record<string, JsonSchema> = {};
   const methods = METHOD_NAMES.map((name) => describe(name, findMethod(name)!, schemas));
+
   return {
     openrpc: '1.2.6',
     info: {
@@ -69,6 +70,7 @@ function describe(name: string, method: AnyMethod, schemas: Record<string, JsonS
   const properties = (object.properties ?? {}) as Record<string, JsonSchema>;
   const required = (object.required ?? []) as string[];
   const example = method.example();
+
   return {
     name,
     summary: method.summary,
@@ -124,10 +126,12 @@ function jsonSchema(
     io: target.io,
   }) as JsonSchema;
   if (definitions === undefined) return made;
+
   const prefix = target.prefix.replaceAll('.', '_');
   for (const [key, value] of Object.entries(definitions as Record<string, JsonSchema>)) {
     target.schemas[`${prefix}${key}`] = replaceReferences(value, () => ({})) as JsonSchema;
   }
+
   return replaceReferences(made, (path) => ({
     $ref: path.replace('#/definitions/', `#/components/schemas/${prefix}`),
   })) as JsonSchema;

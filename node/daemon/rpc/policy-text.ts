@@ -20,9 +20,11 @@ function tariffFields({ bands, local, ...prices }: Tariff): Field[] {
 
 function sharingFields({ sharing, local }: Tariff): Field[] {
   if (sharing === undefined) return [];
+
   const { key } = sharing;
   const shares = key === 'dynamic' ? [] : sharing.sharesBps;
   const reserve = sharing.fundReserveNanoEur.padStart(10, '0');
+
   return [
     ['sharing key', key],
     ...shares.flatMap((bps, member): Field[] =>
@@ -72,14 +74,17 @@ function textsByLabel(policy: Policy): Map<string, string[]> {
 /** Only within the days that both calendars cover, so that a renewal does not list ten years of holidays. */
 function holidayLines({ local: before }: Tariff, { local: after }: Tariff): string[] {
   if (before === undefined || after === undefined) return [];
+
   const fromMs = Math.max(before.offsets[0]!.fromMs, after.offsets[0]!.fromMs);
   const isCovered = (date: string) =>
     Date.parse(date) >= fromMs && date < before.untilDate && date < after.untilDate;
+
   const line = (label: string, own: string[], other: string[]) => {
     const dates = own.filter((date) => isCovered(date) && !other.includes(date));
     const more = dates.length > 5 ? ` and ${dates.length - 5} more` : '';
     return dates.length === 0 ? [] : [`${label}: ${dates.slice(0, 5).join(', ')}${more}`];
   };
+
   return [
     ...line('holidays added', after.holidays, before.holidays),
     ...line('holidays removed', before.holidays, after.holidays),
@@ -95,6 +100,7 @@ export function policyChangeLines(before: Policy, after: Policy): string[] {
     if (from.length === 1 && to.length === 1) return [`${label}: ${from[0]} -> ${to[0]}`];
     return [...from.map((text) => `old ${label}: ${text}`), ...to.map((text) => `new ${label}: ${text}`)];
   });
+
   return [...lines, ...holidayLines(before.tariff, after.tariff)];
 }
 
@@ -105,6 +111,7 @@ export function scheduleLines(periods: readonly { heading: string; policy: Polic
   const texts = periods.map(({ policy }) => textsByLabel(policy));
   const varies = (label: string) =>
     texts.some((other) => other.get(label)?.join() !== texts[0]!.get(label)?.join());
+
   return periods.flatMap(({ heading, policy }) => [
     `${heading}:`,
     ...policyTextFields(policy)

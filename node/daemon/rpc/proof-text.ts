@@ -30,6 +30,7 @@ function mergedFinality(rows: readonly ProofRow[]): { finality?: FinalityProof }
   const proofs = rows.flatMap((row) => row.finality ?? []);
   const [first] = proofs;
   if (first === undefined) return {};
+
   return {
     finality: {
       miners: bytesOf(first.miners),
@@ -56,6 +57,7 @@ function signedHeaderBytes(row: ProofRow['header']): Uint8Array {
     minersRoot: bytesOf(row.minersRoot),
     conflicts: bytesOf(row.conflicts),
   };
+
   return encode(SignedHeader, { header: { body, nonce: bytesOf(nonce) }, signature: bytesOf(signature) });
 }
 
@@ -80,6 +82,7 @@ export function proofTextOf(rows: readonly ProofRow[]): string {
     }
     for (const miner of row.miners) miners.set(miner.index, miner);
   }
+
   const ascending = [...headers.values()].sort((a, b) => a.height - b.height);
   const isChain = rows.some(({ following }) => following.length > 0);
   const file: ProofFile = {
@@ -103,5 +106,6 @@ export function proofTextOf(rows: readonly ProofRow[]): string {
     })),
     ...mergedFinality(rows),
   };
+
   return proofFileToText(file);
 }

@@ -101,12 +101,15 @@ function homeFilesOf(folder: DataFolder, warn: BackupOptions['warn']): (string |
 function packHome(folder: DataFolder, read: (path: string) => Buffer, warn: BackupOptions['warn']) {
   const entries = homeFilesOf(folder, warn).flatMap((name) => {
     if (name === undefined) return [];
+
     const path = resolve(folder.root, name);
     if (isInside(folder.root, path) && existsSync(path))
       return [[relativeName(folder.root, path), decodeText(read(path)).text] as const];
+
     warn(`${path} is not in the backup: it is missing, or outside the data folder`);
     return [];
   });
+
   return entries.length === 0 ? {} : { home: Object.fromEntries(entries) };
 }
 
@@ -115,6 +118,7 @@ function unpackHome(folder: DataFolder, backupPath: string, home: Record<string,
   return Object.entries(home).map(([name, text]) => {
     const path = resolve(folder.root, name);
     if (isInside(folder.root, dirname(path))) return { path, text: Buffer.from(text) };
+
     throw new WattmeshError({
       code: 'DATA_FILE',
       message: `${backupPath} is damaged at ${name}: the path is outside the data folder`,

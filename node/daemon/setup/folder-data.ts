@@ -125,6 +125,7 @@ function namedFilesOf(folder: DataFolder, { feeds, household }: NodeConfig, warn
     if (existsSync(path)) files[name] = readTextFile(path, MAX_BYTES.records);
     else warn(`${path} is not in the export: it is missing`);
   }
+
   return files;
 }
 

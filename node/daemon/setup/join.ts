@@ -88,6 +88,7 @@ function homeOf(defaults: PublicTerms['defaults'], given: HomeOptions): HomeConf
 export function requireAccepted(fetched: FetchedGenesis): FetchedGenesis {
   const refusal = decodeMessage(Refusal, fetched.bytes);
   if (refusal === null) return fetched;
+
   throw new WattmeshError({
     code: 'JOIN_REFUSED',
     message: `the node at ${fetched.address} refused: ${refusal.refused}`,

@@ -74,6 +74,7 @@ function findLeavers(
       leavers.set(hash, [...new Set([...(leavers.get(hash) ?? []), ...tip.leftBy!])].sort());
     }
   }
+
   return leavers;
 }
 

@@ -41,6 +41,7 @@ function watchMeter(journal: Journal, { chain }: Core, { store, meterId }: Meter
     if (untilMs - measuredMs > MAX_METER_SILENCE_MS) {
       journal.note({ event: 'disturbed', cause: 'meter', fromMs: measuredMs, untilMs });
     }
+
     measuredMs = Math.round(originMs + ((reading.atMs - calendarStartMs) * stepMs) / stepNominalMs);
     reportMeterDelay(untilMs - measuredMs);
   });
@@ -102,6 +103,7 @@ export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[
       last.untilMs = untilMs;
       return;
     }
+
     all.push({ cause, fromMs, untilMs });
     latest.set(cause, all.at(-1)!);
   };
@@ -113,5 +115,6 @@ export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[
     if (entry.event === 'recovered') for (const open of latest.values()) open.untilMs ??= entry.atMs;
     if ('atMs' in entry) aliveMs = entry.atMs;
   }
+
   return all;
 }

@@ -57,6 +57,7 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
 
   const note = (entry: JournalEntry): void => {
     if (bytes >= MAX_BYTES) return;
+
     const line = `${JSON.stringify(entry)}\n`;
     try {
       appendFileAtomic(path, line);
@@ -68,6 +69,7 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
       );
     }
   };
+
   note({ event: 'started', atMs: startedMs });
   return { startedMs, note };
 }
@@ -76,6 +78,7 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
 function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
   const timed = z.object({ atMs: z.number() });
   const ofStep = z.object({ step: z.int() });
+
   return {
     started: timed,
     alive: timed,

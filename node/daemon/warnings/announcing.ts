@@ -10,6 +10,7 @@ import type { Warning } from '../rpc/schema/warnings.ts';
 export function whyCannotAnnounce(access: NodeAccess): string | null {
   if (access.regulator === undefined) return 'it has no regulator key';
   if (access.config.roles.includes('light')) return 'it is a light node';
+
   const { regulators, regulatorThreshold } = authoritiesOf(genesisOf(access), tipState(access));
   if (indexOfKey(regulators, access.regulator.publicKey) < 0) return "its key is not one of the regulator's";
   return regulatorThreshold > 1 ? `it holds 1 of the ${regulatorThreshold} regulator keys needed` : null;

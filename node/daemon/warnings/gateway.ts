@@ -90,6 +90,7 @@ function loginWarning({ meters }: Gateway, { user, cause }: RefusedLogin): Meter
     user === null
       ? 'a device without a user name'
       : `the login of ${JSON.stringify(user.slice(0, QUOTED_CHARS))}: ${LOGIN_CAUSES[cause]}`;
+
   return {
     meterId: user ?? '',
     code: 'METER_LOGIN_REFUSED',
@@ -111,6 +112,7 @@ export function meteringWarnings(metering: Metering): MeterWarning[] {
         remedy,
       }),
     );
+
   const logins = metering.refusedLogins().map((login) => loginWarning(metering.gateway, login));
   if (metering.isConnected()) return [...logins, ...withheld];
 

@@ -65,6 +65,7 @@ function countActiveMiners({ core, config }: NetworkAccess, spanMs: number): num
     if (block.author !== config.member) authors.add(block.author);
     block = block.parent;
   }
+
   return authors.size;
 }
 
@@ -117,6 +118,7 @@ export function trackNetwork(access: NetworkAccess, monoMs: () => number = () =>
       const health = summarise(access, diagnosis);
       if (diagnosis.peers > 0) connectedMs = nowMs;
       if (diagnosis.peers === 0 || diagnosis.isDialled) dialledMs = nowMs;
+
       if (health.needsPeers && nowMs - connectedMs >= ALONE_MS) return [explainNoPeers(health)];
 
       // Nobody dials a node that has itself dialled everyone who is online.

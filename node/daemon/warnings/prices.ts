@@ -63,6 +63,7 @@ function recentPrices(genesis: Genesis, state: StateStore) {
   const rows = holdsHistory(state)
     ? state.priceRows()
     : [{ stepPlus1: wholesaleStepPlus1, observedMicroEurPerKwh: wholesaleMicroEurPerKwh }];
+
   return rows
     .filter(({ stepPlus1 }) => stepPlus1 > Math.max(0, nextToSettle - stepsPerDay(genesis)))
     .map((row) => ({ step: row.stepPlus1 - 1, wholesaleMicroEurPerKwh: row.observedMicroEurPerKwh }))
@@ -129,6 +130,7 @@ export function priceNotices(config: PriceConfig, genesis: Genesis): Warning[] {
 
   if (config.oracle === null || priceSetting(config) !== null) return [];
   if (forbidsSimulation(config, genesis) || genesis.oracles.length < MIN_REPORTS) return [];
+
   return [
     {
       code: 'PRICES_SIMULATED',

@@ -42,6 +42,7 @@ export const killMinority: Scenario = {
       left -= victims.length;
       if (!context.quick) await net.advance({ seconds: rng.below(2000) / 1000 });
     }
+
     killTargets(context);
   },
 };
@@ -98,6 +99,7 @@ export const corruptAndHeal: Scenario = {
     for (const name of draw(context.rng, context.names, 3)) {
       await net.corrupt(name, { bytes: 4 });
       await net.start(name);
+
       const times = await context.waitOneTip({ names: [name], limitMs: 60_000 });
       const ms = times.get(name);
       if (ms !== undefined) context.log(`${name} recovered after ${Math.round(ms)} ms`);

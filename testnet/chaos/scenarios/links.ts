@@ -45,6 +45,7 @@ export const splitInHalves: Scenario = {
   async run(net, context) {
     const sides = halves(context.testnet.manifest);
     const before = await context.topHeight();
+
     await net.partition([sides[0]!]);
     await waitForBothSides(net, context);
     await net.advance({ seconds: context.quick ? 10 : 60 });

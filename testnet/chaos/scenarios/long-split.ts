@@ -19,6 +19,7 @@ async function restartWithShortDepth(net: ScenarioNet, context: ChaosContext, na
   const path = folderOf(context, name).config;
   const original = readFileSync(path, 'utf8');
   const config = JSON.parse(original) as { chain?: object };
+
   await net.stop(name);
   context.restartAfterwards(name);
 
@@ -37,6 +38,7 @@ async function waitUntil(net: ScenarioNet, holds: () => Promise<boolean> | boole
     if (performance.now() > endMs) return false;
     await net.advance({ seconds: POLL_MS / 1000 });
   }
+
   return true;
 }
 

@@ -39,6 +39,7 @@ async function loadScenarioFile(file: string): Promise<Scenario> {
   if (typeof own?.name !== 'string' || typeof own.run !== 'function') {
     return refuse('its default export needs a name and a run function');
   }
+
   return { name: own.name, file, run: async (net) => own.run(net) };
 }
 

@@ -68,6 +68,7 @@ const cutLinks = async (storm: Storm): Promise<void> => {
   const { rng } = context;
   const set =
     rng.below(2) === 0 ? halves(context.testnet.manifest)[0]! : draw(rng, context.names, between(rng, 1, 4));
+
   await net.partition([set], { oneWay: rng.below(3) === 0 });
   stand(storm, null, [5000, 20_000], () => net.heal());
 };

@@ -52,11 +52,13 @@ export async function* findBlocks(
 ): AsyncGenerator<HeaderNode> {
   let low = Math.max(from, chain.baseHeight() + 1);
   let high = Math.min(to, tip.height);
+
   for (let window = FIRST_WINDOW; low <= high; window *= 4) {
     const first = order === 'asc' ? low : Math.max(low, high - window);
     const last = order === 'asc' ? Math.min(high, low + window) : high;
     const heights = await store.index.heights(term, first, last);
     for (const height of order === 'asc' ? heights : heights.reverse()) yield blockAt(chain, tip, height);
+
     if (order === 'asc') low = last + 1;
     else high = first - 1;
   }

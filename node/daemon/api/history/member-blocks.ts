@@ -21,6 +21,7 @@ async function firstRecord(
     if (passes(await view.totals(middle * TOTALS_INTERVAL))) high = middle;
     else low = middle + 1;
   }
+
   return Math.min(to, low * TOTALS_INTERVAL);
 }
 

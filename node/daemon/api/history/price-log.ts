@@ -111,6 +111,7 @@ export async function realisedOf(
   account: number,
 ): Promise<number | null> {
   if (account === NOBODY) return issue.inputs.settled.priceMicroEurPerKwh;
+
   const blocks = await Promise.all((await blocksOfStep(queries, issue.step)).map(queries.walk.receipts));
   return realisedPrice(
     sumPurchases(

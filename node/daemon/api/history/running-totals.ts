@@ -68,6 +68,7 @@ function initialTotals({ node, state }: Base): RunningTotals {
   for (const [member, { creditNanoEur, debitNanoEur }] of (state?.accounts() ?? []).entries()) {
     memberSums(sums, member).amountNanoEur = creditNanoEur - debitNanoEur;
   }
+
   return {
     origin: node.height,
     sums,

@@ -20,9 +20,11 @@ export async function blocksOfStep(
   tip?: HeaderNode,
 ): Promise<HeaderNode[]> {
   if (step < (await firstListedStep(access))) requireStep(await baseOf(access), step);
+
   const nodes: HeaderNode[] = [];
   for (const node of await lookUp(access, TERMS.step(step), tip)) {
     if ((await walk.digest(node)).steps.has(step)) nodes.push(node);
   }
+
   return nodes;
 }

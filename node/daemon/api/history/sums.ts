@@ -50,6 +50,7 @@ function combineFields<K extends string, T extends Record<K, number | bigint>>(a
     const [left, right]: [number | bigint, number | bigint] = [a[key], b[key]];
     sum[key] = typeof left === 'bigint' ? left + BigInt(sign) * BigInt(right) : left + sign * Number(right);
   }
+
   return sum as T;
 }
 
@@ -59,6 +60,7 @@ export function combine(a: Sums, b: Sums, sign: 1 | -1): Sums {
   for (const [key, part] of Object.entries(b.members)) {
     members[Number(key)] = combineFields(members[Number(key)] ?? ZERO_MEMBER, part, sign);
   }
+
   return {
     market: combineFields<keyof Totals, Totals>(a.market, b.market, sign),
     sharedWh: a.sharedWh + sign * b.sharedWh,

@@ -92,6 +92,7 @@ function withOwnSurplus(agent: Agent, stepMs: number): Pick<Agent, 'prices'> {
 function pricesOf(access: NodeAccess): HomePrice[] {
   const genesis = genesisOf(access);
   const agent = access.agent && withOwnSurplus(access.agent, genesis.params.stepNominalMs);
+
   try {
     return evccRates(genesis, tipState(access), calendarNow(genesis, access.nowMs()), { agent })
       .slice(0, DAY_MS / QUARTER_MS)

@@ -96,6 +96,7 @@ const bytesOf = (hex: string): Uint8Array => fromHex(hex)!;
 function cancellation(access: NodeAccess): Upgrade {
   const state = tipState(access);
   if (state.schedule().pending.length > 0) return { version: stateVersion(state), fromStep: CANCELLED };
+
   throw rejected(
     { code: 'UPGRADE_VERSION', message: 'no upgrade is scheduled on the chain' },
     'to withdraw an upgrade file, delete upgrade.json on every miner and restart it',

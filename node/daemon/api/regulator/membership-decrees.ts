@@ -76,6 +76,7 @@ function admissionBody(access: NodeAccess, proposal: Proposal<'admit'>, place: P
     checkRequestedLimit(access, registration);
     return createBody({ kind: 'admit', ...place, payload: { registration, miner: false } });
   }
+
   const creditLimitNanoEur = BigInt(proposal.creditLimitNanoEur);
   return createBody({ kind: 'admitWithLimit', ...place, payload: { registration, creditLimitNanoEur } });
 }

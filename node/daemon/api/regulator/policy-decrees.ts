@@ -78,6 +78,7 @@ function checkShape(access: NodeAccess, { transactions, earlier, basis }: Decree
     );
   });
   if (isInOrder && (earlier.length === 0 || basis.length > 0)) return;
+
   throw rejected(
     { code: 'TX_MALFORMED', message: 'this file was altered: its changes would not give the schedule shown' },
     'do not sign it; ask the proposer to propose the change again',
@@ -123,6 +124,7 @@ export function checkPolicyTurn(access: NodeAccess, { transactions }: DecreeFile
   const taken = new Set(
     [...waitingDecrees(access), ...own].map(({ sequence }) => queuePosition(access, sequence)),
   );
+
   for (let turn = 0; turn < queuePosition(access, own.at(-1)!.sequence); turn++) {
     if (taken.has(turn)) continue;
     throw refusalOf({

@@ -18,6 +18,7 @@ type Grant = Pick<Genesis, 'grantNanoEur'>;
 function settingsOf(genesis: Grant, { tariff, ...policy }: Policy) {
   const { sharing: _, local, ...prices } = tariff;
   const { networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps, ...terms } = sharingTerms(genesis, tariff);
+
   return {
     ...policy,
     ...prices,
@@ -145,5 +146,6 @@ export function basisOf({ current, entries }: PolicySchedule, fromStep: number):
   for (const entry of [base, ...entries.filter((later) => later.fromStep > fromStep)]) {
     hash.update(encode(PendingPolicy, entry));
   }
+
   return new Uint8Array(hash.digest());
 }

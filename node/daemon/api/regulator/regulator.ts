@@ -37,6 +37,7 @@ export function waitingRegistrations(state: StateStore): Registration[] {
 function registrationRow(registration: Registration): Result<'regulator_listRegistrations'>['items'][number] {
   const { id, step, member } = registration;
   const { key, meterKey, heating, status: _, suspendedUntilStep: __, creditLimitNanoEur, ...home } = member;
+
   return {
     id: toHex(id),
     step,

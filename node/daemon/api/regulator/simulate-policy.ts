@@ -39,6 +39,7 @@ function askedPolicy(access: NodeAccess, { change }: Asked): Policy {
   if (change.tariff?.sharing !== undefined && !rulesOfState(tipState(access)).hasExtensions) {
     throw invalidParams('change: tariff.sharing needs a chain on protocol 6', { reason: 'TX_VERSION' });
   }
+
   const policy = changedPolicy(access, tipState(access).policy(), change);
   const broken = checkPolicy(policy);
   if (broken !== null) throw invalidParams(`change: ${broken.message}`, { reason: broken.code });
@@ -207,6 +208,7 @@ export function simulatePolicyHandlers({ access }: Queries): Pick<RpcHandlers, '
       if (busy.has(access)) {
         throw limitExceeded('POLICY_REPLAY_BUSY', 'another policy replay is running', 'retry later');
       }
+
       busy.add(access);
       try {
         return await simulatePolicy(access, asked);

@@ -96,6 +96,7 @@ async function advance(access: NodeAccess, replay: Replay, untilStep: number, li
 
 function readingRow({ gap, ...reading }: RecordedReading): Page['items'][number]['readings'][number] {
   if (gap === undefined) return reading;
+
   const { openLevy: levy, ...rest } = gap;
   return {
     ...reading,
@@ -115,6 +116,7 @@ function itemsOf(steps: readonly OpenedStep[]): Pick<Page, 'items' | 'policies'>
       fundAfterNanoEur: moneyToJson(step.fundAfterNanoEur),
     };
   });
+
   return { items, policies: policies.map((policy) => toHex(encode(Policy, policy))) };
 }
 

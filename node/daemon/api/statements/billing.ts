@@ -45,6 +45,7 @@ async function requireFinal(
 ): Promise<void> {
   requireStep(view.base, fromStep);
   if (untilStep <= (await view.totals(finalHeightOf(queries, view))).nextToSettle) return;
+
   throw new WattmeshError({
     code: 'BILLING_NOT_FINAL',
     message: `step ${untilStep - 1} is not settled in a final block`,
@@ -114,6 +115,7 @@ function cursorError(): WattmeshError {
 function heightAfter(chain: Chain, cursor: string): number {
   const height = Number.parseInt(cursor, 10);
   requireKept(chain, height + 1);
+
   const node = chain.mainChainAt(height);
   if (node !== null && cursorOf(node) === cursor) return height + 1;
   throw cursorError();

@@ -80,6 +80,7 @@ async function replayAuction(
 
   const leftWh = orders.map(({ energyWh }, row) => energyWh - inForce.auction.filledWh[row]!);
   const cause = isTradingClosed(terms) ? because('trading-closed') : explainRest(order, orders, leftWh);
+
   return makeOutcome(
     order.energyWh,
     lines.filter((_, i) => fills[i]!.of === order),

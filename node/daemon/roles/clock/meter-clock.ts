@@ -60,12 +60,14 @@ export function gatewayClock(
   meterIds: readonly string[],
 ): Pick<GatewayOptions, 'wallMs' | 'onMeterTime'> {
   if (clock === undefined) return { wallMs: Date.now };
+
   const reliable = meterIds.filter((meterId) => {
     const last = store.head(meterId);
     // A reading whose two times are equal was stamped by the node.
     const lagMs = last === null ? 0 : Math.abs(last.receivedMs - last.atMs);
     return lagMs > 0 && lagMs <= METER_TOLERANCE_MS;
   });
+
   return {
     wallMs: clock.nowMs,
     onMeterTime(meterId, atMs) {

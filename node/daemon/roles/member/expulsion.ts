@@ -20,6 +20,7 @@ export function trackExpulsion(tipState: () => StateStore, account: number): Exp
     else fromStep ??= state.market().nextToClear - 1;
     return fromStep;
   };
+
   return {
     isExpelled: () => update() !== null,
     acceptsReading(step) {

@@ -103,8 +103,10 @@ export function clearedNews({ clearings, trades }: Receipts): (account: number) 
       agreed.set(trade.buyer, (agreed.get(trade.buyer) ?? 0) + trade.energyWh);
       agreed.set(trade.seller, (agreed.get(trade.seller) ?? 0) - trade.energyWh);
     }
+
     return { step, zonePrices, agreed };
   });
+
   return (account) =>
     steps.map(({ step, zonePrices, agreed }) => ({ step, zonePrices, agreedWh: agreed.get(account) ?? 0 }));
 }
@@ -113,6 +115,7 @@ export function clearedNews({ clearings, trades }: Receipts): (account: number) 
 export function newsOf(core: Core, notice: TipNotice, account: number): ChainNews {
   const latest = notice.connected.slice(-MAX_BLOCKS);
   const receipts = latest.map(({ execution }) => execution.receipts);
+
   return {
     cleared: receipts.flatMap((each) => clearedNews(each)(account)),
     settled: receipts.flatMap(({ settlements }) => settlements),

@@ -11,6 +11,7 @@ import { supplierTermsForAgent } from '../../../inputs/tariffs/supplier.ts';
 export function privateTermsOf(genesis: Genesis, model: HomeModel = {}): PrivateTerms {
   const { flexible, hasNoLoad, exportLimitW, scheme, start } = model;
   const startMsOf = (step: number) => calendarMs(genesis, step);
+
   return {
     flexible,
     hasNoLoad,

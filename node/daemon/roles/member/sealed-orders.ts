@@ -73,6 +73,7 @@ export function createSealedFile(path: string): SealedFile {
     load() {
       removeTemporaryFiles(path);
       if (!existsSync(path)) return [];
+
       try {
         return z.array(KeptOrder).parse(JSON.parse(readFileSync(path, 'utf8')));
       } catch (cause) {

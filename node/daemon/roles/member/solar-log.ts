@@ -31,6 +31,7 @@ export function readSolarLog(path: string): SolarSample[] {
     while (fallMs < KEEP_MS && (samples.at(-1)?.atMs ?? 0) > sample.atMs) samples.pop();
     samples.push(sample);
   }
+
   return samples.sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -77,6 +78,7 @@ export function solarWh(samples: readonly SolarSample[], fromMs: number, untilMs
     samples.findIndex(({ atMs }) => atMs >= ms && atMs < ms + QUARTER_MS),
   ) as [number, number];
   if (first < 0 || last < 0) return null;
+
   const counters = samples.slice(first, last + 1).map(({ pvWh }) => pvWh);
   const wasReset = counters.some((wh, i) => i > 0 && wh < counters[i - 1]!);
   return wasReset ? null : counters.at(-1)! - counters[0]!;

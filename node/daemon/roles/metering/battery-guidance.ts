@@ -67,6 +67,7 @@ function setPointOf(
 
 function isAlike(sent: Command | null, next: Command | null): boolean {
   if (sent === null || next === null) return sent === next;
+
   const deadbandW = next.gridW === 0 ? 1 : Math.max(DEADBAND.watts, DEADBAND.share * Math.abs(sent.gridW));
   return (
     sent.floorWh === next.floorWh &&

@@ -30,6 +30,7 @@ export function chooseClientId(
     writeFileAtomic(path, `${clientId}\n`);
     return clientId;
   };
+
   // A damaged file held this same id.
   if (recorded !== null || !hasReadings) return { clientId: recordUniqueId() };
   return { clientId: `wattmesh-${nodeName}`, replaceClientId: recordUniqueId };

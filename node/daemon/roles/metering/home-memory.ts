@@ -49,6 +49,7 @@ function recallMarket(
   for (const { step, wholesaleMicroEurPerKwh } of forecastPrices === undefined ? steps : []) {
     if (wholesaleMicroEurPerKwh !== undefined) references.set(step, wholesaleMicroEurPerKwh);
   }
+
   return {
     clockMs: deliveryStartMs(genesis, last.step),
     references,

@@ -42,6 +42,7 @@ export function createHouseholdFile(path: string): HouseholdFile {
     load() {
       removeTemporaryFiles(path);
       if (!existsSync(path)) return null;
+
       try {
         const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedHousehold | null;
         const isWhole = Number.isSafeInteger(saved?.step) && saved!.step >= 0 && isObject(saved!.snapshot);

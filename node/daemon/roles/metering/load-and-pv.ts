@@ -60,6 +60,7 @@ function* missedBoundaries(
 /** Undefined unless both reports list all devices and no counter was reset. */
 function devicesBetween({ flexible: before }: HomeFigures, { flexible: after }: HomeFigures, count: number) {
   if (before?.length !== count || after?.length !== count) return undefined;
+
   const devices = after.map(({ chargedWh, owedWh }, i) => ({
     chargedWh: chargedWh - before[i]!.chargedWh,
     owedWh,

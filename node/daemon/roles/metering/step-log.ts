@@ -59,9 +59,11 @@ function readEntries<Entry extends { step: number }>(path: string, schema: z.Zod
   for (const line of existsSync(path) ? readTextFile(path, MAX_BYTES.records).split('\n') : []) {
     const entry = parseLine(schema, line);
     if (entry === null) continue;
+
     while (entries.length > 0 && entries.at(-1)!.step >= entry.step) entries.pop();
     entries.push(entry);
   }
+
   return entries;
 }
 

@@ -62,6 +62,7 @@ function missingReadingError(meterId: string, step: number, latest: StoredReadin
     latest === null
       ? 'none has been stored yet'
       : `the newest was measured at ${iso(latest.atMs)} and arrived at ${iso(latest.receivedMs)}`;
+
   return new WattmeshError({
     code: 'METER_STEP_UNREPORTED',
     message: `meter ${meterId} has no reading for the end of step ${step}: ${cause}`,

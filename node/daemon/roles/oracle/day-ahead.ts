@@ -163,6 +163,7 @@ function checkPlannedPrices(feeds: readonly Feed[], fromMs: number | null): Pric
 function checkFallback([first, fallback]: readonly Feed[]): PriceProblem[] {
   const failure = first!.failure();
   if (fallback === undefined || failure === null || failure === NOT_PUBLISHED) return [];
+
   return [
     {
       code: 'PRICE_FEED_FALLBACK',

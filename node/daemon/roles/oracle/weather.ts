@@ -33,6 +33,7 @@ function interpolate(hours: ReadonlyMap<number, number>, utcMs: number): number 
   const startMs = Math.floor(utcMs / HOUR_MS) * HOUR_MS;
   const before = hours.get(startMs);
   if (before === undefined) return null;
+
   const after = hours.get(startMs + HOUR_MS) ?? before;
   return Math.round(before + ((after - before) * (utcMs - startMs)) / HOUR_MS);
 }

@@ -105,6 +105,7 @@ function load(
   const answer = thread.wait(timeoutMs);
   if (answer === null) return null;
   if (answer.type !== 'loaded') throw fileError(answer.type === 'unusable' ? answer.why : answer.type);
+
   thread.isLoaded = true;
   return answer;
 }

@@ -70,9 +70,11 @@ function announcedOf(list: z.infer<typeof incentives>, maxMicroEurPerKwh: number
   for (const [i, given] of list.entries()) {
     const entry = byStep.get(given.step) ?? { step: given.step, ...NO_RATES };
     byStep.set(given.step, entry);
+
     for (const [name, field] of RATE_NAMES) {
       const perKwh = given[name];
       if (perKwh === undefined) continue;
+
       entry[field] = Math.round(perKwh * 1e6);
       if (entry[field] <= maxMicroEurPerKwh) continue;
       throw new Error(
@@ -80,6 +82,7 @@ function announcedOf(list: z.infer<typeof incentives>, maxMicroEurPerKwh: number
       );
     }
   }
+
   return [...byStep.values()].sort((a, b) => a.step - b.step);
 }
 

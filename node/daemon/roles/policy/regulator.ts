@@ -164,6 +164,7 @@ function createDecisions(genesis: Genesis, policy: Pick<PolicyFile, 'decide' | '
     ): PolicyResult {
       const result = Object.assign(next, { step });
       next = emptyResult(step + 1);
+
       if (!lines[0]!.sharing) return Object.assign(result, { error: 'policy files need protocol 6' });
       if (!trades)
         return Object.assign(result, { error: result.error ?? 'the step cleared before the node started' });

@@ -32,8 +32,10 @@ export function createPassword(path: string): string {
 /** Null: no password is set. Throws CONFIG_INVALID. */
 function readHash(path: string): string | null {
   if (!existsSync(path)) return null;
+
   const hash = readTextFile(path, MAX_BYTES.settings).trim();
   if (/^[0-9a-f]{64}$/.test(hash)) return hash;
+
   throw new WattmeshError({
     code: 'CONFIG_INVALID',
     message: `${path} does not hold the hash of a password`,
@@ -53,16 +55,20 @@ export interface Login {
 export function createLogin(path: string, nowMs: () => number): Login {
   const sessions = new Map<string, { hash: string; untilMs: number }>();
   const failures = createLru<string, { count: number; untilMs: number }>(MAX_ADDRESSES);
+
   return {
     logIn(password, address) {
       const hash = readHash(path);
       if (hash === null) return { refused: 'unset' };
+
       const failed = failures.get(address);
       const count = failed !== undefined && nowMs() < failed.untilMs ? failed.count : 0;
       if (count >= MAX_FAILURES) return { refused: 'locked' };
+
       const isRight = timingSafeEqual(Buffer.from(hashOf(password)), Buffer.from(hash));
       failures.set(address, { count: isRight ? 0 : count + 1, untilMs: nowMs() + LOCK_MS });
       if (!isRight) return { refused: 'wrong' };
+
       const session = randomBytes(32).toString('hex');
       sessions.set(sha256(session), { hash, untilMs: nowMs() + SESSION_MS });
       if (sessions.size > MAX_SESSIONS) sessions.delete(sessions.keys().next().value!);

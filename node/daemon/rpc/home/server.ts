@@ -57,28 +57,34 @@ function refuse(reply: FastifyReply, status: number, text: string): FastifyReply
 function addGuards(app: FastifyInstance, { host, allowedHosts, log }: HomeServerOptions): void {
   const machine = hostname().toLowerCase();
   const guard = { host, nonLoopback: true, allowedHosts: [...allowedHosts, machine, `${machine}.local`] };
+
   app.addHook('onRequest', async (request, reply) => {
     reply.headers({
       'cache-control': 'no-store',
       'x-content-type-options': 'nosniff',
       'cross-origin-resource-policy': 'same-origin',
     });
+
     if (!isLocalAddress(request.socket.remoteAddress ?? '')) {
       return refuse(reply, 403, 'This page is available on the home network only.');
     }
+
     const refusal = checkSource(request.method, request.headers, guard);
     if (refusal === null) return;
+
     const remedy =
       refusal.error.code === 'RPC_FORBIDDEN_HOST'
         ? "use the node's IP address, or add this name to homePage.allowedHosts"
         : refusal.error.remedy;
     return refuse(reply, refusal.status, `${refusal.error.message}: ${remedy}`);
   });
+
   app.setNotFoundHandler((_request, reply) => refuse(reply, 404, 'Not found.'));
   app.setErrorHandler((error: Error & { statusCode?: number }, _request, reply) => {
     if (error.statusCode !== undefined && error.statusCode < 500) {
       return refuse(reply, error.statusCode, 'Malformed request.');
     }
+
     log('error', 'the page "My home" failed', { error: error.stack });
     return refuse(reply, 500, 'The node failed; node.log has the cause.');
   });
@@ -88,6 +94,7 @@ function addLoginRoutes(app: FastifyInstance, login: Login, log: Log): void {
   app.post('/login', (request, reply) => {
     const password = (request.body as { password?: unknown } | null)?.password;
     if (typeof password !== 'string') return refuse(reply, 400, 'Malformed request.');
+
     const result = login.logIn(password, request.ip);
     if ('session' in result) {
       return reply
@@ -95,9 +102,11 @@ function addLoginRoutes(app: FastifyInstance, login: Login, log: Log): void {
         .header('set-cookie', cookieOf(request, result.session, SESSION_MS))
         .send();
     }
+
     if (result.refused === 'wrong') log('warn', 'wrong password for "My home"', { address: request.ip });
     return reply.code(STATUS_OF[result.refused]).send(result);
   });
+
   app.post('/logout', (request, reply) => {
     login.logOut(sessionOf(request));
     return reply
@@ -112,8 +121,10 @@ export function createHomeApp(options: HomeServerOptions): FastifyInstance {
   const app = createApp(LIMITS);
   const pages = createPages(options.pagesDir);
   const login = createLogin(options.passwordPath, options.nowMs);
+
   addGuards(app, options);
   addLoginRoutes(app, login, options.log);
+
   const serve = (path: string, request: FastifyRequest, reply: FastifyReply): FastifyReply =>
     pages.serve(path, request, reply) ? reply : refuse(reply, 404, 'Not found.');
   for (const path of ['/', '/home']) app.get(path, (request, reply) => serve(HOME_FILE, request, reply));
@@ -122,11 +133,13 @@ export function createHomeApp(options: HomeServerOptions): FastifyInstance {
       ? serve(`/assets/${request.params.name}`, request, reply)
       : refuse(reply, 404, 'Not found.'),
   );
+
   app.get('/home.json', async (request, reply) =>
     login.isValid(sessionOf(request))
       ? { ...(await options.document()), isLoggedIn: true }
       : reply.code(401).send({ refused: 'login' }),
   );
+
   return app;
 }
 
@@ -146,6 +159,7 @@ export async function startHomeServer(
       cause,
     });
   }
+
   return {
     url: listenerUrl('http', host, (app.server.address() as AddressInfo).port),
     async stop() {

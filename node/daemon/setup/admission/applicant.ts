@@ -59,6 +59,7 @@ async function askSeeds(
 function readStatus({ bytes, address }: FetchedGenesis): ApplicantStatus {
   const status = decodeMessage(ApplicantStatus, bytes);
   if (status !== null) return status;
+
   throw new WattmeshError({
     code: 'JOIN_NO_ANSWER',
     message: `the node at ${address} sent an invalid application status`,
@@ -70,6 +71,7 @@ function readStatus({ bytes, address }: FetchedGenesis): ApplicantStatus {
 export async function applicationStatus(applicant: Applicant) {
   const { status, ...rest } = readStatus(await askSeeds(applicant, { type: 'status' }));
   if (status !== 'departed') return { status, ...rest };
+
   throw new WattmeshError({
     code: 'JOIN_DEPARTED',
     message: 'the membership of this key has ended',

@@ -26,6 +26,7 @@ export function homeDefaults({ members }: Genesis, gridMicroDeg: number): Public
   const centre = (axis: 'latitudeMicroDeg' | 'longitudeMicroDeg') =>
     roundLocation(mean(members.map((member) => member[axis])), gridMicroDeg);
   const limits = members.map((member) => member.creditLimitNanoEur);
+
   return {
     latitudeMicroDeg: centre('latitudeMicroDeg'),
     longitudeMicroDeg: centre('longitudeMicroDeg'),

@@ -108,6 +108,7 @@ function isInstalled(folder: DataFolder, { genesisText }: Founding): boolean {
   if (existsSync(folder.genesis) && readTextFile(folder.genesis, MAX_BYTES.document) === genesisText)
     return true;
   if (![folder.genesis, folder.config, folder.chain, folder.readings].some(existsSync)) return false;
+
   throw new WattmeshError({
     code: 'DATA_FOLDER_IN_USE',
     message: `${folder.root} already belongs to another genesis`,

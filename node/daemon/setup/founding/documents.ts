@@ -142,5 +142,6 @@ export function readDocument<T>(path: string, schema: z.ZodType<T>): T {
     const { code, message } = error as NodeJS.ErrnoException;
     throw malformed(path, code === 'ENOENT' ? 'file not found' : message);
   }
+
   return parseDocument(path, text, schema);
 }

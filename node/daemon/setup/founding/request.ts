@@ -40,6 +40,7 @@ export const indexOfName = (list: readonly { name: string }[], wanted: string): 
 export function requireMember({ members }: CommunityFile, path: string, wanted: string): number {
   const index = indexOfName(members, wanted);
   if (index >= 0) return index;
+
   throw usageError(
     `${path} has no member "${wanted}"`,
     `add it to the file, or use one of: ${members.map(({ name }) => name).join(', ')}`,
@@ -83,6 +84,7 @@ async function founderKeys(folder: DataFolder, password: PasswordSource) {
     const seed = () => randomBytes(32).toString('hex');
     return { peer: seed(), account: seed(), meter: seed(), oracle: seed(), regulator: seed() };
   }
+
   const { peer, account, meter, oracle, regulator } = (await readKeysFile(folder.keys, password)).keys;
   if (account === null || meter === null || oracle === null || regulator === null) throw inUse(folder);
   return { peer, account, meter, oracle, regulator };

@@ -17,6 +17,7 @@ export function signRequest(content: RequestContent, seeds: ByKey): FoundingRequ
   const signer = (name: keyof ByKey) => signerFromSeed(fromHex(seeds[name])!);
   const byKey = (of: (name: keyof ByKey) => Uint8Array) =>
     Object.fromEntries(KEY_NAMES.map((name) => [name, toHex(of(name))])) as ByKey;
+
   const keys = byKey((name) => signer(name).publicKey);
   const body = { format: 'wattmesh-founding-request', version: 1, ...content, keys } as const;
   return { ...body, signatures: byKey((name) => signer(name).sign(messageOf(body))) };
@@ -28,9 +29,11 @@ let verifier: Verifier | undefined;
 export function requireSignatures({ signatures, ...body }: FoundingRequest, label: string): void {
   verifier ??= loadVerifier().verifier;
   const message = messageOf(body);
+
   for (const name of KEY_NAMES) {
     const signed = { publicKey: fromHex(body.keys[name])!, message, signature: fromHex(signatures[name])! };
     if (isAcceptableKey(signed.publicKey) && verifySignature(verifier, signed)) continue;
+
     throw new WattmeshError({
       code: 'FOUNDING_SIGNATURE',
       message: `${label} was changed after signing: the signature of its ${name} key is invalid`,

@@ -31,6 +31,7 @@ export function writeNewKeyFile(path: string, text: string): void {
 async function runningKey(folder: DataFolder): Promise<{ key: string | null; member: string | null } | null> {
   const running = readRunningFile(folder.root);
   if (running === null) return null;
+
   try {
     return await clientOf({ url: running.url, timeoutMs: 5000 }).call('member_status');
   } catch (error) {
@@ -53,6 +54,7 @@ export function storeKey(
       remedy: `back it up first: wattmesh key export ${name} --out FILE; then use --replace`,
     });
   }
+
   writeKeysFile(folder.keys, { ...file, keys: { ...keys, [name]: seed } });
 }
 

@@ -177,6 +177,7 @@ function receiptsOperation(id: Uint8Array, receipts: ReceiptsValue): StoreOp {
   const known = receiptsOperations.get(receipts);
   // Empty blocks may share one value.
   if (known !== undefined && known.id === id) return known.operation;
+
   const operation = put(receiptsKey(id), encodeOnce(Receipts, receipts));
   receiptsOperations.set(receipts, { id, operation });
   return operation;

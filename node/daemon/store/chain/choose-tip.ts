@@ -87,6 +87,7 @@ function reachedWithBodies(
     const before = reached.get(node.parent) ?? node.parent;
     reached.set(node, before === node.parent && bodies.has(node.idHex) ? node : before);
   }
+
   return reached;
 }
 
@@ -111,8 +112,10 @@ export function witnessBranch(
   { finality, snapshotHeight }: { finality: Finality; snapshotHeight: number },
 ): HeaderNode[] {
   if (justifier === tip || justifier.work > tip.work) return [];
+
   const justified = finality.justifiedHeight(justifier);
   if (justified <= finality.justifiedHeight(tip)) return [];
+
   const fork = findCommonAncestor(justifier, tip);
   return fork.height < Math.max(justified, snapshotHeight) ? [] : branch(justifier, fork).reverse();
 }

@@ -14,6 +14,7 @@ const pathOf = (billingDir: string, month: string): string =>
 export function readFinalSavings(billingDir: string, month: string): Record<string, FinalSaving> {
   const path = pathOf(billingDir, month);
   if (!existsSync(path)) return {};
+
   try {
     return z.record(z.string(), finalSaving()).parse(JSON.parse(readTextFile(path, MAX_BYTES.settings)));
   } catch (cause) {

@@ -54,6 +54,7 @@ export function readFinalityPage(genesis: Genesis, request: PageRequest): Finali
     depthBranch: proveGenesis(genesis, FINALITY_DEPTH_GINDEX).branch,
     headers: nodes.map(({ signed }) => encode(SignedHeader, signed)),
   };
+
   return { proof, lastHeight: nodes.at(-1)?.height ?? request.after, isComplete };
 }
 

@@ -16,6 +16,7 @@ export function encodeOffer(document: GenesisDocument): Uint8Array | null {
     protocolVersion: genesisVersion(document.genesis),
     ...(JSON.parse(genesisToJson(document)) as object),
   });
+
   const bytes = new TextEncoder().encode(text);
   return bytes.length > MAX_GENESIS_BYTES ? null : bytes;
 }

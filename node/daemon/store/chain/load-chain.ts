@@ -322,6 +322,7 @@ function startHeight(
     const hash = ancestorAt(tip, height)!.idHex;
     damage.push({ what: 'snapshot', height, hash, reason: 'it is missing or corrupt' });
   }
+
   return wanted.find((height) => states.has(height)) ?? 0;
 }
 
@@ -351,6 +352,7 @@ function replayable(path: readonly HeaderNode[], records: Records): Block[] {
     if (block === null || toHex(blockId(block.signedHeader.header)) !== node.idHex) break;
     blocks.push(block);
   }
+
   return blocks;
 }
 

@@ -29,9 +29,11 @@ export async function findMilestone(
   for (let height = upTo - (upTo % SNAPSHOT_INTERVAL); height > above; height -= SNAPSHOT_INTERVAL) {
     const node = ifReadable(() => nodeAt(height));
     if (node === undefined) continue;
+
     const bytes = await nullIfDamaged(store.get(milestoneKey(height, node.id)));
     const state = bytes && deserializeState(bytes);
     if (state && equalBytes(state.root(), node.signed.header.body.stateRoot)) return { node, state };
   }
+
   return null;
 }

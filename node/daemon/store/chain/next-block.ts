@@ -17,6 +17,7 @@ export function checkNext(core: Core, body: TransactionBody): Violation | null {
     next = { tip, context: nextBlock(core) };
     unchanged.set(core, next);
   }
+
   return checkTransaction(next.context, body);
 }
 

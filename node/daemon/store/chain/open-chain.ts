@@ -94,6 +94,7 @@ export async function readChain(raw: RawStore, options: ReadOptions): Promise<Om
   const { rules, beginning, keepBlocks, log } = options;
   const kind = keepBlocks == null ? 'full' : 'pruning';
   const origin = { genesis: rules.genesis, genesisHeader: beginning.block.signedHeader };
+
   return loadWithArchive(raw, { ...origin, kind, log }, async (archive) => {
     const { store, ...read } = await readWindow(raw, archive, options);
     return { ...read, archive, store: withWindow(store, { archive, chain: read.core.chain, kind }) };
@@ -160,11 +161,13 @@ async function openStore(dir: string, log: StoreLog): Promise<RetryingStore & Pi
     async reopen() {
       const store = await openLevelStore(dir, { log });
       if (store.losses.length === 0) return store;
+
       await store.close();
       // The core still assumes that the lost records exist; only start-up detects missing ones.
       throw folderDamagedError(dir, 'records were lost at runtime');
     },
   });
+
   return { ...store, losses: first.losses };
 }
 

@@ -49,6 +49,7 @@ async function findBranchStart(
     if (isOnBranch(tip, lowest.height - 1, lowest.parent)) break;
     const body = await readHeader(store, lowest.height - 1, lowest.parent);
     if (body === null) break;
+
     lowest = { parent: body.parent, id: lowest.parent, height: body.height };
     passed.push(toHex(lowest.id));
   }

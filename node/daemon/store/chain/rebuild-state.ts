@@ -74,6 +74,7 @@ export async function stateAfter(chain: Chain, store: Store, height: number): Pr
   // Use a fixed branch, because the main chain may change between two reads.
   const top = chain.mainChainAt(height)!;
   const nodeAt = (at: number) => ancestorAt(top, at)!;
+
   const base = nodeAt(chain.baseHeight());
   const state = await nullIfDamaged(store.get(snapshotKey(base.height, base.id)));
   return executeUpTo({ rules: chain.rules, store, nodeAt }, height, { height: base.height, state });

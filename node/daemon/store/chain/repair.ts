@@ -183,6 +183,7 @@ function execute(
 ): Promise<ChainVerification | null> {
   if (chain.archivedHeight() === 0)
     return verifyChain(chain, store, { to: chain.tip().height, shouldRepair: true });
+
   const heights = open.flatMap(({ what, height }) =>
     what === 'receipts' && height !== null ? [height] : [],
   );

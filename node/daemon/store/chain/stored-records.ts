@@ -55,6 +55,7 @@ export async function readBodies(
   await readAll(store, { what: 'block', range }, records.damage, (id, value) => {
     const idHex = toHex(id);
     records.bodies.set(idHex, value);
+
     const block = records.headers.has(idHex) ? null : decode(Block, value);
     if (block !== null) records.headers.set(idHex, block.signedHeader);
     return null;
@@ -100,6 +101,7 @@ async function idsOf(
     ids.add(toHex(id));
     return null;
   });
+
   return ids;
 }
 
@@ -129,6 +131,7 @@ function damageOf(
   const parsed = parseKey(entry.key);
   // The key belongs to no block, so no needed record is affected.
   if (parsed === null || !('id' in parsed)) return null;
+
   const reason = 'damaged' in entry ? 'checksum mismatch' : take(parsed.id, entry.value);
   if (reason === null) return null;
   return { what, height: 'height' in parsed ? parsed.height : null, hash: toHex(parsed.id), reason };

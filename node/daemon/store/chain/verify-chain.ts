@@ -31,6 +31,7 @@ const BLOCKS_PER_TURN = 8;
 async function replayStartOf(chain: Chain, store: ChainStore): Promise<Milestone | string> {
   const node = chain.mainChainAt(chain.baseHeight())!;
   if (node.height === 0) return { state: createGenesisState(chain.rules.genesis), node };
+
   try {
     const bytes = await store.snapshot(node.height, node.id);
     const state = bytes === null ? null : deserializeState(bytes);

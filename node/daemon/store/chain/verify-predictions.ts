@@ -113,6 +113,7 @@ export function checkBlock(
 function isOf(prediction: Prediction, receipts: ReceiptsValue, index: number, step: number): boolean {
   const steps = receipts.predictionInputs.map(({ issuedStep }) => issuedStep);
   if (steps.includes(prediction.issuedStep)) return prediction.issuedStep === step;
+
   const before = receipts.predictions
     .slice(0, index)
     .findLast(({ issuedStep }) => steps.includes(issuedStep));

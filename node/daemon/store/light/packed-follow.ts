@@ -147,6 +147,7 @@ function resolveSources(
     if (source === EMPTY) return new Uint8Array();
     return source === SENT ? sent[next++] : held[source - FIRST_HELD];
   });
+
   return next === sent.length && items.every((item) => item !== undefined) ? items : null;
 }
 

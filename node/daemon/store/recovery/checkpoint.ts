@@ -88,6 +88,7 @@ export function newCheckpoint(chain: Chain): CheckpointFile {
       remedy: 'if miners are lost, first run for each: wattmesh regulator miner replace OLD NEW',
     });
   }
+
   return {
     format: 'wattmesh-checkpoint',
     genesisHash: chain.genesis.idHex,

@@ -16,6 +16,7 @@ function read<T>(path: string, schema: z.ZodType<T>, remedy: string): T {
     if (cause instanceof WattmeshError && cause.code === 'CONFIG_MISSING') {
       throw new WattmeshError({ code: 'FILE_NOT_FOUND', message, remedy: 'check the path', cause });
     }
+
     throw new WattmeshError({
       code: 'RECOVERY_FILE',
       message: `cannot read the checkpoint: ${message}`,

@@ -65,6 +65,7 @@ export function verifyUpgradeFile({ chain }: Core, file: UpgradeFile): VerifiedU
 export function upgradeTransaction(core: Core, file: UpgradeFile): Transaction {
   const { signedBy, missing, transaction } = verifyUpgradeFile(core, file);
   if (missing === 0) return transaction;
+
   throw new WattmeshError({
     code: 'UPGRADE_QUORUM',
     message: `the upgrade file has ${signedBy.length} of ${signedBy.length + missing} required regulator signatures`,

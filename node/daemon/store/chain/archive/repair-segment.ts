@@ -64,10 +64,12 @@ export function checkSegment(store: Store, end: number): Damage | null {
 /** Repairs from local records if possible, otherwise from peers. Returns false if neither is possible now. */
 export async function repairSegment(parts: Parts, end: number): Promise<boolean> {
   if (await repairLocally(parts, end)) return true;
+
   for (const ask of parts.peers()) {
     await refetch(parts, ask, end);
     if (await repairLocally(parts, end)) return true;
   }
+
   return false;
 }
 

@@ -61,5 +61,6 @@ export async function readAbandoned(
   for await (const entry of store.range(from, to)) {
     records.push({ key: entry.key, branch: 'damaged' in entry ? null : decode(Abandoned, entry.value) });
   }
+
   return records;
 }

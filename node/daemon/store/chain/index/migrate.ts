@@ -24,6 +24,7 @@ async function indexedHeight({ store, losses }: Migration): Promise<number> {
   if (losses.some(({ from, to }) => compareBytes(from, index.to) < 0 && compareBytes(to, index.from) >= 0)) {
     await store.raw.write([{ type: 'del', key: PROGRESS_KEY }], { sync: true });
   }
+
   const bytes = await nullIfDamaged(store.raw.get(PROGRESS_KEY));
   return bytes === null ? 0 : Number(new TextDecoder().decode(bytes));
 }

@@ -20,6 +20,7 @@ export async function readTotals<T>(store: Store, { height, id }: HeaderNode): P
 export async function writeTotals(store: Store, { height, id }: HeaderNode, totals: object) {
   const text = JSON.stringify(totals, (_, value) => (typeof value === 'bigint' ? String(value) : value));
   const value = Buffer.concat([Uint8Array.of(FORMAT), deflateRawSync(text)]);
+
   try {
     await store.write([{ type: 'put', key: totalsKey(height, id), value }], { sync: false });
   } catch (error) {
