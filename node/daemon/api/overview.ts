@@ -1,6 +1,7 @@
 /** `community_getOverview`. */
 import { resolve } from 'node:path';
 import type { StepOutcome } from '../../chain/accounting/step-outcome.ts';
+import { notStoredError } from '../../chain/core/light/proven-state.ts';
 import { sum } from '../../chain/market/sharing/keys.ts';
 import { calendarMs, stepsPerDay } from '../../chain/market/windows.ts';
 import { accountName, FUND } from '../../chain/protocol/accounts.ts';
@@ -38,7 +39,7 @@ function largestLossNanoEur({ members }: Sums, member: number | null): bigint {
   return losses.reduce((largest, loss) => (loss > largest ? loss : largest), 0n);
 }
 
-/** The outcome covers the stored steps. Throws PROSUMER_NOT_FOUND. */
+/** The outcome covers the stored steps. Throws PROSUMER_NOT_FOUND, LIGHT_DISABLED. */
 export async function getOverview(
   queries: Queries,
   params: Params<'community_getOverview'>,
@@ -46,6 +47,13 @@ export async function getOverview(
   const { access } = queries;
   const genesis = genesisOf(access);
   const member = params.member === undefined ? null : accountOf(access, params.member);
+
+  // A light node has only its own member's receipts, which would pass for the whole community's.
+  const isLight = access.config.roles.includes('light');
+  if (isLight && (member === null || member !== access.config.member)) {
+    throw notStoredError("other members' accounts");
+  }
+
   const view = await openView(queries);
   const { nextToSettle } = view.state.market();
   const { firstStep } = view.base;
@@ -72,11 +80,11 @@ export async function getOverview(
   });
 
   const outcome = outcomeOf(sums, member);
-  const fund = view.state.systemBalance(FUND);
+  const fund = isLight ? null : view.state.systemBalance(FUND);
   return {
     outcome,
     largestLossNanoEur: outcome.savingNanoEur === null ? null : String(largestLossNanoEur(sums, member)),
-    fundNanoEur: String(fund.creditNanoEur - fund.debitNanoEur),
+    fundNanoEur: fund === null ? null : String(fund.creditNanoEur - fund.debitNanoEur),
     day,
     asOf: view.asOf,
   };

@@ -65,14 +65,23 @@ export const communityMethods = {
     summary: 'Get the total saving and the latest day of energy, for the community or one member',
     access: 'read',
     light: true,
-    params: () => z.strictObject({ member: accountParam().optional().describe('default: the community') }),
+    params: () =>
+      z.strictObject({
+        member: accountParam()
+          .optional()
+          .describe('default: the community; a light node answers only for its own member'),
+      }),
     result: () =>
       z.strictObject({
         outcome: outcome(),
         largestLossNanoEur: nanoEur()
           .nullable()
           .describe('of the members in `outcome`; 0 if none is worse off, null if the saving is unknown'),
-        fundNanoEur: nanoEur().describe("the fund's balance: grants, levies and penalties not yet paid out"),
+        fundNanoEur: nanoEur()
+          .nullable()
+          .describe(
+            "the fund's balance: grants, levies and penalties not yet paid out; null on a light node",
+          ),
         day: z
           .array(dayStep())
           .describe('24 hours up to the latest settled step; on a new chain, its first 24 hours'),

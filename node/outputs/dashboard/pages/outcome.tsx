@@ -49,7 +49,9 @@ export function OutcomeNotes(subject: Subject) {
   return (
     <p className="quiet below">
       {text.basis} {outcome.estimatedReadings > 0 && text.estimated(count(outcome.estimatedReadings))}{' '}
-      {community?.outcome.membersWorseOff ? text.lossCauses(money(community.fundNanoEur)) : null}
+      {community?.outcome.membersWorseOff && community.fundNanoEur !== null
+        ? text.lossCauses(money(community.fundNanoEur))
+        : null}
     </p>
   );
 }
