@@ -25,6 +25,7 @@ import {
 } from '../../../outputs/billing/statements/wording.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { listHomeNames } from '../../connect.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { warnOfStaleBackup } from '../data/backup-warnings.ts';
@@ -56,7 +57,13 @@ function summaryLines({ bills }: BilledMonth, paidSinceCents: Record<string, num
   };
   const amounts = (some: readonly Bill[]) =>
     Object.values(columns).map((cents) => centsText(some.reduce((sum, bill) => sum + cents(bill), 0)));
-  const rows = bills.map((bill) => [bill.number, bill.member, bill.name, ...amounts([bill]), remarks(bill)]);
+  const rows = bills.map((bill) => [
+    bill.number,
+    bill.displayName ?? bill.member,
+    bill.name,
+    ...amounts([bill]),
+    remarks(bill),
+  ]);
   return [
     ...tableLines(
       ['NUMBER', 'MEMBER', 'NAME', ...Object.keys(columns), ''],
@@ -69,7 +76,7 @@ function summaryLines({ bills }: BilledMonth, paidSinceCents: Record<string, num
 function billLines({ bills: [bill], currency }: BilledMonth): string[] {
   if (bill === undefined) return ['This member has no entries and no balance in this month.'];
   return [
-    `${billTitle(bill)} for ${bill.name || bill.member}`,
+    `${billTitle(bill)} for ${bill.name || bill.displayName || bill.member}`,
     ...billNotices(bill),
     '',
     ...tableLines(
@@ -87,7 +94,7 @@ export async function preview(args: Options): Promise<void> {
   const register = findRegister(args.register, dataDir);
   const period = await client.call('billing_getPeriod', { month: args.month });
   const { billed, paidSinceCents } = await readBills(client, period, args.member);
-  const named = withNames(billed, register);
+  const named = withNames(billed, register, await listHomeNames(client));
   const folder = args.out === undefined ? null : writeDrafts(args.out, named);
   printResult(args.json, { ...named, paidSinceCents, folder }, () => [
     `Preview: ${heading(named)}`,
@@ -115,7 +122,7 @@ export async function close(args: Options): Promise<void> {
     checkClosable(root, period);
     const register = findRegister(args.register, dataDir);
     const { billed, paidSinceCents } = await readBills(client, period);
-    const named = withNames(billed, register);
+    const named = withNames(billed, register, await listHomeNames(client));
     if (writeClosed(root, named)) {
       printNote(
         'warning: statements charge for all energy. If members keep their own suppliers they would pay twice: set billing.model in the community file, and close with --community',

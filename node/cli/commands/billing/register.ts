@@ -1,5 +1,6 @@
 /** Finds the local register and puts its names on bills. */
 import { existsSync } from 'node:fs';
+import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { parseRegister, type Register, readList } from '../../../outputs/billing/lists.ts';
 import type { BilledMonth } from '../../../outputs/billing/statements/bills.ts';
@@ -12,10 +13,11 @@ export function findRegister(given: string | undefined, dataDir: string | null):
   return own !== null && existsSync(own) ? readList(own, parseRegister) : new Map();
 }
 
-export function withNames(billed: BilledMonth, register: Register): BilledMonth {
+export function withNames(billed: BilledMonth, register: Register, homes: readonly HomeNames[]): BilledMonth {
   const bills = billed.bills.map((bill) => {
     const { name, address } = register.get(bill.member) ?? bill;
-    return { ...bill, name, address };
+    const shown = displayName(homes, bill.member);
+    return { ...bill, name, address, ...(shown !== bill.member && { displayName: shown }) };
   });
   const unnamed = bills.filter(({ name }) => name === '').map(({ member }) => member);
   if (unnamed.length > 0)

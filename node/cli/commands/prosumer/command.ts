@@ -5,6 +5,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
+import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { decisionsCommand } from './decisions.ts';
@@ -60,15 +61,15 @@ function statementCommand(y: Argv): Argv {
         .example('$0 prosumer statement --format html --out statement.html', 'Write a printable page')
         .example('$0 prosumer statement --format csv --proofs proofs.json', 'Export CSV with proofs'),
     async (args) => {
-      const [{ findNode }, { writeText }] = await Promise.all([
-        import('../../target.ts'),
+      const [{ addDisplayNames }, { writeText }] = await Promise.all([
+        import('../../../outputs/reports/statement/rows.ts'),
         import('../../document-files.ts'),
       ]);
       const { month, fromStep, toStep } = args;
       if (month !== undefined && (fromStep !== 0 || toStep !== undefined)) {
         throw usageError('--month cannot be combined with --from-step or --to-step', 'give a month or steps');
       }
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       const id = args.member ?? (await ownMember(client));
       const statement =
         month === undefined
@@ -81,7 +82,9 @@ function statementCommand(y: Argv): Argv {
         printNote(`${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${args.proofs}`);
         for (const note of notes) printNote(note);
       }
-      writeText(args.out, await textOf(statement, args.json ? 'json' : args.format));
+
+      const named = addDisplayNames(statement, await listHomeNames(client));
+      writeText(args.out, await textOf(named, args.json ? 'json' : args.format));
       if (statement.residualNanoEur === '0') return;
       throw new WattmeshError({
         code: 'CHECK_FAILED',

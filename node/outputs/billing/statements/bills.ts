@@ -134,7 +134,10 @@ function billOf(period: Period, account: Activity, genesisRoot: string) {
   };
 }
 
-export type Bill = ReturnType<typeof billOf>;
+export type Bill = ReturnType<typeof billOf> & {
+  /** Only a testnet's homes have one. */
+  displayName?: string;
+};
 
 export interface BilledMonth extends Period {
   /** False: the bills cover only the steps that are final so far. */

@@ -34,7 +34,7 @@ function billHtml(billed: BilledMonth, bill: Bill, isDraft: boolean): string {
       : '';
   const heading = fieldList([
     ['Community', community],
-    ['Member', bill.member],
+    ['Member', bill.displayName ?? bill.member],
     ['Period', `${spanText(billed, finalSteps(billed))} (${timeZone})`],
   ]);
   const notices = billNotices(bill).map((notice) => `<p>${escaped(notice)}</p>`);

@@ -7,6 +7,7 @@ import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
   cellsOf,
+  formatTitle,
   minuteText,
   notesOf,
   outcomeCells,
@@ -45,10 +46,11 @@ const lineTitles = (currency: string, timeZone = 'UTC'): (string | Cell)[] => [
   'remark',
 ];
 
-function lineRows({ lines, timeZone }: Statement): string[] {
+function lineRows(statement: Statement): string[] {
+  const { lines, timeZone } = statement;
   return printedLines(lines).flatMap((printed) => {
     const { line } = printed;
-    const [kind, counterparty, ...amounts] = cellsOf(printed);
+    const [kind, counterparty, ...amounts] = cellsOf(statement, printed);
     const cells = [
       number(String(line.step)),
       escaped(minuteText(line.calendarMs, timeZone)),
@@ -114,9 +116,9 @@ function blockTable({ lines, readings }: Statement): string {
 
 /** The whole page. */
 export function statementHtml(statement: Statement): string {
-  const { member, community, genesisHash, fromStep, toStep, totals, asOf } = statement;
+  const { genesisHash, totals, asOf } = statement;
   const currency = currencyOf(statement);
-  const title = escaped(`Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`);
+  const title = escaped(formatTitle(statement));
   const tariff =
     totals.tariff === null
       ? ''

@@ -1,11 +1,15 @@
 /** The rows and cells of a human-readable statement. */
 
 import { partyOf } from '../../../chain/accounting/statement-kinds.ts';
+import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../format.ts';
 
-export type Statement = Result<'prosumer_getStatement'>;
+export type Statement = Result<'prosumer_getStatement'> & {
+  /** By member id; only a testnet's homes have one. */
+  displayNames?: Record<string, string>;
+};
 export type Line = Statement['lines'][number];
 export type Parts = NonNullable<Line['tariff']>;
 
@@ -114,12 +118,28 @@ export function printedLines(lines: readonly Line[]): { line: Line; count: numbe
   return printed;
 }
 
+/** Adds the display names of the statement's member and its counterparties. */
+export function addDisplayNames(statement: Statement, homes: readonly HomeNames[]): Statement {
+  const accounts = new Set([statement.member, ...statement.lines.map((line) => line.counterparty)]);
+  const named = [...accounts].map((id) => [id, displayName(homes, id)]).filter(([id, name]) => name !== id);
+  return named.length === 0 ? statement : { ...statement, displayNames: Object.fromEntries(named) };
+}
+
+export function formatAccount({ displayNames }: Statement, account: string): string {
+  return displayNames?.[account] ?? account;
+}
+
+export function formatTitle(statement: Statement): string {
+  const { member, community, fromStep, toStep } = statement;
+  return `Statement for ${formatAccount(statement, member)} in ${community}, steps ${fromStep} to ${toStep}`;
+}
+
 /** Cells of a printed line: kind, counterparty, energy, price, value, fee, bonus, penalty, amount. */
-export function cellsOf({ line, count }: { line: Line; count: number }): string[] {
+export function cellsOf(statement: Statement, { line, count }: { line: Line; count: number }): string[] {
   const amount = (nanoEur: string) => (nanoEur === '0' ? '-' : moneyText(nanoEur));
   return [
     count === 1 ? kindText(line.kind) : `${kindText(line.kind)} (${count} trades)`,
-    partyOf(line),
+    formatAccount(statement, partyOf(line)),
     line.energyWh === 0 ? '-' : kwhText(line.energyWh),
     priceText(line.priceMicroEurPerKwh),
     amount(line.valueNanoEur),

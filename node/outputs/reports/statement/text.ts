@@ -9,6 +9,8 @@ import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
   cellsOf,
+  formatAccount,
+  formatTitle,
   type Line,
   minuteText,
   notesOf,
@@ -37,7 +39,7 @@ const lineTitles = (currency: string, timeZone = 'UTC') => [
 
 /** The statement as lines of plain text. */
 export function statementLines(statement: Statement): string[] {
-  const { member, community, fromStep, toStep, lines, readings, totals } = statement;
+  const { lines, readings, totals } = statement;
   const currency = currencyOf(statement);
   const outcome = outcomeFields(statement.outcome, currency);
   const printed = printedLines(lines);
@@ -46,7 +48,7 @@ export function statementLines(statement: Statement): string[] {
     printed.map((row) => [
       String(row.line.step),
       minuteText(row.line.calendarMs, statement.timeZone),
-      ...cellsOf(row),
+      ...cellsOf(statement, row),
       String(row.line.blockHeight),
       notesOf(row.line),
     ]),
@@ -56,7 +58,7 @@ export function statementLines(statement: Statement): string[] {
     return tariff === null ? [row] : [row, `      ${partsText(tariff)}`];
   });
   return [
-    `Statement for ${member} in ${community}, steps ${fromStep} to ${toStep}`,
+    formatTitle(statement),
     ...(statement.simulated ? [SIMULATED_TEXT] : []),
     ...(outcome.length === 0 ? [] : ['', ...fieldLines(outcome)]),
     '',
@@ -136,7 +138,8 @@ const COLUMNS: readonly (readonly [string, (line: Line) => string | number | boo
  * One row per line. A step without an actual reading takes the `simulated` label of the whole statement. A step's
  * outcome is on its first row only, so that those columns can be summed.
  */
-export function statementCsv({ lines, readings, simulated }: Statement): string {
+export function statementCsv(statement: Statement): string {
+  const { lines, readings, simulated } = statement;
   const byStep = new Map(
     readings.filter(({ substituted }) => !substituted).map((reading) => [reading.step, reading.simulated]),
   );
@@ -148,6 +151,7 @@ export function statementCsv({ lines, readings, simulated }: Statement): string 
       'stepSavingNanoEur',
       'stepStandAloneNanoEur',
       'stepSharedWh',
+      'counterpartyName',
     ],
     lines.map((line, i) => {
       const outcome = lines[i - 1]?.step === line.step ? undefined : outcomes.get(line.step);
@@ -157,6 +161,7 @@ export function statementCsv({ lines, readings, simulated }: Statement): string 
         outcome?.savingNanoEur ?? null,
         outcome?.standAloneNanoEur ?? null,
         outcome?.sharedWh ?? null,
+        formatAccount(statement, line.counterparty),
       ];
     }),
   );

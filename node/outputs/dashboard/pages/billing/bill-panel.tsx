@@ -1,6 +1,7 @@
 /** One member's monthly statement, worded as on the printed page. */
 import type { Bill } from '../../../billing/statements/bills.ts';
 import { billFacts, billNotices, billRows, billTitle, dueText } from '../../../billing/statements/wording.ts';
+import { useDisplayName } from '../../app/names.ts';
 import { Panel, Table } from '../../app/parts.tsx';
 import { messages } from '../../messages.ts';
 import { Fields } from '../ledger/fields.tsx';
@@ -9,8 +10,9 @@ const scrollIntoView = (element: HTMLElement | null): void =>
   void element?.scrollIntoView({ block: 'nearest' });
 
 export function BillPanel({ bill, currency }: { bill: Bill; currency: string }) {
+  const displayName = useDisplayName();
   return (
-    <Panel title={billTitle(bill)} wide>
+    <Panel title={`${billTitle(bill)} for ${displayName(bill.member)}`} wide>
       <p ref={scrollIntoView}>
         <strong>{dueText(bill, currency)}</strong>
       </p>
