@@ -178,6 +178,7 @@ export async function advance(parts: NetworkParts, goal: Goal): Promise<void> {
 
     const genesis = buildGenesis(parts.testnet.manifest);
     const isReached = await defineGoal(genesis, await findLeader(parts), goal);
+
     // The nodes may agree on another branch than the one that reached the goal.
     do {
       await runUntil(parts, genesis, isReached);

@@ -35,6 +35,7 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
     hasFaults: () => existsSync(faultsPath(dir)),
     isPaused: (pid) => readProcessState(pid) === 'paused',
   });
+
   return {
     pacer,
     nowMs: pacer.nowMs,

@@ -70,6 +70,7 @@ function databaseFiles(folder: string): { name: string; bytes: number }[] {
   } catch {
     return [];
   }
+
   return names
     .filter((name) => /\.(?:ldb|log)$/.test(name))
     .sort()

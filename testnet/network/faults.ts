@@ -169,6 +169,7 @@ function badPartition(why: string): WattmeshError {
 export function halves({ nodes }: Manifest): string[][] {
   const miners = nodes.filter((node) => node.roles.includes('miner'));
   const others = nodes.filter((node) => !node.roles.includes('miner'));
+
   const sides: string[][] = [[], []];
   [...miners, ...others].forEach(({ name }, i) => void sides[i % 2]!.push(name));
   return sides;

@@ -153,6 +153,7 @@ function createProcessFaults(
   state: State,
 ): Pick<Injector, 'kill' | 'stop' | 'start' | 'pause' | 'resume' | 'corrupt' | 'setMining'> {
   const { testnet, report, paused, idle } = state;
+
   return {
     async kill(node) {
       prepareStop(state, node);
@@ -203,6 +204,7 @@ function createProcessFaults(
 
 function createStoredFaults(state: State): Pick<Injector, 'partition' | 'heal' | 'slow' | 'skew'> {
   const { testnet, report } = state;
+
   /** `act` stores its change before it waits for the nodes, so nobody else's change is taken for its own. */
   const track = <T>(act: () => Promise<T>): Promise<T> => {
     const before = readFaults(testnet.dir);

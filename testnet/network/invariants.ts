@@ -69,6 +69,7 @@ function listUnaccounted(
   const shown = open
     .slice(0, MAX_SHOWN)
     .map(({ transaction: { kind, id }, outcome }) => `${kind} ${id} ${outcome}`);
+
   return [
     {
       invariant: `every transaction is in the chain or ${hadRestarts ? 'somebody' : 'its owner'} hears that it expired`,
@@ -157,6 +158,7 @@ export function judgeObservation(
     const failure = violations.map(({ detail }) => detail).join('; ');
     return concludeCheck(name, { ...findings, ...mergePlaces(violations), failure });
   });
+
   const final =
     finality === null ? concludeCheck(FINALITY, { skip: 'the nodes share no tip' }) : checkFinality(finality);
 

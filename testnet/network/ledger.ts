@@ -119,6 +119,7 @@ export function createLedger(confirmationDepth: number): Ledger {
     violations: [],
     damaged: new Set(),
   };
+
   return {
     hashAt: (node, height) => state.nodes.get(node)?.chain.get(height),
     onView: (node, view) => onView(state, node, view),
@@ -161,6 +162,7 @@ function recordOf(
 function raise(state: State, hash: string, standing: Standing): void {
   const known = state.standings.get(hash);
   if (known === undefined || RANK[standing] > RANK[known]) state.standings.set(hash, standing);
+
   for (const id of state.bodies.get(hash) ?? []) {
     const record = state.transactions.get(id)!;
     if (RANK[standing] > RANK[record.best]) record.best = standing;

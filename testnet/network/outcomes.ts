@@ -39,5 +39,6 @@ export async function outcomeOf(
     if (outcome === 'unread') unknown = outcome;
     else if (outcome !== 'silent') return outcome;
   }
+
   return unknown;
 }

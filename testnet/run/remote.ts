@@ -76,6 +76,7 @@ function addPrivateTerms(served: Manifest, { community, url }: RemoteOptions): M
 
   const describe = (plan: CommunityPlan): string => JSON.stringify(copyForPublic(plan));
   if (served.community && describe(served.community) === describe(community)) return { ...served, community };
+
   throw usageError(
     `the testnet at ${url} was not created from this community file`,
     'give --community the file and data that it was created from, or omit the option',
@@ -127,8 +128,10 @@ async function isSettledBy(
     const { settlements = [], emptyRanges = [] } = block.receipts ?? {};
     if (settlements.some((line) => line.step >= step) || emptyRanges.some(({ endStep }) => endStep > step))
       return true;
+
     block = await call('chain_getBlock', { height: block.height - 1 });
   }
+
   return false;
 }
 
@@ -200,6 +203,7 @@ async function waitUntilFinal(run: FinishedRun, untilMs: number, options: Remote
     final.value,
   );
   await waitFor(catchUp, Math.min(untilMs, Date.now() + RESTART_LIMIT_MS), options);
+
   return checkThat(name, true, `by block ${final.value}`);
 }
 

@@ -58,6 +58,7 @@ function introduction(testnet: Testnet, preset: Preset, steps: number, speed: nu
 
   const { nodes } = testnet.manifest;
   const miners = nodes.filter((node) => node.roles.includes('miner')).length;
+
   return [
     `Testnet ${preset.name}: ${nodes.length} nodes, ${miners} of them ${miners === 1 ? 'a miner' : 'miners'}, ${steps} steps from ${formatStartDate(preset)}; seed ${testnet.manifest.seed}`,
     `Expected wall time: ${duration}`,
@@ -70,6 +71,7 @@ export function downLine({ stopped, killed, left, busyPorts }: DownResult): stri
   const ended = stopped + killed === 0 ? 'Nothing was running' : 'Stopped the testnet';
   const hard = killed > 0 ? ` (${killed} needed SIGKILL)` : '';
   if (left.length > 0) return `${ended}${hard}; still running: pid ${left.map(({ pid }) => pid).join(', ')}`;
+
   const ports = busyPorts.length > 0 ? `; ports still in use: ${busyPorts.join(', ')}` : '';
   return `${ended}${hard}; nothing left running${ports}.`;
 }

@@ -63,6 +63,7 @@ export function describeDevelopment(manifest: Manifest): string[] {
   if (manifest.prices !== null && manifest.nodes.filter(({ oracle }) => oracle !== null).length < 2) {
     notes.push('warning: one oracle cannot change the wholesale price; for --prices, use --miners 2 or more');
   }
+
   return notes;
 }
 

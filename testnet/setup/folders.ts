@@ -130,6 +130,7 @@ export function configOf(
 export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
   const hex = (seed: Uint8Array | null) => (seed === null ? null : toHex(seed));
   const { peer, account, meter, oracle, regulator, feeder } = keySeedsOf(manifest, node);
+
   return NodeKeys.parse({
     peer: toHex(peer),
     account: hex(account),
@@ -182,6 +183,7 @@ export async function writeDataFolders(
     const model = startsWarm(manifest, node) ? warmed[node.member!] : nodeModel(node, community);
     writeHomeModel(nodeFolder(dir, node.name), model);
   }
+
   writeFileAtomic(manifestPath(dir), `${JSON.stringify(manifest, null, 2)}\n`, {
     exclusive: true,
     mode: 0o600,

@@ -163,6 +163,7 @@ function requireSameNode(
 function writeConfig(options: MachineFolderOptions, plan: Plan, { node, root }: PlannedFolder): string[] {
   const path = dataFolder(root).config;
   const isNew = !existsSync(path);
+
   // Others can reach these machines, so they allow fault injection only if the genesis needs development mode.
   const dev = isDevelopment(plan.manifest);
   const before = isNew
@@ -230,6 +231,7 @@ async function writeFolders(
 function requireNode({ nodes }: Manifest, given: string): ManifestNode {
   const node = nodes.find(({ name }, i) => name === given || String(i) === given);
   if (node !== undefined) return node;
+
   throw new WattmeshError({
     code: 'NODE_UNKNOWN',
     message: `unknown node "${given}"`,
@@ -250,6 +252,7 @@ function requireProcess({ manifest, places }: Plan, index: number): ManifestNode
   }
 
   if (new Set(nodes.map(({ name }) => places.get(name)!.rpcPort)).size === nodes.length) return nodes;
+
   throw usageError(
     `process ${index} has ${nodes.length} nodes, so its hostname pattern needs {p}`,
     "use a pattern such as --hosts 'host-{p}', or --nodes-per-process 1",

@@ -46,6 +46,7 @@ export function hostOf(template: string, name: string, index: number, processInd
     .replaceAll('{i}', String(index))
     .replaceAll('{p}', String(processIndex));
   if (isIP(host) !== 0 || /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/i.test(host)) return host;
+
   throw usageError(
     `invalid hostname "${host}"`,
     "use a pattern such as --hosts 'n{nn}' or --hosts 'node-{i}.lan'",

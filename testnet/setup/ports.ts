@@ -58,6 +58,7 @@ async function hold(ports: readonly number[]): Promise<Map<number, Server> | num
     }
     held.set(port, server);
   }
+
   return held;
 }
 

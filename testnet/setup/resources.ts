@@ -138,6 +138,7 @@ export function fitToMachine(
 
   let light = 0;
   while (light < asked.light && fitsWithReserve(resize(light + 1), machine)) light++;
+
   const repacked = packLightNodes(asked, machine, 0);
   const advice = fitsWithReserve(repacked, machine)
     ? `use --nodes-per-process ${repacked.nodesPerProcess}`

@@ -97,6 +97,7 @@ function describeChainStages(timeline: Timeline, formats: TimelineFormats): Stag
           ...at(block),
           lines: [`in block ${block.height}, by ${formats.name(block.author)}`],
         };
+
   const final: Stage =
     status === 'final'
       ? { name: 'final', state: 'done', lines: ['its block can no longer be replaced'] }
@@ -105,6 +106,7 @@ function describeChainStages(timeline: Timeline, formats: TimelineFormats): Stag
           state: 'waiting',
           lines: [`not yet: the chain is final up to block ${finalHeight}`],
         };
+
   return [...stages, mined, final];
 }
 
@@ -116,6 +118,7 @@ function explainUnfilled(
   const [others, order] = side === 'buy' ? ['sell', 'offer'] : ['buy', 'bid'];
   const best = `the best ${order} left, at ${formats.price(bestMicroEurPerKwh ?? 0)},`;
   if (reason === null) return 'this node cannot tell why';
+
   return {
     cancelled: 'the member cancelled the order',
     'not-revealed': 'the sealed order was not revealed in time',
@@ -159,6 +162,7 @@ function describeFills({ side, clearing, deliveryFromMs }: Trade, formats: Timel
     lines.push(
       `${formats.energy(unfilled.energyWh)} not filled: ${explainUnfilled(unfilled, side, formats)}`,
     );
+
   return { name: 'filled', state: 'done', ...at(block), lines };
 }
 
@@ -202,6 +206,7 @@ function describeDelivery(
         : `the home bought ${agreed} from members in this step, so it sold the surplus again`,
     );
   }
+
   return { name, state: 'done', ...at(block), lines };
 }
 
@@ -215,6 +220,7 @@ function describeBill({ clearing, settlement }: Trade, formats: TimelineFormats)
     const notes = `${hasFees ? ', fees and bonuses included' : ''}${final ? '' : ' (not final yet)'}`;
     return `${what}: ${formats.money(amountNanoEur)}${notes}`;
   });
+
   const total = `all of the home's lines in this step: ${formats.money(settlement.stepNanoEur)}`;
   return {
     name: 'billed',
@@ -229,6 +235,7 @@ export function describeTimeline(timeline: Timeline, formats: TimelineFormats): 
   const { trade } = timeline;
   const stages = describeChainStages(timeline, formats);
   if (trade === null) return stages;
+
   return [
     ...stages,
     describeFills(trade, formats),
