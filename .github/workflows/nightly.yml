@@ -12,5 +12,5 @@ jobs:
   nightly:
     uses: ./.github/workflows/stages.yml
     with:
-      stages: '["chaos", "mutants", "fuzz", "hundred"]'
+      stages: '["advisories", "chaos", "mutants", "fuzz", "hundred"]'
       timeout-minutes: 180

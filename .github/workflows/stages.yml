@@ -33,10 +33,18 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # The checkout belongs to the runner's user, and git runs as root.
+      - run: git config --global --add safe.directory '*'
+      # With micromamba, `tools` installs Node 24, Helm, Prometheus, Ruff and mypy.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          post-cleanup: none
       # `tarball` completes dist/ and installs the package, as in a full run.
       - run: .ci/run tools install tarball "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}
+          WATTMESH_CI_STRICT: '1'
       - if: ${{ failure() }}
         uses: actions/upload-artifact@v4
         with:

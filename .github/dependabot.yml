@@ -1,0 +1,37 @@
+version: 2
+
+updates:
+  - package-ecosystem: npm
+    directories: [/, /scripts/clients]
+    schedule:
+      interval: weekly
+    # Leaves time for a compromised release to be withdrawn. Security updates do not wait.
+    cooldown:
+      default-days: 7
+    # A package joins the first group that matches it.
+    groups:
+      # These decide which blocks are valid. Read their changes: even a stricter decoder can change consensus.
+      consensus:
+        patterns:
+          - '@chainsafe/as-sha256'
+          - '@chainsafe/hashtree'
+          - '@chainsafe/persistent-merkle-tree'
+          - '@chainsafe/ssz'
+          - sodium-native
+      libp2p:
+        patterns: ['*libp2p*', '@multiformats/*']
+      others:
+        update-types: [minor, patch]
+    # Their next major versions are for Node 22 or newer.
+    ignore:
+      - dependency-name: '@types/node'
+        update-types: ['version-update:semver-major']
+      - dependency-name: '*vitest*'
+        update-types: ['version-update:semver-major']
+      - dependency-name: p-retry
+        update-types: ['version-update:semver-major']
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly

@@ -1,0 +1,50 @@
+# Alert rules for Wattmesh nodes. List this file under rule_files in prometheus.yml.
+# Scrape each community in a job of its own, whose name begins with "wattmesh".
+groups:
+  - name: wattmesh
+    rules:
+      - alert: WattmeshNodeDown
+        expr: up{job=~"wattmesh.*"} == 0
+        for: 5m
+        annotations:
+          summary: '{{ $labels.instance }} does not answer.'
+
+      # Compares the nodes of one job, so it needs at least two.
+      - alert: WattmeshNodeLagging
+        expr: max by (job) (wattmesh_chain_height) - on (job) group_right () wattmesh_chain_height > 10
+        for: 5m
+        annotations:
+          summary: '{{ $labels.instance }} is {{ $value }} blocks behind. It is catching up, cut off or on a fork.'
+
+      # The wait also covers the time until a new chain's first final block.
+      - alert: WattmeshFinalityStalled
+        expr: changes(wattmesh_chain_final_height[10m]) == 0
+        for: 30m
+        annotations:
+          summary: '{{ $labels.instance }} sees no new final blocks. Check that over two thirds of the miners run.'
+
+      - alert: WattmeshDamagedRecords
+        expr: wattmesh_chain_damaged_records > 0
+        for: 5m
+        annotations:
+          summary: '{{ $labels.instance }} has corrupt records that await repair. Check its disk and its peers.'
+
+      # Counts all peers, because a healthy light node has none in the gossip mesh of blocks.
+      - alert: WattmeshNodeIsolated
+        expr: wattmesh_peers == 0
+        for: 5m
+        annotations:
+          summary: '{{ $labels.instance }} has no peers.'
+
+      - alert: WattmeshWarning
+        expr: wattmesh_warning == 1
+        for: 5m
+        annotations:
+          summary: '{{ $labels.instance }} warns of {{ $labels.code }}. Run wattmesh doctor there.'
+
+      # The node itself warns at 10 seconds.
+      - alert: WattmeshClockDrift
+        expr: abs(wattmesh_clock_offset_seconds) > 5
+        for: 5m
+        annotations:
+          summary: 'The clock of {{ $labels.instance }} is {{ $value }} seconds off. Check its time service.'

@@ -1,0 +1,22 @@
+/** What promtool cannot know about the alert rules. `.ci/run alerts` tests their behaviour. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { METRICS } from '../../node/platform/metrics/registry.ts';
+
+const read = (path: string) => parse(readFileSync(new URL(path, import.meta.url), 'utf8'));
+const rules = read('../../docs/examples/prometheus-alerts.yml').groups.flatMap((group) => group.rules);
+
+it.each(rules)('$alert uses a metric and labels that exist', ({ expr, annotations }) => {
+  const known = { ...METRICS, up: {} };
+  const names = expr.match(/\bup\b|wattmesh_\w+/g);
+  expect(Object.keys(known)).toEqual(expect.arrayContaining(names));
+
+  for (const [, label] of annotations.summary.matchAll(/\$labels\.(\w+)/g))
+    expect(['instance', known[names[0]].label]).toContain(label);
+});
+
+it('every alert has a promtool test', () => {
+  const tested = read('alerts.test.yml').tests.flatMap((test) => test.alert_rule_test);
+  expect(tested.map(({ alertname }) => alertname)).toEqual(rules.map(({ alert }) => alert));
+});

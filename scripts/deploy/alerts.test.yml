@@ -1,0 +1,123 @@
+# For `promtool test rules`. Each test has faulty and healthy nodes, and lists every alert that may fire.
+rule_files:
+  - ../../docs/examples/prometheus-alerts.yml
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{job="wattmesh", instance="down"}
+        values: '1 0+0x10'
+      - series: up{job="wattmesh", instance="healthy"}
+        values: '1x10'
+      - series: up{job="wattmesh", instance="restarting"}
+        values: '1x7 0+0x2'
+      - series: up{job="printer", instance="other-program"}
+        values: '0+0x10'
+    alert_rule_test:
+      - alertname: WattmeshNodeDown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: down }
+            exp_annotations:
+              summary: down does not answer.
+
+  - interval: 1m
+    input_series:
+      - series: wattmesh_chain_height{job="wattmesh", instance="best"}
+        values: '474+2x10'
+      - series: wattmesh_chain_height{job="wattmesh", instance="ten-behind"}
+        values: '464+2x10'
+      - series: wattmesh_chain_height{job="wattmesh", instance="lagging"}
+        values: '463+2x10'
+      - series: wattmesh_chain_height{job="wattmesh-other", instance="younger-chain"}
+        values: '20+2x10'
+    alert_rule_test:
+      - alertname: WattmeshNodeLagging
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: lagging }
+            exp_annotations:
+              summary: lagging is 11 blocks behind. It is catching up, cut off or on a fork.
+
+  - interval: 1m
+    input_series:
+      - series: wattmesh_chain_final_height{job="wattmesh", instance="stalled"}
+        values: '1+2x4 9x40'
+      - series: wattmesh_chain_final_height{job="wattmesh", instance="healthy"}
+        values: '1+2x45'
+      - series: wattmesh_chain_final_height{job="wattmesh", instance="just-founded"}
+        values: '_x25 0+0x20'
+    alert_rule_test:
+      - alertname: WattmeshFinalityStalled
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: stalled }
+            exp_annotations:
+              summary: stalled sees no new final blocks. Check that over two thirds of the miners run.
+
+  - interval: 1m
+    input_series:
+      - series: wattmesh_chain_damaged_records{job="wattmesh", instance="damaged"}
+        values: '0 1x10'
+      - series: wattmesh_chain_damaged_records{job="wattmesh", instance="healthy"}
+        values: '0+0x10'
+      - series: wattmesh_chain_damaged_records{job="wattmesh", instance="repaired"}
+        values: '3x7 0+0x2'
+    alert_rule_test:
+      - alertname: WattmeshDamagedRecords
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: damaged }
+            exp_annotations:
+              summary: damaged has corrupt records that await repair. Check its disk and its peers.
+
+  - interval: 1m
+    input_series:
+      - series: wattmesh_peers{job="wattmesh", instance="isolated"}
+        values: '6 0+0x10'
+      - series: wattmesh_peers{job="wattmesh", instance="healthy"}
+        values: '1x10'
+      - series: wattmesh_peers{job="wattmesh", instance="starting"}
+        values: '_x9 0 0'
+    alert_rule_test:
+      - alertname: WattmeshNodeIsolated
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: isolated }
+            exp_annotations:
+              summary: isolated has no peers.
+
+  - interval: 1m
+    input_series:
+      - series: wattmesh_warning{job="wattmesh", instance="alone", code="NO_PEERS"}
+        values: '0 1x10'
+      - series: wattmesh_warning{job="wattmesh", instance="healthy", code="NO_PEERS"}
+        values: '0+0x10'
+    alert_rule_test:
+      - alertname: WattmeshWarning
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: alone, code: NO_PEERS }
+            exp_annotations:
+              summary: alone warns of NO_PEERS. Run wattmesh doctor there.
+
+  - interval: 1m
+    input_series:
+      - series: wattmesh_clock_offset_seconds{job="wattmesh", instance="fast"}
+        values: '6x10'
+      - series: wattmesh_clock_offset_seconds{job="wattmesh", instance="slow"}
+        values: '-6x10'
+      - series: wattmesh_clock_offset_seconds{job="wattmesh", instance="healthy"}
+        values: '5x10'
+      - series: wattmesh_clock_offset_seconds{job="wattmesh", instance="unmeasured"}
+        values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN'
+    alert_rule_test:
+      - alertname: WattmeshClockDrift
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: fast }
+            exp_annotations:
+              summary: The clock of fast is 6 seconds off. Check its time service.
+          - exp_labels: { job: wattmesh, instance: slow }
+            exp_annotations:
+              summary: The clock of slow is 6 seconds off. Check its time service.
