@@ -4,6 +4,7 @@ import { holdsUser } from '../platform/util/addresses.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { MAX_RUN_STEPS } from '../platform/util/time.ts';
 import { usageError } from '../platform/util/usage-error.ts';
+import { defaultDataDir } from './paths.ts';
 
 type CamelCase<Name> = Name extends `${infer Head}-${infer Rest}`
   ? CamelCase<`${Head}${Capitalize<Rest>}`>
@@ -14,6 +15,13 @@ export type ArgumentsOf<Declare extends (y: never) => unknown> =
   ReturnType<Declare> extends Argv<infer T> ? { [Name in keyof T as CamelCase<Name>]: T[Name] } : never;
 
 export const JSON_OPTION = { type: 'boolean', default: false, describe: 'Print JSON' } as const;
+
+export const LIMIT_OPTION = { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' } as const;
+
+export const OUT_FILE_OPTION = { type: 'string', describe: 'Output file (default: stdout)' } as const;
+
+export const dataDirOption = () =>
+  ({ type: 'string', describe: `Data directory (default: ${defaultDataDir()})` }) as const;
 
 export const TESTNET_DIR_OPTION = {
   type: 'string',

@@ -5,7 +5,7 @@ import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { LIMIT_OPTION, OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
 import { printLine, printNote, printResult } from '../../output.ts';
 import { CHECKPOINT_OPTION } from '../proof/options.ts';
 
@@ -15,13 +15,12 @@ function listCommand(y: Argv): Argv {
     'List on-chain predictions and their blocks, newest first',
     (options) =>
       withNodeOptions(options)
-        .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
+        .option('limit', LIMIT_OPTION)
         .option('to', { type: 'number', describe: 'Latest settled step to show' })
         .example('$0 audit list --limit 5', 'Show the last five'),
     async (args) => {
       const { client } = await connectToNode(args);
-      const to = args.to === undefined ? {} : { toStep: args.to };
-      const page = await client.call('audit_list', { ...to, limit: args.limit });
+      const page = await client.call('audit_list', { toStep: args.to, limit: args.limit });
       const { timeZone } = await nodeLocale(client);
       printResult(args.json, page, () => [
         ...tableLines(
@@ -74,8 +73,8 @@ function verifyCommand(y: Argv): Argv {
       const { client } = await connectToNode(args);
       const result = await client.call('audit_verify', {
         steps: args.steps,
-        ...(args.from === undefined ? {} : { fromStep: args.from }),
-        ...(args.to === undefined ? {} : { toStep: args.to }),
+        fromStep: args.from,
+        toStep: args.to,
       });
       printResult(args.json, result, () => [
         ...fieldLines([
@@ -115,15 +114,15 @@ function exportCommand(y: Argv): Argv {
           describe: 'Settled step after which the predictions were issued (default: latest)',
         })
         .option('member', { type: 'string', describe: 'Include only the community and this member' })
-        .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
+        .option('out', OUT_FILE_OPTION)
         .example('$0 audit export --out audit.json', 'Then: wattmesh audit verify audit.json')
         .example('$0 audit export --member p-0003 --out mine.json', 'Export one member for the latest step'),
     async (args) => {
       const { writeText } = await import('../../document-files.ts');
       const { client } = await connectToNode(args);
       const { bundle, ...result } = await client.call('audit_export', {
-        ...(args.step === undefined ? {} : { issuedStep: args.step }),
-        ...(args.member === undefined ? {} : { member: args.member }),
+        issuedStep: args.step,
+        member: args.member,
       });
       writeText(args.out, bundle);
       if (args.out === undefined) return;

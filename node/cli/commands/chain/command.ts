@@ -117,10 +117,7 @@ function verifyCommand(y: Argv): Argv {
     async (args) => {
       const timeout = Math.max(args.timeout, VERIFY_TIMEOUT_S.least);
       const { client } = await connectToNode({ ...args, timeout });
-      const range = {
-        ...(args.from === undefined ? {} : { from: args.from }),
-        ...(args.to === undefined ? {} : { to: args.to }),
-      };
+      const range = { from: args.from, to: args.to };
       const result = await client.call('chain_verify', range);
       const failure = result.firstFailure;
       printResult(args.json, result, () => [

@@ -13,7 +13,7 @@ import { priceText, timeText, withCurrency, withKwh } from '../../../outputs/rep
 import { kindText } from '../../../outputs/reports/statement/rows.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
-import { type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { LIMIT_OPTION, type NodeOptions, repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
 const MARKS = { done: '[x]', waiting: '[ ]', failed: '[!]' } as const;
@@ -88,7 +88,7 @@ export function pendingCommand(y: Argv): Argv {
     (options) =>
       withNodeOptions(options)
         .option('member', { type: 'string', describe: 'Filter by sender, such as p-0003' })
-        .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
+        .option('limit', LIMIT_OPTION)
         .example('$0 chain pending --node n03', 'Show what waits for a block at n03'),
     async (args) => {
       const { client } = await connectToNode(args);

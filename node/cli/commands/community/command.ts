@@ -5,7 +5,7 @@ import { kwhText, moneyText, priceText } from '../../../outputs/reports/format.t
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { nodeLocale } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
@@ -128,12 +128,8 @@ function kpisCommand(y: Argv): Argv {
         .example('$0 community kpis', 'Cover all steps so far')
         .example('$0 community kpis --from-step 0 --to-step 5 --json', 'Cover six steps, as JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
-      const kpis = await client.call('community_getKpis', {
-        ...(args.fromStep === undefined ? {} : { fromStep: args.fromStep }),
-        ...(args.toStep === undefined ? {} : { toStep: args.toStep }),
-      });
+      const { client } = await connectToNode(args);
+      const kpis = await client.call('community_getKpis', { fromStep: args.fromStep, toStep: args.toStep });
       const { energy, balances, meteredLocalShareBps: shareBps = null } = kpis;
       const { currency } = await nodeLocale(client);
       printResult(args.json, kpis, () =>

@@ -1,11 +1,10 @@
 /** `wattmesh config`. */
 import type { Argv } from 'yargs';
-import { JSON_OPTION } from '../../options.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { dataDirOption, JSON_OPTION } from '../../options.ts';
 
 function withConfigOptions<T>(y: Argv<T>) {
   return y
-    .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+    .option('data-dir', dataDirOption())
     .option('set', {
       type: 'string',
       array: true,

@@ -1,12 +1,9 @@
 /** `wattmesh data`: manages a node's locally stored data, for data subjects and operators. */
 import type { Argv } from 'yargs';
-import { JSON_OPTION } from '../../options.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { dataDirOption, JSON_OPTION } from '../../options.ts';
 
 function withFolder<T>(y: Argv<T>) {
-  return y
-    .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
-    .option('json', JSON_OPTION);
+  return y.option('data-dir', dataDirOption()).option('json', JSON_OPTION);
 }
 
 const load = () => import('./actions.ts');

@@ -1,7 +1,6 @@
 /** `wattmesh doctor`. */
 import type { Argv } from 'yargs';
-import { JSON_OPTION } from '../../options.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { dataDirOption, JSON_OPTION } from '../../options.ts';
 
 export function doctorCommand(y: Argv): Argv {
   return y.command(
@@ -9,7 +8,7 @@ export function doctorCommand(y: Argv): Argv {
     'Check the system and data directory, and suggest fixes',
     (options) =>
       options
-        .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option('data-dir', dataDirOption())
         .option('json', JSON_OPTION)
         .example('$0 doctor --data-dir ./node1', 'Exit code 7 if a check fails'),
     async (args) => (await import('./actions.ts')).doctor(args),

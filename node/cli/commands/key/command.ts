@@ -1,14 +1,13 @@
 /** `wattmesh key`: the keys of a data folder. Passwords come from files, descriptors or the terminal, never from arguments. */
 import type { Argv } from 'yargs';
 import { KDFS } from '../../../inputs/config/keystore.ts';
-import { JSON_OPTION } from '../../options.ts';
-import { defaultDataDir } from '../../paths.ts';
+import { dataDirOption, JSON_OPTION } from '../../options.ts';
 
 const NAMES = ['peer', 'account', 'meter', 'oracle', 'regulator', 'feeder'] as const;
 
 function withFolder<T>(y: Argv<T>) {
   return y
-    .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+    .option('data-dir', dataDirOption())
     .option('password-file', {
       type: 'string',
       describe: 'Password file for keys.json, or a descriptor such as /dev/fd/3 (default: prompt)',

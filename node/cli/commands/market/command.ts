@@ -10,8 +10,8 @@ import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
-import { checkCount, repeatNodeOptions, withNodeOptions } from '../../options.ts';
+import { connectToNode, ifSupported, listHomeNames, nodeLocale } from '../../connect.ts';
+import { checkCount, LIMIT_OPTION, repeatNodeOptions, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { marketReplayCommand } from './replay.ts';
 
@@ -33,9 +33,8 @@ function stepCommand(y: Argv): Argv {
         .example('$0 market step', 'Show the current delivery step')
         .example('$0 market step 3 --json', 'Show step 3 as JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
-      const step = await client.call('market_getStep', args.step === undefined ? {} : { step: args.step });
+      const { client } = await connectToNode(args);
+      const step = await client.call('market_getStep', { step: args.step });
       const prices = step.zonePrices.map(
         (zone) => `zone ${zone.zone}: ${priceText(zone.priceMicroEurPerKwh)}`,
       );
@@ -71,10 +70,8 @@ function bookCommand(y: Argv): Argv {
         .option('depth', { type: 'number', default: 20, describe: 'Price levels per side' })
         .example('$0 market book', 'Show bids and asks for the next step'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
-      const step = args.step === undefined ? {} : { step: args.step };
-      const book = await client.call('market_getOrderBook', { ...step, depth: args.depth });
+      const { client } = await connectToNode(args);
+      const book = await client.call('market_getOrderBook', { step: args.step, depth: args.depth });
       const rows = (side: string, levels: typeof book.bids) =>
         levels.map((level) => [
           side,
@@ -103,20 +100,14 @@ function tradesCommand(y: Argv): Argv {
         .option('step', { type: 'number', describe: 'Filter by step' })
         .option('kind', { choices: TRADE_KIND_NAMES, describe: 'Filter by tier' })
         .option('member', { type: 'string', describe: 'Filter by member, such as p-0003' })
-        .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
+        .option('limit', LIMIT_OPTION)
         .option('cursor', { type: 'string', describe: 'Pagination cursor (nextCursor of the previous page)' })
         .example('$0 market trades --limit 5', 'Show the last five')
         .example('$0 market trades --kind AUCTION --json', 'List auction trades as JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
-      const page = await client.call('market_listTrades', {
-        limit: args.limit,
-        ...(args.step === undefined ? {} : { step: args.step }),
-        ...(args.kind === undefined ? {} : { kind: args.kind }),
-        ...(args.member === undefined ? {} : { member: args.member }),
-        ...(args.cursor === undefined ? {} : { cursor: args.cursor }),
-      });
+      const { client } = await connectToNode(args);
+      const { limit, step, kind, member, cursor } = args;
+      const page = await client.call('market_listTrades', { limit, step, kind, member, cursor });
       const { currency } = await nodeLocale(client);
       const homes = await listHomeNames(client);
       printResult(args.json, page, () => [
@@ -198,8 +189,7 @@ function orderCommand(y: Argv): Argv {
       const energyWh = scaled(args.kwh, 1000, 'energy in kWh', true);
       const limitMicroEurPerKwh = scaled(args.price, 1_000_000, 'price per kWh', false);
       const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds');
-      const { findNode } = await import('../../target.ts');
-      const { client, url } = await findNode(args);
+      const { client, url } = await connectToNode(args);
       const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
 
       // Warn first: a limit in the wrong unit may get the order refused for lack of credit.
@@ -213,8 +203,7 @@ function orderCommand(y: Argv): Argv {
         });
       if (warning !== null) printNote(`warning: ${warning}`);
 
-      const step = args.step === undefined ? {} : { step: args.step };
-      const order = { side: args.side, energyWh, limitMicroEurPerKwh, ...step };
+      const order = { side: args.side, energyWh, limitMicroEurPerKwh, step: args.step };
       const submitted = await client.call('market_submitOrder', order);
       const mined = args.wait ? await waitForOrder(url, submitted.id, args.wait, waitSeconds) : null;
       const result = { ...submitted, ...mined };

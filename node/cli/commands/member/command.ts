@@ -7,7 +7,7 @@ import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { findApplicant } from '../../applicant.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
-import { JSON_OPTION, withNodeOptions } from '../../options.ts';
+import { dataDirOption, JSON_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { leaveCommand, updateCommand } from './changes.ts';
@@ -97,7 +97,7 @@ function termsCommand(y: Argv): Argv {
     'Show the prices and fees that a members-only community stated to this applicant',
     (options) =>
       options
-        .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option('data-dir', dataDirOption())
         .option('json', JSON_OPTION)
         .example('$0 member terms --data-dir ./home', 'Members see the current ones with "regulator policy"'),
     async (args) => (await import('./terms.ts')).printTerms(args.dataDir ?? defaultDataDir(), args.json),
@@ -110,7 +110,7 @@ function phoneCommand(y: Argv): Argv {
     'Open the page "My home" to phones in the home network, and print a new password for it',
     (options) =>
       options
-        .option('data-dir', { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option('data-dir', dataDirOption())
         .option('port', { type: 'number', describe: 'TCP port (default: the present one, or 8646)' })
         .option('off', { type: 'boolean', default: false, describe: 'Turn it off and delete the password' })
         .option('json', JSON_OPTION)

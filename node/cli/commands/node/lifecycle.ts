@@ -9,7 +9,7 @@ import { nodeScriptPath } from '../../../platform/files/node-script.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withDetailGroups } from '../../option-groups.ts';
-import { checkAddress, JSON_OPTION } from '../../options.ts';
+import { checkAddress, dataDirOption, JSON_OPTION } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 import { defaultDataDir } from '../../paths.ts';
 import { warningLines } from '../../warning-lines.ts';
@@ -44,7 +44,7 @@ function withInitOptions<T>(y: Argv<T>) {
   const options = withDetailGroups(y, INIT_GROUPS)
     .option('preset', { type: 'string', describe: 'Chain parameter preset (default: demo)' })
     .option('join', { type: 'string', describe: 'Address of a peer in the community to join' })
-    .option(DATA_DIR, { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+    .option(DATA_DIR, dataDirOption())
     .option('rpc-port', { type: 'number', default: 0, describe: 'JSON-RPC port (0: any free port)' })
     .option('p2p-port', { type: 'number', default: 0, describe: 'P2P port (0: any free port)' })
     .option('p2p-host', {
@@ -145,7 +145,7 @@ export function startCommand(y: Argv): Argv {
     'Run a node until interrupted',
     (options) =>
       options
-        .option(DATA_DIR, { type: 'string', describe: `Data directory (default: ${defaultDataDir()})` })
+        .option(DATA_DIR, dataDirOption())
         .option('data-dirs', {
           type: 'string',
           array: true,

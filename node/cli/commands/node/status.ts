@@ -5,6 +5,7 @@ import { displayName, type HomeNames } from '../../../chain/protocol/home-names.
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { offsetText, warningLines } from '../../warning-lines.ts';
@@ -49,8 +50,7 @@ export function statusCommand(y: Argv): Argv {
         .example('$0 status', 'Query the first reachable testnet node')
         .example('$0 status --node n03 --json', 'Query n03 and print JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client, url } = await findNode(args);
+      const { client, url } = await connectToNode(args);
       const [info, health, chain] = await Promise.all([
         client.call('node_info'),
         client.call('node_health'),
@@ -111,9 +111,7 @@ export function peersCommand(y: Argv): Argv {
         .example('$0 peers --node n03', 'Query a testnet node')
         .example('$0 peers --banned', 'Show ban reasons and expiry times'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { listHomeNames } = await import('../../connect.ts');
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       const homes = args.json ? [] : await listHomeNames(client);
 
       if (args.banned) {

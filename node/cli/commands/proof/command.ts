@@ -5,9 +5,9 @@ import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { completeFinality } from '../../../outputs/proofs/finality-pages.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { nodeLocale } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
-import { JSON_OPTION, type NodeOptions, withNodeOptions } from '../../options.ts';
+import { JSON_OPTION, type NodeOptions, OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { CHECKPOINT_OPTION } from './options.ts';
 
@@ -19,7 +19,7 @@ interface ExportOptions extends NodeOptions {
 
 function withExportOptions<T>(y: Argv<T>): Argv<T & ExportOptions> {
   return withNodeOptions(y)
-    .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
+    .option('out', OUT_FILE_OPTION)
     .option('headers', {
       type: 'number',
       default: 0,
@@ -41,16 +41,13 @@ async function reportExport(lines: string[], rows: Result<'chain_getProof'>[], o
 
 /** Requests a proof, verifies it independently of the node, and writes the file. */
 async function exportProof(args: ExportOptions, asked: ParamsInput<'chain_getProof'>): Promise<void> {
-  const [{ findNode }, { provenLines }, { requireProof }, { proofTextOf }, { writeText }] = await Promise.all(
-    [
-      import('../../target.ts'),
-      import('./verify.ts'),
-      import('../../../outputs/proofs/verify.ts'),
-      import('../../../daemon/rpc/proof-text.ts'),
-      import('../../document-files.ts'),
-    ],
-  );
-  const { client } = await findNode(args);
+  const [{ provenLines }, { requireProof }, { proofTextOf }, { writeText }] = await Promise.all([
+    import('./verify.ts'),
+    import('../../../outputs/proofs/verify.ts'),
+    import('../../../daemon/rpc/proof-text.ts'),
+    import('../../document-files.ts'),
+  ]);
+  const { client } = await connectToNode(args);
   // Older nodes reject the parameter, so the default is not sent.
   const finality = args.finality ? {} : { finality: false };
   const row = await client.call('chain_getProof', { ...asked, headers: args.headers, ...finality });
@@ -117,8 +114,7 @@ function balanceCommand(y: Argv): Argv {
           '$0 proof balance --member p-0003 --out balance.json',
           'Prove the balance at the latest final block',
         ),
-    ({ member, height, ...args }) =>
-      exportProof(args, { balance: { account: member, ...(height === undefined ? {} : { height }) } }),
+    ({ member, height, ...args }) => exportProof(args, { balance: { account: member, height } }),
   );
 }
 
@@ -141,14 +137,7 @@ function actionCommand(y: Argv): Argv {
           '$0 proof action --kind suspended-by-policy --member p-0003',
           'Select the latest matching action',
         ),
-    ({ id, kind, member, ...args }) =>
-      exportProof(args, {
-        action: {
-          ...(id === undefined ? {} : { id }),
-          ...(kind === undefined ? {} : { kind }),
-          ...(member === undefined ? {} : { member }),
-        },
-      }),
+    ({ id, kind, member, ...args }) => exportProof(args, { action: { id, kind, member } }),
   );
 }
 
@@ -159,8 +148,8 @@ function policyCommand(y: Argv): Argv {
     (options) =>
       withExportOptions(options)
         .option('height', STATE_HEIGHT)
-        .example('$0 proof policy --out policy.json', 'Prove the balance at the latest final block'),
-    ({ height, ...args }) => exportProof(args, { policy: height === undefined ? {} : { height } }),
+        .example('$0 proof policy --out policy.json', 'Prove the policy at the latest final block'),
+    ({ height, ...args }) => exportProof(args, { policy: { height } }),
   );
 }
 
@@ -174,22 +163,20 @@ function clearingCommand(y: Argv): Argv {
           type: 'number',
           describe: 'Step number (default: last cleared)',
         })
-        .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
+        .option('out', OUT_FILE_OPTION)
         .example(
           '$0 proof clearing --out clearing.json',
           'Export orders, fills and prices with their proofs',
         ),
     async (args) => {
-      const [{ findNode }, { certificateLines }, { certificateText, requireCertificate }, { writeText }] =
+      const [{ certificateLines }, { certificateText, requireCertificate }, { writeText }] =
         await Promise.all([
-          import('../../target.ts'),
           import('./verify.ts'),
           import('../../../outputs/proofs/certificate-file.ts'),
           import('../../document-files.ts'),
         ]);
-      const { client } = await findNode(args);
-      const asked = args.step === undefined ? {} : { step: args.step };
-      const answer = await client.call('market_getCertificate', asked);
+      const { client } = await connectToNode(args);
+      const answer = await client.call('market_getCertificate', { step: args.step });
       await completeFinality(client, answer.proofs);
 
       const text = certificateText(answer);

@@ -6,7 +6,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
-import { withNodeOptions } from '../../options.ts';
+import { OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { decisionsCommand } from './decisions.ts';
 
@@ -52,7 +52,7 @@ function statementCommand(y: Argv): Argv {
         .option('to-step', { type: 'number', describe: 'Last step (default: last cleared)' })
         .option('month', { type: 'string', describe: 'Final steps of a local calendar month, as YYYY-MM' })
         .option('format', { choices: FORMATS, default: 'text' as const, describe: 'Output format' })
-        .option('out', { type: 'string', describe: 'Output file (default: stdout)' })
+        .option('out', OUT_FILE_OPTION)
         .option('proofs', {
           type: 'string',
           describe: 'Write a proof of every line to this file (see "proof verify")',

@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { nodeLocale } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 
@@ -77,8 +77,7 @@ export function decisionsCommand(y: Argv): Argv {
         .example('$0 prosumer decisions --node n03', 'Query a testnet node')
         .example('$0 prosumer decisions --data-dir ./home --step 7 --json', 'Show one step as JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
+      const { client } = await connectToNode(args);
       const { step, limit } = args;
       const wanted = step === undefined ? { limit } : { fromStep: step, untilStep: step + 1, limit: 500 };
       const result = await client.call('prosumer_getDecisions', wanted);

@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import type { MinerChangeRow } from '../../../daemon/rpc/schema/authorities.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { propose, withDecreeOptions } from './transactions.ts';
@@ -57,8 +58,7 @@ function listCommand(y: Argv): Argv {
     (options) =>
       withNodeOptions(options).example('$0 regulator authorities', 'Also shows which miners are silent'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const found = await (await findNode(args)).client.call('regulator_getAuthorities', {});
+      const found = await (await connectToNode(args)).client.call('regulator_getAuthorities', {});
       printResult(args.json, found, () => authorityLines(found));
     },
   );

@@ -7,7 +7,8 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { withNodeOptions } from '../../options.ts';
+import { connectToNode } from '../../connect.ts';
+import { LIMIT_OPTION, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
 import { incentiveCommands } from './incentives.ts';
@@ -29,8 +30,7 @@ function policyCommand(y: Argv): Argv {
         .example('$0 regulator policy', 'Print as text')
         .example('$0 regulator policy --json', 'Show the field names used by "set-policy --file"'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const policy = await (await findNode(args)).client.call('regulator_getPolicy');
+      const policy = await (await connectToNode(args)).client.call('regulator_getPolicy');
       const { policyTextFields, startText } = await import('../../../daemon/rpc/policy-text.ts');
       const { latestPerStep } = await import('../../../daemon/roles/policy/schedule.ts');
       const heading = ({ fromStep, fromMs, policy: { tariff } }: (typeof policy.pending)[number]) =>
@@ -64,8 +64,7 @@ function registrationsCommand(y: Argv): Argv {
         'Then: wattmesh regulator admit REGISTRATION',
       ),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const list = await (await findNode(args)).client.call('regulator_listRegistrations');
+      const list = await (await connectToNode(args)).client.call('regulator_listRegistrations');
       printResult(args.json, list, () =>
         tableLines(
           [
@@ -104,19 +103,14 @@ function actionsCommand(y: Argv): Argv {
       withNodeOptions(options)
         .option('member', { type: 'string', describe: 'Filter by member, such as p-0003' })
         .option('kind', { choices: ACTION_KINDS, describe: 'Filter by kind' })
-        .option('limit', { type: 'number', default: 20, describe: 'Maximum rows (up to 500)' })
+        .option('limit', LIMIT_OPTION)
         .option('cursor', { type: 'string', describe: 'Pagination cursor (nextCursor of the previous page)' })
         .example('$0 regulator actions --member p-0012', 'List the actions affecting one member')
         .example('$0 regulator actions --kind suspend --json', 'Print JSON'),
     async (args) => {
-      const { findNode } = await import('../../target.ts');
-      const { client } = await findNode(args);
-      const page = await client.call('regulator_listActions', {
-        limit: args.limit,
-        ...(args.member === undefined ? {} : { member: args.member }),
-        ...(args.kind === undefined ? {} : { kind: args.kind }),
-        ...(args.cursor === undefined ? {} : { cursor: args.cursor }),
-      });
+      const { client } = await connectToNode(args);
+      const { limit, member, kind, cursor } = args;
+      const page = await client.call('regulator_listActions', { limit, member, kind, cursor });
       printResult(args.json, page, () => [
         ...page.pending.map(
           ({ kind, member, fromStep, action }) =>

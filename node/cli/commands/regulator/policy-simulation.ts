@@ -155,7 +155,7 @@ export async function simulatePolicy(args: SimulatePolicyArguments): Promise<voi
   const asked = {
     change: policyChangeOf(policy),
     fromStep: from,
-    ...(to === undefined ? {} : { toStep: to }),
+    toStep: to,
   };
   const dataDir = args['data-dir'];
   const isDown =

@@ -237,7 +237,7 @@ function setPolicyCommand(y: Argv): Argv {
     async (args) => {
       const { objective, aggregatorFeeBps, networkFeeBps, minerFeeShareBps, file, fromStep } = args;
       const change = await changeOf({ objective, aggregatorFeeBps, networkFeeBps, minerFeeShareBps, file });
-      await propose(args, { kind: 'policy', change, ...(fromStep === undefined ? {} : { fromStep }) });
+      await propose(args, { kind: 'policy', change, fromStep });
     },
   );
 }

@@ -1,13 +1,11 @@
 /** `wattmesh rpc METHOD [k=v ...]`. */
 import type { Argv } from 'yargs';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printJson } from '../../output.ts';
 
-function usage(message: string): WattmeshError {
-  return new WattmeshError({ code: 'USAGE', message, remedy: 'See: wattmesh rpc --help' });
-}
+const usage = (message: string): Error => usageError(message, 'See: wattmesh rpc --help');
 
 /**
  * Parses the value of `key=value` as JSON. Invalid JSON and numbers that do not round-trip (hashes, 64-bit sums) stay
