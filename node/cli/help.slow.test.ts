@@ -40,6 +40,7 @@ describe('help', () => {
     ['--no-color help billing', 'billing --help'],
     ['help chain block 12 --json', 'chain block --help'],
     ['help help', '--help'],
+    ['help version', '--help'],
   ])('answers "%s" like "%s"', async (line, same) => {
     expect(await run(...line.split(' '))).toEqual({ ...(await run(...same.split(' '))), code: 0 });
   });

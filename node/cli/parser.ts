@@ -85,9 +85,9 @@ function listWords(argv: readonly string[]): string[] {
   return Parser([...argv], { boolean: ['color', 'help', 'h'] })._.map(String);
 }
 
-/** Prints the help of the command that the words other than "help" name. */
+/** Prints the help of the command that `asked` names. The general help covers "help" and "version". */
 async function printHelp(asked: readonly string[]): Promise<void> {
-  const words = asked.filter((word) => word !== 'help');
+  const words = asked.filter((word) => word !== 'help' && word !== 'version');
   if (words.length === 0) return printLine(groupCommands(await (await createParser([])).getHelp()));
 
   const command = findCommand(await loadDeclarations(words[0]), words);
