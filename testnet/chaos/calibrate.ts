@@ -28,7 +28,7 @@ export function quantile(values: readonly number[], q: number): number {
   return values.length === 0 ? 0 : nearestRankQuantile(values, q);
 }
 
-function diskSyncP99Ms(dir: string): number {
+function measureSyncP99Ms(dir: string): number {
   const path = join(dir, 'calibration.tmp');
   const file = openSync(path, 'w');
   const block = Buffer.alloc(BYTES, 1);
@@ -58,7 +58,7 @@ export function startCalibration(dir: string): () => Calibration {
     lag.disable();
     // The histogram holds whole delays of a 10 ms timer.
     const timerLagP99Ms = Math.max(0, lag.percentile(99) / 1e6 - 10);
-    const diskMs = diskSyncP99Ms(dir);
+    const diskMs = measureSyncP99Ms(dir);
     const loadPerCore = loadavg()[0]! / availableParallelism();
 
     return {

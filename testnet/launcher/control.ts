@@ -65,7 +65,7 @@ export function adminCall(testnet: Testnet, name: string): RpcCall {
 }
 
 /** Shuts down a node that shares its process; the other nodes keep running. */
-async function endAlone(testnet: Testnet, name: string): Promise<ProcessRecord> {
+async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRecord> {
   const root = nodeFolder(testnet.dir, name);
   const record = readNodeProcess(testnet.dir, name);
   const running = readRunningFile(root);
@@ -88,7 +88,7 @@ async function endAlone(testnet: Testnet, name: string): Promise<ProcessRecord> 
  */
 export async function killNode(testnet: Testnet, name: string): Promise<ProcessRecord> {
   if (name !== METERS) requireNode(testnet, name);
-  if (sharersOf(testnet, name).length > 0) return endAlone(testnet, name);
+  if (sharersOf(testnet, name).length > 0) return stopSharedNode(testnet, name);
 
   const record = readNodeProcess(testnet.dir, name);
   if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunning(name);
@@ -174,9 +174,9 @@ export async function stopTestnet(testnet: Testnet, nodeGraceMs: number): Promis
   if (isSupervised) {
     signalProcess(supervisor, 'SIGTERM');
     // It stops the meters and then the nodes, each with a grace period.
-    const stubborn = await waitForExit([supervisor], metersGraceMs + graceMs + KILL_LIMIT_MS);
-    for (const record of stubborn) signalProcess(record, 'SIGKILL');
-    await waitForExit(stubborn, KILL_LIMIT_MS);
+    const survivors = await waitForExit([supervisor], metersGraceMs + graceMs + KILL_LIMIT_MS);
+    for (const record of survivors) signalProcess(record, 'SIGKILL');
+    await waitForExit(survivors, KILL_LIMIT_MS);
   }
 
   const meters = runningMeters(dir);

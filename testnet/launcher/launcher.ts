@@ -78,7 +78,7 @@ function tooSlow(name: string, root: string, limitMs: number): WattmeshError {
   });
 }
 
-async function answers(url: string): Promise<boolean> {
+async function isResponding(url: string): Promise<boolean> {
   try {
     await callOf({ url })('node_info', {});
     return true;
@@ -88,7 +88,7 @@ async function answers(url: string): Promise<boolean> {
 }
 
 /** The exit code or signal. Node.js may report it some time after the process is gone. */
-async function howItEnded(child: ChildProcess): Promise<string> {
+async function describeExit(child: ChildProcess): Promise<string> {
   if (child.exitCode === null && child.signalCode === null) {
     await Promise.race([once(child, 'exit'), delay(EXIT_NEWS_MS)]);
   }
@@ -164,12 +164,12 @@ async function waitForAnswer(
   for (;;) {
     options.signal.throwIfAborted();
     const running = readRunningFile(root);
-    if (running !== null && running.pid === record.pid && (await answers(running.url))) {
+    if (running !== null && running.pid === record.pid && (await isResponding(running.url))) {
       return { node, process: record, running };
     }
 
     if (child.exitCode !== null || child.signalCode !== null || !isRunning(record)) {
-      throw crashed(node.name, root, await howItEnded(child));
+      throw crashed(node.name, root, await describeExit(child));
     }
     if (performance.now() > endMs) throw tooSlow(node.name, root, options.startLimitMs);
     await delay(POLL_MS);
@@ -210,7 +210,7 @@ export async function startNodes(
 }
 
 /** Why a node is not ready; null if it is. */
-async function missing(url: string, peersWanted: number, height: number): Promise<string | null> {
+async function checkReadiness(url: string, peersWanted: number, height: number): Promise<string | null> {
   try {
     const call = callOf({ url });
     const [peers, info] = await Promise.all([call('net_peers', {}), call('chain_getInfo', {})]);
@@ -245,11 +245,15 @@ async function waitForNodes(
   let left = nodes;
   for (;;) {
     options.signal.throwIfAborted();
-    const lacks = await mapPool(left, PARALLEL_ASKS, ({ url }) => missing(url, peersWanted, height));
-    const laggards = left.flatMap(({ name }, i) => (lacks[i] === null ? [] : [`${name} (${lacks[i]})`]));
+    const problems = await mapPool(left, PARALLEL_ASKS, ({ url }) =>
+      checkReadiness(url, peersWanted, height),
+    );
+    const laggards = left.flatMap(({ name }, i) =>
+      problems[i] === null ? [] : [`${name} (${problems[i]})`],
+    );
 
     // Do not poll ready nodes again, to limit the load on a large testnet.
-    left = left.filter((_, i) => lacks[i] !== null);
+    left = left.filter((_, i) => problems[i] !== null);
     options.onProgress(nodes.length - laggards.length, nodes.length, what);
     if (laggards.length === 0) return;
 

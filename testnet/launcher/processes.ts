@@ -25,7 +25,7 @@ const LOCK_PREFIX = 'lock:';
 const hasProc = (): boolean => existsSync(BOOT_ID);
 const canPause = (): boolean => process.platform !== 'win32';
 
-function linuxBirth(pid: number): string | null {
+function readLinuxBirth(pid: number): string | null {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state] = fields;
@@ -41,7 +41,7 @@ function linuxBirth(pid: number): string | null {
 /** The identity of a process according to /proc; null if it has exited, is a zombie or is hidden from this user. */
 export function birthOf(pid: number): string | null {
   try {
-    return linuxBirth(pid);
+    return readLinuxBirth(pid);
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes(code)) return null;
@@ -131,11 +131,11 @@ export async function stopProcesses(records: readonly ProcessRecord[], graceMs: 
   const running = records.filter((record) => signalProcess(record, 'SIGTERM'));
   // A paused process handles SIGTERM only after it resumes.
   resumeProcesses(running);
-  const stubborn = await waitForExit(running, graceMs);
+  const survivors = await waitForExit(running, graceMs);
 
-  for (const record of stubborn) signalProcess(record, 'SIGKILL');
-  const left = await waitForExit(stubborn, 5000);
-  return { stopped: running.length - stubborn.length, killed: stubborn.length - left.length, left };
+  for (const record of survivors) signalProcess(record, 'SIGKILL');
+  const left = await waitForExit(survivors, 5000);
+  return { stopped: running.length - survivors.length, killed: survivors.length - left.length, left };
 }
 
 export interface SpawnOptions {

@@ -107,7 +107,7 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
   };
 }
 
-function rowOf({ name, roles, state, paused, pid, rpc, view }: NodeStatus): string[] {
+function formatRow({ name, roles, state, paused, pid, rpc, view }: NodeStatus): string[] {
   const shown = view === null ? null : view;
   const number = (value: number | undefined | null) =>
     value === undefined || value === null ? '-' : String(value);
@@ -150,7 +150,7 @@ export function statusLines(status: TestnetStatus, colors: Colors): string[] {
     'PID',
     'RPC',
   ];
-  const [head, ...rows] = tableLines(titles, nodes.map(rowOf));
+  const [head, ...rows] = tableLines(titles, nodes.map(formatRow));
 
   // A stopped testnet has no faults to name.
   const isFaulty = status.faults.length > 0 && nodes.some(({ state }) => state !== 'down');

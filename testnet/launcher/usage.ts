@@ -36,7 +36,7 @@ const TICKS_PER_SECOND = 100;
 const NONE: Traffic = { receivedBytes: 0, sentBytes: 0 };
 
 /** Null: the process has ended. */
-function figuresOf(pid: number): ProcessFigures | null {
+function readFigures(pid: number): ProcessFigures | null {
   if (birthOf(pid) === null) return null;
 
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
@@ -48,7 +48,7 @@ function figuresOf(pid: number): ProcessFigures | null {
   return { cpuSeconds, memoryMb: memoryKb / 1024 };
 }
 
-function groupsOf({ dir, manifest }: Testnet): RoleGroup[] {
+function groupByRole({ dir, manifest }: Testnet): RoleGroup[] {
   const running = runningNodes(dir, manifest);
   const group = (role: 'full' | 'light'): RoleGroup => {
     const isLight = role === 'light';
@@ -81,15 +81,15 @@ export async function readCounters(
   if (process.platform !== 'linux') return null;
 
   const atMs = performance.now();
-  const pids = groupsOf(testnet).flatMap((group) => group.pids);
+  const pids = groupByRole(testnet).flatMap((group) => group.pids);
   const processes = pids.flatMap((pid) => {
-    const figures = figuresOf(pid);
+    const figures = readFigures(pid);
     return figures === null ? [] : [[pid, figures] as const];
   });
 
   const traffic = await mapPool(addresses, availableParallelism(), (address) =>
     nodeCall(address)('net_traffic', {}).then(
-      (told) => [[address.name, told] as const],
+      (counters) => [[address.name, counters] as const],
       () => [],
     ),
   );
@@ -106,7 +106,7 @@ const sum = (values: readonly number[]): number => values.reduce((total, value) 
 export function usageBetween(groups: readonly RoleGroup[], before: Counters, after: Counters): Usage {
   const roles = groups.flatMap(({ role, count, pids, names }): RoleUsage[] => {
     if (pids.length === 0) return [];
-    const carried = (key: keyof Traffic) =>
+    const sumTraffic = (key: keyof Traffic) =>
       role === 'homes'
         ? null
         : sum(
@@ -125,8 +125,8 @@ export function usageBetween(groups: readonly RoleGroup[], before: Counters, aft
         processes: pids.length,
         cpuSeconds: sum(cpuSeconds),
         memoryMb: sum(pids.map((pid) => after.processes.get(pid)?.memoryMb ?? 0)),
-        receivedBytes: carried('receivedBytes'),
-        sentBytes: carried('sentBytes'),
+        receivedBytes: sumTraffic('receivedBytes'),
+        sentBytes: sumTraffic('sentBytes'),
       },
     ];
   });
@@ -140,7 +140,7 @@ export async function usageSince(
   addresses: readonly NodeAddress[],
 ): Promise<Usage | null> {
   const after = await readCounters(testnet, addresses);
-  return before === null || after === null ? null : usageBetween(groupsOf(testnet), before, after);
+  return before === null || after === null ? null : usageBetween(groupByRole(testnet), before, after);
 }
 
 const ROLE_NAMES = { full: 'full nodes', light: 'light nodes', homes: 'simulated homes' } as const;

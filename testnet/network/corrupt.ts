@@ -42,7 +42,7 @@ export function corruptFiles(
   options: { seed: bigint; count: number },
 ): Flip[] {
   const folder = join(dataFolder(nodeFolder(testnet.dir, name)).chain, 'data');
-  const files = databaseFiles(folder);
+  const files = listDatabaseFiles(folder);
   const flips = drawFlips(files, options);
   if (flips.length === 0) {
     throw new WattmeshError({
@@ -63,7 +63,7 @@ export function corruptFiles(
   return flips;
 }
 
-function databaseFiles(folder: string): { name: string; bytes: number }[] {
+function listDatabaseFiles(folder: string): { name: string; bytes: number }[] {
   let names: string[];
   try {
     names = readdirSync(folder);

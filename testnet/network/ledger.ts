@@ -124,7 +124,7 @@ export function createLedger(confirmationDepth: number): Ledger {
     hashAt: (node, height) => state.nodes.get(node)?.chain.get(height),
     onView: (node, view) => onView(state, node, view),
     onPending(transactions) {
-      for (const transaction of transactions) recordOf(state, transaction);
+      for (const transaction of transactions) ensureRecord(state, transaction);
     },
     onBody(hash, transactions) {
       state.wanted.delete(hash);
@@ -132,7 +132,7 @@ export function createLedger(confirmationDepth: number): Ledger {
         hash,
         transactions.map(({ id }) => id),
       );
-      for (const transaction of transactions) recordOf(state, transaction).blocks.add(hash);
+      for (const transaction of transactions) ensureRecord(state, transaction).blocks.add(hash);
       raise(state, hash, state.standings.get(hash) ?? 'included');
     },
     onDamage: (node) => void state.damaged.add(node),
@@ -146,13 +146,13 @@ export function createLedger(confirmationDepth: number): Ledger {
   };
 }
 
-function recordOf(
+function ensureRecord(
   { transactions }: State,
-  { id, kind, account: speaker }: SeenTransaction,
+  { id, kind, account: sender }: SeenTransaction,
 ): TransactionRecord {
   let record = transactions.get(id);
   if (record === undefined) {
-    record = { id, kind, account: speaker, best: 'pending', blocks: new Set() };
+    record = { id, kind, account: sender, best: 'pending', blocks: new Set() };
     transactions.set(id, record);
   }
   return record;
@@ -236,7 +236,7 @@ function broken(state: State, invariant: string, nodes: string[], height: number
   else if (!known.heights.includes(height)) known.heights.push(height);
 }
 
-function heldOf({ places }: State, blocks: ReadonlySet<string>): Held {
+function locateBlocks({ places }: State, blocks: ReadonlySet<string>): Held {
   const held = [...blocks].map((hash) => places.get(hash)!);
   return {
     nodes: [...new Set(held.flatMap(({ nodes }) => [...nodes]))].sort(),
@@ -261,7 +261,7 @@ function account(state: State, reference: string): Accounts | null {
     blocks: state.standings.size,
   };
 
-  for (const { id, kind, account: speaker, best, blocks } of state.transactions.values()) {
+  for (const { id, kind, account: sender, best, blocks } of state.transactions.values()) {
     const isIn = [...blocks].some((hash) => main.has(hash));
     if (best === 'final') accounts.final++;
     if (RANK[best] >= RANK.confirmed) accounts.confirmed++;
@@ -270,10 +270,10 @@ function account(state: State, reference: string): Accounts | null {
       continue;
     }
 
-    const held = heldOf(state, blocks);
+    const held = locateBlocks(state, blocks);
     if (best === 'final') accounts.finalLost.push({ id, ...held });
     if (RANK[best] >= RANK.confirmed) accounts.confirmedLost.push({ id, ...held });
-    accounts.outside.push({ id, kind, account: speaker, wasIncluded: blocks.size > 0, ...held });
+    accounts.outside.push({ id, kind, account: sender, wasIncluded: blocks.size > 0, ...held });
   }
 
   return accounts;

@@ -29,7 +29,7 @@ export function joined(views: readonly TipView[], reference: readonly BlockRef[]
   return new Set(views.filter(follows).map(({ name }) => name));
 }
 
-async function lastBlocks({ url }: NodeAddress, limit: number): Promise<BlockRef[]> {
+async function fetchLastBlocks({ url }: NodeAddress, limit: number): Promise<BlockRef[]> {
   try {
     const { items } = await callOf({ url, timeoutMs: ANSWER_LIMIT_MS })('chain_getHeaders', {
       limit,
@@ -66,14 +66,14 @@ export async function waitForOneTip(
     if (wanted.length === 0) return { times, missing: [], top: null };
 
     const views = await Promise.all(
-      all.map(async (address) => ({ name: address.name, blocks: await lastBlocks(address, 2) })),
+      all.map(async (address) => ({ name: address.name, blocks: await fetchLastBlocks(address, 2) })),
     );
     const highest = views.reduce((best, view) =>
       (view.blocks[0]?.height ?? -1) > (best.blocks[0]?.height ?? -1) ? view : best,
     );
 
     const source = all.find(({ name }) => name === highest.name)!;
-    const reference = highest.blocks.length === 0 ? [] : await lastBlocks(source, REFERENCE_BLOCKS);
+    const reference = highest.blocks.length === 0 ? [] : await fetchLastBlocks(source, REFERENCE_BLOCKS);
     const inside = joined(views, reference);
 
     // Measured after the responses: a slow response counts towards the node's time.

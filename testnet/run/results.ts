@@ -153,7 +153,7 @@ export async function judge(run: FinishedRun, ending: Ending): Promise<Summary> 
 
   const { data, verification } = evidence;
   const nodes = verification.nodes.map(({ isRead: _, finalHeight: __, ...node }) => node);
-  const { kpis, ...findings } = await findingsOf(run, books);
+  const { kpis, ...findings } = await collectFindings(run, books);
   const { mined, stale, propagationMs } = measureMining(evidence);
 
   const summary = summarise({
@@ -178,7 +178,7 @@ export async function judge(run: FinishedRun, ending: Ending): Promise<Summary> 
 }
 
 /** The run's results for its members. */
-async function findingsOf(
+async function collectFindings(
   run: FinishedRun,
   { genesis, nodes, data, flowsOf, audit, callAt }: Books,
 ): Promise<

@@ -48,7 +48,7 @@ async function stopMining(testnet: Testnet): Promise<string[]> {
   return (await Promise.all(notes)).flat();
 }
 
-function introduction(testnet: Testnet, preset: Preset, steps: number, speed: number | undefined): string[] {
+function describeRun(testnet: Testnet, preset: Preset, steps: number, speed: number | undefined): string[] {
   const minutes = estimateWallMs(testnet.manifest, steps, speed) / 60_000;
   const least = Math.max(1, Math.round(minutes));
   const duration =
@@ -88,7 +88,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
   const { speed } = options;
   const preset = presetOf(testnet.manifest);
   const steps = options.steps ?? preset.steps;
-  for (const line of introduction(testnet, preset, steps, speed)) output.line(line);
+  for (const line of describeRun(testnet, preset, steps, speed)) output.line(line);
 
   const start: StartOptions = {
     ...options.start,

@@ -44,7 +44,7 @@ export interface Watch {
   measureEffect?: ((manifest: Manifest) => Promise<PolicyEffect | null>) | undefined;
 }
 
-function frameOf(watch: Watch, view: TestnetView): ViewFrame {
+function buildFrame(watch: Watch, view: TestnetView): ViewFrame {
   const { testnet, preset, steps } = watch;
   const totalMs = expectedMs(preset, steps);
   const clockMs = view.community?.marketClockMs ?? testnet.manifest.timeMs;
@@ -114,7 +114,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
     // Read before the nodes' heights, so that those cover the policy's last transactions.
     const isDecided = hasPolicy && (await askPolicyComplete(watch));
     const view = await poll({ finalHeight: firstFinalMs === null ? null : settled });
-    output.frame(frameOf(watch, view));
+    output.frame(buildFrame(watch, view));
 
     const finals = view.nodes.flatMap((node) => (node.up === null ? [] : [node.up.finalHeight]));
     const isDelivered = (view.community?.step ?? steps) >= steps;

@@ -107,21 +107,21 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   const { dataDir, timeMs, config = null, community } = options;
   const stored = readManifest(dataDir);
   const genesis = readStoredGenesis(dataDir);
-  const held = stored ?? (genesis && (await planEarlierFolder(options, genesis)));
+  const existing = stored ?? (genesis && (await planEarlierFolder(options, genesis)));
 
   // An existing folder keeps what the options leave open, since the defaults differ between releases.
   const newest = presetOf({ preset: choosePreset(options), config, community: community?.plan }).protocol;
-  const protocol = options.protocol ?? Math.min(newest, held?.protocol ?? newest);
-  const warmUpDays = options.warmUpDays ?? (held ? (held.warmUpDays ?? 0) : undefined);
-  const protectMembers = options.protectMembers ?? (held ? (held.protectMembers ?? true) : undefined);
-  const keepsCalendar = held?.prices != null && held.date === undefined;
+  const protocol = options.protocol ?? Math.min(newest, existing?.protocol ?? newest);
+  const warmUpDays = options.warmUpDays ?? (existing ? (existing.warmUpDays ?? 0) : undefined);
+  const protectMembers = options.protectMembers ?? (existing ? (existing.protectMembers ?? true) : undefined);
+  const keepsCalendar = existing?.prices != null && existing.date === undefined;
 
   const manifest = await planTestnet(
     { ...options, warmUpDays, protectMembers },
     { timeMs, protocol, keepsCalendar },
   );
   const places = placeNodes(manifest, options);
-  if (held === null) return { manifest, places };
+  if (existing === null) return { manifest, places };
 
   const list = (testnet: Manifest) => ({
     ...listSettings(testnet),
@@ -131,7 +131,7 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
     ...(!(isProcess && stored) && { '--nodes-per-process': undefined }),
   });
 
-  const changes = describeChanges(list(held), list(manifest));
+  const changes = describeChanges(list(existing), list(manifest));
   const chainName = genesis && new TextDecoder().decode(genesis.name);
   if (!stored && chainName !== chainNameOf(manifest)) changes.push(`--preset or --seed (chain ${chainName})`);
   if (changes.length > 0) throw inUse(dataDir, `was created with another ${changes.join(', ')}`);

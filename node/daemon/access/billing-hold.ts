@@ -30,7 +30,7 @@ interface BillingHold {
   readonly remedy: string;
 }
 
-function holdOf(chain: Chain, closed: readonly string[], keptMonths: number): BillingHold {
+function computeHold(chain: Chain, closed: readonly string[], keptMonths: number): BillingHold {
   const { genesis } = chain.rules;
   const { timeZone } = localeOf(chain.execution(chain.tip()).state.policy());
   const monthOf = (step: number) => localDateAt(calendarMs(genesis, step), timeZone).slice(0, 7);
@@ -73,7 +73,7 @@ export function billingHold({ config, dataDir, regulator, core }: BillingNode): 
     return { fromMs: Number.NEGATIVE_INFINITY, reason, remedy: `make ${folder} readable` };
   }
 
-  return holdOf(core.chain, closed, keepClosedMonths);
+  return computeHold(core.chain, closed, keepClosedMonths);
 }
 
 /** Explains why the node stores blocks that `chain.keepBlocks` alone would prune. */

@@ -84,7 +84,7 @@ async function verify(
   };
 }
 
-async function exported(
+async function exportBundle(
   queries: Queries,
   { issuedStep, member }: Params<'audit_export'>,
 ): Promise<Result<'audit_export'>> {
@@ -117,6 +117,6 @@ export function auditHandlers(queries: Queries): AuditHandlers {
   return {
     audit_list: (params) => list(queries, params),
     audit_verify: (params) => verify(queries, params),
-    audit_export: (params) => exported(queries, params),
+    audit_export: (params) => exportBundle(queries, params),
   };
 }

@@ -44,7 +44,7 @@ export async function getCertificate(
   const parts = partsOf(after.state, step);
   const { trades } = receipts;
   const { orders, ...certificate } = certifyStep({ clearing, trades, ...parts });
-  const proofs = [...ofReceipts(cleared), ...ofState(after, parts, step)];
+  const proofs = [...proveClearing(cleared), ...proveParts(after, parts, step)];
 
   // The finality proofs of two blocks share one response.
   const maxFinalityHeaders = MAX_FINALITY_HEADERS / 2;
@@ -100,7 +100,7 @@ function partsOf(state: StateStore, step: number) {
   };
 }
 
-function ofReceipts({ node, receipts, index }: Cleared): Proven[] {
+function proveClearing({ node, receipts, index }: Cleared): Proven[] {
   const wanted = [
     { subject: 'clearing', index, encoded: encode(ClearingReceipt, receipts.clearings[index]!) },
     { subject: 'trades', index: 0, encoded: encode(Receipts.fields.trades, receipts.trades) },
@@ -110,7 +110,7 @@ function ofReceipts({ node, receipts, index }: Cleared): Proven[] {
   return wanted.map(({ subject, encoded }, i) => ({ subject, node, encoded, proof: proofs[i]! }));
 }
 
-function ofState(
+function proveParts(
   { node, state }: { node: HeaderNode; state: StateStore },
   { book, members, policy, market }: ReturnType<typeof partsOf>,
   step: number,

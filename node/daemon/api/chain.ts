@@ -71,7 +71,7 @@ function countAuthors(chain: Chain, finalityDepth: number): AuthorCounts {
   return counts;
 }
 
-function finalityOf(access: NodeAccess): Info['finality'] {
+function describeFinality(access: NodeAccess): Info['finality'] {
   const { chain } = access.core;
   const depth = genesisOf(access).params.finalityDepth;
   const quorum = quorumOf(chain.miners(chain.tip()).length);
@@ -86,7 +86,7 @@ function meanBlockMs(tip: HeaderNode): number | null {
   return Math.round((tip.timestampMs - from.timestampMs) / (tip.height - from.height));
 }
 
-function infoOf(access: NodeAccess): Info {
+function getInfo(access: NodeAccess): Info {
   const { chain } = access.core;
   const tip = chain.tip();
   const final = chain.finalOnDisk();
@@ -103,7 +103,7 @@ function infoOf(access: NodeAccess): Info {
     stateRoot: toHex(tip.signed.header.body.stateRoot),
     finalHeight: final.height,
     finalHash: final.idHex,
-    finality: finalityOf(access),
+    finality: describeFinality(access),
     work: numberToHex(tip.work),
     targetHex: targetToHex(tip.target),
     leadingZeros: leadingZeros(tip.idHex),
@@ -161,7 +161,7 @@ async function getBlock(
 }
 
 /** A page of the current main chain, no lower than height `lowest`. */
-function pageOf(
+function listPage(
   access: NodeAccess,
   { from, limit, order }: Params<'chain_getBlocks'> & { from: number | undefined },
   lowest: number,
@@ -250,14 +250,14 @@ function createVerify(access: NodeAccess): RpcHandlers['chain_verify'] {
 export function chainHandlers(queries: Queries): ChainHandlers {
   const { access } = queries;
   return {
-    chain_getInfo: () => infoOf(access),
+    chain_getInfo: () => getInfo(access),
     chain_getBlock: (params) => getBlock(queries, params),
     async chain_getBlocks(params) {
       const { chain } = access.core;
       const from = resolveHeight(chain, params.from);
       if (from !== undefined) requireKept(chain, from);
 
-      const { nodes, nextFrom } = pageOf(access, { ...params, from }, firstKept(chain));
+      const { nodes, nextFrom } = listPage(access, { ...params, from }, firstKept(chain));
       const at = asOf(access);
       const items = [];
       for (const node of nodes) items.push(await readSummary(queries, node));
@@ -271,7 +271,7 @@ export function chainHandlers(queries: Queries): ChainHandlers {
       const first = isGenesisOnly ? 0 : chain.firstHeader();
       if (from !== undefined && from < first) requireKept(chain, Math.max(1, from));
 
-      const { nodes, nextFrom } = pageOf(access, { ...params, from }, first);
+      const { nodes, nextFrom } = listPage(access, { ...params, from }, first);
       return { items: nodes.map(headerOf), nextFrom, asOf: asOf(access) };
     },
     chain_getReorgs: ({ limit }) =>

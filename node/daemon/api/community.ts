@@ -21,7 +21,7 @@ type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis' | 'community_getO
 type Kpis = Result<'community_getKpis'>;
 
 /** Totals of a range of steps; the residual covers those that are settled. */
-async function totalsOf(view: View, fromStep: number, toStep: number) {
+async function sumSteps(view: View, fromStep: number, toStep: number) {
   const start = await view.boundary(fromStep);
   const until = async (step: number) => combine((await view.boundary(step)).sums, start.sums, -1);
   const sums = await until(toStep + 1);
@@ -48,7 +48,7 @@ function communityPrice({ purchasedWh, paidNanoEur }: Totals): number | null {
   return purchasedWh === 0 ? null : Number(floorDiv(paidNanoEur, BigInt(purchasedWh)));
 }
 
-function balancesOf(state: StateStore): Kpis['balances'] {
+function readBalances(state: StateStore): Kpis['balances'] {
   const system = (account: number) => {
     const { creditNanoEur, debitNanoEur } = state.systemBalance(account);
     return moneyToJson(creditNanoEur - debitNanoEur);
@@ -100,7 +100,7 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
       const { nextToSettle } = state.market();
       const { fromStep, toStep } = clampToStoredSteps(view, params);
       const blocks = await blocksPerMiner(access, view, params);
-      const { totals, netImportWh, outcome, residualWh } = await totalsOf(view, fromStep, toStep);
+      const { totals, netImportWh, outcome, residualWh } = await sumSteps(view, fromStep, toStep);
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
 
       return {
@@ -120,7 +120,7 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
         feesNanoEur: moneyToJson(totals.feesNanoEur),
         bonusesNanoEur: moneyToJson(totals.bonusesNanoEur),
         penaltiesNanoEur: moneyToJson(totals.penaltiesNanoEur),
-        balances: balancesOf(state),
+        balances: readBalances(state),
         blocksPerMiner: blocks,
         asOf: view.asOf,
       };

@@ -53,7 +53,7 @@ function cut<T extends { readonly step: number }>(
   return { items, complete: wanted.length <= limit };
 }
 
-function decisionsOf(access: NodeAccess, params: Params<'prosumer_getDecisions'>): Decisions {
+function getDecisions(access: NodeAccess, params: Params<'prosumer_getDecisions'>): Decisions {
   const { agent } = access;
   if (agent === null) {
     throw new WattmeshError({
@@ -75,5 +75,5 @@ function decisionsOf(access: NodeAccess, params: Params<'prosumer_getDecisions'>
 }
 
 export function decisionHandlers({ access }: Queries): DecisionHandlers {
-  return { prosumer_getDecisions: (params) => decisionsOf(access, params) };
+  return { prosumer_getDecisions: (params) => getDecisions(access, params) };
 }

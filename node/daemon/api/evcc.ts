@@ -56,7 +56,7 @@ export function openingWholesale(genesis: Genesis, state: StateStore): number {
  * without a scheduled policy, its model is extrapolated: the tariff at the expected wholesale price, times the usual
  * share paid. Exports use the tariff's feed-in price.
  */
-function stepForecast(genesis: Genesis, state: StateStore, first: number, count: number): EffectivePrices[] {
+function forecastSteps(genesis: Genesis, state: StateStore, first: number, count: number): EffectivePrices[] {
   const { params } = genesis;
   const rows = state.priceRows();
   const ring = ringLength(params, params.prediction.windowDays);
@@ -95,7 +95,7 @@ function stepForecast(genesis: Genesis, state: StateStore, first: number, count:
 type StepPrices = (first: number, count: number) => readonly EffectivePrices[] | null;
 
 /** Quarter-hours from the one that contains `nowMs` (community calendar); empty without prices. */
-function slotsOf(genesis: Genesis, nowMs: number, horizonMs: number, pricesOf: StepPrices): PriceSlot[] {
+function buildSlots(genesis: Genesis, nowMs: number, horizonMs: number, pricesOf: StepPrices): PriceSlot[] {
   const { calendarStartMs, stepNominalMs } = genesis.params;
   const stepOf = (utcMs: number) => Math.floor((utcMs - calendarStartMs) / stepNominalMs);
   const timestamp = (utcMs: number) => new Date(utcMs).toISOString().replace('.000', '');
@@ -134,7 +134,7 @@ function agentPrices(agent: PricingAgent, first: number, count: number): Effecti
 
 /** The prices that the member's agent plans with, for a day; empty before it has any. */
 export function memberForecast(genesis: Genesis, agent: PricingAgent, nowMs: number): PriceSlot[] {
-  return slotsOf(genesis, nowMs, DAY_MS, (first, count) => agentPrices(agent, first, count));
+  return buildSlots(genesis, nowMs, DAY_MS, (first, count) => agentPrices(agent, first, count));
 }
 
 /** The agent's prices if it has any, otherwise the community's. The latter throw LIGHT_DISABLED on a light node. */
@@ -145,8 +145,8 @@ export function evccRates(
   { tariff = 'grid', agent = null }: { tariff?: 'grid' | 'feedin'; agent?: PricingAgent } = {},
 ): EvccRate[] {
   const pricesOf: StepPrices = (first, count) =>
-    agentPrices(agent, first, count) ?? stepForecast(genesis, state, first, count);
-  return slotsOf(genesis, nowMs, HORIZON_MS, pricesOf).map((slot) => ({
+    agentPrices(agent, first, count) ?? forecastSteps(genesis, state, first, count);
+  return buildSlots(genesis, nowMs, HORIZON_MS, pricesOf).map((slot) => ({
     start: slot.start,
     end: slot.end,
     value: tariff === 'grid' ? slot.import : slot.export,

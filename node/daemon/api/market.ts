@@ -34,7 +34,7 @@ type MarketHandlers = Pick<
 type Level = Result<'market_getOrderBook'>['bids'][number];
 
 /** Orders of one side by price, best first: bids from the highest, asks from the lowest. */
-function levelsOf(orders: readonly OrderEntry[], side: number): Level[] {
+function groupByPrice(orders: readonly OrderEntry[], side: number): Level[] {
   const levels = new Map<number, Level>();
   for (const order of orders) {
     if (order.side !== side || order.energyWh === 0) continue;
@@ -77,7 +77,7 @@ function ownOrders(access: NodeAccess, account: number, step: number): OwnOrder[
 }
 
 /** The last open step in which the member has no order on the opposite side; its window closes latest. */
-function openStep(access: NodeAccess, account: number, side: number): number {
+function chooseStep(access: NodeAccess, account: number, side: number): number {
   const genesis = genesisOf(access);
   const clockMs = access.core.clockMs();
   const { first, end } = openSteps(genesis, clockMs);
@@ -92,7 +92,7 @@ function openStep(access: NodeAccess, account: number, side: number): number {
 }
 
 /** The lowest sequence number unused on chain and in the mempool. 0, which the household agent uses, comes last. */
-function freeSequence(access: NodeAccess, account: number, step: number): number {
+function findFreeSequence(access: NodeAccess, account: number, step: number): number {
   const { orderQuota } = genesisOf(access).params;
   const taken = new Set(ownOrders(access, account, step).map((order) => order.sequence));
   for (let sequence = 1; sequence < orderQuota; sequence++) if (!taken.has(sequence)) return sequence;
@@ -129,8 +129,8 @@ async function submitOrder(
 
   const { energyWh, limitMicroEurPerKwh } = given;
   const side = given.side === 'buy' ? BID : ASK;
-  const step = given.step ?? openStep(access, account, side);
-  const sequence = freeSequence(access, account, step);
+  const step = given.step ?? chooseStep(access, account, side);
+  const sequence = findFreeSequence(access, account, step);
 
   const payload = { side, energyWh, limitMicroEurPerKwh };
   const order = createBody({ kind: 'order', step, account, sequence, payload });
@@ -155,8 +155,8 @@ export function marketHandlers(queries: Queries): MarketHandlers {
       const orders = state.orders(wanted);
       return {
         step: wanted,
-        bids: levelsOf(orders, BID).slice(0, depth),
-        asks: levelsOf(orders, ASK).slice(0, depth),
+        bids: groupByPrice(orders, BID).slice(0, depth),
+        asks: groupByPrice(orders, ASK).slice(0, depth),
         asOf: asOf(access),
       };
     },

@@ -63,7 +63,7 @@ async function appeal(
   return { ...(await sendSigned(access, { body, signer, duplicate })), member: accountName(account) };
 }
 
-function statusOf(access: NodeAccess): Result<'member_status'> {
+function getStatus(access: NodeAccess): Result<'member_status'> {
   const state = tipState(access);
   const key = access.signer?.publicKey ?? null;
   const unknown = {
@@ -95,10 +95,10 @@ function statusOf(access: NodeAccess): Result<'member_status'> {
   }
 
   if (key === null) return unknown;
-  const waits = waitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
-  if (waits !== undefined) {
-    const registrationUntilStep = waits.step + REGISTRATION_STEPS;
-    return { ...unknown, status: 'registered', registration: toHex(waits.id), registrationUntilStep };
+  const waiting = waitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
+  if (waiting !== undefined) {
+    const registrationUntilStep = waiting.step + REGISTRATION_STEPS;
+    return { ...unknown, status: 'registered', registration: toHex(waiting.id), registrationUntilStep };
   }
 
   const sent = submittedRegistration(access.core, key);
@@ -107,7 +107,7 @@ function statusOf(access: NodeAccess): Result<'member_status'> {
 
 export function memberHandlers({ access }: Queries): MemberHandlers {
   return {
-    member_status: () => statusOf(access),
+    member_status: () => getStatus(access),
     member_register: () => register(access),
     member_appeal: (params) => appeal(access, params),
   };

@@ -90,7 +90,7 @@ export function meterStatus(access: NodeAccess, account: number): Result<'member
 }
 
 /** The member's first unbilled step; null while it is a member. Throws HISTORY_NOT_KEPT. */
-async function departedAt(queries: Queries, account: number): Promise<number | null> {
+async function findDeparture(queries: Queries, account: number): Promise<number | null> {
   const { status } = tipState(queries.access).member(account);
   if (status === STATUS.active) return null;
 
@@ -117,7 +117,7 @@ export async function priceFinalReading(
   const { access } = queries;
   const index = accountOf(access, params.member);
   const member = accountName(index);
-  const untilStep = index < tipState(access).memberCount() ? await departedAt(queries, index) : null;
+  const untilStep = index < tipState(access).memberCount() ? await findDeparture(queries, index) : null;
   const state = tipState(access);
   if (untilStep === null || state.market().nextToSettle < untilStep) {
     throw invalid(

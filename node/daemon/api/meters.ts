@@ -24,7 +24,7 @@ export function percentile99(values: readonly number[]): number | null {
   return Math.ceil(nearestRankQuantile(values, 0.99));
 }
 
-function listed(metering: Metering) {
+function listMeters(metering: Metering) {
   return metering.gateway.meters.map((meter) => {
     const { meterId, map } = meter;
     const latest = metering.store.latest(meterId);
@@ -76,7 +76,7 @@ export function meterHandlers({ access }: Queries): MeterHandlers {
       return {
         broker: metering.url,
         isConnected: metering.isConnected(),
-        meters: listed(metering),
+        meters: listMeters(metering),
         outcomes: metering.store.counters(),
         syncP99Ms: percentile99(metering.store.syncMs()),
       };

@@ -42,7 +42,7 @@ function noPrediction(message: string): Error {
 }
 
 /** The newest `IssuedPrediction` and an account's prediction in it. Throws PREDICTION_NOT_FOUND. */
-async function newest(
+async function requireNewest(
   queries: Queries,
   account: number,
 ): Promise<{ issue: IssuedPrediction; prediction: Prediction }> {
@@ -72,7 +72,7 @@ async function getCurrent(
   { member }: Params<'price_getCurrent'>,
 ): Promise<Result<'price_getCurrent'>> {
   const account = accountAsked(queries, member);
-  const latest = await newest(queries, account);
+  const latest = await requireNewest(queries, account);
 
   const step = Math.max(0, deliveringStep(queries.access));
   // A chain's first steps have no prediction: fall back to the first target.
@@ -114,7 +114,7 @@ async function findTarget(
 }
 
 /** As `findTarget`. Throws PREDICTION_NOT_FOUND. */
-async function targetOf(
+async function requireTarget(
   queries: Queries,
   account: number,
   wanted: Wanted,
@@ -132,7 +132,7 @@ async function getForecast(
   { member, cheapest }: Params<'price_getForecast'>,
 ): Promise<Result<'price_getForecast'>> {
   const account = accountAsked(queries, member);
-  const { prediction } = await newest(queries, account);
+  const { prediction } = await requireNewest(queries, account);
   const points = prediction.pricesMicroEurPerKwh.map((_, i) => pointOf(queries, prediction, i));
   const ascending = [...points].sort(
     (a, b) => a.priceMicroEurPerKwh - b.priceMicroEurPerKwh || a.step - b.step,
@@ -289,7 +289,7 @@ async function explain(
   { member, step, issuedStep }: Params<'price_explain'>,
 ): Promise<Result<'price_explain'>> {
   const account = accountAsked(queries, member);
-  const { issue, prediction, i } = await targetOf(queries, account, { step, issuedStep });
+  const { issue, prediction, i } = await requireTarget(queries, account, { step, issuedStep });
   const { inputs, node } = issue;
   const { params } = genesisOf(queries.access);
 

@@ -76,12 +76,12 @@ export function proofRow(
 }
 
 function prove(queries: Queries, asked: Asked): Promise<Proven> | Proven {
-  if (asked.tradeId !== undefined) return ofTrade(queries, asked.tradeId);
-  if (asked.transactionId !== undefined) return ofTransaction(queries, asked.transactionId);
-  if (asked.settlement !== undefined) return ofSettlement(queries, asked.settlement);
-  if (asked.balance !== undefined) return ofBalance(queries, asked.balance);
-  if (asked.action !== undefined) return ofAction(queries, asked.action);
-  return ofPolicy(queries, asked.policy!);
+  if (asked.tradeId !== undefined) return proveTrade(queries, asked.tradeId);
+  if (asked.transactionId !== undefined) return proveInclusion(queries, asked.transactionId);
+  if (asked.settlement !== undefined) return proveSettlement(queries, asked.settlement);
+  if (asked.balance !== undefined) return proveBalance(queries, asked.balance);
+  if (asked.action !== undefined) return proveAction(queries, asked.action);
+  return provePolicy(queries, asked.policy!);
 }
 
 /** Up to `count` headers following a main-chain block. */
@@ -140,7 +140,7 @@ export function getFinality(
   return { finality: encodeFinality(page.proof), lastHeight: page.lastHeight, isComplete: page.isComplete };
 }
 
-async function ofTrade(queries: Queries, id: string): Promise<Proven> {
+async function proveTrade(queries: Queries, id: string): Promise<Proven> {
   const found = await findTrade(queries, id);
   if (found === null) {
     throw notFound('TRADE', `trade ${id} not found on the main chain`, 'market_listTrades lists the ids');
@@ -156,7 +156,7 @@ async function ofTrade(queries: Queries, id: string): Promise<Proven> {
   };
 }
 
-async function ofTransaction(queries: Queries, id: string): Promise<Proven> {
+async function proveInclusion(queries: Queries, id: string): Promise<Proven> {
   const found = await findIncluded(queries, id);
   if (found === null) {
     requireWholeChain(queries.access.core.chain, `transaction ${id}`);
@@ -172,7 +172,7 @@ async function ofTransaction(queries: Queries, id: string): Promise<Proven> {
   };
 }
 
-async function ofSettlement(
+async function proveSettlement(
   queries: Queries,
   { step, member }: NonNullable<Asked['settlement']>,
 ): Promise<Proven> {
@@ -200,7 +200,7 @@ async function ofSettlement(
   };
 }
 
-async function ofAction(queries: Queries, given: NonNullable<Asked['action']>): Promise<Proven> {
+async function proveAction(queries: Queries, given: NonNullable<Asked['action']>): Promise<Proven> {
   const { access, walk } = queries;
   const member = given.member === undefined ? null : accountOf(access, given.member);
   const id = given.id === undefined ? null : fromHex(given.id)!;
@@ -253,7 +253,7 @@ function stateNode({ access }: Queries, height: NamedHeight | undefined): Header
   );
 }
 
-function ofBalance(queries: Queries, { account: name, height }: NonNullable<Asked['balance']>): Proven {
+function proveBalance(queries: Queries, { account: name, height }: NonNullable<Asked['balance']>): Proven {
   const { chain } = queries.access.core;
   const node = stateNode(queries, height);
   const account = accountOf(queries.access, name);
@@ -274,7 +274,7 @@ function ofBalance(queries: Queries, { account: name, height }: NonNullable<Aske
   return { subject, node, encoded: encode(Account, state.account(account)), proof };
 }
 
-function ofPolicy(queries: Queries, { height }: NonNullable<Asked['policy']>): Proven {
+function provePolicy(queries: Queries, { height }: NonNullable<Asked['policy']>): Proven {
   const node = stateNode(queries, height);
   const { state } = queries.access.core.chain.execution(node);
   const proof = proveState(node.signed.header, state.tree(), { subject: 'policy', index: 0 });

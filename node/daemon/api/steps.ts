@@ -53,7 +53,7 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
   const market = state.market();
   const openOrders = state.orders(step).filter((order) => order.energyWh > 0).length;
   const phase = phaseOf(access, step);
-  const { totals, clearing, feederCheck, settled } = await totalsOf(access, step);
+  const { totals, clearing, feederCheck, settled } = await sumStep(access, step);
   const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
 
   return {
@@ -78,7 +78,7 @@ export async function stepStateOf(access: NodeAccess, step: number): Promise<Ste
   };
 }
 
-async function totalsOf(access: NodeAccess, step: number) {
+async function sumStep(access: NodeAccess, step: number) {
   const queries = queriesOf(access);
   const { walk } = queries;
   const view = await openView(queries);

@@ -46,12 +46,12 @@ export function decodeCursor(queries: Queries, cursor: string): Position {
 export async function listTrades(queries: Queries, filter: Filter): Promise<Page> {
   const { access, walk } = queries;
   const start = filter.cursor === undefined ? null : decodeCursor(queries, filter.cursor);
-  const matches = matcher(queries, filter);
+  const matches = createMatcher(queries, filter);
   const isAscending = filter.order === 'asc';
 
   const items: Page['items'] = [];
   let nextCursor: string | null = null;
-  for await (const node of candidates(queries, filter, start)) {
+  for await (const node of findCandidates(queries, filter, start)) {
     if ((await walk.digest(node)).tradeCount === 0) continue;
 
     const entry = await walk.receipts(node);
@@ -69,7 +69,7 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
 }
 
 /** Candidate blocks from the start of the page, in the requested order. */
-async function* candidates(
+async function* findCandidates(
   queries: Queries,
   filter: Filter,
   start: Position | null,
@@ -96,7 +96,7 @@ function indices(entry: BlockReceipts, start: number | null, isAscending: boolea
   return all.filter((index) => start === null || index <= start).reverse();
 }
 
-function matcher(queries: Queries, filter: Filter): (trade: Trade) => boolean {
+function createMatcher(queries: Queries, filter: Filter): (trade: Trade) => boolean {
   const { step } = filter;
   const kind = filter.kind === undefined ? null : TRADE_KINDS.indexOf(filter.kind);
   const account = filter.member === undefined ? null : accountOf(queries.access, filter.member);

@@ -79,10 +79,10 @@ export function txHandlers(queries: Queries): TxHandlers {
     tx_get: ({ id }) => get(queries, id),
     tx_getPending({ limit, account }) {
       const number = account === undefined ? null : findAccount(access, account);
-      const speaker = number === null ? account : accountName(number);
+      const sender = number === null ? account : accountName(number);
       const entries = access.core.mempool
         .list()
-        .filter(({ transaction }) => speaker === undefined || senderNameOf(transaction.body) === speaker);
+        .filter(({ transaction }) => sender === undefined || senderNameOf(transaction.body) === sender);
 
       return {
         items: entries.slice(0, limit).map(({ transaction, receivedMs }) => ({

@@ -40,7 +40,7 @@ function chooseMaxConnections({ assembly: { config }, chain }: AdmittingNode, se
   return Math.max(least, DEFAULT_MAX_CONNECTIONS + CONNECTIONS_PER_HOME * homesPerMiner);
 }
 
-function membershipOf(node: AdmittingNode, peerId: string, offer: Uint8Array | null): Membership {
+function buildMembership(node: AdmittingNode, peerId: string, offer: Uint8Array | null): Membership {
   const { core } = node.chain;
   const { genesis, genesisRoot, verifier } = core.chain.rules;
   const checks = { genesisRoot, verifier, statusOf: createRoster(core.chain) };
@@ -77,7 +77,7 @@ export function accessOf(
   const servesRelay = listen && (relay ?? (isMembersOnly && !isLight(config)));
 
   return {
-    ...(isMembersOnly ? { membership: membershipOf(node, peerId, offer) } : { genesis: offer }),
+    ...(isMembersOnly ? { membership: buildMembership(node, peerId, offer) } : { genesis: offer }),
     servesRelay,
     maxConnections: chooseMaxConnections(node, servesRelay),
     usesRelays: !listen || (isMembersOnly && announce.length === 0),

@@ -67,29 +67,29 @@ export async function main(): Promise<void> {
     process.exit(code);
   };
 
-  const fatal = (error: unknown): void => {
+  const onFatal = (error: unknown): void => {
     for (const node of nodes.values()) node.logFatal(error);
     report(error);
     void stop(EXIT.failed);
   };
 
   /** Stops one node; the process exits after the last one. */
-  const end = async (dataDir: string, code: number): Promise<void> => {
+  const stopNode = async (dataDir: string, code: number): Promise<void> => {
     const node = nodes.get(dataDir);
     nodes.delete(dataDir);
     await node?.stop();
     if (nodes.size === 0) await stop(code);
   };
 
-  const uncaught = (error: unknown): void => {
+  const onUncaught = (error: unknown): void => {
     if (isEndedLink(error)) printNote(`connection closed: ${(error as Error).message}\n`);
-    else fatal(error);
+    else onFatal(error);
   };
 
   process.on('SIGTERM', () => void stop(EXIT.ok));
   process.on('SIGINT', () => void stop(EXIT.ok));
-  process.on('uncaughtException', uncaught);
-  process.on('unhandledRejection', uncaught);
+  process.on('uncaughtException', onUncaught);
+  process.on('unhandledRejection', onUncaught);
 
   if (values['die-with-parent']) {
     // The parent holds the other end of this pipe, so it closes however the parent exits.
@@ -112,10 +112,10 @@ export async function main(): Promise<void> {
         settings: values.set ?? [],
         onFatal(error) {
           report(error);
-          void end(dataDir, EXIT.failed);
+          void stopNode(dataDir, EXIT.failed);
         },
         onWaiting: (message) => printNote(`${message}\n`),
-        onShutdown: () => void end(dataDir, EXIT.ok),
+        onShutdown: () => void stopNode(dataDir, EXIT.ok),
       });
       nodes.set(dataDir, node);
       if (process.stderr.isTTY) printAddresses(dataDir);

@@ -9,7 +9,7 @@ import { NOTICE_CODES, WARNING_CODES, type Warning, type WarningReport } from '.
 const metrics = createMetrics();
 
 export function renderMetrics(access: NodeAccess, report?: WarningReport): Promise<string> {
-  return metrics.render(valuesOf(access, report));
+  return metrics.render(collectValues(access, report));
 }
 
 /** Every code has a series, so that an alert sees it return to 0. Without a report there are no series. */
@@ -22,7 +22,7 @@ function activeByCode(
 }
 
 /** Returns NaN, which Prometheus treats as unknown, for state that a light node does not hold. */
-function held(read: () => number): number {
+function ifStored(read: () => number): number {
   try {
     return read();
   } catch (error) {
@@ -31,7 +31,7 @@ function held(read: () => number): number {
   }
 }
 
-function valuesOf(access: NodeAccess, report: WarningReport | undefined): MetricValues {
+function collectValues(access: NodeAccess, report: WarningReport | undefined): MetricValues {
   const { core, network, miner } = access;
   const { chain, mempool } = core;
   const stats = core.stats();
@@ -68,9 +68,9 @@ function valuesOf(access: NodeAccess, report: WarningReport | undefined): Metric
     wattmesh_mesh_peers: network.meshPeers('block').length,
     wattmesh_peers_received_bytes_total: traffic.receivedBytes,
     wattmesh_peers_sent_bytes_total: traffic.sentBytes,
-    wattmesh_market_next_step_to_clear: held(() => state.market().nextToClear),
-    wattmesh_market_next_step_to_settle: held(() => state.market().nextToSettle),
-    wattmesh_fund_euros: held(() => {
+    wattmesh_market_next_step_to_clear: ifStored(() => state.market().nextToClear),
+    wattmesh_market_next_step_to_settle: ifStored(() => state.market().nextToSettle),
+    wattmesh_fund_euros: ifStored(() => {
       const { creditNanoEur, debitNanoEur } = state.systemBalance(FUND);
       return Number(creditNanoEur - debitNanoEur) / 1e9;
     }),

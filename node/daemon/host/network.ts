@@ -21,7 +21,7 @@ import { type LiveNode, wallMs } from './assembly.ts';
 const offers = new WeakMap<GenesisDocument, Uint8Array | null>();
 
 /** The encoded genesis served to joining nodes. Null if too large; joining then needs a copy of the file. */
-function offerOf({ assembly, chain }: LiveNode): Uint8Array | null {
+function prepareOffer({ assembly, chain }: LiveNode): Uint8Array | null {
   const offer = offers.get(chain.document) ?? encodeOffer(chain.document);
   offers.set(chain.document, offer);
   if (offer === null) assembly.log.warn('the genesis is too large to serve to peers');
@@ -54,7 +54,7 @@ function routeIntents(
   };
 }
 
-function handlersOf(node: LiveNode, onIntent: NetworkHandlers['onMessage']): NetworkHandlers {
+function createHandlers(node: LiveNode, onIntent: NetworkHandlers['onMessage']): NetworkHandlers {
   const { side, peerClock } = node;
   return {
     ...side.handlers,
@@ -93,7 +93,7 @@ export async function createPeerNetwork(
     return null;
   });
 
-  const access = accessOf(node, identity.peerId, offerOf(node));
+  const access = accessOf(node, identity.peerId, prepareOffer(node));
   const ownTopics = topicsOf(document.genesis, config);
   const forwardedTopics = access.servesRelay
     ? ALL_INTENT_TOPICS.filter((topic) => !ownTopics.includes(topic))
@@ -127,7 +127,7 @@ export async function createPeerNetwork(
       agent: `wattmesh/${VERSION} ${config.name}`,
       linkFaults: config.dev,
     },
-    handlersOf(node, onIntent),
+    createHandlers(node, onIntent),
   );
   return network;
 }

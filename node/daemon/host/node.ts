@@ -306,15 +306,15 @@ async function takeAccount(
 
 /** Returns null if this node is not an oracle. */
 function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenChain) {
-  const looking = new AbortController();
-  stack.push({ name: 'feeds', stop: () => looking.abort() });
+  const stopping = new AbortController();
+  stack.push({ name: 'feeds', stop: () => stopping.abort() });
   return openObservations({
     config,
     genesis: document.genesis,
     dataDir: folder.root,
     cacheDir: folder.weather,
     log,
-    signal: looking.signal,
+    signal: stopping.signal,
     nowMs: chainClock.wallMs,
   });
 }

@@ -33,7 +33,7 @@ describe('a light node among its peers', () => {
           return new Uint8Array();
         },
       }),
-      lookMs: 1,
+      pollMs: 1,
     });
     try {
       side.handlers.onPeerIntroduced?.('neighbour', ['negotiate']);

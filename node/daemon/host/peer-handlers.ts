@@ -69,16 +69,16 @@ interface SideParts {
   readonly runtime: () => Runtime;
   readonly network: () => Pick<Network, 'request'>;
   /** Interval at which a light node checks that it has a full node to follow; default 10 s. */
-  readonly lookMs?: number;
+  readonly pollMs?: number;
 }
 
 export function createPeerSide(parts: SideParts): PeerSide {
-  return parts.config.roles.includes('light') ? lightSide(parts) : fullSide(parts);
+  return parts.config.roles.includes('light') ? createLightSide(parts) : createFullSide(parts);
 }
 
 const HAND_OVER_LIMITS = { timeoutMs: 10_000, maxResponseBytes: MAX_RESPONSE_BYTES };
 
-function fullSide({ chain, log, runtime, network }: SideParts): PeerSide {
+function createFullSide({ chain, log, runtime, network }: SideParts): PeerSide {
   const { core, store } = chain;
   const server: LightServer = createLightServer({
     core,
@@ -126,27 +126,27 @@ function fullSide({ chain, log, runtime, network }: SideParts): PeerSide {
 }
 
 const POLL_MS = 10_000;
-const NOTHING = encode(TransactionBatch, []);
+const EMPTY_BATCH = encode(TransactionBatch, []);
 
-function lightSide({ config, chain, runtime, network, log, lookMs = POLL_MS }: SideParts): PeerSide {
-  const full = new Set<string>();
+function createLightSide({ config, chain, runtime, network, log, pollMs = POLL_MS }: SideParts): PeerSide {
+  const fullPeers = new Set<string>();
   const servingFills = new Set<string>();
   const servingPacked = new Set<string>();
 
   /** Light peers can fill the peer target and stop the dialler; a request forces a connection to the seeds. */
-  const look = (): void => {
-    if (full.size > 0) return;
+  const dialSeeds = (): void => {
+    if (fullPeers.size > 0) return;
 
     for (const seed of config.p2p.seeds) {
       const [, peerId] = seed.split('/p2p/');
       if (peerId === undefined) continue;
       const limits = { addresses: [seed], timeoutMs: POLL_MS, maxResponseBytes: MAX_REQUEST_BYTES };
       network()
-        .request(peerId, 'submit', NOTHING, limits)
+        .request(peerId, 'submit', EMPTY_BATCH, limits)
         .catch((error: unknown) => log.debug({ peerId, err: error }, 'a full node cannot be reached'));
     }
   };
-  const timer = setInterval(look, lookMs);
+  const timer = setInterval(dialSeeds, pollMs);
 
   return {
     options: {
@@ -162,7 +162,7 @@ function lightSide({ config, chain, runtime, network, log, lookMs = POLL_MS }: S
     handlers: {
       onPeerUp: () => {},
       onPeerDown(peer) {
-        full.delete(peer);
+        fullPeers.delete(peer);
         servingFills.delete(peer);
         servingPacked.delete(peer);
         runtime().dispatch({ type: 'peerDown', peer });
@@ -170,7 +170,7 @@ function lightSide({ config, chain, runtime, network, log, lookMs = POLL_MS }: S
       onPeerIntroduced(peer, protocols) {
         if (!protocols.includes('follow')) return;
 
-        full.add(peer);
+        fullPeers.add(peer);
         if (protocols.includes(FILL_PROTOCOL.name)) servingFills.add(peer);
         if (protocols.includes(PACKED_FOLLOW)) servingPacked.add(peer);
         runtime().dispatch({ type: 'peerUp', peer });

@@ -144,8 +144,8 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const events = createEvents(access, server, (error) =>
     log.warn({ err: error }, 'subscribers missed events'),
   );
-  const endReadings = access.metering?.onReading((reading) => server.emit('meter', meterEvent(reading)));
-  const endSolar = recordSolar(given);
+  const stopReadings = access.metering?.onReading((reading) => server.emit('meter', meterEvent(reading)));
+  const stopSolar = recordSolar(given);
 
   const running = { url, p2p: network.addresses(), pid: process.pid, startedMs, peerId: network.peerId };
   writeRunningFile(given, running);
@@ -165,8 +165,8 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     async stop() {
       monitor.stop();
       totals.stop();
-      endReadings?.();
-      endSolar?.();
+      stopReadings?.();
+      stopSolar?.();
 
       rmSync(folder.running, { force: true });
       await homeNetwork?.stop();

@@ -51,7 +51,7 @@ function bytesOf(path: string): number {
 }
 
 /** Every reading of a folder's meters, read from a copy: opening the store may repair it. */
-async function readingsOf(
+async function loadReadings(
   folder: DataFolder,
   warn: (message: string) => void,
 ): Promise<Record<string, StoredReading[]>> {
@@ -117,7 +117,11 @@ const jsonIfPresent = (path: string): unknown =>
   existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : null;
 
 /** The contents of the files that the settings refer to, such as the home's model and tariff, keyed by file name. */
-function namedFilesOf(folder: DataFolder, { feeds, household }: NodeConfig, warn: (message: string) => void) {
+function readNamedFiles(
+  folder: DataFolder,
+  { feeds, household }: NodeConfig,
+  warn: (message: string) => void,
+) {
   const files: Record<string, string> = {};
   for (const name of [feeds.homeModel, household?.tariffFile]) {
     if (name === undefined) continue;
@@ -136,7 +140,7 @@ export async function exportHousehold(
   warn: (message: string) => void,
 ): Promise<number> {
   const { config } = readNodeConfig({ path: folder.config, env: {}, settings: [] });
-  const readings = await readingsOf(folder, warn);
+  const readings = await loadReadings(folder, warn);
 
   writeNewJson(path, {
     name: config.name,
@@ -145,7 +149,7 @@ export async function exportHousehold(
     readings,
     solar: readSolarLog(folder.solar),
     steps: readHomeSteps(folder.homeSteps),
-    files: namedFilesOf(folder, config, warn),
+    files: readNamedFiles(folder, config, warn),
   });
   return Object.values(readings).reduce((sum, list) => sum + list.length, 0);
 }

@@ -69,7 +69,7 @@ const TYPICAL = {
   yearBuilt: 1980,
 } as const;
 
-function homeOf(defaults: PublicTerms['defaults'], given: HomeOptions): HomeConfig {
+function buildHome(defaults: PublicTerms['defaults'], given: HomeOptions): HomeConfig {
   const { latitude, longitude, ...rest } = given;
   const place = (degrees: number | undefined, fallback: number) =>
     degrees === undefined ? fallback : roundLocation(degrees * 1_000_000, LOCATION_GRID_MICRO_DEG);
@@ -124,7 +124,7 @@ export function checkFetchedGenesis(
 const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 /** `text` is the file that identifies the chain: its public terms if it is members-only, else its genesis. */
-function communityOf(fetched: FetchedGenesis, development: boolean) {
+function parseCommunity(fetched: FetchedGenesis, development: boolean) {
   const terms = decodeMessage(PublicTerms, fetched.bytes);
   if (terms !== null) {
     requireKnownVersion(terms.protocolVersion);
@@ -163,12 +163,12 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
   }
 
   const fetched = requireAccepted(await fetchGenesis(options.address));
-  const { text, chainName, genesisHash, defaults, membersOnly } = communityOf(fetched, development);
-  const home = homeOf(defaults, options.home);
+  const { text, chainName, genesisHash, defaults, membersOnly } = parseCommunity(fetched, development);
+  const home = buildHome(defaults, options.home);
 
   const seeds = { peer: freshSeed(), account: freshSeed(), meter: freshSeed() };
   const key = toHex(publicKeyOf(seeds.account));
-  const config = configOf(options, {
+  const config = buildConfig(options, {
     home,
     name: `home-${key.slice(0, 6)}`,
     seeds: collectSeeds(fetched),
@@ -211,7 +211,7 @@ function freshSeed(): Uint8Array {
 }
 
 /** Throws USAGE for an invalid household. */
-function configOf(
+function buildConfig(
   { rpcPort, p2pPort, p2pHost, development }: JoinOptions,
   {
     home,

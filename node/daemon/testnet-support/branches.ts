@@ -24,7 +24,7 @@ export function* walkBack(blocks: SeenBlocks, hash: string): Generator<SeenBlock
   for (let block = blocks.get(hash); block !== undefined; block = blocks.get(block.parent)) yield block;
 }
 
-interface Held {
+interface FollowedTip {
   tip: SeenBlock;
   path: Set<string>;
   nodes: string[];
@@ -34,12 +34,12 @@ interface Held {
  * The tips that no node has built on, each with its followers. Each group's most followed tip comes first, in the order
  * of the groups, so that a side keeps its place and colour when the lead changes or two of its miners race.
  */
-function findHeld(
+function findFollowedTips(
   blocks: SeenBlocks,
   groups: readonly string[][],
   tips: ReadonlyMap<string, string>,
-): Held[] {
-  const held: Held[] = [];
+): FollowedTip[] {
+  const held: FollowedTip[] = [];
   const known = [...tips.values()].flatMap((hash) => blocks.get(hash) ?? []);
   for (const tip of known.sort((a, b) => b.height - a.height)) {
     if (held.some(({ path }) => path.has(tip.hash))) continue;
@@ -47,7 +47,7 @@ function findHeld(
   }
 
   const leading = groups.flatMap((group) => {
-    const countAtTip = ({ tip }: Held) => group.filter((name) => tips.get(name) === tip.hash).length;
+    const countAtTip = ({ tip }: FollowedTip) => group.filter((name) => tips.get(name) === tip.hash).length;
     const ranked = [...held].sort((a, b) => countAtTip(b) - countAtTip(a));
 
     const followed = group.flatMap((name) => {
@@ -112,7 +112,7 @@ export function findBranches(
     });
   };
 
-  for (const { tip, nodes } of findHeld(blocks, groups, tips)) addBranch(tip, nodes);
+  for (const { tip, nodes } of findFollowedTips(blocks, groups, tips)) addBranch(tip, nodes);
 
   const left = [...blocks.values()].filter(({ leftBy }) => leftBy !== undefined);
   const leavers = findLeavers(blocks, left, placed);

@@ -126,7 +126,7 @@ export function createNodeWatch(
   const known = new Map<string, LabNode>();
   const asked = new Map<string, Promise<void>>();
 
-  const answerOf = (name: string): Promise<void> => {
+  const askOnce = (name: string): Promise<void> => {
     const waiting =
       asked.get(name) ??
       ask(name).then((node) => {
@@ -142,9 +142,9 @@ export function createNodeWatch(
     const running = names.filter((name) => stopped.get(name) === null);
     for (const name of names) if (stopped.get(name) !== null) known.delete(name);
 
-    await Promise.race([Promise.all(running.map(answerOf)), delay(TIMEOUT_MS, undefined, { ref: false })]);
+    await Promise.race([Promise.all(running.map(askOnce)), delay(TIMEOUT_MS, undefined, { ref: false })]);
     // A node's first response has no cached fallback, so wait for it.
-    await Promise.all(running.filter((name) => !known.has(name)).map(answerOf));
+    await Promise.all(running.filter((name) => !known.has(name)).map(askOnce));
     return names.map((name) => stopped.get(name) ?? known.get(name)!);
   };
 }
@@ -166,7 +166,7 @@ export function createSurvey(testnet: string | TestnetDescription): () => Promis
   const log = createBlockLog();
   let unasked = new Map<string, LabNode>();
 
-  const look = createNodeWatch(
+  const pollNodes = createNodeWatch(
     (name) => askNode(unasked.get(name)!),
     (name) => {
       const node = unasked.get(name)!;
@@ -178,7 +178,7 @@ export function createSurvey(testnet: string | TestnetDescription): () => Promis
     const listed =
       dir === null ? remote : (readManifestAs(Listing, dir)?.nodes ?? []).map((node) => readNode(dir, node));
     unasked = new Map(listed.map((node) => [node.name, node]));
-    const nodes = await look([...unasked.keys()]);
+    const nodes = await pollNodes([...unasked.keys()]);
     const groups = findGroups(nodes);
 
     const followers = nodes.filter((node): node is Follower => node.state === 'up');

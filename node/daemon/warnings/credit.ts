@@ -10,7 +10,7 @@ const LOW_PERCENT = 80n;
 
 type CreditState = Pick<StateStore, 'member' | 'memberCount' | 'account' | 'policy'>;
 
-function creditOf(state: CreditState, account: number) {
+function checkCredit(state: CreditState, account: number) {
   const { status, creditLimitNanoEur: limitNanoEur } = state.member(account);
   const { creditNanoEur, debitNanoEur } = state.account(account);
   const debtNanoEur = debitNanoEur - creditNanoEur;
@@ -24,7 +24,7 @@ function creditOf(state: CreditState, account: number) {
 const raiseCommand = (member: string) => `wattmesh regulator update-member ${member} --credit-limit AMOUNT`;
 
 export function ownCreditWarnings(state: CreditState, account: number): Warning[] {
-  const credit = creditOf(state, account);
+  const credit = checkCredit(state, account);
   if (credit === null) return [];
 
   const { code, debtNanoEur, limitNanoEur } = credit;
@@ -47,7 +47,7 @@ export function ownCreditWarnings(state: CreditState, account: number): Warning[
 /** For a regulator's full node: the members other than `own`. */
 export function memberCreditWarnings(state: CreditState, own: number | null): Warning[] {
   const codes = Array.from({ length: state.memberCount() }, (_, account) =>
-    account === own ? undefined : creditOf(state, account)?.code,
+    account === own ? undefined : checkCredit(state, account)?.code,
   );
 
   const conditions = [

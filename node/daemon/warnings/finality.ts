@@ -36,7 +36,7 @@ export function namesText(members: readonly number[]): string {
   return members.length > MAX_NAMES ? `${names} and ${members.length - MAX_NAMES} more` : names;
 }
 
-function remedyOf(lacksQuorum: boolean, hasPeers: boolean): string {
+function chooseRemedy(lacksQuorum: boolean, hasPeers: boolean): string {
   if (!hasPeers) return 'this node has no peers: check its internet connection and p2p.seeds';
   return lacksQuorum
     ? 'ask the owners of the missing miners to start their nodes and run wattmesh doctor; if those run, the network is split: check the connections to them; if they are lost for good, see "Recovering finality" in docs/guides/membership.md'
@@ -102,7 +102,9 @@ export function stallWarnings(facts: FinalityFacts): Warning[] {
   const count = `${activeCount} of ${miners.length} miners are active and ${quorum} are needed`;
   const message = `${stalled}: ${count}${missing.length === 0 ? '' : `; missing: ${namesText(missing)}`}`;
   if (activeCount < quorum || voterCount >= quorum || !facts.hasPeers) {
-    return [{ code: 'FINALITY_STALLED', message, remedy: remedyOf(activeCount < quorum, facts.hasPeers) }];
+    return [
+      { code: 'FINALITY_STALLED', message, remedy: chooseRemedy(activeCount < quorum, facts.hasPeers) },
+    ];
   }
 
   const wait = spanText(estimateWaitMs(facts, windowBlocks));

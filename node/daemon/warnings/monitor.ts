@@ -71,7 +71,7 @@ function memberWarnings(access: NodeAccess, state: StateStore, problem: Warning 
   }
 }
 
-function currentReport(
+function buildReport(
   access: NodeAccess,
   periods: Periods,
   refused: MeterWarning[],
@@ -168,7 +168,7 @@ export async function startWarningMonitor(
   const logTransitions = createTransitionLog(log);
   // Every report is logged, so that the log contains everything that a client was shown.
   const report = (): WarningReport => {
-    const current = currentReport(
+    const current = buildReport(
       access,
       tracker?.periods() ?? [],
       refusals?.warnings() ?? [],

@@ -86,7 +86,11 @@ function cutWarnings(genesis: Genesis, state: StateStore): Warning[] {
 }
 
 /** The fallback price used for a step without enough reports. */
-function fallbackOf(genesis: Genesis, state: StateStore, step: number): { isStale: boolean; text: string } {
+function describeFallback(
+  genesis: Genesis,
+  state: StateStore,
+  step: number,
+): { isStale: boolean; text: string } {
   const since = state.market().wholesaleStepPlus1;
   if (since > 0 && rulesOfStep(state, step).toleratesMissingOracle) {
     if (!holdsHistory(state)) return { isStale: true, text: 'an earlier wholesale price' };
@@ -106,7 +110,7 @@ function staleWarnings(genesis: Genesis, state: StateStore): Warning[] {
   if (since >= nextToClear) return [];
 
   const step = nextToClear - 1;
-  const { isStale, text } = fallbackOf(genesis, state, step);
+  const { isStale, text } = describeFallback(genesis, state, step);
   const cause = rulesOfStep(state, step).toleratesMissingOracle
     ? 'no two oracles have agreed'
     : `fewer than ${MIN_REPORTS} oracles have reported`;

@@ -11,7 +11,7 @@ const GAP_MS = [2000, 6000] as const;
 const MAX_DOWN = 4;
 
 /** An active fault and its scheduled end. */
-interface Standing {
+interface ActiveFault {
   node: string | null;
   untilMs: number;
   end(): Promise<void>;
@@ -20,26 +20,26 @@ interface Standing {
 interface Storm {
   net: ScenarioNet;
   context: ChaosContext;
-  standing: Standing[];
+  active: ActiveFault[];
 }
 
-function stand(
-  { context, standing }: Storm,
+function scheduleEnd(
+  { context, active }: Storm,
   node: string | null,
   rangeMs: readonly [number, number],
   end: () => Promise<void>,
 ): void {
-  standing.push({ node, untilMs: performance.now() + between(context.rng, ...rangeMs), end });
+  active.push({ node, untilMs: performance.now() + between(context.rng, ...rangeMs), end });
 }
 
 const killOne = async (storm: Storm, name: string): Promise<void> => {
   await storm.net.kill(name);
-  stand(storm, name, [0, 8000], () => storm.net.start(name));
+  scheduleEnd(storm, name, [0, 8000], () => storm.net.start(name));
 };
 
 const pauseOne = async (storm: Storm, name: string): Promise<void> => {
   await storm.net.pause(name);
-  stand(storm, name, [2000, 15_000], () => storm.net.resume(name));
+  scheduleEnd(storm, name, [2000, 15_000], () => storm.net.resume(name));
 };
 
 const slowOne = async ({ net, context }: Storm, name: string): Promise<void> => {
@@ -55,12 +55,12 @@ const slowOne = async ({ net, context }: Storm, name: string): Promise<void> => 
 const skewOne = async (storm: Storm, name: string): Promise<void> => {
   const { net, context } = storm;
   await net.skew(name, between(context.rng, -9000, 9000));
-  stand(storm, name, [5000, 20_000], () => net.skew(name, 0));
+  scheduleEnd(storm, name, [5000, 20_000], () => net.skew(name, 0));
 };
 
 const corruptOne = async (storm: Storm, name: string): Promise<void> => {
   await storm.net.corrupt(name, { bytes: 2 });
-  stand(storm, name, [0, 3000], () => storm.net.start(name));
+  scheduleEnd(storm, name, [0, 3000], () => storm.net.start(name));
 };
 
 const cutLinks = async (storm: Storm): Promise<void> => {
@@ -70,16 +70,16 @@ const cutLinks = async (storm: Storm): Promise<void> => {
     rng.below(2) === 0 ? halves(context.testnet.manifest)[0]! : draw(rng, context.names, between(rng, 1, 4));
 
   await net.partition([set], { oneWay: rng.below(3) === 0 });
-  stand(storm, null, [5000, 20_000], () => net.heal());
+  scheduleEnd(storm, null, [5000, 20_000], () => net.heal());
 };
 
 const ON_NODES = [killOne, killOne, killOne, pauseOne, slowOne, skewOne, corruptOne] as const;
 
-async function oneFault(storm: Storm): Promise<void> {
-  const { context, standing } = storm;
+async function injectFault(storm: Storm): Promise<void> {
+  const { context, active } = storm;
   const { rng } = context;
-  const touched = new Set(standing.flatMap(({ node }) => node ?? []));
-  const isCut = standing.some(({ node }) => node === null);
+  const touched = new Set(active.flatMap(({ node }) => node ?? []));
+  const isCut = active.some(({ node }) => node === null);
 
   const fault = rng.below(ON_NODES.length + 1);
   if (fault === ON_NODES.length) return isCut ? undefined : cutLinks(storm);
@@ -94,10 +94,10 @@ async function oneFault(storm: Storm): Promise<void> {
 }
 
 /** Ends the faults that are due; all of them if `nowMs` is infinite. */
-async function endDue({ standing }: Storm, nowMs: number): Promise<void> {
-  const due = standing.filter(({ untilMs }) => untilMs <= nowMs);
+async function endDue({ active }: Storm, nowMs: number): Promise<void> {
+  const due = active.filter(({ untilMs }) => untilMs <= nowMs);
   for (const entry of due) {
-    standing.splice(standing.indexOf(entry), 1);
+    active.splice(active.indexOf(entry), 1);
     await entry.end();
   }
 }
@@ -106,10 +106,10 @@ async function endDue({ standing }: Storm, nowMs: number): Promise<void> {
 export const storm: Scenario = {
   name: 'storm',
   async run(net, context) {
-    const state: Storm = { net, context, standing: [] };
+    const state: Storm = { net, context, active: [] };
     const endMs = performance.now() + context.minutes * 60_000;
     while (performance.now() < endMs) {
-      await oneFault(state);
+      await injectFault(state);
       await net.advance({ seconds: between(context.rng, ...GAP_MS) / 1000 });
       await endDue(state, performance.now());
     }

@@ -13,7 +13,7 @@ const FRESH_MS = 500;
 const ACT_LIMIT_MS = 180_000;
 const MAX_OUTPUT = 8000;
 
-function argumentsOf(given: Params<'lab_act'>): string[] {
+function buildArguments(given: Params<'lab_act'>): string[] {
   const { verb, node, sets, oneWay, delayMs, jitterMs, offsetMs, seed } = given;
   if (verb === 'heal') return given.wait ? [verb, '--wait'] : [verb];
   if (verb === 'partition') {
@@ -81,7 +81,7 @@ export function surveyHandlers(access: NodeAccess): Pick<RpcHandlers, 'lab_getNo
 export function faultHandlers(folder: string): Pick<RpcHandlers, 'lab_act'> {
   return {
     async lab_act(given) {
-      const words = argumentsOf(given);
+      const words = buildArguments(given);
       const startedMs = performance.now();
       const { exitCode, output } = await runCommand([...words, '--dir', folder]);
       return {

@@ -14,7 +14,7 @@ import type { PolicyHistory } from './statement-policies.ts';
 import { addOutcome, outcomeOf, zeroSums } from './sums.ts';
 
 /** The block that cleared a step; the settling block itself if no stored block did. */
-async function clearingBlock(
+async function findClearingBlock(
   { access, walk }: Queries,
   step: number,
   settled: HeaderNode,
@@ -43,7 +43,7 @@ export async function outcomesIn(
   const genesis = genesisOf(queries.access);
 
   const read = async (step: number): Promise<StepOutcome> => {
-    const cleared = await clearingBlock(queries, step, node);
+    const cleared = await findClearingBlock(queries, step, node);
     const blocks = await Promise.all(
       (cleared.height === node.height ? [node] : [cleared, node]).map(walk.receipts),
     );

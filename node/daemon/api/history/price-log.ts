@@ -41,7 +41,7 @@ function predictionsIn(node: HeaderNode, { predictions, predictionInputs }: Rece
   });
 }
 
-async function predictionsOf(queries: Queries, node: HeaderNode): Promise<readonly IssuedPrediction[]> {
+async function loadPredictions(queries: Queries, node: HeaderNode): Promise<readonly IssuedPrediction[]> {
   const log = logs.get(queries) ?? createLru<string, readonly IssuedPrediction[]>(MAX_BLOCKS);
   logs.set(queries, log);
   const known = log.get(node.idHex);
@@ -79,7 +79,7 @@ export async function newestPredictions(
 
   for await (const node of resultsDownFrom(queries, to)) {
     if (found.length >= count) break;
-    const issues = await predictionsOf(queries, node);
+    const issues = await loadPredictions(queries, node);
     for (let k = issues.length - 1; k >= 0; k--) {
       const issue = issues[k]!;
       if (issue.step < first) return found;

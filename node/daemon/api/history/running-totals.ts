@@ -203,7 +203,7 @@ async function addBlock(
   };
 }
 
-async function nearestTotals(accumulator: Accumulator, top: HeaderNode) {
+async function findNearestTotals(accumulator: Accumulator, top: HeaderNode) {
   const { queries, base } = accumulator;
   const { core, store } = queries.access;
   accumulator.atBase ??= (await readTotals<RunningTotals>(store.raw, base.node)) ?? initialTotals(base);
@@ -223,7 +223,7 @@ async function nearestTotals(accumulator: Accumulator, top: HeaderNode) {
 
 async function accumulate(accumulator: Accumulator, top: HeaderNode, onRecord?: (height: number) => void) {
   const { core, store } = accumulator.queries.access;
-  const nearest = await nearestTotals(accumulator, top);
+  const nearest = await findNearestTotals(accumulator, top);
 
   let { totals } = nearest;
   for (const node of blocksFrom(core.chain, nearest.height + 1, top)) {

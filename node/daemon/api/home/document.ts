@@ -49,7 +49,7 @@ function isCutOff(access: NodeAccess): boolean {
   return hasFellowMiners(access) && access.network.peers().length === 0;
 }
 
-function tasksOf(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
+function listTasks(access: NodeAccess, member: number, warnings: readonly Warning[]): HomeTask[] {
   const genesis = genesisOf(access);
   const state = tipState(access);
   const tasks = new Set(warnings.flatMap(({ code }) => TASK_OF[code] ?? []));
@@ -89,7 +89,7 @@ function withOwnSurplus(agent: Agent, stepMs: number): Pick<Agent, 'prices'> {
   };
 }
 
-function pricesOf(access: NodeAccess): HomePrice[] {
+function listPrices(access: NodeAccess): HomePrice[] {
   const genesis = genesisOf(access);
   const agent = access.agent && withOwnSurplus(access.agent, genesis.params.stepNominalMs);
 
@@ -170,8 +170,8 @@ export function createHomeDocument(
       };
     }
 
-    const tasks = tasksOf(access, member, warnings());
-    const prices = tasks.includes('behind') || tasks.includes('ended') ? [] : pricesOf(access);
+    const tasks = listTasks(access, member, warnings());
+    const prices = tasks.includes('behind') || tasks.includes('ended') ? [] : listPrices(access);
     return { timeZone, currency, prices, tasks, ...(await readFigures(member, timeZone)) };
   };
 }

@@ -30,7 +30,7 @@ interface Progress {
   readonly steps: readonly MeteredStep[];
 }
 
-async function stepsIn({ queries, view, member }: Subject, node: HeaderNode): Promise<MeteredStep[]> {
+async function readSteps({ queries, view, member }: Subject, node: HeaderNode): Promise<MeteredStep[]> {
   const { receipts } = await queries.walk.receipts(node);
   const lines = receipts.settlements.filter((line) => line.member === member);
   if (lines.length === 0) return [];
@@ -80,7 +80,7 @@ export function createEnergyReader(): (subject: Subject, span: Span) => Promise<
     const finalHeight = Math.min(view.tip.height, queries.access.core.chain.finalOnDisk().height);
     const [final, recent]: [MeteredStep[], MeteredStep[]] = [[...known.steps], []];
     for await (const node of view.blocks('results', known.height + 1, view.tip.height)) {
-      (node.height <= finalHeight ? final : recent).push(...(await stepsIn(subject, node)));
+      (node.height <= finalHeight ? final : recent).push(...(await readSteps(subject, node)));
     }
     progress = { key, height: Math.max(known.height, finalHeight), steps: final };
 

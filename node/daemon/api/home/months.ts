@@ -69,7 +69,7 @@ function recentMonths({ queries, view, timeZone }: Subject): MonthSpan[] {
   return spans;
 }
 
-async function ledgerFrom({ queries, view, member }: Subject, fromStep: number): Promise<Ledger> {
+async function readLedger({ queries, view, member }: Subject, fromStep: number): Promise<Ledger> {
   const { genesis, genesisRoot } = queries.access.core.chain.rules;
 
   const postings: Line[] = [];
@@ -98,7 +98,7 @@ const isCleared = ({ corrections }: Ledger, span: Span): boolean =>
 const isInvoiced = (ledger: Ledger, span: MonthSpan, chargedNanoEur: bigint): boolean =>
   span.isWhole && isCleared(ledger, span) && chargedNanoEur % CENT_NANO_EUR === 0n;
 
-function savingOf(ledger: Ledger, span: MonthSpan, outcome: Outcome, final?: FinalSaving): HomeSaving {
+function chooseSaving(ledger: Ledger, span: MonthSpan, outcome: Outcome, final?: FinalSaving): HomeSaving {
   const settled = settledIn(ledger.corrections, span);
   if (span.isWhole && final?.untilStep === span.untilStep && settled.equals(final.differenceNanoEur)) {
     return { basis: 'final', standAloneNanoEur: final.standAloneNanoEur, savingNanoEur: final.savingNanoEur };
@@ -114,7 +114,7 @@ function savingOf(ledger: Ledger, span: MonthSpan, outcome: Outcome, final?: Fin
 }
 
 /** Null if the member has no settled step in the span. */
-async function monthOf(subject: Subject, ledger: Ledger, span: MonthSpan): Promise<HomeMonth | null> {
+async function readMonth(subject: Subject, ledger: Ledger, span: MonthSpan): Promise<HomeMonth | null> {
   const { queries, member, sumsBefore } = subject;
   const genesis = genesisOf(queries.access);
   const sums = combine(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
@@ -123,7 +123,7 @@ async function monthOf(subject: Subject, ledger: Ledger, span: MonthSpan): Promi
 
   const finals = readFinalSavings(dataFolder(queries.access.dataDir).billing, span.month);
   const charged = chargedFor(ledger, span, amountOf(sums, member));
-  const saving = savingOf(ledger, span, outcome, finals[accountName(member)]);
+  const saving = chooseSaving(ledger, span, outcome, finals[accountName(member)]);
 
   // A substituted reading can be 0, which must not be shown as a measurement.
   const { settledSteps, estimatedSteps } = sums.members[member]!;
@@ -141,7 +141,11 @@ async function monthOf(subject: Subject, ledger: Ledger, span: MonthSpan): Promi
 }
 
 /** Charges from a month's revisions since its last clearing that are not yet invoiced. */
-async function revisedFor({ member, sumsBefore }: Subject, ledger: Ledger, span: MonthSpan): Promise<bigint> {
+async function sumRevisions(
+  { member, sumsBefore }: Subject,
+  ledger: Ledger,
+  span: MonthSpan,
+): Promise<bigint> {
   const own = ledger.corrections.filter((entry) => overlaps(entry, span));
   const revisions = own.slice(own.findLastIndex(({ purpose }) => purpose === 'clearing') + 1);
   if (!isCleared(ledger, span) || revisions.length === 0) return 0n;
@@ -152,7 +156,7 @@ async function revisedFor({ member, sumsBefore }: Subject, ledger: Ledger, span:
   return -sumBooked(revisions.map((entry) => partIn(entry, span)));
 }
 
-async function accountOf(
+async function readAccount(
   subject: Subject,
   ledger: Ledger,
   spans: readonly MonthSpan[],
@@ -167,7 +171,7 @@ async function accountOf(
   const later = combine((await view.totals()).sums, await sumsBefore(invoiced.untilStep), -1);
   const since = { fromStep: invoiced.untilStep, untilStep: Number.POSITIVE_INFINITY };
   let notInvoiced = chargedFor(ledger, since, amountOf(later, member));
-  for (const span of spans) notInvoiced += await revisedFor(subject, ledger, span);
+  for (const span of spans) notInvoiced += await sumRevisions(subject, ledger, span);
   return { openNanoEur: String(owed - notInvoiced), notInvoicedNanoEur: String(notInvoiced) };
 }
 
@@ -176,15 +180,15 @@ export async function readMonths(
   subject: Subject,
 ): Promise<{ months: HomeMonth[]; latest: MonthSpan | undefined; account: HomeAccount }> {
   const spans = recentMonths(subject);
-  const ledger = await ledgerFrom(subject, spans.at(-1)?.fromStep ?? subject.view.base.firstStep);
+  const ledger = await readLedger(subject, spans.at(-1)?.fromStep ?? subject.view.base.firstStep);
 
   const months: HomeMonth[] = [];
   for (const span of spans) {
-    const month = await monthOf(subject, ledger, span);
+    const month = await readMonth(subject, ledger, span);
     // Only the first month is shown with its period, so another partly stored one would look complete.
     if (month !== null && (span.isWhole || months.length === 0)) months.push(month);
   }
 
   const latest = spans.find(({ month }) => month === months[0]?.month);
-  return { months, latest, account: await accountOf(subject, ledger, spans) };
+  return { months, latest, account: await readAccount(subject, ledger, spans) };
 }

@@ -103,7 +103,7 @@ function cancellation(access: NodeAccess): Upgrade {
   );
 }
 
-function bodyOf(
+function buildBody(
   access: NodeAccess,
   proposal: Proposal,
   sequence: number,
@@ -234,7 +234,7 @@ const isPolicyFile = (file: DecreeFile): boolean => kindOf(actionOf(file).body) 
 /** Throws COSIGN_SIGNATURE, POLICY_STALE or the code of the rule that a transaction violates. */
 function checkFile(access: NodeAccess, file: DecreeFile): void {
   const signers = file.transactions.map((transaction) =>
-    votesOf(access, transaction)
+    verifyVotes(access, transaction)
       .map(({ regulator }) => regulator)
       .join(),
   );
@@ -244,11 +244,11 @@ function checkFile(access: NodeAccess, file: DecreeFile): void {
   if (isPolicyFile(file)) checkPolicyFile(access, file, scheduleOfFile(access, file));
 }
 
-function decreeOf(access: NodeAccess, file: DecreeFile): Decree {
+function describeDecree(access: NodeAccess, file: DecreeFile): Decree {
   const { regulators, regulatorThreshold } = tipAuthorities(access);
   const transaction = actionOf(file);
   const { body } = transaction;
-  const votes = votesOf(access, transaction);
+  const votes = verifyVotes(access, transaction);
   const missing = Math.max(0, regulatorThreshold - votes.length);
   const isSingleAndSigned = missing === 0 && file.transactions.length === 1;
 
@@ -279,7 +279,7 @@ async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: De
 
   const transactions = given.transactions.map((transaction) => {
     const { body } = transaction;
-    const others = votesOf(access, transaction).filter((vote) => vote.regulator !== regulator);
+    const others = verifyVotes(access, transaction).filter((vote) => vote.regulator !== regulator);
     const votes = [...others, { regulator, signature: signer.sign(messageOf(access, body)) }].sort(
       byRegulator,
     );
@@ -287,7 +287,7 @@ async function sign(access: NodeAccess, { signer, regulator }: OwnKey, given: De
   });
 
   const file = { ...given, transactions };
-  const decree = decreeOf(access, file);
+  const decree = describeDecree(access, file);
   if (decree.missing > 0) return decree;
 
   if (isPolicyFile(file)) checkPolicyTurn(access, file);
@@ -304,12 +304,12 @@ export async function propose(access: NodeAccess, proposal: Proposal, after?: st
   const earlier = previous === undefined ? [] : openPolicies(access, previous);
   // The new decree copies from these, so a regulator must have signed them.
   for (const transaction of earlier) {
-    if (votesOf(access, transaction).length === 0) throw badSignature('the earlier action is unsigned');
+    if (verifyVotes(access, transaction).length === 0) throw badSignature('the earlier action is unsigned');
   }
 
   const sequence = nextSequence(access, previous && actionOf(previous).body.sequence);
   const schedule = scheduleBefore(access, sequence, earlier);
-  const draft = bodyOf(access, proposal, sequence, schedule);
+  const draft = buildBody(access, proposal, sequence, schedule);
 
   const needsCosigners = tipAuthorities(access).regulatorThreshold > 1;
   const body = needsCosigners ? withLatestExpiry(access, draft) : draft;
@@ -327,7 +327,7 @@ const badSignature = (message: string): WattmeshError =>
   });
 
 /** Sorted by regulator index. Throws COSIGN_SIGNATURE for an unknown or duplicate signer. */
-function votesOf(access: NodeAccess, { body, signatures }: Transaction): Vote[] {
+function verifyVotes(access: NodeAccess, { body, signatures }: Transaction): Vote[] {
   const { verifier } = access.core.chain.rules;
   const message = messageOf(access, body);
 
@@ -347,7 +347,7 @@ function votesOf(access: NodeAccess, { body, signatures }: Transaction): Vote[] 
 export function review(access: NodeAccess, hex: string): Decree {
   const file = decodeDecreeFile(hex);
   checkFile(access, file);
-  return decreeOf(access, file);
+  return describeDecree(access, file);
 }
 
 export async function cosign(access: NodeAccess, hex: string): Promise<Decree> {

@@ -50,7 +50,7 @@ function pendingChangesOf(state: StateStore): Page['pending'] {
   return [...policies, ...changes, ...upgrades].sort((a, b) => a.fromStep - b.fromStep);
 }
 
-async function rowOf(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
+async function readRow(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
   const { member, fromStep, untilStep } = action;
   const isOrdered = !isZero(action.transaction);
   const root = toHex(action.transaction);
@@ -105,20 +105,20 @@ export function createActionList(queries: Queries): (filter: Filter) => Promise<
       asOf: asOf(access),
     });
 
-    let looked = 0;
+    let scanned = 0;
     for await (const node of findBlocks(access, actionTerm(filter.kind), {
       to: start?.height,
       order: 'desc',
     })) {
       const { height, idHex: hash } = node;
-      if (looked++ === MAX_BLOCKS) return page(encodeCursor({ height, hash, index: LAST_INDEX }));
+      if (scanned++ === MAX_BLOCKS) return page(encodeCursor({ height, hash, index: LAST_INDEX }));
 
       const { actions } = (await walk.receipts(node)).receipts;
       const last = height === start?.height ? Math.min(start.index, actions.length - 1) : actions.length - 1;
       for (let index = last; index >= 0; index--) {
         if (!isWanted(actions[index]!)) continue;
         if (items.length === filter.limit) return page(encodeCursor({ height, hash, index }));
-        items.push(await rowOf(access, node, actions[index]!));
+        items.push(await readRow(access, node, actions[index]!));
       }
     }
 

@@ -61,7 +61,7 @@ export async function startOf(
   return (await findMilestone(store.raw, nodeAt, { above: base.node.height, upTo })) ?? base;
 }
 
-function replays(
+function createReplays(
   access: NodeAccess,
   start: Start,
   asked: Asked,
@@ -112,7 +112,7 @@ export async function simulatePolicy(
   const asked = { ...given, fromStep: Math.max(given.fromStep, base.firstStep) };
 
   const start = await startOf(access, base, asked.fromStep);
-  const both = replays(access, start, asked);
+  const both = createReplays(access, start, asked);
   checkLength(access, start, asked, maxBlocks);
 
   let last: HeaderNode = start.node;

@@ -29,7 +29,7 @@ type Proposal = Extract<Params<'regulator_propose'>['action'], { kind: 'tariff' 
 const MAX_YEARS_AHEAD = 5;
 
 /** The zone and currency can be set once: balances and closed months depend on them. */
-function localeFor(policies: readonly Policy[], proposal: Proposal): Locale {
+function chooseLocale(policies: readonly Policy[], proposal: Proposal): Locale {
   const fixed = policies.find(({ tariff }) => tariff.local !== undefined);
   const locale = { ...localeOf(fixed ?? policies[0]!) };
   if (proposal.kind === 'calendar') return locale;
@@ -45,7 +45,7 @@ function localeFor(policies: readonly Policy[], proposal: Proposal): Locale {
   return locale;
 }
 
-function startOf(access: NodeAccess, proposal: Proposal, timeZone: string, openStep: number): number {
+function chooseStart(access: NodeAccess, proposal: Proposal, timeZone: string, openStep: number): number {
   const genesis = genesisOf(access);
   const { fromDate, fromStep } = proposal;
   if (fromDate !== undefined && fromStep !== undefined)
@@ -106,8 +106,8 @@ export function tariffPayload(
   { current, entries }: PolicySchedule,
 ): Payloads['policy'] {
   const genesis = genesisOf(access);
-  const locale = localeFor([current, ...entries.map(({ policy }) => policy)], proposal);
-  const fromStep = startOf(access, proposal, locale.timeZone, openStep);
+  const locale = chooseLocale([current, ...entries.map(({ policy }) => policy)], proposal);
+  const fromStep = chooseStart(access, proposal, locale.timeZone, openStep);
   const base = policyAt(current, entries, fromStep);
   const startMs = calendarMs(genesis, fromStep);
 

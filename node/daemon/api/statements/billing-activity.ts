@@ -34,7 +34,7 @@ function meteredOf({ step, importWh, exportWh, sharing }: Reading): Activity['me
   ];
 }
 
-async function activityOf(
+async function buildActivity(
   queries: Queries,
   { untilStep, detail }: Asked,
   account: Account,
@@ -119,7 +119,8 @@ export function createActivityPage(queries: Queries, asked: Asked, members: read
     },
     async items(): Promise<Activity[]> {
       const items: Activity[] = [];
-      for (const account of accounts.values()) items.push(await activityOf(queries, asked, account, steps));
+      for (const account of accounts.values())
+        items.push(await buildActivity(queries, asked, account, steps));
       return items;
     },
   };

@@ -22,7 +22,7 @@ type Reading = Statement['readings'][number];
 const TestnetNodes = z.object({ nodes: z.array(z.object({ name: z.string(), member: z.int().nullable() })) });
 
 /** Simulation over MQTT is not recorded on the chain: only the member's node and its local testnet can detect it. */
-function periodsOf({ config, dataDir }: NodeAccess, member: number): Periods {
+function readPeriods({ config, dataDir }: NodeAccess, member: number): Periods {
   if (member === config.member) return readSimulatedPeriods(dataDir);
   if (config.lab === null) return [];
 
@@ -55,7 +55,7 @@ export async function labelSimulated(
   member: number,
   settled: readonly Reading[],
 ): Promise<Pick<Statement, 'simulated' | 'readings'>> {
-  const periods = periodsOf(access, member);
+  const periods = readPeriods(access, member);
   const readings: Reading[] = [];
   for (const reading of settled) {
     const { step, substituted } = reading;

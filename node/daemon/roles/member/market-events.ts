@@ -25,7 +25,7 @@ const MAX_BLOCKS = 64;
 /** The market view without an account: it has no height, factors or suspension. */
 export function publicViewOf(genesis: Genesis, state: StateStore, clockMs: number): MarketView {
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
-  const references = referencesOf(genesis, state, clockMs);
+  const references = listReferences(genesis, state, clockMs);
 
   return {
     clockMs,
@@ -66,7 +66,7 @@ export function viewOf(core: Core, account: number, notice?: TipNotice): MarketV
 }
 
 /** Reference prices of the open steps: the chain's forecast where it applies, else the median of enough reports. */
-function referencesOf(genesis: Genesis, state: StateStore, clockMs: number): Map<number, number> {
+function listReferences(genesis: Genesis, state: StateStore, clockMs: number): Map<number, number> {
   const references = new Map<number, number>();
   const { first, end } = openSteps(genesis, clockMs);
   for (let step = first; step < end; step++) {

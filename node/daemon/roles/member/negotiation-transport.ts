@@ -101,7 +101,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
 
     const dialling = (waitMs: number) =>
       step({ type: 'dialling', nowMs: ports.nowMs(), step: message.step, account: to, waitMs });
-    const body = frameOf(account, to, message);
+    const body = toFrame(account, to, message);
     ports.send(route, encode(SignedFrame, signFrame(genesisRoot, signer, body)), failed, dialling);
   };
 
@@ -132,7 +132,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       if (publicKey === null) return 'busy';
       if (!verifyFrame(verifier, { genesisRoot, publicKey, frame })) return 'dishonest';
 
-      const message = messageOf(frame.body);
+      const message = toMessage(frame.body);
       if (message === null || messageFault(message) !== null) return 'dishonest';
 
       const { from } = frame.body;
@@ -158,7 +158,7 @@ function withoutRoute({ account, step, side, minWh, maxWh, expiryMs }: Intent): 
 
 const TYPES = ['propose', 'counter', 'accept', 'reject'] as const;
 
-function frameOf(from: number, to: number, message: NegotiationMessage): FrameBody {
+function toFrame(from: number, to: number, message: NegotiationMessage): FrameBody {
   const { step, opener, number, round, type } = message;
   const base = {
     from,
@@ -190,7 +190,7 @@ function frameOf(from: number, to: number, message: NegotiationMessage): FrameBo
   }
 }
 
-function messageOf(body: FrameBody): NegotiationMessage | null {
+function toMessage(body: FrameBody): NegotiationMessage | null {
   const { step, opener, number, round, sequence } = body;
   const id = { step, opener, number, round };
   const type = TYPES[body.type];

@@ -43,7 +43,7 @@ export interface GuidanceOptions {
 type Command = BatteryCommand & { readonly gridW: number; readonly untilMs: number };
 
 /** Spreads the energy still due over the time left. While the meter is silent, only bounds are sent. */
-function setPointOf(
+function computeSetPoint(
   { floorWh, capWh, gridWh = 0, netLoadWh = 0 }: BatteryGuide,
   { progress, leftMs }: { progress: Progress | null; leftMs: number },
   { genesis, home, exportLimitW = home.connectionW }: GuidanceOptions,
@@ -111,7 +111,7 @@ export function createBatteryGuidance(options: GuidanceOptions): BatteryGuidance
     const due = { progress: progress.at(step, atMs), leftMs: untilMs - atMs };
     const steered = options.mainMeter?.steer(step, { atMs, progress: due.progress, mayChange });
     const guide = step < 0 ? null : agent.guide(step);
-    const setPoint = steered ?? (guide && setPointOf(guide, due, options));
+    const setPoint = steered ?? (guide && computeSetPoint(guide, due, options));
     const next = setPoint && { ...setPoint, untilMs };
 
     const isChange = !isAlike(sent ?? null, next);

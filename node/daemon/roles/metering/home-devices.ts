@@ -57,7 +57,7 @@ export function startOutputs(
 }
 
 /** A report from the future would make the agent ignore every step until then. */
-function timeProblemOf({ atMs }: HomeFigures, { nowMs, speed }: Calendar): string | null {
+function checkTime({ atMs }: HomeFigures, { nowMs, speed }: Calendar): string | null {
   if (atMs > nowMs() + MAX_AHEAD_MS * speed) return `atMs ${atMs} is ahead of the community's clock`;
   return atMs * 100 < nowMs() ? `atMs ${atMs} is not in milliseconds` : null;
 }
@@ -78,7 +78,7 @@ export function createHomeReports(names: ReadonlySet<string>, calendar: Calendar
         return;
       }
 
-      problem = timeProblemOf(figures, calendar);
+      problem = checkTime(figures, calendar);
       if (problem === null) for (const listener of listeners) listener(figures);
     },
     listen(listener: (figures: HomeFigures) => void): () => void {

@@ -90,7 +90,10 @@ async function firstReading({ store, meter }: StepContext): Promise<StoredReadin
 }
 
 /** The sum of impossible jumps after a reading. Signed readings and those of earlier versions were stored unfiltered. */
-async function jumpsSince({ store, meter, limits }: StepContext, start: StoredReading): Promise<Registers> {
+async function sumJumpsSince(
+  { store, meter, limits }: StepContext,
+  start: StoredReading,
+): Promise<Registers> {
   const point = (reading: StoredReading, name: keyof Registers) => ({
     valueWh: reading[name],
     receivedMs: reading.receivedMs,
@@ -151,7 +154,7 @@ export async function newAnchor(context: StepContext): Promise<Anchor> {
 
   // Configured offsets declare that the meter continues the chain's registers.
   const isAligned = meter.importOffsetWh > 0 || meter.exportOffsetWh > 0 || meter.isFeeder === true;
-  const jumps = await jumpsSince(context, start);
+  const jumps = await sumJumpsSince(context, start);
   // An interpolated boundary could include part of a jump.
   const own = boundary === null || jumps.importWh + jumps.exportWh > 0 ? start : boundary;
 
@@ -168,7 +171,7 @@ async function continuesChain(context: StepContext, isAnchored: boolean): Promis
   const isKnown = isAnchored || (await isSettledFromHere(context));
   const boundary = await startOfStep(context, settled.nextStep);
   const start = boundary?.before ?? (await firstReading(context))!;
-  const jumps = await jumpsSince(context, start);
+  const jumps = await sumJumpsSince(context, start);
   if (jumps.importWh > 0 || jumps.exportWh > 0) return false;
   if (isKnown) return true;
 

@@ -173,7 +173,7 @@ interface Transport {
   onHome: (meterId: string, payload: Uint8Array) => void;
 }
 
-function connectOutside(
+function connectExternalBroker(
   options: MeteringOptions,
   metering: MeteringConfig,
   { gateway, onHome, tls }: Transport,
@@ -200,7 +200,7 @@ function connectOutside(
   });
 }
 
-async function startInside(
+async function startEmbeddedBroker(
   options: MeteringOptions,
   metering: MeteringConfig,
   { gateway, onHome }: Transport,
@@ -280,8 +280,8 @@ export async function startMetering(options: MeteringOptions): Promise<Metering 
     const given = { gateway, tls, onHome: homes.take };
     transport =
       metering.broker === 'embedded'
-        ? await startInside(options, metering, given)
-        : await connectOutside(options, metering, given);
+        ? await startEmbeddedBroker(options, metering, given)
+        : await connectExternalBroker(options, metering, given);
   } catch (error) {
     await store.close();
     throw error;

@@ -35,7 +35,7 @@ const registersText = (registers: Omit<SubmittedReading, 'step'>): string =>
   `${registers.importRegisterWh} Wh import and ${registers.exportRegisterWh} Wh export`;
 
 /** Applies the chain's rules locally: only a miner sees why a transaction is left out of a block. */
-function refusalOf(facts: ReadingFacts): Cause | null {
+function explainRefusal(facts: ReadingFacts): Cause | null {
   const { state, account, meterKey, submitted } = facts;
   const member = state.member(account);
   if (member.status !== 0) {
@@ -69,7 +69,7 @@ function refusalOf(facts: ReadingFacts): Cause | null {
 }
 
 /** Why `step` had no reading although the chain would have accepted one. */
-function absenceOf({ genesis, meter, meterKey }: ReadingFacts, step: number): Cause {
+function explainAbsence({ genesis, meter, meterKey }: ReadingFacts, step: number): Cause {
   if (meterKey === null) {
     return {
       message: 'this node has no household or no meter key',
@@ -113,7 +113,7 @@ export function readingWarnings(facts: ReadingFacts): Warning[] {
   if (state.member(account).status !== 0 && !billsExpelled) return [expulsionWarning(facts)];
   if (state.member(account).connectionW === 0 && !billsExpelled) return [];
 
-  const refusal = refusalOf(facts);
+  const refusal = explainRefusal(facts);
   const warnings: Warning[] = refusal === null ? [] : [{ code: 'READING_REFUSED', ...refusal }];
 
   const { nextMeteredStep: first, substitutedWh } = state.account(account);
@@ -121,7 +121,9 @@ export function readingWarnings(facts: ReadingFacts): Warning[] {
   if (first > last) return warnings;
 
   const cause =
-    refusal === null ? absenceOf(facts, last) : { ...refusal, message: 'the chain refuses its readings' };
+    refusal === null
+      ? explainAbsence(facts, last)
+      : { ...refusal, message: 'the chain refuses its readings' };
   const steps = first === last ? `step ${last}` : `steps ${first} to ${last}`;
   const message = `${accountName(account)} was billed on substituted readings for ${steps} (${substitutedWh} Wh): ${cause.message}`;
   return [...warnings, { code: 'READING_SUBSTITUTED', message, remedy: cause.remedy }];

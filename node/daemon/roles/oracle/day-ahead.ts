@@ -59,7 +59,7 @@ function readToken(path: string, setting: string): string {
   return token;
 }
 
-function serviceOf(
+function createService(
   { service, url, tokenFile = 'entsoe-token' }: ServiceSettings,
   { zone, setting }: { zone: string; setting: string },
   dataDir = '.',
@@ -89,7 +89,7 @@ function openFeeds(settings: Settings, options: DayAheadOptions): Feed[] {
   const cache = createFolderCache(options.cacheDir);
 
   const open = (own: ServiceSettings, setting: string, attempts: number): Feed => {
-    const service = serviceOf(own, { zone, setting }, options.dataDir);
+    const service = createService(own, { zone, setting }, options.dataDir);
     const warn = (message: string) => log.warn({ service: service.name }, message);
     const timeoutMs = (own.timeoutSeconds ?? TIMEOUT_SECONDS) * 1000;
     const limits = options.limits ?? { ...RETRY_LIMITS, attempts, timeoutMs };
@@ -122,7 +122,7 @@ async function refreshInOrder(feeds: readonly Feed[], startMs: number, lengthMs:
   }
 }
 
-function shortageOf(feeds: readonly Feed[], requests: readonly Interval[]): PriceProblem[] {
+function checkShortage(feeds: readonly Feed[], requests: readonly Interval[]): PriceProblem[] {
   const names = feeds.map(({ name }) => name).join(' or ');
   const failures = feeds.map((feed) => feed.failure() ?? 'no reply yet').join('; fallback: ');
   const more = feeds.length === 1 ? 'add feeds.dayAhead.fallback' : 'change a service';
@@ -173,7 +173,7 @@ function checkFallback([first, fallback]: readonly Feed[]): PriceProblem[] {
   ];
 }
 
-function deprecationOf({ name, isDeprecated }: Feed): PriceProblem[] {
+function checkDeprecation({ name, isDeprecated }: Feed): PriceProblem[] {
   if (!isDeprecated()) return [];
   return [
     {
@@ -205,8 +205,8 @@ export function openDayAheadPrices(settings: Settings, options: DayAheadOptions)
     },
     problems() {
       const shortage =
-        requests.length > 0 ? shortageOf(feeds, requests) : checkPlannedPrices(feeds, plannedFromMs);
-      return [...(shortage.length > 0 ? shortage : checkFallback(feeds)), ...feeds.flatMap(deprecationOf)];
+        requests.length > 0 ? checkShortage(feeds, requests) : checkPlannedPrices(feeds, plannedFromMs);
+      return [...(shortage.length > 0 ? shortage : checkFallback(feeds)), ...feeds.flatMap(checkDeprecation)];
     },
     settled: () => refresh,
   };

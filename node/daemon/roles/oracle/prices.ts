@@ -36,7 +36,7 @@ export interface PriceSource {
 }
 
 /** A fingerprint that changes when the file is written. */
-function versionOf(path: string): { readonly name: string; readonly writtenMs: number } {
+function readVersion(path: string): { readonly name: string; readonly writtenMs: number } {
   try {
     const { ino, size, mtimeMs } = statSync(path);
     return { name: `${ino} ${size} ${mtimeMs}`, writtenMs: mtimeMs };
@@ -48,7 +48,7 @@ function versionOf(path: string): { readonly name: string; readonly writtenMs: n
 
 export type Interval = readonly [startMs: number, lengthMs: number];
 
-function coverageProblems(series: PriceSeries, requests: readonly Interval[]): PriceProblem[] {
+function checkCoverage(series: PriceSeries, requests: readonly Interval[]): PriceProblem[] {
   const [start, end] = [series.startMs, series.endMs].map((ms) => new Date(ms).toISOString());
   const append = 'append newer prices to the file named by feeds.prices';
 
@@ -96,16 +96,16 @@ export async function openPriceFile({
 }: PriceFileOptions): Promise<PriceSource> {
   const read = async () => priceSeries(await loadWholesaleFile(path, options));
   // Taken before reading, so that a concurrent write counts as a change.
-  let version = versionOf(path);
+  let version = readVersion(path);
   let series = await read();
   let lastLogged: string | null = null;
   let readProblems: PriceProblem[] = [];
   // The oracle retries a missing step before each new one, so the last two requests include any open gap.
   let requests: Interval[] = [];
-  let look: Promise<void> | null = null;
+  let reloading: Promise<void> | null = null;
 
-  const lookAgain = async (): Promise<void> => {
-    const found = versionOf(path);
+  const reloadIfChanged = async (): Promise<void> => {
+    const found = readVersion(path);
     if (found.name === version.name || Math.abs(nowMs() - found.writtenMs) < UNFINISHED_MS) return;
 
     version = found;
@@ -120,8 +120,8 @@ export async function openPriceFile({
   };
 
   const prefetch = (): void => {
-    look ??= lookAgain().finally(() => {
-      look = null;
+    reloading ??= reloadIfChanged().finally(() => {
+      reloading = null;
     });
   };
 
@@ -144,9 +144,9 @@ export async function openPriceFile({
     },
     peek: (utcMs, lengthMs) => series.meanOver(utcMs, lengthMs),
     prefetch,
-    problems: () => [...readProblems, ...coverageProblems(series, requests)],
+    problems: () => [...readProblems, ...checkCoverage(series, requests)],
     settled: async () => {
-      await look;
+      await reloading;
     },
   };
 }

@@ -60,10 +60,10 @@ function checkReport({ source, problem }: WeatherReport<unknown>): PriceProblem[
 export function createWeatherObservations(options: WeatherObservationsOptions): WeatherObservations {
   const { client, usual, nowMs, onProblem } = options;
   const hours = new Map<number, number>();
-  const underway = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   let problems: PriceProblem[] = [];
 
-  const take = (report: WeatherReport<readonly WeatherHour[]>): void => {
+  const storeReport = (report: WeatherReport<readonly WeatherHour[]>): void => {
     problems = checkReport(report);
     if (report.problem !== null) onProblem?.(report);
     if (report.source === 'climatology') return;
@@ -80,15 +80,15 @@ export function createWeatherObservations(options: WeatherObservationsOptions): 
     }
   };
 
-  const lookUp = (utcMs: number): void => {
-    if (underway.size > 0) return;
+  const fetchAround = (utcMs: number): void => {
+    if (inFlight.size > 0) return;
     const aheadMs = utcMs - nowMs();
     // No data exists beyond the forecast horizon.
     if (aheadMs >= FORECAST_UNTIL_MS) return;
 
     const day = Math.floor(utcMs / DAY_MS) * DAY_MS;
     const lastPast = Math.floor(nowMs() / DAY_MS) * DAY_MS - DAY_MS;
-    const question =
+    const request =
       aheadMs >= -FORECAST_FROM_MS
         ? client.forecast()
         : client.archive(
@@ -96,21 +96,21 @@ export function createWeatherObservations(options: WeatherObservationsOptions): 
             dateOf(Math.min(day + (ARCHIVE_DAYS - 1) * DAY_MS, Math.max(day, lastPast))),
           );
 
-    const look: Promise<void> = question.then(take).finally(() => underway.delete(look));
-    underway.add(look);
+    const task: Promise<void> = request.then(storeReport).finally(() => inFlight.delete(task));
+    inFlight.add(task);
   };
 
   return {
     temperatureCentiCAt(utcMs) {
       const known = interpolate(hours, utcMs);
       // The client caches fresh results, so the present can be requested at every step.
-      if (known === null || utcMs >= nowMs() - FORECAST_FROM_MS) lookUp(utcMs);
+      if (known === null || utcMs >= nowMs() - FORECAST_FROM_MS) fetchAround(utcMs);
       return known ?? usual.temperatureCentiCAt(utcMs);
     },
     wholesaleMicroEurPerKwhAt: (utcMs) => usual.wholesaleMicroEurPerKwhAt(utcMs),
     priceProblems: () => [...(usual.priceProblems?.() ?? []), ...problems],
     settled: async () => {
-      await Promise.all(underway);
+      await Promise.all(inFlight);
     },
   };
 }

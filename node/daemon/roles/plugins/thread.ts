@@ -119,7 +119,7 @@ export function loadPlugin(options: PluginOptions) {
   const url = pathToFileURL(path).href;
   const start = () => startThread(url, workerUrl, options);
   let thread: Thread | null = start();
-  let inRow = 0;
+  let timeouts = 0;
   const stop = (): void => {
     thread?.end();
     thread = null;
@@ -135,20 +135,20 @@ export function loadPlugin(options: PluginOptions) {
   }
   const name = loaded.name ?? basename(path);
 
-  const miss = (): never => {
+  const onTimeout = (): never => {
     stop();
-    if (++inRow < MAX_MISSED) thread = start();
+    if (++timeouts < MAX_MISSED) thread = start();
     else options.onSwitchedOff(`${MAX_MISSED} consecutive calls took longer than ${answerMs} ms`);
     throw options.timeoutError();
   };
 
   const ask = (method: string, args: readonly unknown[], rng: Rng): unknown => {
     const running = thread!;
-    if (!running.isLoaded && load(running, options, reloadMs) === null) miss();
+    if (!running.isLoaded && load(running, options, reloadMs) === null) onTimeout();
 
     running.send({ method, args, seed: [rng.below(2 ** 32), rng.below(2 ** 32)] });
-    const answer = running.wait(answerMs) ?? miss();
-    inRow = 0;
+    const answer = running.wait(answerMs) ?? onTimeout();
+    timeouts = 0;
 
     if (answer.type === 'value') return answer.value;
     throw new Error(answer.type === 'threw' ? answer.message : answer.type);

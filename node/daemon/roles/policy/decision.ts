@@ -65,7 +65,7 @@ const Decision = z.strictObject(
 );
 
 /** Ascending. Entries for one step are merged, and the last of each amount counts. */
-function announcedOf(list: z.infer<typeof incentives>, maxMicroEurPerKwh: number): AnnouncedStep[] {
+function mergeIncentives(list: z.infer<typeof incentives>, maxMicroEurPerKwh: number): AnnouncedStep[] {
   const byStep = new Map<number, AnnouncedStep>();
   for (const [i, given] of list.entries()) {
     const entry = byStep.get(given.step) ?? { step: given.step, ...NO_RATES };
@@ -118,7 +118,7 @@ export function ordersOf(returned: unknown, view: Pick<PolicyStep, 'members'>, t
   if (entries > MAX_ENTRIES)
     throw new Error(`${entries} rewards and penalties exceed ${MAX_ENTRIES} per step`);
 
-  const announced = announcedOf(data.incentives, maxRateMicroEurPerKwh(tariff));
+  const announced = mergeIncentives(data.incentives, maxRateMicroEurPerKwh(tariff));
   const sanctioned = (entry: { member: string; reason?: string | undefined }) => ({
     member: accountOf(entry.member),
     ...(entry.reason && { reason: entry.reason.slice(0, MAX_REASON_LENGTH) }),

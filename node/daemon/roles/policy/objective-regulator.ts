@@ -108,17 +108,17 @@ export function createObjectiveRegulator(
   let planner: ReturnType<typeof createPlanner> | null = null;
   let planned: { untilStep: number; key: string; objectives: Map<number, number> } | null = null;
 
-  const plannerOf = (state: StateStore) => {
+  const ensurePlanner = (state: StateStore) => {
     if (hasAnnouncingObjective(state)) planner ??= createPlanner(genesis, state, protectMembers);
     return planner;
   };
 
   return {
     observe(receipts, state, _evidence, clockMs) {
-      plannerOf(state)?.observe(receipts.settlements, state, clockMs);
+      ensurePlanner(state)?.observe(receipts.settlements, state, clockMs);
     },
     decrees(state, clockMs) {
-      const active = plannerOf(state);
+      const active = ensurePlanner(state);
       if (active === null) return [];
 
       const { first } = findAnnounceableSteps(genesis, clockMs);

@@ -59,7 +59,7 @@ const emptyResult = (step: number): PolicyResult => ({
   notices: [],
 });
 
-function count({ order, result, announcedSteps }: OpenOrder, action: RegulatorAction): void {
+function recordAction({ order, result, announcedSteps }: OpenOrder, action: RegulatorAction): void {
   const { kind, member, posting, fromStep, untilStep } = action;
   const name = ACTION_KINDS[kind];
   if (name === 'reward') result.rewardsNanoEur += Number(posting!.amountNanoEur);
@@ -236,7 +236,7 @@ export function createRegulator(
       const actionsOf = indexActions(receipts.actions);
       for (const order of open) {
         for (const action of actionsOf(order)) {
-          count(order, action);
+          recordAction(order, action);
           open.delete(order);
         }
       }

@@ -37,7 +37,7 @@ export interface ApplicantServer extends Pick<Membership, 'genesisRoot' | 'verif
 
 const refusal = (refused: string): Uint8Array => encodeMessage({ refused });
 
-function statusOf(server: ApplicantServer, keys: readonly Uint8Array[]): ApplicantStatus {
+function readStatus(server: ApplicantServer, keys: readonly Uint8Array[]): ApplicantStatus {
   const { core } = server;
   const { state } = core.chain.execution(core.chain.tip());
   const { first, end } = openSteps(core.chain.rules.genesis, core.clockMs());
@@ -82,13 +82,13 @@ async function register(
   const pooled = core.mempool.list().filter((entry) => kindOf(entry.transaction.body) === 'register');
   if (pooled.length >= MAX_POOLED_REGISTRATIONS) return refusal('too many registrations await a block');
 
-  const foreseen = checkNext(core, transaction.body);
+  const predicted = checkNext(core, transaction.body);
   // The mempool checks windows, which may open before the next block.
-  const isAcceptable = foreseen === null || foreseen.code === 'TX_WINDOW_CLOSED';
-  const violation = isAcceptable ? (await server.submit(transaction)).violation : foreseen;
+  const isAcceptable = predicted === null || predicted.code === 'TX_WINDOW_CLOSED';
+  const violation = isAcceptable ? (await server.submit(transaction)).violation : predicted;
   if (violation !== null) return refusal(`${violation.message} (${violation.code})`);
 
-  return encodeMessage(statusOf(server, keys));
+  return encodeMessage(readStatus(server, keys));
 }
 
 /** Null: the request is malformed. */
@@ -111,7 +111,7 @@ export async function answerApplicant(
   if (keys.length === 0) return refusal('the request is not signed for this community');
 
   if (request.type === 'register') return register(server, keys, request.transaction);
-  if (request.type === 'status') return encodeMessage(statusOf(server, keys));
+  if (request.type === 'status') return encodeMessage(readStatus(server, keys));
   if (server.statusOf(keys) !== 'current') return refusal('the genesis is for members only');
   return server.offer ?? refusal('the genesis is too large to send; copy genesis.json from a member');
 }

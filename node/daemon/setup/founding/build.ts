@@ -45,7 +45,7 @@ function requestPaths(path: string): string[] {
 }
 
 /** The requests in the order of the community file, each for the home described there. */
-function inFileOrder(file: CommunityFile, all: readonly LabelledRequest[]): FoundingRequest[] {
+function sortByFile(file: CommunityFile, all: readonly LabelledRequest[]): FoundingRequest[] {
   const placed = all.map(({ label, request }) => {
     const index = indexOfName(file.members, request.name);
     if (index < 0) {
@@ -65,7 +65,7 @@ function inFileOrder(file: CommunityFile, all: readonly LabelledRequest[]): Foun
   return placed.sort((a, b) => a.index - b.index).map(({ request }) => request);
 }
 
-function holders(
+function resolveHolders(
   requests: readonly FoundingRequest[],
   option: string,
   names: readonly string[],
@@ -87,9 +87,13 @@ function holders(
   );
 }
 
-function rolesOf(requests: readonly FoundingRequest[], { regulator, oracle, threshold }: BuildOptions) {
-  const regulators = regulator ? holders(requests, '--regulator', regulator, [1, MAX_REGULATORS]) : [0, 1, 2];
-  const oracles = oracle ? holders(requests, '--oracle', oracle, [MIN_REPORTS, MAX_ORACLES]) : [3, 4, 5];
+function assignRoles(requests: readonly FoundingRequest[], { regulator, oracle, threshold }: BuildOptions) {
+  const regulators = regulator
+    ? resolveHolders(requests, '--regulator', regulator, [1, MAX_REGULATORS])
+    : [0, 1, 2];
+  const oracles = oracle
+    ? resolveHolders(requests, '--oracle', oracle, [MIN_REPORTS, MAX_ORACLES])
+    : [3, 4, 5];
 
   const most = Math.min(regulators.length, MAX_SIGNATURES);
   const regulatorThreshold = threshold ?? Math.min(most, Math.floor(regulators.length / 2) + 1);
@@ -104,7 +108,7 @@ function rolesOf(requests: readonly FoundingRequest[], { regulator, oracle, thre
 }
 
 /** In the order of the community file. Empty if there are none, so that earlier releases can accept the file. */
-function withoutNodeOf(
+function listWithoutNode(
   file: CommunityFile,
   absent: readonly string[],
   given: readonly string[] = [],
@@ -136,12 +140,12 @@ export function buildFounding(options: BuildOptions, nowMs: number) {
   const absent = file.members.map(({ name }) => name).filter((name) => indexOfName(received, name) < 0);
   checkRequests(all, Terms.parse(file), absent);
 
-  const requests = inFileOrder(file, all);
+  const requests = sortByFile(file, all);
   const plan = {
     ...scheduleOf(options, file, nowMs),
     sealedOrders,
-    ...rolesOf(requests, options),
-    ...withoutNodeOf(file, absent, options.withoutNode),
+    ...assignRoles(requests, options),
+    ...listWithoutNode(file, absent, options.withoutNode),
     ...planMemberRoom(file.members.length),
     protocol: PROTOCOL_VERSION,
   };

@@ -30,11 +30,11 @@ export interface Founding {
   genesisHash: string;
 }
 
-function differences(found: unknown, expected: unknown, path: readonly string[] = []): string[] {
+function listDifferences(found: unknown, expected: unknown, path: readonly string[] = []): string[] {
   if (isSame(found, expected)) return [];
   if (isObject(found) && isObject(expected)) {
     return Object.keys({ ...expected, ...found }).flatMap((key) =>
-      differences(found[key], expected[key], [...path, key]),
+      listDifferences(found[key], expected[key], [...path, key]),
     );
   }
 
@@ -47,7 +47,7 @@ export function requireAgreement(label: string, signed: object, expected: object
   if (isSame(signed, expected)) return;
   throw new WattmeshError({
     code: 'FOUNDING_TERMS',
-    message: `${label} was signed for other terms: ${differences(signed, expected).join('; ')}`,
+    message: `${label} was signed for other terms: ${listDifferences(signed, expected).join('; ')}`,
     remedy: 'its founder must run "wattmesh genesis request" again with the agreed community file',
   });
 }

@@ -79,7 +79,7 @@ function inUse({ root }: DataFolder): WattmeshError {
 }
 
 /** The keys of an earlier request in this folder, or new ones. */
-async function founderKeys(folder: DataFolder, password: PasswordSource) {
+async function loadOrCreateKeys(folder: DataFolder, password: PasswordSource) {
   if (!existsSync(folder.keys)) {
     const seed = () => randomBytes(32).toString('hex');
     return { peer: seed(), account: seed(), meter: seed(), oracle: seed(), regulator: seed() };
@@ -107,7 +107,7 @@ export async function createRequest(options: RequestOptions) {
   if (out !== null) requireNewOutput(out);
 
   const isNew = !existsSync(folder.keys);
-  const keys = await founderKeys(folder, options.password);
+  const keys = await loadOrCreateKeys(folder, options.password);
   const { name } = file.members[index]!;
   const [terms, home] = [Terms.parse(file), founderHome(file, index)];
   const text = documentText(signRequest({ name, terms, home, mines, address }, keys));

@@ -48,7 +48,7 @@ function milliseconds(option: string, seconds: number, least: number, most: numb
   throw usageError(`invalid ${option} ${seconds}`, `use whole seconds from ${least} to ${most}`);
 }
 
-function rehearsalOf(options: ScheduleOptions, { stepMinutes }: Clock): Plan['rehearsal'] {
+function planRehearsal(options: ScheduleOptions, { stepMinutes }: Clock): Plan['rehearsal'] {
   const { blockSeconds = 2, stepSeconds = 15 * blockSeconds } = options;
   const spacingMs = milliseconds('--block-seconds', blockSeconds, 2, 60);
   const stepMs = milliseconds('--step-seconds', stepSeconds, blockSeconds, stepMinutes * 60);
@@ -82,6 +82,6 @@ export function checkSchedule({ timeMs, calendarStartMs, rehearsal }: Schedule, 
 export function scheduleOf(options: ScheduleOptions, clock: Clock, nowMs: number): Schedule {
   const { timeZone } = clock;
   const start = options.start ?? nextDate(localDateAt(nowMs + DEFAULT_LEAD_MS, timeZone));
-  const rehearsal = options.rehearsal ? rehearsalOf(options, clock) : null;
+  const rehearsal = options.rehearsal ? planRehearsal(options, clock) : null;
   return { timeMs: nowMs, calendarStartMs: parseStart(start, timeZone), rehearsal };
 }

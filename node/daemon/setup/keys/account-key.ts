@@ -46,7 +46,7 @@ function listen(server: Server, address: string): Promise<boolean> {
   });
 }
 
-function answers(address: string): Promise<boolean> {
+function isListening(address: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(address);
     socket.once('connect', () => {
@@ -71,7 +71,7 @@ export async function lockKey(
   let isHeld = await listen(server, address);
 
   // A socket file on which nobody listens was left by a process that crashed.
-  if (!isHeld && isFile && !(await answers(address))) {
+  if (!isHeld && isFile && !(await isListening(address))) {
     rmSync(address, { force: true });
     isHeld = await listen(server, address);
   }

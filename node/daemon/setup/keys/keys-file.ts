@@ -25,7 +25,7 @@ export function isKeystoreFile(path: string): boolean {
  * Rejects a plaintext key file that other users can read. This process's group is allowed, because Kubernetes grants it
  * access to a volume's files. A file with another owner is assumed to be mounted, so its mode is not checked.
  */
-function requireClosed(path: string): void {
+function requirePrivate(path: string): void {
   if (process.platform === 'win32') return;
 
   const { mode, uid, gid } = statSync(path);
@@ -70,7 +70,7 @@ export interface KeysFile {
 export async function readKeysFile(path: string, password: PasswordSource): Promise<KeysFile> {
   if (!isKeystoreFile(path)) {
     const keys = readJsonFile(path, NodeKeys);
-    requireClosed(path);
+    requirePrivate(path);
     return { keys, password: null, kdf: 'scrypt' };
   }
 

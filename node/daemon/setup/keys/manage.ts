@@ -28,7 +28,9 @@ export function writeNewKeyFile(path: string, text: string): void {
 }
 
 /** The running node's account key and member; null if no node runs on this folder. */
-async function runningKey(folder: DataFolder): Promise<{ key: string | null; member: string | null } | null> {
+async function fetchRunningKey(
+  folder: DataFolder,
+): Promise<{ key: string | null; member: string | null } | null> {
   const running = readRunningFile(folder.root);
   if (running === null) return null;
 
@@ -64,7 +66,7 @@ export async function advanceRotation(folder: DataFolder, file: KeysFile) {
   const { nextAccount = toHex(randomBytes(32)), ...others } = keys;
   const publicKey = publicKeyHex(nextAccount);
 
-  const now = await runningKey(folder);
+  const now = await fetchRunningKey(folder);
   const isDone = now?.key === publicKey;
   if (isDone) {
     writeKeysFile(folder.keys, { ...file, keys: { ...others, account: nextAccount } });

@@ -65,9 +65,9 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
 
   /** Cache of the last requested state, because peers fetch it in parts. */
   let shared: { idHex: string; state: Uint8Array } | null = null;
-  const underWay = new Map<string, Promise<void>>();
+  const inFlight = new Map<string, Promise<void>>();
   /** The writer reports a failed write; the reader just sees what is on disk. */
-  const settled = async (id: Uint8Array): Promise<void> => underWay.get(toHex(id))?.catch(() => undefined);
+  const awaitWrite = async (id: Uint8Array): Promise<void> => inFlight.get(toHex(id))?.catch(() => undefined);
 
   return {
     raw: store,
@@ -78,14 +78,14 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
     async persist(batch) {
-      const written = index.commit(batch, operationsOf(batch, next++));
-      for (const { node } of batch.blocks) underWay.set(node.idHex, written);
+      const written = index.commit(batch, buildOperations(batch, next++));
+      for (const { node } of batch.blocks) inFlight.set(node.idHex, written);
 
       try {
         await written;
       } finally {
         for (const { node } of batch.blocks) {
-          if (underWay.get(node.idHex) === written) underWay.delete(node.idHex);
+          if (inFlight.get(node.idHex) === written) inFlight.delete(node.idHex);
         }
       }
 
@@ -114,7 +114,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
     },
     rewrite: (given) => rewrite(store, index, given),
     async block(height, id) {
-      await settled(id);
+      await awaitWrite(id);
       const bytes = await store.get(blockKey(height, id));
       if (bytes === null) return null;
 
@@ -127,7 +127,7 @@ export function createChainStore(store: Store & Partial<RetryControl>, sequence:
       });
     },
     async receipts(id) {
-      await settled(id);
+      await awaitWrite(id);
       const bytes = await store.get(receiptsKey(id));
       return bytes === null ? null : decode(Receipts, bytes);
     },
@@ -185,7 +185,7 @@ function receiptsOperation(id: Uint8Array, receipts: ReceiptsValue): StoreOp {
 
 const receiptsOperations = new WeakMap<ReceiptsValue, { id: Uint8Array; operation: StoreOp }>();
 
-function operationsOf(batch: PersistBatch, sequence: bigint): StoreOp[] {
+function buildOperations(batch: PersistBatch, sequence: bigint): StoreOp[] {
   const ops: StoreOp[] = [];
   for (const { node, block, receipts } of batch.blocks) {
     ops.push(...blockOperations(node.height, node.id, block));

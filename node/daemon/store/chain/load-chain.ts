@@ -120,8 +120,13 @@ export async function loadChain(
   if (!isSound) await readBodies(store, forHeaders, { above: root.height, upTo: committedBase });
   if (records.headers.size > size) nodes = linkAll(root, records.headers);
 
-  const guards = await authored(store, commit?.tipHeight ?? 0);
-  const ownBlocks = withOwn(guards, records, { member, keys, commit, changes: changesAt(finality, root) });
+  const guards = await readGuards(store, commit?.tipHeight ?? 0);
+  const ownBlocks = addStoredGuards(guards, records, {
+    member,
+    keys,
+    commit,
+    changes: changesAt(finality, root),
+  });
   const signedUpTo = commit === null ? highestFinal(ownBlocks) : unguardedHeight(commit);
 
   const { tip, finalHeight, justifier } = chooseTip(nodes, records, { commit, finality });
@@ -238,7 +243,7 @@ async function readCommit(store: Store, damage: Damage[]): Promise<CommitRecord 
 /** Placeholder for a signing guard's unreadable block id. */
 const UNREADABLE = new Uint8Array(32);
 
-async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
+async function readGuards(store: Store, tipHeight: number): Promise<OwnBlock[]> {
   const { from, to } = familyRange('authored');
   const own: OwnBlock[] = [];
   for await (const entry of store.range(from, to)) {
@@ -257,7 +262,7 @@ async function authored(store: Store, tipHeight: number): Promise<OwnBlock[]> {
  * Adds guards for this member's stored non-final blocks, because a guard may be lost or corrupt while its block
  * survives. They follow any corrupt guard of the same parent, because the miner uses the last entry per parent.
  */
-function withOwn(
+function addStoredGuards(
   guards: readonly OwnBlock[],
   records: Records,
   {

@@ -46,7 +46,7 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
       let isCompactionDue = false;
       // A cursor, because starting at 0 again would read past every deleted key.
       for (let first = 0, isFull = true; isFull; ) {
-        const batch = await removeSome(store, heightRange('block', first, baseHeight + 1), isIndexed());
+        const batch = await removeBatch(store, heightRange('block', first, baseHeight + 1), isIndexed());
         isCompactionDue ||= batch.removed.some(({ height }) => height % compactEvery === 0);
         first = batch.removed.at(-1)?.height ?? first;
         isFull = batch.keys === BATCH;
@@ -99,7 +99,7 @@ interface Removed {
 }
 
 /** `keys` also counts those that cannot be parsed. */
-async function removeSome(
+async function removeBatch(
   store: Store,
   { from, to }: KeyRange,
   isIndexed: boolean,
@@ -122,7 +122,7 @@ async function removeSome(
   for (const { key } of entries.flat()) ops.push({ type: 'del', key });
 
   // Synced before the blocks are deleted: a crash may lose part of a batch.
-  await store.write(await lostHeaders(store, removed), { sync: true });
+  await store.write(await recoverHeaders(store, removed), { sync: true });
   await store.write(ops, { sync: true });
   return { removed, keys };
 }
@@ -137,20 +137,20 @@ async function entriesOf(store: Store, { height, id, bytes }: Removed): Promise<
 }
 
 /** Headers whose own record was lost in a crash, and that only their blocks still hold. */
-async function lostHeaders(store: Store, removed: readonly Removed[]): Promise<StoreOp[]> {
+async function recoverHeaders(store: Store, removed: readonly Removed[]): Promise<StoreOp[]> {
   const [first, last] = [removed[0], removed.at(-1)];
   if (first === undefined || last === undefined) return [];
 
-  const there = await headersBetween(store, first.height, last.height);
+  const stored = await listHeaderKeys(store, first.height, last.height);
   return removed.flatMap(({ height, id, bytes }): StoreOp[] => {
     const key = headerKey(height, id);
-    const block = there.has(toHex(key)) || bytes === null ? null : decode(Block, bytes);
+    const block = stored.has(toHex(key)) || bytes === null ? null : decode(Block, bytes);
     return block === null ? [] : [{ type: 'put', key, value: encode(SignedHeader, block.signedHeader) }];
   });
 }
 
 /** Keys of the intact, readable header records. The caller rewrites the others. */
-async function headersBetween(store: Store, first: number, last: number): Promise<Set<string>> {
+async function listHeaderKeys(store: Store, first: number, last: number): Promise<Set<string>> {
   const { from, to } = heightRange('header', first, last + 1);
   const keys = new Set<string>();
   try {

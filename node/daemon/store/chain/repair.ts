@@ -92,7 +92,7 @@ export function createRepair(
     },
     async verify({ to }) {
       const result = await verifyChain(repair.core.chain, repair.store, { to, shouldRepair: false });
-      if (note(repair, result)) scheduleRepair(repair, 0);
+      if (recordFailure(repair, result)) scheduleRepair(repair, 0);
       return result;
     },
     damage() {
@@ -145,7 +145,7 @@ function isReplaced({ what }: Damage): boolean {
 }
 
 /** Records the corrupt record that made a verification fail. Returns false if there is none. */
-function note(repair: RepairState, { firstFailure }: ChainVerification): boolean {
+function recordFailure(repair: RepairState, { firstFailure }: ChainVerification): boolean {
   if (firstFailure === null) return false;
   const { rule, height, hash, message: reason } = firstFailure;
   if (rule !== 'RECEIPTS_RECORD' && !BLOCK_RULES.has(rule)) return false;
@@ -164,7 +164,7 @@ function scheduleRepair(repair: RepairState, delayMs: number): void {
   repair.isRepairing = true;
   const run = async (): Promise<void> => {
     repair.isRequested = false;
-    const isDone = await shouldRepair(repair).finally(() => {
+    const isDone = await repairRecords(repair).finally(() => {
       repair.isRepairing = false;
     });
     if (!isDone || repair.isRequested) scheduleRepair(repair, RETRY_MS);
@@ -191,7 +191,7 @@ function execute(
 }
 
 /** Rewrites records by re-executing the chain. Returns true if there is nothing left to retry. */
-async function shouldRepair(repair: RepairState): Promise<boolean> {
+async function repairRecords(repair: RepairState): Promise<boolean> {
   const { core, log, records } = repair;
   const open = records.filter((record) => !record.repaired);
   const highest = Math.max(0, ...open.map((record) => record.height ?? 0));
@@ -200,7 +200,7 @@ async function shouldRepair(repair: RepairState): Promise<boolean> {
 
   const result = await execute(repair, open);
   if (result?.ok === false) {
-    if (note(repair, result)) return false;
+    if (recordFailure(repair, result)) return false;
     // The scrub repairs the header, then schedules another run.
     if (result.firstFailure?.rule === 'HEADER_RECORD') return true;
     log.error({ failure: result.firstFailure }, 'cannot repair records: the stored chain is invalid');
@@ -209,7 +209,7 @@ async function shouldRepair(repair: RepairState): Promise<boolean> {
 
   for (const record of open) {
     if (!(await isBlockStored(repair, record))) continue;
-    await settle(repair, record);
+    await repairUnverified(repair, record);
     record.repaired = true;
   }
 
@@ -233,7 +233,10 @@ async function isBlockStored(
 }
 
 /** Handles records that verification does not read: separate header records and those of abandoned branches. */
-async function settle({ core, store }: RepairState, { what, height, hash }: DamageRecord): Promise<void> {
+async function repairUnverified(
+  { core, store }: RepairState,
+  { what, height, hash }: DamageRecord,
+): Promise<void> {
   if (hash === null || what === 'tip' || what === 'snapshot') return;
 
   // Look up by height first: the archive's id index may be corrupt too.

@@ -83,15 +83,16 @@ export async function checkRecords(store: Store, { path, upTo }: Unread): Promis
   const damage: Damage[] = [];
   const old = path.filter(({ height }) => height <= upTo);
   const range = heightRange('block', path[0]?.height ?? 0, upTo + 1);
-  const blocks = old.length === 0 ? new Set<string>() : await idsOf(store, { what: 'block', range }, damage);
-  const receipts = await idsOf(store, { what: 'receipts', range: familyRange('receipts') }, damage);
+  const blocks =
+    old.length === 0 ? new Set<string>() : await readIds(store, { what: 'block', range }, damage);
+  const receipts = await readIds(store, { what: 'receipts', range: familyRange('receipts') }, damage);
 
   noteMissing(damage, old, { block: blocks });
   noteMissing(damage, path, { receipts });
   return damage;
 }
 
-async function idsOf(
+async function readIds(
   store: Store,
   from: { what: Kind; range: KeyRange },
   damage: Damage[],
@@ -114,7 +115,7 @@ async function readAll(
 ): Promise<void> {
   try {
     for await (const entry of store.range(range.from, range.to)) {
-      const found = damageOf(what, entry, take);
+      const found = checkEntry(what, entry, take);
       if (found !== null) damage.push(found);
     }
   } catch (error) {
@@ -123,7 +124,7 @@ async function readAll(
   }
 }
 
-function damageOf(
+function checkEntry(
   what: Kind,
   entry: StoreEntry,
   take: (id: Uint8Array, value: Uint8Array) => string | null,

@@ -28,7 +28,7 @@ export interface ChainVerification {
 const BLOCKS_PER_TURN = 8;
 
 /** The genesis state, or the state after the last pruned block. */
-async function replayStartOf(chain: Chain, store: ChainStore): Promise<Milestone | string> {
+async function loadReplayStart(chain: Chain, store: ChainStore): Promise<Milestone | string> {
   const node = chain.mainChainAt(chain.baseHeight())!;
   if (node.height === 0) return { state: createGenesisState(chain.rules.genesis), node };
 
@@ -52,7 +52,7 @@ export async function verifyChain(
   store: ChainStore,
   options: { from?: Milestone | null; to: number; shouldRepair: boolean },
 ): Promise<ChainVerification> {
-  const beginning = options.from ?? (await replayStartOf(chain, store));
+  const beginning = options.from ?? (await loadReplayStart(chain, store));
   if (typeof beginning === 'string') {
     const { height, idHex: hash, signed } = chain.mainChainAt(chain.baseHeight())!;
     const failure = { height, hash, rule: 'SNAPSHOT_RECORD', message: beginning };
@@ -151,14 +151,14 @@ async function readBlock(
 async function checkReceipts(
   store: ChainStore,
   node: HeaderNode,
-  made: Receipts,
+  computed: Receipts,
   shouldRepair: boolean,
 ): Promise<string | null> {
   let problem: string | null = null;
   try {
     const stored = await store.receipts(node.id);
     if (stored === null) problem = 'the receipts are not on disk';
-    else if (!equalBytes(encode(Receipts, stored), encode(Receipts, made)))
+    else if (!equalBytes(encode(Receipts, stored), encode(Receipts, computed)))
       problem = 'the receipts do not match';
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
@@ -166,6 +166,6 @@ async function checkReceipts(
   }
 
   if (problem === null || !shouldRepair) return problem;
-  await store.rewrite({ height: node.height, id: node.id, receipts: made });
+  await store.rewrite({ height: node.height, id: node.id, receipts: computed });
   return null;
 }

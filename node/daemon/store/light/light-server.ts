@@ -96,7 +96,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
       waiting.add(entry);
     });
 
-  const servedBlockOf = async (node: HeaderNode): Promise<ServedBlock | null> => {
+  const loadServedBlock = async (node: HeaderNode): Promise<ServedBlock | null> => {
     const known = servedBlocks.get(node.idHex) ?? (await readServedBlock(parts, node));
     // Do not cache a miss: a side-branch block has no receipts yet but may join the main chain.
     if (known !== null) servedBlocks.set(node.idHex, known);
@@ -117,7 +117,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
         await waitForTip(from, asked);
       }
 
-      const answer = await answerFollow(parts, asked, servedBlockOf);
+      const answer = await answerFollow(parts, asked, loadServedBlock);
       if (answer === null) return null;
       if (packed === null) return encode(FollowAnswer, answer);
       return packAnswer(
@@ -171,7 +171,7 @@ async function readServedBlock(
 async function answerFollow(
   { core: { chain }, log }: LightServerParts,
   asked: FollowRequest,
-  servedBlockOf: (node: HeaderNode) => Promise<ServedBlock | null>,
+  loadServedBlock: (node: HeaderNode) => Promise<ServedBlock | null>,
 ): Promise<FollowAnswer | null> {
   const { account } = asked;
 
@@ -181,7 +181,7 @@ async function answerFollow(
   const nodes = listBlocksAfter(chain, asked.locator);
   const rechecked = asked.again.map((id) => chain.node(toHex(id)));
 
-  const blocks = cutToSize(await Promise.all(nodes.map(servedBlockOf)));
+  const blocks = cutToSize(await Promise.all(nodes.map(loadServedBlock)));
   const reaches = blocks.length === nodes.length && (nodes.length === 0 || nodes.at(-1) === tip);
   const given = { block: tip.id, membersRoot: asked.membersRoot };
   const scope = scopeAfter(chain.rules.genesis, tip, account);
@@ -191,7 +191,7 @@ async function answerFollow(
 
   const again = await Promise.all(
     rechecked.map(async (node) =>
-      node === undefined || node === chain.genesis ? null : servedBlockOf(node),
+      node === undefined || node === chain.genesis ? null : loadServedBlock(node),
     ),
   );
   if (blocks.some((block) => block === null)) {

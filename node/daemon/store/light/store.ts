@@ -31,7 +31,7 @@ export function createLightStore(
 ): ChainStore {
   let next = given.sequence + 1n;
   let prunedHeight = 0;
-  const factsOf = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
+  const loadFacts = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
   const index = createBlockIndex(store);
 
   return {
@@ -46,7 +46,8 @@ export function createLightStore(
     waiting: store.waiting ?? (() => null),
     onWaiting: store.onWaiting ?? (() => {}),
     giveUp: store.giveUp ?? (() => {}),
-    persist: (batch) => index.commit(batch, operationsOf(batch, { sequence: next++, recent: given.recent })),
+    persist: (batch) =>
+      index.commit(batch, buildOperations(batch, { sequence: next++, recent: given.recent })),
     // Start-up resumes below a gap in the window; the scrub repairs older records.
     rewrite: async () => {},
     discard: async () => {},
@@ -54,19 +55,19 @@ export function createLightStore(
     snapshot: async () => null,
     snapshotPart: async () => encode(SnapshotAnswer, SnapshotAnswer.defaultValue()),
     async block(height, id) {
-      const facts = await factsOf(id);
+      const facts = await loadFacts(id);
       const header = await readHeader(store, { height, id });
       if (facts === null || header === null) return null;
       return { signedHeader: header, transactions: facts.own.map(({ transaction }) => transaction) };
     },
     async receipts(id) {
-      const facts = await factsOf(id);
+      const facts = await loadFacts(id);
       return facts === null ? null : expandReceipts(facts.receipts);
     },
   };
 }
 
-function operationsOf(
+function buildOperations(
   batch: PersistBatch,
   { sequence, recent }: { sequence: bigint; recent: (idHex: string) => BlockFacts | undefined },
 ): StoreOp[] {

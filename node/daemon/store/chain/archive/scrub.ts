@@ -96,7 +96,7 @@ async function scrubSegment(state: ScrubState, end: number): Promise<void> {
     const damage = checkSegment(archive.store, end);
     const key = `header ${end}`;
     if (damage !== null) {
-      if (!note(state, key, { ...damage, repaired: await repairSegment(state, end) })) return;
+      if (!recordDamage(state, key, { ...damage, repaired: await repairSegment(state, end) })) return;
       state.onBodyDamage([]);
     } else if (state.found.has(key)) state.found.get(key)!.repaired = true;
   }
@@ -113,12 +113,12 @@ async function scrubSegment(state: ScrubState, end: number): Promise<void> {
 
     let repaired = false;
     for (const ask of state.peers()) repaired ||= await refetchFacts(block, ask);
-    note(state, `facts ${block.height}`, { ...found.at(-1)!, repaired });
+    recordDamage(state, `facts ${block.height}`, { ...found.at(-1)!, repaired });
   }
 }
 
 /** Returns whether the record is repaired; if not, its segment is tried again later. */
-function note({ found, pending, log }: ScrubState, key: string, damage: DamageRecord): boolean {
+function recordDamage({ found, pending, log }: ScrubState, key: string, damage: DamageRecord): boolean {
   if (found.get(key)?.repaired !== false) log.warn({ damage }, 'corrupt record');
   found.set(key, damage);
   if (!damage.repaired) pending.add(segmentEnd(damage.height!));

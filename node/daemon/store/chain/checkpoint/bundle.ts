@@ -37,7 +37,7 @@ export function checkpointText(height: number, bundle: Uint8Array): string {
 }
 
 /** Null unless the height ends a segment, is final here, and its bundle reaches down to its own final block. */
-function bundleAt(chain: Chain, height: number): Uint8Array | null {
+function buildBundle(chain: Chain, height: number): Uint8Array | null {
   if (height === 0 || height !== roundDown(height) || height > chain.finalOnDisk().height) return null;
   const floor = Math.max(0, height - HEADERS);
   if (floor > 0 && chain.finalHeight(chain.mainChainAt(height)!) <= floor) return null;
@@ -58,7 +58,7 @@ function bundleAt(chain: Chain, height: number): Uint8Array | null {
 export function checkpointOf(chain: Chain, atMost = Number.POSITIVE_INFINITY) {
   const final = chain.finalOnDisk().height;
   const height = roundDown(Math.min(atMost, final));
-  const bundle = bundleAt(chain, height);
+  const bundle = buildBundle(chain, height);
   if (bundle === null) {
     throw new WattmeshError({
       code: 'CHECKPOINT_UNAVAILABLE',
@@ -78,6 +78,6 @@ export function checkpointOf(chain: Chain, atMost = Number.POSITIVE_INFINITY) {
 export function createCheckpointServer(chain: Chain): (request: Uint8Array) => Uint8Array | null {
   return (request) => {
     const asked = decode(Height, request);
-    return asked === null ? null : (ifReadable(() => bundleAt(chain, asked.height)) ?? null);
+    return asked === null ? null : (ifReadable(() => buildBundle(chain, asked.height)) ?? null);
   };
 }

@@ -63,11 +63,11 @@ export async function reportAbandoned(
     const addReading = createReadingWriter(chain.rules.genesis, readings);
     const add = async (transaction: Transaction, height: number | null): Promise<void> => {
       addReading(transaction.body);
-      const row = await resolve(parts, transaction, summary);
+      const row = await resubmit(parts, transaction, summary);
       if (row !== null) transactions.write(rowText(TRANSACTION_COLUMNS, [height, ...row]));
     };
 
-    for (const { height, id } of blocksOf(store, branch)) {
+    for (const { height, id } of walkBranch(store, branch)) {
       const block = await nullIfDamaged(store.block(height, id));
       if (block === null) summary.unreadableBlocks++;
       for (const transaction of block?.transactions ?? []) await add(transaction, height);
@@ -92,7 +92,7 @@ function openFresh(path: string): AtomicFile {
 }
 
 /** Oldest first, holding one reference per segment. Throws STORE_RECORD_DAMAGED if a header is lost. */
-function* blocksOf(
+function* walkBranch(
   { raw }: ChainStore,
   { forkHeight, tipHeight, tipId }: AbandonedBranch,
 ): Generator<BlockRef> {
@@ -113,7 +113,7 @@ function* blocksOf(
 }
 
 /** Resubmits a transaction and returns its row; null if the main chain already contains it. */
-async function resolve(
+async function resubmit(
   parts: ReportParts,
   transaction: Transaction,
   summary: AbandonedSummary,

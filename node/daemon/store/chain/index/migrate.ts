@@ -19,7 +19,7 @@ interface Migration {
   log: StoreLog;
 }
 
-async function indexedHeight({ store, losses }: Migration): Promise<number> {
+async function readIndexedHeight({ store, losses }: Migration): Promise<number> {
   const index = familyRange('index');
   if (losses.some(({ from, to }) => compareBytes(from, index.to) < 0 && compareBytes(to, index.from) >= 0)) {
     await store.raw.write([{ type: 'del', key: PROGRESS_KEY }], { sync: true });
@@ -35,7 +35,7 @@ async function indexedHeight({ store, losses }: Migration): Promise<number> {
  */
 export async function migrateIndex(migration: Migration, batchSize = BATCH_SIZE): Promise<void> {
   const { store, chain, log } = migration;
-  const indexed = Math.max(await indexedHeight(migration), chain.baseHeight());
+  const indexed = Math.max(await readIndexedHeight(migration), chain.baseHeight());
   const tipHeight = chain.bestHeader().height;
   const irreversible = irreversibleHeight({ tipHeight, finalHeight: chain.final().height });
 
