@@ -16,6 +16,7 @@ export interface Calibration {
   sane: boolean;
 }
 
+const TIMER_MS = 10;
 const SYNCS = 50;
 const BYTES = 4096;
 /** Above these limits, a timing target measures the machine rather than the nodes. */
@@ -51,13 +52,13 @@ function measureSyncP99Ms(dir: string): number {
 
 /** Measures until the returned function is called. */
 export function startCalibration(dir: string): () => Calibration {
-  const lag = monitorEventLoopDelay({ resolution: 10 });
+  const lag = monitorEventLoopDelay({ resolution: TIMER_MS });
   lag.enable();
 
   return () => {
     lag.disable();
-    // The histogram holds whole delays of a 10 ms timer.
-    const timerLagP99Ms = Math.max(0, lag.percentile(99) / 1e6 - 10);
+    // The histogram holds whole delays, which include the timer's own period.
+    const timerLagP99Ms = Math.max(0, lag.percentile(99) / 1e6 - TIMER_MS);
     const diskMs = measureSyncP99Ms(dir);
     const loadPerCore = loadavg()[0]! / availableParallelism();
 

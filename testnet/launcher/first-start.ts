@@ -62,11 +62,11 @@ export function backdate(manifest: Manifest, steps: number | undefined, leastMs 
 /** Returns a function that deletes whatever the processes have written since this call. */
 function snapshotFolders({ dir, manifest }: Testnet): () => void {
   const roots = manifest.nodes.map(({ name }) => nodeFolder(dir, name));
-  const kept = new Set(roots.flatMap((root) => readdirSync(root).map((name) => join(root, name))));
+  const listPaths = () => roots.flatMap((root) => readdirSync(root).map((name) => join(root, name)));
+  const kept = new Set(listPaths());
 
   return () => {
-    const paths = roots.flatMap((root) => readdirSync(root).map((name) => join(root, name)));
-    for (const path of [...paths.filter((path) => !kept.has(path)), processFolder(dir, METERS)]) {
+    for (const path of [...listPaths().filter((path) => !kept.has(path)), processFolder(dir, METERS)]) {
       rmSync(path, { recursive: true, force: true });
     }
   };

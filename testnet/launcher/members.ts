@@ -7,7 +7,6 @@ import type { Manifest, ManifestNode } from '../../node/inputs/community/manifes
 import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../../node/inputs/config/node-config.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { seedAddresses } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
@@ -64,7 +63,7 @@ export async function addNode(testnet: Testnet): Promise<{ testnet: Testnet; nod
       lab: '../..',
     }),
     keys: NodeKeys.parse({
-      peer: toHex(new Uint8Array(randomBytes(32))),
+      peer: randomBytes(32).toString('hex'),
       account: null,
       meter: null,
       oracle: null,

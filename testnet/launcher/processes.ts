@@ -27,6 +27,7 @@ const canPause = (): boolean => process.platform !== 'win32';
 
 function readLinuxBirth(pid: number): string | null {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  // The command's name may contain spaces, so fields are counted from its closing bracket.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state] = fields;
   const threads = Number(fields[17]);

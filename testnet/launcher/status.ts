@@ -108,7 +108,6 @@ export async function testnetStatus({ dir, manifest }: Testnet): Promise<Testnet
 }
 
 function formatRow({ name, roles, state, paused, pid, rpc, view }: NodeStatus): string[] {
-  const shown = view === null ? null : view;
   const number = (value: number | undefined | null) =>
     value === undefined || value === null ? '-' : String(value);
 
@@ -116,14 +115,12 @@ function formatRow({ name, roles, state, paused, pid, rpc, view }: NodeStatus): 
     name,
     roles.join(','),
     state === 'up' ? 'up' : paused ? 'PAUSED' : state.toUpperCase(),
-    number(shown?.height),
-    shown === null ? '-' : shown.hash.slice(0, 12),
-    number(shown?.finalHeight),
-    number(shown?.peers),
-    roles.includes('miner') ? number(shown?.blocksMined) : '-',
-    shown === null || shown.hashesPerSecond === null
-      ? '-'
-      : `${(shown.hashesPerSecond / 1000).toFixed(1)} kH/s`,
+    number(view?.height),
+    view === null ? '-' : view.hash.slice(0, 12),
+    number(view?.finalHeight),
+    number(view?.peers),
+    roles.includes('miner') ? number(view?.blocksMined) : '-',
+    view === null || view.hashesPerSecond === null ? '-' : `${(view.hashesPerSecond / 1000).toFixed(1)} kH/s`,
     number(pid),
     rpc ?? '-',
   ];

@@ -79,6 +79,9 @@ function movePorts(manifest: Manifest, base: number): Manifest {
   return { ...manifest, nodes };
 }
 
+/** RPC, peer-to-peer and MQTT. */
+const PORTS_PER_NODE = 3;
+
 async function createTestnet(options: UpOptions): Promise<Opened> {
   const steps = options.speed === undefined ? undefined : options.steps;
   const planned = fitToMachine(await planTestnet(options, { timeMs: Date.now() }), { ...options, steps });
@@ -86,7 +89,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
   const dir = resolve(options.dir ?? freshDir(planned.community ? 'community' : planned.preset));
   if (existsSync(dir) && readdirSync(dir).length > 0) throw exists(dir, 'is not empty');
 
-  const ports = await reservePorts(3 * planned.nodes.length, options.portBase);
+  const ports = await reservePorts(PORTS_PER_NODE * planned.nodes.length, options.portBase);
   try {
     const metered = withOwnMeters(movePorts(planned, ports.base), options.meters ?? []);
     if (options.rpcPort) metered.nodes[0]!.rpcPort = options.rpcPort;

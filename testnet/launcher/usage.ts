@@ -44,6 +44,7 @@ function readFigures(pid: number): ProcessFigures | null {
 
   const status = readFileSync(`/proc/${pid}/status`, 'latin1');
   const memoryKb = Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0);
+  // User and system time: fields 14 and 15 in proc(5).
   const cpuSeconds = (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   return { cpuSeconds, memoryMb: memoryKb / 1024 };
 }

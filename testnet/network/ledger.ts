@@ -146,16 +146,8 @@ export function createLedger(confirmationDepth: number): Ledger {
   };
 }
 
-function ensureRecord(
-  { transactions }: State,
-  { id, kind, account: sender }: SeenTransaction,
-): TransactionRecord {
-  let record = transactions.get(id);
-  if (record === undefined) {
-    record = { id, kind, account: sender, best: 'pending', blocks: new Set() };
-    transactions.set(id, record);
-  }
-  return record;
+function ensureRecord({ transactions }: State, { id, kind, account }: SeenTransaction): TransactionRecord {
+  return getOrInsert(transactions, id, () => ({ id, kind, account, best: 'pending', blocks: new Set() }));
 }
 
 /** Raises the status of a block and of its transactions, if they are known. */
@@ -170,8 +162,7 @@ function raise(state: State, hash: string, standing: Standing): void {
 }
 
 function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainView): void {
-  const memory = state.nodes.get(node) ?? { chain: new Map(), tip: null, finalHeight: 0 };
-  state.nodes.set(node, memory);
+  const memory = getOrInsert(state.nodes, node, () => ({ chain: new Map(), tip: null, finalHeight: 0 }));
 
   for (const { height, hash } of blocks) {
     const before = memory.chain.get(height);

@@ -244,7 +244,8 @@ function quotaOf({ genesis }: ChainRules, kind: TransactionKind): number {
   }
 }
 
-const DECREE_SEQUENCES = 65_536;
+/** Sequence numbers have 16 bits, and those of decrees wrap around. */
+export const DECREE_SEQUENCES = 65_536;
 
 /** Refuses a transaction outside its window, unless that opens soon: the sender's clock may be a block ahead. */
 function checkWindow(

@@ -70,6 +70,11 @@ export function calendarMs(genesis: StepCalendar, step: number): number {
   return genesis.params.calendarStartMs + step * genesis.params.stepNominalMs;
 }
 
+/** The step that contains a calendar instant; negative before step 0. */
+export function calendarStepAt({ params }: StepCalendar, utcMs: number): number {
+  return Math.floor((utcMs - params.calendarStartMs) / params.stepNominalMs);
+}
+
 /** The most energy a connection can carry in one step, rounded down. */
 export function connectionLimitWh(genesis: Genesis, connectionW: number): number {
   return Math.floor((connectionW * genesis.params.stepNominalMs) / 3_600_000);

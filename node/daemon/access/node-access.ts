@@ -84,6 +84,9 @@ export interface NodeAccess {
   readonly dev?: DevControls;
 }
 
+/** A node that is at most this many blocks behind the best known header counts as synced. */
+export const MAX_SYNC_LAG = 2;
+
 export function genesisOf(access: NodeAccess): Genesis {
   return access.core.chain.rules.genesis;
 }

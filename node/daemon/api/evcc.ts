@@ -13,7 +13,7 @@ import {
   type Series,
 } from '../../chain/market/prediction/window.ts';
 import { stepPrices } from '../../chain/market/tariff.ts';
-import { calendarMs } from '../../chain/market/windows.ts';
+import { calendarMs, calendarStepAt } from '../../chain/market/windows.ts';
 import { PREDICTION_STEPS } from '../../chain/protocol/prediction-params.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
@@ -96,8 +96,7 @@ type StepPrices = (first: number, count: number) => readonly EffectivePrices[] |
 
 /** Quarter-hours from the one that contains `nowMs` (community calendar); empty without prices. */
 function buildSlots(genesis: Genesis, nowMs: number, horizonMs: number, pricesOf: StepPrices): PriceSlot[] {
-  const { calendarStartMs, stepNominalMs } = genesis.params;
-  const stepOf = (utcMs: number) => Math.floor((utcMs - calendarStartMs) / stepNominalMs);
+  const stepOf = (utcMs: number) => calendarStepAt(genesis, utcMs);
   const timestamp = (utcMs: number) => new Date(utcMs).toISOString().replace('.000', '');
 
   const fromMs = Math.floor(nowMs / QUARTER_MS) * QUARTER_MS;

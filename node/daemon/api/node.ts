@@ -4,7 +4,7 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { describeGenesisWait } from '../access/genesis-wait.ts';
 import { declaredLocale } from '../access/locale.ts';
 import type { NodeAccess } from '../access/node-access.ts';
-import { genesisOf } from '../access/node-access.ts';
+import { genesisOf, MAX_SYNC_LAG } from '../access/node-access.ts';
 import { protocolStatusOf } from '../access/protocol-status.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { memberName, type Queries } from './queries.ts';
@@ -38,7 +38,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
         ok: peers > 0,
         detail: `${peers} peers, ${network.meshPeers('block').length} in the mesh`,
       },
-      { name: 'sync', ok: behind <= 2, detail: `${behind} blocks behind the best known header` },
+      { name: 'sync', ok: behind <= MAX_SYNC_LAG, detail: `${behind} blocks behind the best known header` },
       {
         name: 'chain',
         ok: core.chain.safeMode() === null,

@@ -7,6 +7,7 @@ import { calendarMs, stepsPerDay } from '../../chain/market/windows.ts';
 import { NOBODY } from '../../chain/protocol/accounts.ts';
 import { PREDICTION_STEPS } from '../../chain/protocol/prediction-params.ts';
 import { FACTOR_NAMES, type FactorName, type Prediction } from '../../chain/protocol/receipts.ts';
+import { BPS_ONE } from '../../chain/protocol/units.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { notFound } from '../rpc/errors.ts';
@@ -299,7 +300,7 @@ async function explain(
   }));
 
   let running = issue.community.pricesMicroEurPerKwh[i]!;
-  let product = 10_000;
+  let product = BPS_ONE;
   for (let k = 0; account !== NOBODY && k < HOUSEHOLD_FACTORS; k++) {
     if (k === OWN_FACTOR && !isShared(inputs.usualShareBps[i]!)) continue;
     const factorBps = prediction.factorsBps[k]!;

@@ -6,6 +6,7 @@ import type { Chain } from '../../chain/core/chain.ts';
 import { accountFromName, accountName, isSystemAccount, NOBODY } from '../../chain/protocol/accounts.ts';
 import { findHome } from '../../chain/protocol/home-names.ts';
 import { createLru, type Lru } from '../../platform/util/lru.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf, tipState } from '../access/node-access.ts';
 import type { NamedHeight } from '../rpc/block-names.ts';
@@ -32,18 +33,12 @@ const known = new WeakMap<NodeAccess, Queries>();
 
 /** Returns the same `Queries` for a node on every call, so that handlers and subscriptions share caches. */
 export function queriesOf(access: NodeAccess): Queries {
-  let queries = known.get(access);
-  if (queries === undefined) {
-    queries = {
-      access,
-      walk: createReceiptWalk(access.core.chain, access.store),
-      summaries: createLru(MAX_SUMMARIES),
-      outcomes: createLru(Math.ceil(MAX_MEMBER_OUTCOMES / genesisOf(access).members.length)),
-    };
-    known.set(access, queries);
-  }
-
-  return queries;
+  return getOrInsert(known, access, () => ({
+    access,
+    walk: createReceiptWalk(access.core.chain, access.store),
+    summaries: createLru(MAX_SUMMARIES),
+    outcomes: createLru(Math.ceil(MAX_MEMBER_OUTCOMES / genesisOf(access).members.length)),
+  }));
 }
 
 export function asOf(access: NodeAccess): { height: number; hash: string } {

@@ -2,6 +2,7 @@
 import { isProven } from '../../chain/core/light/proven-state.ts';
 import type { Core } from '../../chain/core/node.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
+import { MAX_SYNC_LAG } from '../access/node-access.ts';
 
 /** A light node is ready once a full node has sent it the state at the tip. */
 export function lacksState({ chain, sync }: Core): string[] {
@@ -22,7 +23,7 @@ export function notReadyReasons(core: Core, network: Network): string[] {
   reasons.push(...refusedByPeers(network));
 
   const behind = core.chain.bestHeader().height - core.chain.tip().height;
-  if (behind > 2) reasons.push(`${behind} blocks behind the best known header`);
+  if (behind > MAX_SYNC_LAG) reasons.push(`${behind} blocks behind the best known header`);
 
   const unsafe = core.chain.safeMode();
   if (unsafe !== null) reasons.push(`safe mode: ${unsafe}`);

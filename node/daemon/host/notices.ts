@@ -18,18 +18,13 @@ function noteTip({ journal, chain: { core } }: LiveNode): void {
 
 function noteDrop({ assembly, journal }: LiveNode, notice: Extract<Notice, { type: 'dropped' }>): void {
   const { log } = assembly;
-  const {
-    transaction,
-    violation: { code },
-    receivedMs,
-  } = notice;
+  const { transaction, receivedMs } = notice;
+  const { code } = notice.violation;
   const { body } = transaction;
-  const [id, kind, step, parties] = [
-    transactionIdHex(transaction),
-    kindOf(body),
-    body.step,
-    listParties(body),
-  ];
+  const { step } = body;
+  const id = transactionIdHex(transaction);
+  const kind = kindOf(body);
+  const parties = listParties(body);
 
   if (code === 'TX_EXPIRED') {
     const expired = { id, kind, step, parties, receivedMs };

@@ -19,6 +19,8 @@ import { stateAfter } from '../store/chain/rebuild-state.ts';
 /** Maximum size of a peer's response, including framing. */
 export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 
+const SSZ_OFFSET_BYTES = 4;
+
 export interface RuntimeParts {
   core: Core;
   store: ChainStore;
@@ -128,9 +130,8 @@ function perform(runtime: RuntimeState, effect: Effect): void {
     case 'respond':
       return respond(runtime, effect.requestId, effect.bytes);
     case 'respondBlocks':
-      return void respondBlocks(runtime, effect);
     case 'respondSnapshot':
-      return void respondSnapshot(runtime, effect);
+      return void respondFromStore(runtime, effect);
     case 'loadState':
       return void loadState(runtime, effect);
     case 'restart':
@@ -272,27 +273,21 @@ function respond(runtime: RuntimeState, requestId: number, bytes: Uint8Array | n
   runtime.requests.delete(requestId);
 }
 
-async function respondBlocks(
+async function respondFromStore(
   runtime: RuntimeState,
-  { requestId, blocks }: Extract<Effect, { type: 'respondBlocks' }>,
+  effect: Extract<Effect, { type: 'respondBlocks' | 'respondSnapshot' }>,
 ): Promise<void> {
-  try {
-    respond(runtime, requestId, await readBlocks(runtime.parts.store, blocks));
-  } catch (error) {
-    runtime.parts.log.warn({ err: error }, 'cannot read blocks requested by a peer');
-    respond(runtime, requestId, null);
-  }
-}
+  const { store, log } = runtime.parts;
+  const wantsBlocks = effect.type === 'respondBlocks';
 
-async function respondSnapshot(
-  runtime: RuntimeState,
-  { requestId, height, id, offset }: Extract<Effect, { type: 'respondSnapshot' }>,
-): Promise<void> {
   try {
-    respond(runtime, requestId, await runtime.parts.store.snapshotPart(height, id, offset));
-  } catch (error) {
-    runtime.parts.log.warn({ err: error }, 'cannot read the snapshot requested by a peer');
-    respond(runtime, requestId, null);
+    const read = wantsBlocks
+      ? readBlocks(store, effect.blocks)
+      : store.snapshotPart(effect.height, effect.id, effect.offset);
+    respond(runtime, effect.requestId, await read);
+  } catch (err) {
+    log.warn({ err }, `cannot read ${wantsBlocks ? 'blocks' : 'the snapshot'} requested by a peer`);
+    respond(runtime, effect.requestId, null);
   }
 }
 
@@ -332,7 +327,7 @@ async function readBlocks(
     const block = 'block' in entry ? entry.block : await store.block(entry.height, entry.id);
     if (block === null) break;
 
-    bytes += encodeOnce(Block, block).length + 4;
+    bytes += encodeOnce(Block, block).length + SSZ_OFFSET_BYTES;
     if (blocks.length > 0 && bytes > MAX_ANSWER_BYTES) break;
     blocks.push(block);
   }

@@ -10,6 +10,7 @@ import { ROLES } from '../../inputs/config/node-config.ts';
 import { readRunningFile } from '../../inputs/config/running-file.ts';
 import { identityFromSeed } from '../../platform/p2p/identity.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
 import { clientOf } from '../rpc/client-pool.ts';
 import type { LabNetwork, LabNode } from '../rpc/schema/lab.ts';
 import { createBlockLog, type Follower } from './block-log.ts';
@@ -126,16 +127,13 @@ export function createNodeWatch(
   const known = new Map<string, LabNode>();
   const asked = new Map<string, Promise<void>>();
 
-  const askOnce = (name: string): Promise<void> => {
-    const waiting =
-      asked.get(name) ??
+  const askOnce = (name: string): Promise<void> =>
+    getOrInsert(asked, name, () =>
       ask(name).then((node) => {
         known.set(name, node);
         asked.delete(name);
-      });
-    asked.set(name, waiting);
-    return waiting;
-  };
+      }),
+    );
 
   return async (names) => {
     const stopped = new Map(names.map((name) => [name, inspect(name)]));

@@ -7,7 +7,7 @@ import { accountName } from '../../chain/protocol/accounts.ts';
 import { decodeSignal } from '../../chain/protocol/miner-signal.ts';
 import type { Params } from '../../chain/protocol/types.ts';
 import { spanText } from '../../platform/util/time.ts';
-import { genesisOf, type NodeAccess } from '../access/node-access.ts';
+import { genesisOf, MAX_SYNC_LAG, type NodeAccess } from '../access/node-access.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
 /** A healthy chain shows a quorum of authors well within this many finality depths, or quorums if those are larger. */
@@ -121,7 +121,7 @@ export function finalityWarnings(access: NodeAccess): Warning[] {
   const { chain } = access.core;
   const tip = chain.tip();
   // A node that is catching up cannot detect a stall yet.
-  if (chain.bestHeader().height - tip.height > 2) return [];
+  if (chain.bestHeader().height - tip.height > MAX_SYNC_LAG) return [];
 
   return stallWarnings({
     params: genesisOf(access).params,

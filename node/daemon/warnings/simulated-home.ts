@@ -1,6 +1,7 @@
 /** Whether a home is simulated, and in which steps its MQTT readings came from the simulator. */
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
+import { calendarStepAt } from '../../chain/market/windows.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
@@ -59,8 +60,8 @@ interface TrackerOptions {
  * whole step of unmarked readings closes it. File errors are logged: a label must not stop metering.
  */
 export function trackSimulatedPeriods({ config, dataDir, genesis, metering, nowMs, log }: TrackerOptions) {
-  const { calendarStartMs, stepNominalMs } = genesis.params;
-  const stepOf = (atMs: number) => Math.max(0, Math.floor((atMs - calendarStartMs) / stepNominalMs));
+  const { stepNominalMs } = genesis.params;
+  const stepOf = (atMs: number) => Math.max(0, calendarStepAt(genesis, atMs));
 
   let periods: Periods = [];
   let markedMs: number | null = null;

@@ -197,7 +197,7 @@ export function familyRange(family: Family): KeyRange {
 }
 
 /** Keys of one family with `fromHeight <= height < toHeight`; `toHeight` up to 2^32, both u32 otherwise. */
-export function heightRange(family: HeightFamily, fromHeight: number, toHeight: number): KeyRange {
+export function heightRange(family: HeightFamily, fromHeight: number, toHeight = MAX_HEIGHT + 1): KeyRange {
   const to = toHeight > MAX_HEIGHT ? familyRange(family).to : heightPrefix(family, toHeight);
   return { from: heightPrefix(family, fromHeight), to };
 }

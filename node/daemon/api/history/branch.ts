@@ -3,6 +3,7 @@
 import { ancestorAt, type HeaderNode, marketClockMs } from '../../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../../chain/core/chain.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';
+import { partitionPoint } from '../../../platform/util/binary-search.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 
@@ -32,15 +33,8 @@ export function* blocksFrom(chain: Chain, from: number, tip = chain.tip()): Gene
 
 /** Height of the first stored block executed at or after a market clock; above the tip: none yet. */
 export function firstHeightAt(chain: Chain, clockMs: number, tip = chain.tip()): number {
-  let low = chain.baseHeight() + 1;
-  let high = tip.height + 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (clockOf(blockAt(chain, tip, middle)) >= clockMs) high = middle;
-    else low = middle + 1;
-  }
-
-  return low;
+  const isEarlier = (height: number): boolean => clockOf(blockAt(chain, tip, height)) < clockMs;
+  return partitionPoint(chain.baseHeight() + 1, tip.height + 1, isEarlier);
 }
 
 /** Stored blocks up to `tip` that may match an index term; the caller must check their content. */

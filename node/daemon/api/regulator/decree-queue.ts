@@ -1,5 +1,6 @@
 /** Chooses a new decree's sequence number and expiry, given the decrees pending in this node's mempool. */
 
+import { DECREE_SEQUENCES } from '../../../chain/core/mempool.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { bodyRoot, kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { isDecree } from '../../../chain/protocol/kinds.ts';
@@ -9,8 +10,6 @@ import { equalBytes } from '../../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { refusalOf } from '../signed-transactions.ts';
 import { precheck } from '../submit.ts';
-
-const SEQUENCES = 65_536;
 
 /** Leaves out decrees that have become invalid, which only a miner drops from its mempool. */
 export function waitingDecrees(access: NodeAccess): TransactionBody[] {
@@ -23,16 +22,16 @@ export function waitingDecrees(access: NodeAccess): TransactionBody[] {
 
 /** How many decrees must be included before one with this sequence; negative if that sequence number has passed. */
 export function queuePosition(access: NodeAccess, sequence: number): number {
-  const turns = (sequence - tipState(access).market().adminSequence + SEQUENCES) % SEQUENCES;
-  return turns < SEQUENCES / 2 ? turns : turns - SEQUENCES;
+  const turns = (sequence - tipState(access).market().adminSequence + DECREE_SEQUENCES) % DECREE_SEQUENCES;
+  return turns < DECREE_SEQUENCES / 2 ? turns : turns - DECREE_SEQUENCES;
 }
 
 /** The lowest free sequence number; with `after`, the lowest free one following it. */
 export function nextSequence(access: NodeAccess, after?: number): number {
   const taken = new Set(waitingDecrees(access).map(({ sequence }) => sequence));
   let sequence = tipState(access).market().adminSequence;
-  if (after !== undefined && queuePosition(access, after) >= 0) sequence = (after + 1) % SEQUENCES;
-  while (taken.has(sequence)) sequence = (sequence + 1) % SEQUENCES;
+  if (after !== undefined && queuePosition(access, after) >= 0) sequence = (after + 1) % DECREE_SEQUENCES;
+  while (taken.has(sequence)) sequence = (sequence + 1) % DECREE_SEQUENCES;
   return sequence;
 }
 

@@ -129,11 +129,8 @@ function buildBody(
     }
     case 'lift': {
       const member = accountOf(access, proposal.member);
-      return createBody({
-        kind: 'suspend',
-        ...place,
-        payload: { member, untilStep: LIFTED, evidence: NO_EVIDENCE },
-      });
+      const payload = { member, untilStep: LIFTED, evidence: NO_EVIDENCE };
+      return createBody({ kind: 'suspend', ...place, payload });
     }
     case 'expel': {
       const payload = {

@@ -29,9 +29,10 @@ function isZero(bytes: Uint8Array): boolean {
 }
 
 function pendingChangesOf(state: StateStore): Page['pending'] {
-  const policies = state
-    .pendingPolicies()
-    .map(({ fromStep }) => ({ kind: 'policy' as const, member: null, fromStep, action: null, key: null }));
+  const communityWide = (kind: 'policy' | 'upgrade', pending: readonly { fromStep: number }[]) =>
+    pending.map(({ fromStep }) => ({ kind, member: null, fromStep, action: null, key: null }));
+
+  const policies = communityWide('policy', state.pendingPolicies());
   const changes = state.pendingChanges().map(({ kind, member, fromStep, transaction, key }) => ({
     kind: PENDING_KINDS[kind] ?? 'expulsion',
     member: accountName(member),
@@ -39,13 +40,7 @@ function pendingChangesOf(state: StateStore): Page['pending'] {
     action: toHex(transaction),
     key: isZero(key) ? null : toHex(key),
   }));
-  const upgrades = state.schedule().pending.map(({ fromStep }) => ({
-    kind: 'upgrade' as const,
-    member: null,
-    fromStep,
-    action: null,
-    key: null,
-  }));
+  const upgrades = communityWide('upgrade', state.schedule().pending);
 
   return [...policies, ...changes, ...upgrades].sort((a, b) => a.fromStep - b.fromStep);
 }

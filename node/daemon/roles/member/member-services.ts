@@ -2,7 +2,7 @@
 
 import { genesisRoot } from '../../../chain/consensus/genesis.ts';
 import type { Core } from '../../../chain/core/node.ts';
-import { readingWindow, stepAt } from '../../../chain/market/windows.ts';
+import { calendarStepAt, readingWindow, stepAt } from '../../../chain/market/windows.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import { intentTopic } from '../../../chain/protocol/negotiation-wire.ts';
 import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
@@ -292,8 +292,7 @@ function openProsumer(options: MemberServicesOptions, settings: ProsumerOptions)
   const { config, genesis, core, metering } = options;
   if (metering === undefined || config.metering === null) return createProsumer(settings);
 
-  const { calendarStartMs, stepNominalMs } = genesis.params;
-  const step = Math.floor((readLatestClockMs({ genesis, core, metering }) - calendarStartMs) / stepNominalMs);
+  const step = calendarStepAt(genesis, readLatestClockMs({ genesis, core, metering }));
   return createRememberingProsumer(settings, {
     logs: metering.stepLogs,
     keepDays: config.metering.keepDays,

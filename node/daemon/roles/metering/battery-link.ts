@@ -1,6 +1,6 @@
 /** Connects an agent to a real home: it learns from the home's messages, steers the battery, and checks on it. */
 
-import { calendarMs } from '../../../chain/market/windows.ts';
+import { calendarMs, calendarStepAt } from '../../../chain/market/windows.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { Agent, Home, MeteredStep } from '../../../home/agent/interface.ts';
 import type { HomeFigures } from '../../../home/metering/home-link.ts';
@@ -75,7 +75,7 @@ export function createBatteryLink(options: BatteryLinkOptions): BatteryLink {
 
   function checkSteering(): Warning[] {
     const nowMs = metering.nowMs();
-    const step = Math.floor((nowMs - genesis.params.calendarStartMs) / genesis.params.stepNominalMs);
+    const step = calendarStepAt(genesis, nowMs);
     const hasBattery =
       report === null
         ? home.batteryWh > 0 && !options.isBatteryAssumed

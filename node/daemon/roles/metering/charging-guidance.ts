@@ -1,6 +1,6 @@
 /** Publishes the agent's charging plan for a home's cars and water heaters. */
 
-import { calendarMs } from '../../../chain/market/windows.ts';
+import { calendarMs, calendarStepAt } from '../../../chain/market/windows.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { Agent } from '../../../home/agent/interface.ts';
 import type { PlannedCharge } from '../../../home/household/home/charging.ts';
@@ -16,11 +16,10 @@ interface ChargingOptions {
 
 /** Call the result with the time of each reading, so that a home that lags keeps its step. Publishes changes only. */
 export function createChargingGuidance({ genesis, agent, publish }: ChargingOptions): (atMs: number) => void {
-  const { calendarStartMs, stepNominalMs } = genesis.params;
   let sent = '[]';
 
   return (atMs) => {
-    const first = Math.max(0, Math.floor((atMs - calendarStartMs) / stepNominalMs));
+    const first = Math.max(0, calendarStepAt(genesis, atMs));
     const plan: PlannedCharge[] = [];
     for (let step = first; step < first + PLANNED_STEPS; step++) {
       const chargeWh = agent.flexibleWh(step)?.map(Math.round) ?? [];

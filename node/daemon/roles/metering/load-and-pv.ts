@@ -1,5 +1,6 @@
 /** Derives each step's load and PV for the agent, from the home's reports or else from its meter. */
 
+import { calendarMs, calendarStepAt } from '../../../chain/market/windows.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { MeteredStep } from '../../../home/agent/interface.ts';
 import { USUAL_CLEARNESS } from '../../../home/forecast/pv/clearness.ts';
@@ -18,13 +19,13 @@ function createSteps<Figures extends { readonly atMs: number }>(
   genesis: Pick<Genesis, 'params'>,
   onStep: (step: number, before: Figures, after: Figures) => void,
 ): (figures: Figures) => void {
-  const { calendarStartMs, stepNominalMs } = genesis.params;
+  const { stepNominalMs } = genesis.params;
   /** The first figures at or after a step's start, for at most the last two steps. */
   const marks = new Map<number, Figures>();
 
   return (figures) => {
-    const step = Math.floor((figures.atMs - calendarStartMs) / stepNominalMs);
-    const lateMs = figures.atMs - calendarStartMs - step * stepNominalMs;
+    const step = calendarStepAt(genesis, figures.atMs);
+    const lateMs = figures.atMs - calendarMs(genesis, step);
     if (step < 0 || marks.has(step) || lateMs * 100 > stepNominalMs * MOST_LATE_PERCENT) return;
 
     const before = marks.get(step - 1);
@@ -46,12 +47,11 @@ function* missedBoundaries(
   beforeMs: number,
   afterMs: number,
 ): Generator<{ atMs: number; share: number }> {
-  const { calendarStartMs, stepNominalMs } = genesis.params;
+  const { stepNominalMs } = genesis.params;
   const gapMs = afterMs - beforeMs;
   if (gapMs > MAX_INTERPOLATED_MS) return;
 
-  const firstMs =
-    calendarStartMs + (Math.floor((beforeMs - calendarStartMs) / stepNominalMs) + 1) * stepNominalMs;
+  const firstMs = calendarMs(genesis, calendarStepAt(genesis, beforeMs) + 1);
   const untilMs = afterMs - (stepNominalMs * MOST_LATE_PERCENT) / 100;
   for (let atMs = firstMs; atMs < untilMs; atMs += stepNominalMs)
     yield { atMs, share: (atMs - beforeMs) / gapMs };

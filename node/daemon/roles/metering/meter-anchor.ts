@@ -193,11 +193,8 @@ export async function signedAnchor(
   current: Anchor | null,
   shown: Registers,
 ): Promise<Anchor | WattmeshError> {
-  const {
-    meter: { meterId },
-    settled,
-    step,
-  } = context;
+  const { settled, step } = context;
+  const { meterId } = context.meter;
 
   const anchor = current ?? { importWh: 0, exportWh: 0, fromStep: settled.nextStep };
   const isBelow = REGISTERS.some((name) => shown[name] + anchor[name] < settled[name]);

@@ -3,6 +3,7 @@
 import type { Core } from '../../../chain/core/node.ts';
 import {
   calendarMs,
+  calendarStepAt,
   connectionLimitWh,
   openSteps,
   readingWindow,
@@ -199,8 +200,7 @@ function findMisdatedStep(options: StepReaderOptions): number | null {
   const [close, latest] = [metering.store.lastClose(meterId), metering.store.latest(meterId)];
   if (close === null || latest === null) return null;
 
-  const { calendarStartMs, stepNominalMs } = genesis.params;
-  const receivedStep = Math.floor((latest.receivedMs - calendarStartMs) / stepNominalMs);
+  const receivedStep = calendarStepAt(genesis, latest.receivedMs);
 
   // Clocks that are this far apart are not both right: the chain is syncing, or the node started with an old date.
   if (Math.abs(receivedStep - stepAt(genesis, options.core.clockMs())) > stepsPerDay(genesis)) return null;

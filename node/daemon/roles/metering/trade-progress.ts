@@ -1,5 +1,5 @@
 /** Delivery progress of a step's trade: metered up to the newest reading, and assumed as requested since then. */
-import { calendarMs } from '../../../chain/market/windows.ts';
+import { calendarMs, calendarStepAt } from '../../../chain/market/windows.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 
@@ -18,8 +18,8 @@ export interface Progress {
 }
 
 export function createTradeProgress(genesis: Genesis) {
-  const { calendarStartMs, stepNominalMs } = genesis.params;
-  const stepOf = (atMs: number) => Math.floor((atMs - calendarStartMs) / stepNominalMs);
+  const { stepNominalMs } = genesis.params;
+  const stepOf = (atMs: number) => calendarStepAt(genesis, atMs);
   let meter: { step: number; atMs: number; netWh: number; startWh: number } | null = null;
   /** Set-points in order; each holds until the next. */
   let requests: { fromMs: number; gridW: number }[] = [];

@@ -1,5 +1,6 @@
 /** Builds the data source of an oracle or a home from the configured feeds. */
 
+import { calendarStepAt } from '../../../chain/market/windows.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { PublishedPrices } from '../../../home/agent/outlook.ts';
@@ -66,7 +67,7 @@ async function withPrices(
   const using = (prices: PriceSource, firstStepMs: number): ObservationSource => ({
     ...source,
     wholesaleMicroEurPerKwhAt(utcMs) {
-      const step = Math.floor((utcMs - calendarStartMs) / stepNominalMs);
+      const step = calendarStepAt(genesis, utcMs);
       return prices.at(firstStepMs + step * stepNominalMs, stepNominalMs);
     },
     publishedPrices: createPublishedPrices(prices, firstStepMs - calendarStartMs, options),

@@ -1,4 +1,6 @@
 /** Turns a policy's orders into decrees that are valid together in the next block. */
+
+import { DECREE_SEQUENCES } from '../../../chain/core/mempool.ts';
 import { FUND } from '../../../chain/protocol/accounts.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
@@ -46,7 +48,7 @@ function postingsOf(kind: 'reward' | 'penalty', amounts: Amounts, step: number) 
  */
 export function createDecreeBatch(state: StateStore, nextStep: number) {
   let sequence = state.market().adminSequence;
-  const slot = () => ({ step: nextStep, account: 0, sequence: sequence++ % 2 ** 16 });
+  const slot = () => ({ step: nextStep, account: 0, sequence: sequence++ % DECREE_SEQUENCES });
   const isActive = (member: number) => state.member(member).status === 0;
   const ofActive = (amounts: Amounts) => new Map([...amounts].filter(([member]) => isActive(member)));
 

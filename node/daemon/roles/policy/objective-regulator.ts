@@ -1,5 +1,6 @@
 /** Announces the incentives of the chain's built-in objective, from public chain data only. Used by every host. */
 
+import { DECREE_SEQUENCES } from '../../../chain/core/mempool.ts';
 import {
   computeIncentiveCaps,
   expectedTerms,
@@ -137,7 +138,7 @@ export function createObjectiveRegulator(
       if (entries.length === 0) return [];
 
       const step = openSteps(genesis, clockMs).first;
-      const slot = { step, account: 0, sequence: state.market().adminSequence % 2 ** 16 };
+      const slot = { step, account: 0, sequence: state.market().adminSequence % DECREE_SEQUENCES };
       const body = createBody({ kind: 'announce', ...slot, payload: { entries } });
       queue.noteIssued(body);
       return [body];

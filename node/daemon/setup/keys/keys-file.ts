@@ -134,10 +134,7 @@ export function keystoreOfKey(name: string, seedHex: string, password: string, k
 export async function readKeystoreOfKey(path: string, password: PasswordSource): Promise<string> {
   const keystore = readJsonFile(path, Keystore);
   const seed = toHex(openKeystore(path, keystore, await password()).secret);
-  const isKey = z
-    .string()
-    .regex(/^[0-9a-f]{64}$/)
-    .safeParse(seed).success;
+  const isKey = /^[0-9a-f]{64}$/.test(seed);
   if (isKey && (keystore.pubkey === undefined || keystore.pubkey === publicKeyHex(seed))) return seed;
 
   throw new WattmeshError({

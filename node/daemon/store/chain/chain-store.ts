@@ -21,6 +21,7 @@ import type { RetryControl } from '../../../platform/storage/retrying-store.ts';
 import { nullIfDamaged } from '../../../platform/storage/store-errors.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { deepForkOperations } from './deep-fork/records.ts';
 import { type BlockIndex, createBlockIndex, indexEntries } from './index/block-index.ts';
 import { MILESTONE_INTERVAL } from './milestones.ts';
@@ -147,7 +148,7 @@ async function rewrite(
     ops.push(receiptsOperation(id, receipts));
     // Receipts that were readable but wrong may have been summed.
     const isReplaced = (await nullIfDamaged(store.get(receiptsKey(id)))) !== null;
-    if (isReplaced) ops = ops.concat(await deletionsOf(store, heightRange('totals', height, 2 ** 32)));
+    if (isReplaced) ops = ops.concat(await deletionsOf(store, heightRange('totals', height)));
   }
 
   await store.write(ops, { sync: true });
@@ -158,16 +159,11 @@ function put(key: Uint8Array, value: Uint8Array): StoreOp {
 }
 
 function blockOperations(height: number, id: Uint8Array, block: Block): readonly StoreOp[] {
-  const known = operations.get(block);
-  if (known !== undefined) return known;
-
   // Store the header separately too, so that the chain above a corrupt body still links.
-  const made = [
+  return getOrInsert(operations, block, () => [
     put(blockKey(height, id), encodeOnce(Block, block)),
     put(headerKey(height, id), encodeOnce(SignedHeader, block.signedHeader)),
-  ];
-  operations.set(block, made);
-  return made;
+  ]);
 }
 
 /** Cached by block, which determines its height and id: simulated nodes store the same blocks. */

@@ -121,12 +121,8 @@ export async function loadChain(
   if (records.headers.size > size) nodes = linkAll(root, records.headers);
 
   const guards = await readGuards(store, commit?.tipHeight ?? 0);
-  const ownBlocks = addStoredGuards(guards, records, {
-    member,
-    keys,
-    commit,
-    changes: changesAt(finality, root),
-  });
+  const changes = changesAt(finality, root);
+  const ownBlocks = addStoredGuards(guards, records, { member, keys }, { commit, changes });
   const signedUpTo = commit === null ? highestFinal(ownBlocks) : unguardedHeight(commit);
 
   const { tip, finalHeight, justifier } = chooseTip(nodes, records, { commit, finality });
@@ -265,17 +261,8 @@ async function readGuards(store: Store, tipHeight: number): Promise<OwnBlock[]> 
 function addStoredGuards(
   guards: readonly OwnBlock[],
   records: Records,
-  {
-    member,
-    keys,
-    commit,
-    changes,
-  }: {
-    changes: SignedHeader[];
-    member: number | null;
-    keys: readonly Uint8Array[];
-    commit: CommitRecord | null;
-  },
+  { member, keys = [] }: Pick<LoadOptions, 'member' | 'keys'>,
+  { commit, changes }: { commit: CommitRecord | null; changes: SignedHeader[] },
 ): OwnBlock[] {
   const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => toHex(parent)));
   const members = new Set([member]);

@@ -53,7 +53,7 @@ export async function migrateIndex(migration: Migration, batchSize = BATCH_SIZE)
   };
 
   report(indexed);
-  const { from, to } = heightRange(store.isLight ? 'header' : 'block', indexed + 1, 2 ** 32);
+  const { from, to } = heightRange(store.isLight ? 'header' : 'block', indexed + 1);
   for await (const { key } of store.raw.range(from, to)) {
     const parsed = parseKey(key);
     if (parsed?.family !== 'block' && parsed?.family !== 'header') continue;
