@@ -65,3 +65,24 @@ it('gives a later entry without local terms the currency of an earlier tariff', 
   expect(at(apply(schedule, 5, withTariff(FLAT)), 9)).toEqual({ ...current, objective: 4 });
   expect(at(apply(schedule, 5, withTariff({ vatBps: 1 })), 9).tariff).toStrictEqual({ ...old, vatBps: 1 });
 });
+
+it.each([
+  ['no feed-in at negative prices', { feedInAtNegativePrices: false }, 'EUR'],
+  ['the scale of its currency', {}, 'HUF'],
+])('keeps %s with a tariff, whichever change is proposed first', (_name, spec, currency) => {
+  const context = { timeZone: 'UTC', currency, startMs: Date.parse('2027-04-01') };
+  const tariff = toChainTariff({ buyPerKwh: 0.2, feedInPerKwh: 0.01, ...spec }, context);
+  const setFee = (policy) => ({ ...policy, networkFeeBps: 123 });
+  expect(tariff.local.pricing).toBeDefined();
+
+  for (const [later, earlier] of [
+    [withTariff(tariff), setFee],
+    [setFee, withTariff(tariff)],
+  ]) {
+    const schedule = apply(apply({ current, entries: [] }, 9, later), 5, earlier);
+    expect(at(schedule, 9)).toEqual({ ...current, networkFeeBps: 123, tariff });
+  }
+
+  const replaced = apply({ current, entries: [] }, 9, withTariff(tariffOf({ buyPerKwh: 0.3 })));
+  expect(at(apply(replaced, 5, withTariff(tariff)), 9).tariff.local.pricing).toBeUndefined();
+});

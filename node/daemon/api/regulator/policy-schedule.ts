@@ -29,6 +29,7 @@ function settingsOf(genesis: Grant, { tariff, ...policy }: Policy) {
     buyIndexBps: local?.buyIndexBps ?? 0,
     feedInIndexBps: local?.feedInIndexBps ?? 0,
     feedInFeeMicroEurPerKwh: local?.feedInFeeMicroEurPerKwh ?? 0,
+    pricing: local?.pricing ?? null,
     locale: local === undefined ? null : { currency: local.currency, calendar: local.calendar },
   };
 }
@@ -38,7 +39,8 @@ type Name = keyof Settings;
 function policyOf(settings: Settings, hasSharing: boolean): Policy {
   const { bands, networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps, ...withoutBands } = settings;
   const { feedInMicroEurPerKwh, sharedMicroEurPerKwh, ...withoutPrices } = withoutBands;
-  const { locale, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...withoutLocal } = withoutPrices;
+  const { locale, pricing, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...withoutLocal } =
+    withoutPrices;
   const { sharingNetwork, sharingLevies, sharingVat, ...withoutCharges } = withoutLocal;
   const { key, sharesBps, lossProtection, fundReserveNanoEur, ...policy } = withoutCharges;
 
@@ -51,6 +53,7 @@ function policyOf(settings: Settings, hasSharing: boolean): Policy {
     lossProtection,
     fundReserveNanoEur,
   };
+  const terms = { buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...(pricing && { pricing }) };
   const tariff = {
     bands,
     networkMicroEurPerKwh,
@@ -59,7 +62,7 @@ function policyOf(settings: Settings, hasSharing: boolean): Policy {
     feedInMicroEurPerKwh,
     sharedMicroEurPerKwh,
     ...(hasSharing && { sharing }),
-    ...(locale && { local: { ...locale, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh } }),
+    ...(locale && { local: { ...locale, ...terms } }),
   };
 
   return { ...policy, tariff };
@@ -92,7 +95,7 @@ const differences = (a: Settings, b: Settings): Name[] =>
 function statedBy(before: Settings, entry: Settings): Name[] {
   const names = differences(before, entry);
   if (!names.includes('bands')) return names;
-  return [...names, ...TARIFF_PRICES, ...(entry.locale === null ? [] : (['locale'] as const))];
+  return [...names, ...TARIFF_PRICES, ...(entry.locale === null ? [] : (['locale', 'pricing'] as const))];
 }
 
 /** Replacements for the later entries that would undo `change`. A setting lasts until an entry sets it again. */
