@@ -164,6 +164,7 @@ async function waitForAnswer(
   for (;;) {
     options.signal.throwIfAborted();
     const running = readRunningFile(root);
+    // A killed process leaves its running file behind, so the pid must match.
     if (running !== null && running.pid === record.pid && (await isResponding(running.url))) {
       return { node, process: record, running };
     }

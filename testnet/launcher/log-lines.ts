@@ -107,6 +107,7 @@ export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_IN
         const { size } = fstatSync(file);
         const skipsFirst = offset < 0 && size > maxBackBytes;
         if (offset < 0) offset = Math.max(0, size - maxBackBytes);
+        // The file has shrunk, so it was rotated or truncated.
         if (size < offset) {
           offset = 0;
           rest = Buffer.alloc(0);

@@ -79,6 +79,7 @@ export async function waitForOneTip(
     // Measured after the responses: a slow response counts towards the node's time.
     const elapsedMs = performance.now() - startMs;
     for (const name of wanted) {
+      // A node that falls behind again loses its time.
       if (!inside.has(name)) times.delete(name);
       else if (!times.has(name)) times.set(name, elapsedMs);
     }

@@ -243,6 +243,7 @@ async function getAccuracy(
       addError(row.model, predicted, price);
       addError(row.last, last, price);
 
+      // The baseline is the same time on the latest day that had settled when the prediction was issued.
       const sameTime = realised.get(target - perDay * Math.ceil((target - issue.step) / perDay));
       if (sameTime === undefined) continue;
       addError(row.sameTime, sameTime, price);

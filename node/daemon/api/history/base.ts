@@ -50,6 +50,7 @@ export async function baseOf(access: NodeAccess): Promise<Base> {
 
   if (!isKnown()) {
     const base = await readBase(access, chain.mainChainAt(height)!);
+    // A concurrent query may have read the same base, and caches are keyed by the object.
     if (!isKnown()) bases.set(access, base);
   }
   return bases.get(access)!;

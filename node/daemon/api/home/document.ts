@@ -125,6 +125,7 @@ function createFigureReader(access: NodeAccess): (member: number, timeZone: stri
       if (known !== undefined) return known;
 
       const { sums, endHeight } = await view.boundary(step);
+      // Only a boundary among final blocks can never change.
       if (endHeight < Math.min(view.tip.height, access.core.chain.finalOnDisk().height))
         boundaries.set(key, sums);
       return sums;

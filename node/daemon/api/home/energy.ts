@@ -77,6 +77,7 @@ export function createEnergyReader(): (subject: Subject, span: Span) => Promise<
         ? progress
         : { key, height: (await firstHeightOfStep(queries.access, fromStep, view.tip)) - 1, steps: [] };
 
+    // Steps of final blocks are kept for the next request; the others may be reorganised.
     const finalHeight = Math.min(view.tip.height, queries.access.core.chain.finalOnDisk().height);
     const [final, recent]: [MeteredStep[], MeteredStep[]] = [[...known.steps], []];
     for await (const node of view.blocks('results', known.height + 1, view.tip.height)) {

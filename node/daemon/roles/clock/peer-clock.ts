@@ -73,6 +73,7 @@ const offsetsOf = ({ samples }: ClockState) => [...samples.values()].map(({ offs
 function addSample(state: ClockState, peerId: string, offsetMs: number): void {
   const { samples } = state;
   state.newestMs = state.monotonicMs();
+  // Deleting first moves the peer to the end, so the map stays in order of age.
   samples.delete(peerId);
   samples.set(peerId, { offsetMs, atMs: state.newestMs });
 

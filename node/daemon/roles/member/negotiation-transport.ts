@@ -73,6 +73,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
   const text = new TextDecoder();
 
   const remember = (member: number, route: Route): void => {
+    // Deleting first moves the member to the end, so the stalest route is evicted.
     routes.delete(member);
     routes.set(member, route);
     if (routes.size > MAX_ROUTES) routes.delete(routes.keys().next().value!);

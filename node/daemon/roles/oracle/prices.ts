@@ -106,6 +106,7 @@ export async function openPriceFile({
 
   const reloadIfChanged = async (): Promise<void> => {
     const found = readVersion(path);
+    // A file that was modified a moment ago may still be half written.
     if (found.name === version.name || Math.abs(nowMs() - found.writtenMs) < UNFINISHED_MS) return;
 
     version = found;

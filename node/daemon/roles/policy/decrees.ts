@@ -91,6 +91,7 @@ export function createDecreeBatch(state: StateStore, nextStep: number) {
 
     if (order.kind === 'suspend') {
       const untilStep = nextStep + order.steps;
+      // A new suspension must not shorten one that is running.
       if (untilStep <= (suspendedUntil.get(member) ?? state.member(member).suspendedUntilStep)) return null;
       suspendedUntil.set(member, untilStep);
       return createBody({ kind: 'suspend', ...slot(), payload: { member, untilStep, evidence } });

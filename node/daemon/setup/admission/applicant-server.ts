@@ -98,6 +98,7 @@ export async function answerApplicant(
   bytes: Uint8Array,
 ): Promise<Uint8Array | null> {
   if (server.isLight) return refusal('a light node does not serve applicants');
+  // An empty request asks for the public terms, which need no signature.
   if (bytes.length === 0) {
     const seeds = server.seeds.filter((seed) => parseAddress(seed) !== null).slice(0, MAX_SHARED_SEEDS);
     return encodeMessage({ ...publicTerms(server.core.chain), seeds });

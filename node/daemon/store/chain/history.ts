@@ -32,6 +32,7 @@ export function createHistory(file: DroppedFile | null = null): History {
 
   const noteArrival = (core: Core, nowMs: number): void => {
     const { height, idHex, author, timestampMs } = core.chain.tip();
+    // The age of a block that arrives by sync says nothing about propagation.
     if (core.chain.bestHeader().height > height) return;
 
     arrivals.unshift({ height, hash: idHex, author, delayMs: Math.max(0, Math.round(nowMs - timestampMs)) });

@@ -67,6 +67,7 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
 
   return {
     prune(baseHeight) {
+      // Pruning runs in the background, so its failure surfaces at the next commit.
       if (failure !== null) throw failure.cause;
       if (isRunning || baseHeight <= done) return;
 

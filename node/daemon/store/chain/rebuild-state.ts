@@ -42,6 +42,7 @@ async function executeUpTo(
     const block = bytes && decode(Block, bytes);
     if (block === null) throw recordDamagedError(key);
 
+    // Signatures are skipped: these blocks were verified before they were stored.
     const execution = executeBody(
       rules,
       { parentState: state, clockMs: marketClockMs(parent!), height, author },

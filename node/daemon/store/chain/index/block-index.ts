@@ -76,6 +76,7 @@ export function createBlockIndex(store: Store): BlockIndex {
 
   async function reportDamage(reason: string): Promise<never> {
     isDamaged = true;
+    // Without its progress record, the index is rebuilt at the next start.
     await store.write([{ type: 'del', key: PROGRESS_KEY }], { sync: true });
     throw new WattmeshError({
       code: 'INDEX_DAMAGED',
