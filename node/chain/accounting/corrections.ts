@@ -1,6 +1,7 @@
 /** The postings of final settlement, and how to recognise them on a chain that stores only hashes of references. */
 
 import { fromHex } from '../../platform/util/bytes.ts';
+import { sumBigints } from '../../platform/util/sums.ts';
 import { hashReference, referenceHex } from '../market/postings.ts';
 
 export interface Span {
@@ -68,7 +69,7 @@ export const creditOf = ({ kind, amountNanoEur }: Posting): bigint =>
   BigInt(amountNanoEur) * (kind === 'correction-credit' || kind === 'payment' ? 1n : -1n);
 
 export const sumBooked = (parts: readonly Pick<Booked, 'amountNanoEur'>[]): bigint =>
-  parts.reduce((total, { amountNanoEur }) => total + amountNanoEur, 0n);
+  sumBigints(parts, ({ amountNanoEur }) => amountNanoEur);
 
 export const overlaps = (a: Span, b: Span): boolean => a.fromStep < b.untilStep && b.fromStep < a.untilStep;
 

@@ -1,6 +1,7 @@
 /** Settles a chain's steps twice: as recorded, and on official readings and prices. */
 
 import { getOrInsert } from '../../platform/util/maps.ts';
+import { sumBigints, sumBy } from '../../platform/util/sums.ts';
 import { capRates, computeIncentiveCaps } from '../market/incentives.ts';
 import type { Participant } from '../market/sharing/netting.ts';
 import { computePoolPrices, sharingTerms } from '../market/sharing/terms.ts';
@@ -121,8 +122,8 @@ function computeStepTotals(
   participants: readonly Participant[],
 ): StepTotals {
   return {
-    netImportWh: participants.reduce((total, { netImportWh }) => total + netImportWh, 0),
-    netExportWh: participants.reduce((total, { netExportWh }) => total + netExportWh, 0),
+    netImportWh: sumBy(participants, ({ netImportWh }) => netImportWh),
+    netExportWh: sumBy(participants, ({ netExportWh }) => netExportWh),
     poolMicroEurPerKwh: computePoolPrices(step.tariff, step.prices).poolMicroEurPerKwh,
     isDynamicKey:
       !isInverted(step.prices) && SHARING_KEYS[sharingTerms(period, step.tariff).key] === 'dynamic',
@@ -139,7 +140,7 @@ function isUnshared({ prices, readings, agreements = [] }: PeriodStep, totals: S
 }
 
 const sumCharges = (participants: readonly Participant[]): bigint =>
-  participants.reduce((total, { sharing }) => total + sharing.chargesNanoEur, 0n);
+  sumBigints(participants, ({ sharing }) => sharing.chargesNanoEur);
 
 /**
  * Cuts a step's trades to their delivered energy. At inverted prices the parties would otherwise sell the rest to the
@@ -234,8 +235,7 @@ export function settleFinally(
   }
 
   const [recordedTotals, finalTotals] = [provisional.members(), final.members()];
-  const sumFundPayments = (all: MemberTotals[]): bigint =>
-    all.reduce((total, amounts) => total + toFundNanoEur(amounts), 0n);
+  const sumFundPayments = (all: MemberTotals[]): bigint => sumBigints(all, toFundNanoEur);
 
   return {
     members: [...members.values()].map((entry, k) => ({

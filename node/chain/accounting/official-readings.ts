@@ -1,7 +1,8 @@
 /** Puts the grid operator's values in place of the readings that a chain recorded. */
 
+import { sum } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { apportion, sum } from '../market/sharing/keys.ts';
+import { apportion } from '../market/sharing/keys.ts';
 import type { StepReading } from './period-types.ts';
 import type { RecordedReading } from './recorder.ts';
 

@@ -13,6 +13,7 @@ import {
   type RegulatorAction,
   type SettlementLine,
   type Sharing,
+  SUBSTITUTED,
   TRADE_KINDS,
   type Trade,
 } from '../../chain/protocol/receipts.ts';
@@ -175,7 +176,7 @@ function settlementOf({
   return {
     ...rest,
     member: nameOf(member),
-    substituted: (flags & 1) !== 0,
+    substituted: (flags & SUBSTITUTED) !== 0,
     reasons: reasonNames(reasons),
     ...(sharing && { sharing: sharingOf(sharing) }),
     ...incentivesField(incentives),

@@ -2,10 +2,10 @@
 import { resolve } from 'node:path';
 import type { StepOutcome } from '../../chain/accounting/step-outcome.ts';
 import { notStoredError } from '../../chain/core/light/proven-state.ts';
-import { sum } from '../../chain/market/sharing/keys.ts';
 import { calendarMs, stepsPerDay } from '../../chain/market/windows.ts';
 import { accountName, FUND } from '../../chain/protocol/accounts.ts';
 import { readHomes } from '../../inputs/community/home-flows.ts';
+import { sum } from '../../platform/util/sums.ts';
 import { genesisOf } from '../access/node-access.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../store/chain/index/terms.ts';

@@ -33,7 +33,7 @@ function read(access: NodeAccess): Reading {
 }
 
 export function memberStatusOf(member: { status: number; suspendedUntilStep: number }, openStep: number) {
-  if (member.status !== 0) return member.status === STATUS.left ? 'left' : 'expelled';
+  if (member.status !== STATUS.active) return member.status === STATUS.left ? 'left' : 'expelled';
   return member.suspendedUntilStep > openStep ? 'suspended' : 'active';
 }
 

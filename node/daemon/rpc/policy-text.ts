@@ -5,13 +5,12 @@ import { bandOfRow } from '../../inputs/tariffs/bands.ts';
 import { describeTariff, perKwhText } from '../../inputs/tariffs/describe.ts';
 import { localTermsOf } from '../../inputs/tariffs/local-row.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
+import { bpsText } from '../../platform/util/text.ts';
 import type { Result } from './schema/methods.ts';
 
 type Policy = Result<'regulator_getPolicy'>['pending'][number]['policy'];
 type Tariff = Policy['tariff'];
 type Field = [label: string, text: string];
-
-const percent = (bps: number): string => `${(bps / 100).toFixed(2)} %`;
 
 function tariffFields({ bands, local, ...prices }: Tariff): Field[] {
   const tariff = { ...prices, bands: bands.map(bandOfRow), ...(local && { local: localTermsOf(local) }) };
@@ -28,7 +27,7 @@ function sharingFields({ sharing, local }: Tariff): Field[] {
   return [
     ['sharing key', key],
     ...shares.flatMap((bps, member): Field[] =>
-      bps === 0 ? [] : [[`share of ${accountName(member)}`, percent(bps)]],
+      bps === 0 ? [] : [[`share of ${accountName(member)}`, bpsText(bps, 2)]],
     ),
     ['loss protection', sharing.lossProtection ? 'on' : 'off'],
     ['fund reserve', `${reserve.slice(0, -9)}.${reserve.slice(-9, -5)} ${currencyOf(local)}`],
@@ -47,12 +46,12 @@ export function policyTextFields(policy: Policy): Field[] {
   const currency = currencyOf(policy.tariff.local);
   return [
     ['objective', policy.objective],
-    ['aggregator margin', percent(policy.aggregatorFeeBps)],
-    ['network fee', percent(policy.networkFeeBps)],
+    ['aggregator margin', bpsText(policy.aggregatorFeeBps, 2)],
+    ['network fee', bpsText(policy.networkFeeBps, 2)],
     ...policy.zoneFeeMicroEurPerKwh.flatMap((fee, zone): Field[] =>
       fee === 0 ? [] : [[`fee of neighbourhood ${zone}`, perKwhText(fee, currency)]],
     ),
-    ['miner fee share', percent(policy.minerFeeShareBps)],
+    ['miner fee share', bpsText(policy.minerFeeShareBps, 2)],
     ['bonus', tiersText(policy.bonusTiers)],
     ['penalty', tiersText(policy.penaltyTiers)],
     ...tariffFields(policy.tariff),

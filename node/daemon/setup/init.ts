@@ -1,5 +1,6 @@
 /** Initialises a single development node that is its chain's only miner. */
 import { randomBytes } from 'node:crypto';
+import { STATUS } from '../../chain/protocol/membership.ts';
 import type { Genesis, Params } from '../../chain/protocol/types.ts';
 import { versionField } from '../../chain/protocol/versions.ts';
 import { drawHomes } from '../../inputs/community/community.ts';
@@ -43,7 +44,7 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
     key: publicKeyOf(seeds.account),
     meterKey: publicKeyOf(seeds.meter),
     ...home!,
-    status: 0,
+    status: STATUS.active,
     suspendedUntilStep: 0,
     creditLimitNanoEur: preset.community.creditLimitNanoEur,
   };

@@ -4,6 +4,7 @@ import { calendarMs } from '../../chain/market/windows.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
+import { sum } from '../../platform/util/sums.ts';
 import {
   chargeFlexible,
   type FlexibleLimits,
@@ -183,7 +184,6 @@ export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): F
     }
     return owedWh;
   };
-  const sum = (values: readonly number[]) => values.reduce((total, wh) => total + wh, 0);
 
   return {
     wantedWh: (step) => decided.get(step) ?? null,

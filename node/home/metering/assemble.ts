@@ -1,5 +1,6 @@
 /** Builds a reading from a message and its meter's stored state. */
 import { crc32 } from 'node:zlib';
+import { sumBy } from '../../platform/util/sums.ts';
 import type { Limits } from './counter.ts';
 import { hasThirdInput, isCounted, sumsPhases, withoutParts } from './inputs.ts';
 import { isPower, type Sample, type Telemetry } from './mappings.ts';
@@ -116,9 +117,9 @@ function createPowers() {
     const powers = meters.get(meter.meterId) ?? new Map<string, Sample>();
     meters.set(meter.meterId, powers);
     for (const sample of samples.filter(isPower)) powers.set(sample.channel, sample);
-    const sumW = countedOf(meter, withoutParts([...powers.values()], isKnown)).reduce(
-      (sum, { quantity, value }) => sum + (quantity === 'power' ? value : -value),
-      0,
+    const sumW = sumBy(
+      countedOf(meter, withoutParts([...powers.values()], isKnown)),
+      ({ quantity, value }) => (quantity === 'power' ? value : -value),
     );
     return Math.max(-MAX_POWER_W, Math.min(MAX_POWER_W, sumW));
   };

@@ -2,6 +2,8 @@
  * Recognizes an import register that is really import minus export, like Tasmota's `Total` on a Shelly EM, and derives
  * import from it. Pure.
  */
+
+import { sumBy } from '../../platform/util/sums.ts';
 import { type Counter, openCounter, type Point } from './counter.ts';
 import type { Sample } from './mappings.ts';
 
@@ -30,7 +32,7 @@ const ROUNDING_WH = 6;
 const isImport = ({ quantity }: Sample) => quantity === 'import';
 const isExport = ({ quantity }: Sample) => quantity === 'export';
 const hasBoth = (samples: readonly Sample[]) => samples.some(isImport) && samples.some(isExport);
-const sumWh = (samples: readonly Sample[]) => samples.reduce((sum, { value }) => sum + value, 0);
+const sumWh = (samples: readonly Sample[]) => sumBy(samples, ({ value }) => value);
 
 /** The watch after a message; null if the message ends the run of falls. */
 function continued(watch: NetWatch, samples: readonly Sample[], shown: NetWatch['shown']): NetWatch | null {

@@ -4,7 +4,7 @@ import { HEATING_TYPES } from '../../chain/protocol/households.ts';
 import type { CommunityRanges } from '../../chain/protocol/presets/interface.ts';
 import { expectedLoadW } from '../../home/forecast/load-profile.ts';
 import { householdPeakW } from '../../home/household/home/thermal.ts';
-import { between, createRng, deriveSeed, type Rng } from '../../platform/util/rng.ts';
+import { between, createRng, deriveSeed, pick, type Rng } from '../../platform/util/rng.ts';
 
 const count = z.int().min(0);
 
@@ -27,10 +27,6 @@ export type Home = z.infer<typeof Home>;
 const LOCATION_GRID_MICRO_DEG = 1000;
 /** Percentage of homes per heating type, in index order; our estimate for a northern Italian city. */
 const HEATING_SHARES = [8, 12, 70, 6, 4];
-
-function pick<T>(rng: Rng, values: readonly T[]): T {
-  return values[rng.below(values.length)]!;
-}
 
 function drawHeating(rng: Rng): number {
   let rest = rng.below(HEATING_SHARES.reduce((sum, share) => sum + share, 0));

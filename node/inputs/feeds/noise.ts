@@ -1,11 +1,4 @@
-import { createRng, deriveSeed, type Rng } from '../../platform/util/rng.ts';
-
-/** A standard normal draw as a sum of twelve uniforms (Irwin-Hall): no logarithm, so equal on every machine; |x| <= 6. */
-export function gaussian(rng: Rng): number {
-  let sum = -6;
-  for (let i = 0; i < 12; i++) sum += rng.next();
-  return sum;
-}
+import { createRng, deriveSeed, gaussian } from '../../platform/util/rng.ts';
 
 /** Size of the innovation cache; evicted values are regenerated from their seed. */
 const KEPT_INNOVATIONS = 4096;

@@ -3,6 +3,7 @@ import { basename, isAbsolute, join } from 'node:path';
 import { isTimeZone } from '../../platform/time/time-zone.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
+import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { listOf, TableError } from '../tables/table.ts';
 import { type Allocation, findWrongSplit, mergeAllocations, readAllocation } from './allocation.ts';
@@ -108,7 +109,7 @@ const INSTANT: Stamp = { marks: 'instant', reason: 'the values are registers or 
 function addColumns({ file, columns }: Part, summands: readonly Series[], notices: Set<string>): Series {
   const sum = sumSeries(summands);
   const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
-  const layers = summands.reduce((ms, series) => ms + coveredMs(series), 0) / coveredMs(sum);
+  const layers = sumBy(summands, coveredMs) / coveredMs(sum);
   if (layers > 1 && layers < summands.length) {
     notices.add(
       `${file.path}: ${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`,
@@ -276,10 +277,7 @@ export class ProfileReader {
       notices.add(`${paths}: intervals longer than an hour are spread evenly, which distorts shared energy`);
     }
     if (series.estimated?.length) {
-      const hours = series.estimated.reduce(
-        (sum, { startMs, endMs }) => sum + (endMs - startMs) / HOUR_MS,
-        0,
-      );
+      const hours = sumBy(series.estimated, ({ startMs, endMs }) => (endMs - startMs) / HOUR_MS);
       const first = isoTime(series.estimated[0]!.startMs);
       notices.add(
         `${paths}: ${channel} that the operator marks as estimated is used as given: ${Number(hours.toFixed(2))} h, from ${first}`,

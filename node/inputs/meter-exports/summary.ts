@@ -1,4 +1,6 @@
 /** Summary statistics of a parsed meter export. */
+
+import { sumBy } from '../../platform/util/sums.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { Meter } from './reader.ts';
 import {
@@ -58,8 +60,8 @@ export function summarizeMeters(meters: readonly Meter[]) {
   const flows = meters.map(gridFlows);
   return {
     ...coverageOf(sumSeries(all.map(({ series }) => series))),
-    importWh: flows.reduce((sum, { importWh }) => sum + importWh, 0),
-    exportWh: flows.reduce((sum, { exportWh }) => sum + exportWh, 0),
+    importWh: sumBy(flows, ({ importWh }) => importWh),
+    exportWh: sumBy(flows, ({ exportWh }) => exportWh),
     meters: meters.map(({ id }, i) => ({ id, ...flows[i]! })),
     series: all.map(({ meter, channel, columns, unit, series }) => ({
       meter,

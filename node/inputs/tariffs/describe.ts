@@ -3,6 +3,7 @@ import type { LocalTerms } from '../../chain/protocol/local-terms.ts';
 import { asciiText, localeOf } from '../../chain/protocol/locale.ts';
 import type { Tariff } from '../../chain/protocol/types.ts';
 import { BPS_ONE, scalePriceUp } from '../../chain/protocol/units.ts';
+import { bpsText } from '../../platform/util/text.ts';
 import { timeOfDay } from './bands.ts';
 import { dateOfDay } from './holidays.ts';
 
@@ -10,8 +11,7 @@ type Charges = Pick<Tariff, 'networkMicroEurPerKwh' | 'leviesMicroEurPerKwh' | '
 type Line = [label: string, text: string];
 
 const DAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
-const percent = (bps: number): string => `${(bps / 100).toFixed(2)} %`;
-const indexText = (bps = 0): string => (bps === 0 ? '' : ` + ${percent(bps)} of the wholesale price`);
+const indexText = (bps = 0): string => (bps === 0 ? '' : ` + ${bpsText(bps, 2)} of the wholesale price`);
 
 function calendarLine({ calendar: { timeZone, holidays, untilDay } }: LocalTerms): Line {
   const lastDate = dateOfDay(Math.max(0, untilDay - 1));
@@ -54,7 +54,7 @@ export function describeTariff(
     lines.push(
       ['network charge', perKwh(tariff.networkMicroEurPerKwh)],
       ['levies', perKwh(tariff.leviesMicroEurPerKwh)],
-      ['VAT', percent(tariff.vatBps)],
+      ['VAT', bpsText(tariff.vatBps, 2)],
       ['feed-in', perKwh(feedIn) + indexText(local?.feedInIndexBps) + suspension],
       ['shared energy', `${perKwh(tariff.sharedMicroEurPerKwh)} incentive from the fund`],
     );
@@ -64,7 +64,7 @@ export function describeTariff(
     const { networkMicroEurPerKwh: network, leviesMicroEurPerKwh: levies, vatBps } = sharing;
     lines.push([
       'sharing charges',
-      `network ${perKwh(network)}, levies ${perKwh(levies)}, VAT ${percent(vatBps)}`,
+      `network ${perKwh(network)}, levies ${perKwh(levies)}, VAT ${bpsText(vatBps, 2)}`,
     ]);
   }
   return lines;

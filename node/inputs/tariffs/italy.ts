@@ -2,6 +2,7 @@
 import { BPS_ONE, valueNanoEur } from '../../chain/protocol/units.ts';
 import { centralEuropeanTime } from '../../platform/util/calendar.ts';
 import { assert } from '../../platform/util/errors.ts';
+import { sum } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { percentToBps } from './bands.ts';
 import {
@@ -29,8 +30,6 @@ export interface Incentive {
   byMemberNanoEur: bigint[];
   notices: string[];
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** A single member shares no energy, even if it both imports and exports within an hour. */
 export const isEligible = (members: number): boolean => members > 1;

@@ -2,6 +2,7 @@
 
 import { hasMinorUnit } from '../../chain/protocol/locale.ts';
 import { type Rounding, roundHalfAway, roundHalfUp } from '../../chain/protocol/rounding.ts';
+import { sumBy } from '../../platform/util/sums.ts';
 
 export const NANO_PER_CENT = 10_000_000n;
 
@@ -22,3 +23,8 @@ export const lineCents = (value: bigint, divisor: bigint, currency: string): num
   payableCents(roundHalfAway, value, divisor, currency);
 
 export const centsText = (cents: number): string => (cents / 100).toFixed(2);
+
+export const balanceText = (nanoEur: bigint | string): string => centsText(centsOf(nanoEur));
+
+export const sumCents = (rows: readonly { readonly cents: number }[]): number =>
+  sumBy(rows, ({ cents }) => cents);

@@ -1,12 +1,13 @@
 /** The closing summary of a simulation or testnet: the outcome, the regulator, the chain and the checks. */
 
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
+import { shareText } from '../../platform/util/text.ts';
 import { summariseChecks } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
-import { computeLocalShare, type EffectSource, includeExpelled, shareText } from './effect.ts';
+import { computeLocalShare, type EffectSource, includeExpelled } from './effect.ts';
 import { kwhText } from './format.ts';
 import type { Outcome } from './outcome.ts';
-import { amountText, regulatorLines } from './regulator.ts';
+import { regulatorLines, smallAmountText } from './regulator.ts';
 import { describeStrategy } from './strategy.ts';
 
 export interface RunResult extends Pick<Summary, 'preset' | 'regulator'> {
@@ -30,7 +31,7 @@ export function explainSeedLosses({ preset, outcome, regulator }: RunResult): st
 }
 
 function savedText(nanoEur: string, { locale }: Outcome): string {
-  return `${nanoEur.startsWith('-') ? 'lost' : 'saved'} ${amountText(nanoEur.replace('-', ''))} ${locale.currency}`;
+  return `${nanoEur.startsWith('-') ? 'lost' : 'saved'} ${smallAmountText(nanoEur.replace('-', ''))} ${locale.currency}`;
 }
 
 function describeOutcome(result: RunResult, flows: EffectSource['metered']): string[] {

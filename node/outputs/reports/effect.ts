@@ -1,6 +1,7 @@
 /** A policy's effect as a table and sentences. A figure that the run itself contradicts is not shown. */
 import { MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
+import { shareText } from '../../platform/util/text.ts';
 import type { Table } from '../charts/spec.ts';
 import { kwhText } from './format.ts';
 
@@ -51,9 +52,6 @@ export function computeLocalShare({
 }: NonNullable<EffectSource['metered']>): number | null {
   return sharedWh + gridImportWh === 0 ? null : sharedWh / (sharedWh + gridImportWh);
 }
-
-export const shareText = (share: number | null): string =>
-  share === null ? '-' : `${(100 * share).toFixed(1)} %`;
 
 function isSmall({ withPolicy, withoutPolicy }: PolicyEffect): boolean {
   const changeWh = Math.abs(withPolicy.gridImportWh - withoutPolicy.gridImportWh);

@@ -2,6 +2,7 @@
 import { isMeasure, MEASURES } from '../../home/analytics/kpi/measures.ts';
 import { type IncentiveNotice, type PolicyResult, policyTotal } from '../../home/analytics/kpi/policy.ts';
 import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
+import { sumBigints } from '../../platform/util/sums.ts';
 import { type Check, checkThat } from './chain/check.ts';
 import type { ChainData } from './chain/collect.ts';
 import { withCurrency } from './format.ts';
@@ -71,7 +72,7 @@ export function policyReportOf(
       keyof PolicyResult,
       'error' | 'announcedSteps' | 'notices' | 'suspensionDelays' | 'sanctions' | 'isReorganised'
     >,
-  ) => results.reduce((sum, result) => sum + BigInt(result[key]), 0n);
+  ) => sumBigints(results, (result) => BigInt(result[key]));
   const errors: PolicyReport['errors'] = [];
   for (const { step, error } of results) {
     if (error === null || errors.length === MAX_ERRORS) continue;

@@ -133,7 +133,7 @@ export function regulatorReportOf(
 const CENT_NANO_EUR = 10_000_000;
 
 /** Amounts below a cent keep four decimals, so that a small payment is not shown as zero. */
-export function amountText(nanoEur: string | number): string {
+export function smallAmountText(nanoEur: string | number): string {
   const amount = Number(nanoEur);
   const text = (amount / 1e9).toFixed(Math.abs(amount) < CENT_NANO_EUR ? 4 : 2);
   return Number(text) === 0 ? '0.00' : text;
@@ -156,7 +156,7 @@ function explainPayers({ netPayers, currency, protectMembers }: RegulatorReport)
   const who = members === 1 ? '1 member' : `${members} members`;
   const remedy = protectMembers === false ? ' --protect-members limits this, and the effect.' : '';
   return [
-    `${who} (${withoutBattery} without a battery) paid the regulator more than they got back, at most ${amountText(mostNanoEur)} ${currency} (${mostMember}).${remedy}`,
+    `${who} (${withoutBattery} without a battery) paid the regulator more than they got back, at most ${smallAmountText(mostNanoEur)} ${currency} (${mostMember}).${remedy}`,
   ];
 }
 
@@ -168,7 +168,7 @@ export function regulatorSentences(report: RegulatorReport | undefined): string[
   const imposed = sanctions ? describeSanctions(sanctions.items, sanctions.steps) : [];
   if (policy === 'none' && Object.values(payments).every((amount) => amount === '0')) return imposed;
 
-  const amount = (key: keyof RegulatorPayments) => amountText(payments[key]);
+  const amount = (key: keyof RegulatorPayments) => smallAmountText(payments[key]);
   const paid = `Collected ${amount('leviesNanoEur')} ${currency} in levies and ${amount('penaltiesNanoEur')} in penalties; paid ${amount('rewardsNanoEur')} in rewards, ${amount('bonusesNanoEur')} in bonuses and ${amount('refundsNanoEur')} in refunds.`;
   return [
     ...explainEffect(report),

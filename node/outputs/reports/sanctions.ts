@@ -1,5 +1,6 @@
 /** A run's sanctions as a sentence and as a table. */
 import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
+import { countText } from '../../platform/util/text.ts';
 import type { Table } from '../charts/spec.ts';
 
 /** Adds what only a policy file knows to the sanctions on the chain. Drops those whose cause lies after the run. */
@@ -17,8 +18,6 @@ export function mergeSanctions(
     .filter(({ causeStep, fromStep }) => (causeStep ?? fromStep) < steps);
 }
 
-const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`;
-
 /** Empty without sanctions. */
 export function describeSanctions(sanctions: readonly Sanction[], steps: number): string[] {
   if (sanctions.length === 0) return [];
@@ -26,16 +25,16 @@ export function describeSanctions(sanctions: readonly Sanction[], steps: number)
   const describe = (kind: Sanction['kind']) => {
     const own = sanctions.filter((sanction) => sanction.kind === kind);
     const late = own.filter(({ fromStep }) => fromStep >= steps).length;
-    return count(own.length, kind) + (late === 0 ? '' : ` (${late} starting after the run)`);
+    return countText(own.length, kind) + (late === 0 ? '' : ` (${late} starting after the run)`);
   };
   const members = new Set(sanctions.map(({ member }) => member)).size;
   const reorganised = sanctions.filter(({ isCauseReorganised }) => isCauseReorganised).length;
 
   return [
-    `Sanctions against ${count(members, 'member')}: ${describe('suspension')} and ${describe('expulsion')}.`,
+    `Sanctions against ${countText(members, 'member')}: ${describe('suspension')} and ${describe('expulsion')}.`,
     ...(reorganised === 0
       ? []
-      : [`${count(reorganised, 'sanction')} had a cause that a reorganisation changed afterwards.`]),
+      : [`${countText(reorganised, 'sanction')} had a cause that a reorganisation changed afterwards.`]),
   ];
 }
 

@@ -51,3 +51,12 @@ export function deriveSeed(seed: bigint, label: string): bigint {
 export function between(rng: Rng, min: number, max: number): number {
   return min + rng.below(max - min + 1);
 }
+
+/** Standard normal from twelve uniforms (Irwin-Hall): no logarithm, so identical on every machine; |z| <= 6. */
+export function gaussian(rng: Rng): number {
+  let sum = -6;
+  for (let i = 0; i < 12; i++) sum += rng.next();
+  return sum;
+}
+
+export const pick = <T>(rng: Rng, values: readonly T[]): T => values[rng.below(values.length)]!;

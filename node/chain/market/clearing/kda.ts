@@ -1,4 +1,5 @@
 import { assert } from '../../../platform/util/errors.ts';
+import { sum, sumBy } from '../../../platform/util/sums.ts';
 import type { Curves } from './curves.ts';
 import { buildCurves } from './curves.ts';
 import type { Book, Clearing, ClearingRule } from './interface.ts';
@@ -60,7 +61,7 @@ export function computeMarginRanges(margins: readonly (ZoneMargin | null)[]) {
     const bothFullWh = margin.bidsAboveWh + margin.bidsAtWh - margin.asksBelowWh - margin.asksAtWh;
     return Math.min(Math.max(bothFullWh, margin.netLowWh), margin.netHighWh);
   });
-  const rationBids = saturatingImportWh.reduce((sum, wh) => sum + wh, 0) >= 0;
+  const rationBids = sum(saturatingImportWh) >= 0;
 
   const bids: MarginRange[] = [];
   const asks: MarginRange[] = [];
@@ -93,10 +94,10 @@ export function computeMarginRanges(margins: readonly (ZoneMargin | null)[]) {
     asksFullWh += margin.asksBelowWh;
   }
 
-  const sum = (ranges: readonly MarginRange[]) => ranges.reduce((wh, range) => wh + range.lowWh, 0);
+  const sumLowWh = (ranges: readonly MarginRange[]) => sumBy(ranges, (range) => range.lowWh);
   return rationBids
-    ? { bids, asks, asksWh: sum(asks), bidsWh: asksFullWh + sum(asks) - bidsFullWh }
-    : { bids, asks, bidsWh: sum(bids), asksWh: bidsFullWh + sum(bids) - asksFullWh };
+    ? { bids, asks, asksWh: sumLowWh(asks), bidsWh: asksFullWh + sumLowWh(asks) - bidsFullWh }
+    : { bids, asks, bidsWh: sumLowWh(bids), asksWh: bidsFullWh + sumLowWh(bids) - asksFullWh };
 }
 
 export function fillOrders(book: Book, margins: readonly (ZoneMargin | null)[]): Uint32Array {

@@ -1,5 +1,6 @@
 /** The chain's own price prediction: after a settled step, for the community and every active member. */
 
+import { sum } from '../../../platform/util/sums.ts';
 import { STATUS } from '../../protocol/membership.ts';
 import { PREDICTION_STEPS } from '../../protocol/prediction-params.ts';
 import { type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
@@ -10,7 +11,6 @@ import { rulesOfStep } from '../../protocol/versions.ts';
 import type { BlockContext } from '../context.ts';
 import { expectedTerms } from '../incentives.ts';
 import { establishReportedValues } from '../observations.ts';
-import { sum } from '../sharing/keys.ts';
 import { stepPrices } from '../tariff.ts';
 import { openSteps } from '../windows.ts';
 import { errorBps, smoothed } from './accuracy.ts';

@@ -1,8 +1,8 @@
 /** Allocation keys of the netting pool (docs/protocol.md, section 11.3). All energies are whole Wh. */
+
+import { sum } from '../../../platform/util/sums.ts';
 import { SHARING_KEYS, type SharingTerms } from '../../protocol/types.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
-
-export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** floor(value x part / whole), exact beyond 2^53. */
 export function fraction(value: number, part: number, whole: number): number {

@@ -1,11 +1,13 @@
 /** Computes the netted, delivered and avoidable energy of a metered step. Makes no payments. */
+
+import { sum } from '../../../platform/util/sums.ts';
 import type { OpenLevy, SettledIncentives } from '../../protocol/incentives.ts';
 import { METERINGS, type Sharing } from '../../protocol/receipts.ts';
 import type { Agreement, ClearedStep } from '../../protocol/state.ts';
 import type { SharingTerms } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import type { MeteredMember } from '../metered-member.ts';
-import { allocate, fraction, proRata, sum } from './keys.ts';
+import { allocate, fraction, proRata } from './keys.ts';
 import type { PoolPrices } from './terms.ts';
 
 /** A member's energies in a step, and its standing before it. */

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { sum } from '../../../platform/util/sums.ts';
 import { AGGREGATOR } from '../../protocol/accounts.ts';
 import { decode, encode } from '../../protocol/codec.ts';
 import { Receipts } from '../../protocol/receipts.ts';
 import { deserializeState } from '../../protocol/state-store.ts';
 import { ask, bid, contract, EUR } from '../testing/helpers.ts';
-import { sum } from './keys.ts';
 import { sharedEnergyWh, sharingCostNanoEur, standAloneCostNanoEur, tradeCostNanoEur } from './savings.ts';
 import { flatTariff, runSteps } from './testing/community.ts';
 

@@ -3,10 +3,10 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
-import { balanceCents, sumCents } from '../../../outputs/billing/books/account.ts';
+import { balanceCents } from '../../../outputs/billing/books/account.ts';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { deriveHandle, ensureAccount, listSuspense } from '../../../outputs/billing/books/ledger.ts';
-import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
+import { centsOf, centsText, sumCents } from '../../../outputs/billing/cents.ts';
 import { listScriptWarnings } from '../../../outputs/billing/invoices/documents.ts';
 import { type Mail, statusOf } from '../../../outputs/billing/mail.ts';
 import { findAccount } from '../../../outputs/billing/payments/decisions.ts';

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isInSuspense } from '../../../outputs/billing/books/ledger.ts';
-import { centsText } from '../../../outputs/billing/cents.ts';
+import { centsText, sumCents } from '../../../outputs/billing/cents.ts';
 import { changedYearWarnings, rememberExport } from '../../../outputs/billing/export/exported-years.ts';
 import { hledgerJournal } from '../../../outputs/billing/export/hledger.ts';
 import {
@@ -14,10 +14,10 @@ import {
 } from '../../../outputs/billing/export/tables.ts';
 import { collectYear, sumAmounts, type Year } from '../../../outputs/billing/export/year.ts';
 import type { IssueRequest } from '../../../outputs/billing/invoices/issue.ts';
-import { sumOf } from '../../../outputs/billing/model/invoice.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { printResult } from '../../output.ts';
 import { type BooksOptions, openBooks, printWarnings } from './books.ts';
@@ -89,10 +89,10 @@ export function exportYear({ out, ...args }: BooksOptions & { year: string; out:
     unassigned,
     outputVatCents: sumAmounts(amounts, 'sale', 'vatCents'),
     inputVatCents: sumAmounts(amounts, 'purchase', 'vatCents'),
-    writtenOffCents: sumOf(year.writtenOff, ({ cents }) => cents),
-    writtenOffVatCents: sumOf(year.writtenOff, ({ vatCents }) => vatCents),
-    receivableCents: sumOf(members, ({ closingCents }) => Math.max(0, closingCents)),
-    payableCents: sumOf(members, ({ closingCents }) => Math.max(0, -closingCents)),
+    writtenOffCents: sumCents(year.writtenOff),
+    writtenOffVatCents: sumBy(year.writtenOff, ({ vatCents }) => vatCents),
+    receivableCents: sumBy(members, ({ closingCents }) => Math.max(0, closingCents)),
+    payableCents: sumBy(members, ({ closingCents }) => Math.max(0, -closingCents)),
   };
   const money = (cents: number) => `${centsText(cents)} ${currency}`;
   printResult(args.json, result, () => [

@@ -29,12 +29,13 @@ import { type IssueRequest, prepareIssue } from '../../../outputs/billing/invoic
 import { listMoneyWarnings } from '../../../outputs/billing/invoices/notices.ts';
 import { summariseInvoice } from '../../../outputs/billing/invoices/summary.ts';
 import { describeOrder, withdrawOrders } from '../../../outputs/billing/invoices/wrong-orders.ts';
-import { type Invoice, type Issue, sumOf } from '../../../outputs/billing/model/invoice.ts';
+import type { Invoice, Issue } from '../../../outputs/billing/model/invoice.ts';
 import type { MonthData } from '../../../outputs/billing/model/totals.ts';
 import { viewOf } from '../../../outputs/billing/print/view.ts';
 import { formatReviewLine, type Review, reviewIssue } from '../../../outputs/billing/review/review.ts';
 import { kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
@@ -91,7 +92,7 @@ function tableOf({ community, month, terms, invoices }: Issue): string[] {
     '>DUE': [({ dueCents }) => dueCents, centsText],
   };
   const sums = (some: readonly Invoice[]) =>
-    Object.values(columns).map(([value, text]) => text(sumOf(some, value)));
+    Object.values(columns).map(([value, text]) => text(sumBy(some, value)));
   const rows = invoices.map((invoice) => [
     invoice.number,
     invoice.recipient.name,

@@ -1,7 +1,7 @@
 /** `wattmesh billing reconcile`. */
 import { creditOf, MAX_POSTINGS_AT_ONCE } from '../../../chain/accounting/corrections.ts';
 import { writeFinalSavings } from '../../../daemon/store/chain/final-savings.ts';
-import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
+import { balanceText, centsOf } from '../../../outputs/billing/cents.ts';
 import {
   entriesOf,
   keepRecord,
@@ -36,8 +36,6 @@ type Options = NodeOptions &
   OfficialOptions &
   Record<'out' | 'after', string | undefined> & { book: boolean };
 
-const amountText = (nanoEur: bigint | string): string => centsText(centsOf(nanoEur));
-
 /** Prints the warnings. Returns the JSON result and its lines. */
 export function reportOf(settlement: Settlement) {
   const settled = settlement.months.map((entry) => entry.settled);
@@ -65,8 +63,8 @@ export function reportOf(settlement: Settlement) {
     `${spanText(period, range)} (${period.timeZone}), in kWh and ${period.currency}; credits to members are positive`,
     ...result.months.flatMap((row) => [
       `Settlement of ${row.month}: ${row.root}`,
-      `  calculation ${row.calculation}${centsOf(row.fundCarriedNanoEur) === 0 ? '' : `; earlier months change the fund's opening balance by ${amountText(row.fundCarriedNanoEur)}`}`,
-      `  the aggregator's account changes by ${amountText(row.aggregatorDifferenceNanoEur)}, of which ${amountText(row.fundDifferenceNanoEur)} is the fund's and ${amountText(row.operatorDifferenceNanoEur)} the network operator's`,
+      `  calculation ${row.calculation}${centsOf(row.fundCarriedNanoEur) === 0 ? '' : `; earlier months change the fund's opening balance by ${balanceText(row.fundCarriedNanoEur)}`}`,
+      `  the aggregator's account changes by ${balanceText(row.aggregatorDifferenceNanoEur)}, of which ${balanceText(row.fundDifferenceNanoEur)} is the fund's and ${balanceText(row.operatorDifferenceNanoEur)} the network operator's`,
     ]),
     ...tableLines(
       ['MEMBER', 'NAME', '>STEPS', '>IMPORT', '>OFFICIAL', '>EXPORT', '>OFFICIAL', '>BOOKED', '>TO BOOK'],
@@ -76,8 +74,8 @@ export function reportOf(settlement: Settlement) {
         String(row.comparedSteps),
         ...energy(row.import),
         ...energy(row.export),
-        amountText(row.bookedNanoEur),
-        amountText(row.corrections.reduce((sum, posting) => sum + creditOf(posting), 0n)),
+        balanceText(row.bookedNanoEur),
+        balanceText(row.corrections.reduce((sum, posting) => sum + creditOf(posting), 0n)),
       ]),
     ),
   ];

@@ -1,11 +1,10 @@
 /** `wattmesh billing verify`. */
 
-import { sum } from '../../../chain/market/sharing/keys.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import { writeFinalSavings } from '../../../daemon/store/chain/final-savings.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readActivity } from '../../../outputs/billing/activity.ts';
-import { centsOf, centsText } from '../../../outputs/billing/cents.ts';
+import { balanceText } from '../../../outputs/billing/cents.ts';
 import { readLedger } from '../../../outputs/billing/final/chain-month.ts';
 import {
   checkShares,
@@ -19,6 +18,7 @@ import { withKwh } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { MAX_BYTES } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { readText } from '../../document-files.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
@@ -27,7 +27,6 @@ import { findBillingNode, noteNoNode } from './source.ts';
 
 type Options = NodeOptions & { file: string; root: string | undefined };
 
-const amountText = (nanoEur: bigint | string): string => centsText(centsOf(nanoEur));
 const failed = (
   message: string,
   remedy = 'ask the operator for the file of your latest invoice; if it fails too, dispute the invoice',
@@ -43,7 +42,7 @@ async function checkOnChain({ client }: Target, { community, own }: MemberCheck)
   const booked = bookedFor(ledger.hashOf, ledger.accounts.get(own.member)!, span);
   if (!booked.equals(own.differenceNanoEur)) {
     throw failed(
-      `the file has a difference of ${amountText(own.differenceNanoEur)}, but the chain has booked ${amountText(booked.nanoEur)}`,
+      `the file has a difference of ${balanceText(own.differenceNanoEur)}, but the chain has booked ${balanceText(booked.nanoEur)}`,
       'the settlement is not booked yet, or was revised: ask the operator for the latest file',
     );
   }
@@ -80,7 +79,7 @@ function chainLines(chain: Awaited<ReturnType<typeof checkOnChain>> | null): str
   const total = (field: 'importWh' | 'exportWh'): string =>
     withKwh(sum(differences.map((entry) => entry[field])));
   return [
-    `The chain has booked this settlement's difference of ${amountText(bookedNanoEur)}.`,
+    `The chain has booked this settlement's difference of ${balanceText(bookedNanoEur)}.`,
     differences.length === 0
       ? `The readings equal the member's own in all ${comparedSteps} step(s) that have one.`
       : `The readings differ from the member's own in ${differences.length} of ${comparedSteps} step(s): import by ${total('importWh')}, export by ${total('exportWh')}.`,
@@ -113,11 +112,11 @@ export async function runVerify(args: Options): Promise<void> {
         ['exported', withKwh(totals.exportWh)],
         [
           'received',
-          `${withKwh(totals.receivedWh)}, worth ${amountText(totals.receivedNanoEur)} at the pool price`,
+          `${withKwh(totals.receivedWh)}, worth ${balanceText(totals.receivedNanoEur)} at the pool price`,
         ],
         [
           'supplied',
-          `${withKwh(totals.suppliedWh)}, worth ${amountText(totals.suppliedNanoEur)} at the pool price`,
+          `${withKwh(totals.suppliedWh)}, worth ${balanceText(totals.suppliedNanoEur)} at the pool price`,
         ],
       ]),
       `The share is right to 1 Wh in all ${steps.checkedSteps} step(s) under the dynamic key.`,

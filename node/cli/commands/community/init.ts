@@ -15,6 +15,7 @@ import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
+import { countText } from '../../../platform/util/text.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { askSeveral, canAsk } from '../../ask.ts';
 import { printNote, printResult } from '../../output.ts';
@@ -118,8 +119,6 @@ function printNotices(readNotices: readonly string[], planNotices: readonly stri
 
 const formatFirstMonth = (day: string): string =>
   `--month ${day.slice(0, 7)}${day.endsWith('-01') ? '' : ` --from ${day}`}`;
-
-const count = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
 /** Checks the options and reads every export, before anything is asked or written. */
 function readInputs(args: InitArguments) {
@@ -228,9 +227,9 @@ export function initCommunity(args: InitArguments, inputs = readInputs(args)): v
     ...findings.map((finding) => `Warning: ${findingText(finding)}`),
     ...leftOut.flatMap(({ message, remedy }) => [`Left out: ${message}`, `  To use it: ${remedy}`]),
     ...(findings.length + leftOut.length > 0 ? [''] : []),
-    `Wrote ${out}: ${count(result.members.length, 'member')}, ${period ? periodText(period) : noPeriod}, ${stepMinutes}-minute steps.`,
+    `Wrote ${out}: ${countText(result.members.length, 'member')}, ${period ? periodText(period) : noPeriod}, ${stepMinutes}-minute steps.`,
     ...(leftOut.length > 0
-      ? [`${count(leftOut.length, 'file')} left out. To try again, repeat the command with --force.`]
+      ? [`${countText(leftOut.length, 'file')} left out. To try again, repeat the command with --force.`]
       : []),
     ...(sheet ? [sheetLine] : []),
     ...(!sheet && period

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { bpsText } from '../../../platform/util/text.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { type NodeOptions, withNodeOptions } from '../../options.ts';
@@ -19,7 +20,6 @@ function withPriceOptions<T>(y: Argv<T>): Argv<T & PriceOptions> {
 }
 
 const ofMember = ({ member }: PriceOptions) => (member === undefined ? {} : { member });
-const percent = (bps: number | null): string => (bps === null ? '-' : `${(bps / 100).toFixed(1)} %`);
 const whoseText = (member: string | null): string => member ?? 'the community';
 
 function nowCommand(y: Argv): Argv {
@@ -43,7 +43,7 @@ function nowCommand(y: Argv): Argv {
         ...fieldLines([
           ['price', `${priceText(now.priceMicroEurPerKwh)} ${currency}/kWh for ${whoseText(member)}`],
           ['step', `${now.step}, from ${timeText(now.calendarMs, timeZone)}`],
-          ['confidence', `${percent(now.confidenceBps)}, measured on past predictions`],
+          ['confidence', `${bpsText(now.confidenceBps)}, measured on past predictions`],
           ['predicted', `after step ${issuedStep} was settled`],
           ['last settled', `step ${settled.step}: ${priceText(settled.priceMicroEurPerKwh)} ${currency}/kWh`],
         ]),
@@ -98,7 +98,7 @@ function cheapestCommand(y: Argv): Argv {
             String(point.step),
             timeText(point.calendarMs, timeZone),
             priceText(point.priceMicroEurPerKwh),
-            percent(point.confidenceBps),
+            bpsText(point.confidenceBps),
           ]),
         ),
       ]);
@@ -166,12 +166,12 @@ function accuracyCommand(y: Argv): Argv {
               String(row.horizon),
               String(row.predictions),
               priceText(row.model.maeMicroEurPerKwh),
-              percent(row.model.errorBps),
+              bpsText(row.model.errorBps),
               priceText(row.last.maeMicroEurPerKwh),
-              percent(row.last.errorBps),
+              bpsText(row.last.errorBps),
               String(row.sameTimePredictions),
               priceText(row.sameTime.maeMicroEurPerKwh),
-              percent(row.sameTime.errorBps),
+              bpsText(row.sameTime.errorBps),
               priceText(row.modelSameTime.maeMicroEurPerKwh),
             ]),
         ),

@@ -4,7 +4,7 @@ import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import type { SettledIncentives } from '../../../chain/protocol/incentives.ts';
 import type { ProvenFact, ProvenFile } from '../../../chain/protocol/proof-check.ts';
-import { type Sharing, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
+import { type Sharing, SUBSTITUTED, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
 import type { CheckedCertificate } from '../../../outputs/proofs/certificate-file.ts';
 import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../outputs/reports/format.ts';
@@ -67,7 +67,7 @@ export function factText(fact: ProvenFact, currency: string): string {
       return `transaction ${toHex(fact.root)}: ${kindOf(fact.value.body)} of ${nameOf(fact.value.body.account)} for step ${fact.value.body.step}`;
     case 'settlement': {
       const { step, member, importWh, exportWh, flags, sharing, incentives } = fact.value;
-      const how = (flags & 1) === 0 ? 'metered' : 'substituted';
+      const how = (flags & SUBSTITUTED) === 0 ? 'metered' : 'substituted';
       return `settlement of step ${step}: ${nameOf(member)} imported ${kwhText(importWh)} kWh and exported ${kwhText(exportWh)} kWh (${how})${sharing ? sharingText(sharing, incentives, currency) : ''}`;
     }
     case 'action': {

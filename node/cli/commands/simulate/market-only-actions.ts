@@ -13,6 +13,7 @@ import { outcomeLines } from '../../../outputs/reports/outcome.ts';
 import { policyLines } from '../../../outputs/reports/policy.ts';
 import { regulatorLines } from '../../../outputs/reports/regulator.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { bpsText } from '../../../platform/util/text.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
@@ -30,10 +31,9 @@ const MAX_SHORT_STEPS = 3000;
 /** Price prediction errors at selected horizons, compared with naive baselines. */
 function predictionFields(horizons: readonly HorizonAccuracy[], currency: string): [string, string][] {
   const shown = horizons.filter(({ horizon }) => [1, 2, 3, 6, 12, 24].includes(horizon));
-  const percent = (bps: number) => `${(bps / 100).toFixed(1)} %`;
   return shown.map(({ horizon, model, last, sameTime, confidenceBps }) => [
     `price, ${horizon} ahead`,
-    `MAE ${priceText(model.maeMicroEurPerKwh)} ${currency}/kWh (${percent(model.errorBps)}; expected ${percent(10_000 - confidenceBps)}); last-value baseline ${priceText(last.maeMicroEurPerKwh)}, previous-day baseline ${priceText(sameTime.maeMicroEurPerKwh)}`,
+    `MAE ${priceText(model.maeMicroEurPerKwh)} ${currency}/kWh (${bpsText(model.errorBps)}; expected ${bpsText(10_000 - confidenceBps)}); last-value baseline ${priceText(last.maeMicroEurPerKwh)}, previous-day baseline ${priceText(sameTime.maeMicroEurPerKwh)}`,
   ]);
 }
 

@@ -2,11 +2,11 @@
 import { resolve } from 'node:path';
 import type { Span } from '../../../chain/accounting/corrections.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { sum } from '../../../chain/market/sharing/keys.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { readHomes } from '../../../inputs/community/home-flows.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { genesisOf } from '../../access/node-access.ts';
 import { readSolarLog, solarWh } from '../../roles/member/solar-log.ts';
 import type { HomeEnergy } from '../../rpc/home/document.ts';

@@ -21,7 +21,7 @@ import { jsonOf } from '../../rpc/codec.ts';
 import { announcementLines } from '../incentives.ts';
 
 /** Formats a non-negative amount without rounding, in the community's currency. */
-export function amountText(state: StateStore, nanoEur: bigint): string {
+export function exactAmountText(state: StateStore, nanoEur: bigint): string {
   const digits = String(nanoEur).padStart(10, '0');
   return `${digits.slice(0, -9)}.${digits.slice(-9).replace(/0{1,7}$/, '')} ${localeOf(state.policy()).currency}`;
 }
@@ -29,7 +29,7 @@ export function amountText(state: StateStore, nanoEur: bigint): string {
 function postingLine(state: StateStore, posting: Posting): string {
   const { kind, account, amountNanoEur, reference, fromStep, untilStep, importWh, exportWh } = posting;
   return [
-    `${accountName(account)}: ${POSTING_KINDS[kind]} of ${amountText(state, amountNanoEur)}`,
+    `${accountName(account)}: ${POSTING_KINDS[kind]} of ${exactAmountText(state, amountNanoEur)}`,
     untilStep > fromStep && `steps ${fromStep} to ${untilStep - 1}`,
     (importWh !== 0 || exportWh !== 0) && `import ${importWh} Wh, export ${exportWh} Wh`,
     reference !== 0n && `reference hash ${referenceHex(reference)}`,
@@ -49,7 +49,7 @@ function amendmentLines(genesis: Genesis, state: StateStore, amendment: Amendmen
     pvWp !== undefined && `PV ${pvWp} Wp`,
     batteryWh !== undefined && `battery ${batteryWh} Wh`,
     connectionW !== undefined && `connection ${connectionW} W`,
-    creditLimitNanoEur !== undefined && `credit limit ${amountText(state, creditLimitNanoEur)}`,
+    creditLimitNanoEur !== undefined && `credit limit ${exactAmountText(state, creditLimitNanoEur)}`,
     meterKey !== undefined && `meter key ${toHex(meterKey)}, after the time lock`,
     leaveStep === NEVER && 'departure cancelled',
     leaves && `not billed from step ${leaveStep} (${timeOf(leaveStep)} ${timeZone}), or later if signed late`,
@@ -66,7 +66,7 @@ function admissionLines(state: StateStore, body: TransactionBody): string[] {
   return [
     `registration ${toHex(registration)}`,
     `key ${toHex(key)}`,
-    `connection ${connectionW} W, credit limit ${amountText(state, creditLimitNanoEur)}`,
+    `connection ${connectionW} W, credit limit ${exactAmountText(state, creditLimitNanoEur)}`,
   ];
 }
 

@@ -15,7 +15,7 @@ import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params } from '../../rpc/schema/methods.ts';
 import { accountOf } from '../queries.ts';
 import { lastOpenStep } from '../signed-transactions.ts';
-import { amountText } from './decree-details.ts';
+import { exactAmountText } from './decree-details.ts';
 
 type Proposal<K> = Extract<Params<'regulator_propose'>['action'], { kind: K }>;
 type Place = Omit<TransactionBody, 'payload'>;
@@ -65,7 +65,7 @@ function checkRequestedLimit(access: NodeAccess, registration: Uint8Array): void
 
   throw new WattmeshError({
     code: 'ADMIT_CREDIT_LIMIT',
-    message: `the household asks for a credit limit of ${amountText(state, requested.creditLimitNanoEur)}, above the usual ${amountText(state, usual)}`,
+    message: `the household asks for a credit limit of ${exactAmountText(state, requested.creditLimitNanoEur)}, above the usual ${exactAmountText(state, usual)}`,
     remedy: 'name the limit to grant: --credit-limit AMOUNT',
   });
 }

@@ -5,7 +5,7 @@ import type { Line } from '../../../chain/accounting/statement-lines.ts';
 import type { TariffParts } from '../../../chain/accounting/statement-tariff.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { reasonNames } from '../../../chain/market/policies/decisions.ts';
-import type { SettlementLine } from '../../../chain/protocol/receipts.ts';
+import { type SettlementLine, SUBSTITUTED } from '../../../chain/protocol/receipts.ts';
 import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { TARIFF_PARTS } from '../../rpc/schema/statement.ts';
@@ -59,7 +59,7 @@ export function readingOf(
     boughtWh,
     soldWh,
     correctedWh,
-    substituted: (line.flags & 1) !== 0,
+    substituted: (line.flags & SUBSTITUTED) !== 0,
     bonusBps,
     penaltyBps,
     reasons: reasonNames(line.reasons),

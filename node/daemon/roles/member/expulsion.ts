@@ -1,4 +1,6 @@
 /** Determines which readings an expelled member still sends. */
+
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import { rulesOfStep } from '../../../chain/protocol/versions.ts';
 
@@ -16,7 +18,7 @@ export function trackExpulsion(tipState: () => StateStore, account: number): Exp
   let fromStep: number | null = null;
   const update = (): number | null => {
     const state = tipState();
-    if (state.member(account).status === 0) fromStep = null;
+    if (state.member(account).status === STATUS.active) fromStep = null;
     else fromStep ??= state.market().nextToClear - 1;
     return fromStep;
   };

@@ -2,6 +2,7 @@
 
 import { isProven } from '../../../chain/core/light/proven-state.ts';
 import { decode } from '../../../chain/protocol/codec.ts';
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import {
   type IntentBody,
   intentTopic,
@@ -35,7 +36,9 @@ function createIntentCounts(): (member: number, step: number) => boolean {
 
 /** Null: the member is unknown or has departed. */
 export function activeKey(state: StateStore, member: number): Uint8Array | null {
-  return member < state.memberCount() && state.member(member).status === 0 ? state.member(member).key : null;
+  return member < state.memberCount() && state.member(member).status === STATUS.active
+    ? state.member(member).key
+    : null;
 }
 
 /** The check returns a valid, new intent, or else the gossip verdict. */

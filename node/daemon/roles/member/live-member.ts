@@ -1,6 +1,7 @@
 /** Runs a member's services in the daemon: timers, negotiation messages and transaction submission. */
 
 import type { Core } from '../../../chain/core/node.ts';
+import { PENALTY } from '../../../chain/core/penalties.ts';
 import type { Violation } from '../../../chain/market/violation.ts';
 import { stepAt } from '../../../chain/market/windows.ts';
 import { NETWORK_OPERATOR } from '../../../chain/protocol/accounts.ts';
@@ -258,7 +259,8 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
     },
     onFrame(peerId, bytes) {
       const outcome = services.onFrame(peerId, bytes);
-      if (outcome === 'dishonest') network().penalise(peerId, 20, 'frame without a valid member signature');
+      if (outcome === 'dishonest')
+        network().penalise(peerId, PENALTY.minor, 'frame without a valid member signature');
       schedule();
       return outcome === 'taken' ? new Uint8Array() : null;
     },

@@ -7,6 +7,7 @@ import { establishReportedValues, forecastReference } from '../../../chain/marke
 import { openSteps } from '../../../chain/market/windows.ts';
 import { AGGREGATOR } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { Receipts } from '../../../chain/protocol/receipts.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { Block, Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
@@ -90,7 +91,7 @@ function contractsOf(block: Block | undefined, account: number): ContractTerms[]
 export function homesOf(state: StateStore): (Home | null)[] {
   return Array.from({ length: state.memberCount() }, (_, account) => {
     const member = state.member(account);
-    return member.status === 0 ? homeOf(member) : null;
+    return member.status === STATUS.active ? homeOf(member) : null;
   });
 }
 

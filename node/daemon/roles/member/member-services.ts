@@ -4,6 +4,7 @@ import { genesisRoot } from '../../../chain/consensus/genesis.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { calendarStepAt, readingWindow, stepAt } from '../../../chain/market/windows.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import { intentTopic } from '../../../chain/protocol/negotiation-wire.ts';
 import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
@@ -340,7 +341,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
               const held = state();
               if (other >= held.memberCount()) return null;
               const { status, neighbourhood } = held.member(other);
-              return status === 0 ? neighbourhood : null;
+              return status === STATUS.active ? neighbourhood : null;
             },
             restartedMs,
           },

@@ -1,6 +1,7 @@
 /** Keeps what a metered home's agent learns, and teaches it to the next agent after a restart. */
 
 import { deliveryStartMs, stepsPerDay } from '../../../chain/market/windows.ts';
+import { SUBSTITUTED } from '../../../chain/protocol/receipts.ts';
 import type { Agent, ChainNews, MarketView, MeteredStep } from '../../../home/agent/interface.ts';
 import type { ObservedMarket } from '../../../home/agent/outlook.ts';
 import { createProsumer, type ProsumerOptions } from '../../../home/agent/prosumer.ts';
@@ -12,7 +13,6 @@ import type { CommunityStep, HomeStep, StepLogs } from './step-log.ts';
 const HOME_DAYS = 31;
 /** The forecast of the neighbours' demand gives older days little weight. */
 const COMMUNITY_DAYS = 7;
-const SUBSTITUTED = 1;
 
 export interface HomeMemory {
   readonly logs: StepLogs;

@@ -38,7 +38,7 @@ const registersText = (registers: Omit<SubmittedReading, 'step'>): string =>
 function explainRefusal(facts: ReadingFacts): Cause | null {
   const { state, account, meterKey, submitted } = facts;
   const member = state.member(account);
-  if (member.status !== 0) {
+  if (member.status !== STATUS.active) {
     return {
       message: `the chain refuses all readings (TX_EXPELLED): ${accountName(account)} was expelled`,
       remedy: 'contact the regulator; see wattmesh member status',
@@ -110,7 +110,7 @@ export function readingWarnings(facts: ReadingFacts): Warning[] {
   const { state, account } = facts;
   if (!hasHousehold(state.member(account))) return [];
   const { billsExpelled } = rulesOfStep(state, state.market().nextToSettle);
-  if (state.member(account).status !== 0 && !billsExpelled) return [expulsionWarning(facts)];
+  if (state.member(account).status !== STATUS.active && !billsExpelled) return [expulsionWarning(facts)];
   if (state.member(account).connectionW === 0 && !billsExpelled) return [];
 
   const refusal = explainRefusal(facts);

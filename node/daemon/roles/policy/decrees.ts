@@ -4,7 +4,7 @@ import { DECREE_SEQUENCES } from '../../../chain/core/mempool.ts';
 import { FUND } from '../../../chain/protocol/accounts.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
-import { CHANGE, POSTING_KINDS } from '../../../chain/protocol/membership.ts';
+import { CHANGE, POSTING_KINDS, STATUS } from '../../../chain/protocol/membership.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import { MAX_PENDING, type TransactionBody } from '../../../chain/protocol/types.ts';
 import type { Amounts, Order } from './decision.ts';
@@ -49,7 +49,7 @@ function postingsOf(kind: 'reward' | 'penalty', amounts: Amounts, step: number) 
 export function createDecreeBatch(state: StateStore, nextStep: number) {
   let sequence = state.market().adminSequence;
   const slot = () => ({ step: nextStep, account: 0, sequence: sequence++ % DECREE_SEQUENCES });
-  const isActive = (member: number) => state.member(member).status === 0;
+  const isActive = (member: number) => state.member(member).status === STATUS.active;
   const ofActive = (amounts: Amounts) => new Map([...amounts].filter(([member]) => isActive(member)));
 
   const balance = state.systemBalance(FUND);

@@ -15,6 +15,7 @@ import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
@@ -74,7 +75,7 @@ export function policyStepOf(
 
   const members = lines.flatMap((line): PolicyMember | [] => {
     const member = state.member(line.member);
-    if (member.status !== 0 || !hasHousehold(member)) return [];
+    if (member.status !== STATUS.active || !hasHousehold(member)) return [];
 
     const own = tradesOf(line.member);
     const energy = sumEnergyByTier(line, own);

@@ -4,6 +4,7 @@ import type { Core } from '../../../chain/core/node.ts';
 import { deriveRegistrant } from '../../../chain/market/rules/joining.ts';
 import { createBody, kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { Signer } from '../../../chain/protocol/signing.ts';
 import type { Member, TransactionBody } from '../../../chain/protocol/types.ts';
 import type { HomeConfig, NodeConfig } from '../../../inputs/config/node-config.ts';
@@ -26,7 +27,7 @@ export function memberOfHome(home: HomeConfig, key: Uint8Array, meterKey: Uint8A
     key,
     meterKey,
     heating: HEATING_TYPES.indexOf(home.heating),
-    status: 0,
+    status: STATUS.active,
     suspendedUntilStep: 0,
     creditLimitNanoEur: BigInt(home.creditLimitNanoEur),
   };

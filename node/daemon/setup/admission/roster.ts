@@ -2,6 +2,7 @@
 import type { Chain } from '../../../chain/core/chain.ts';
 import { isProven } from '../../../chain/core/light/proven-state.ts';
 import { authorityKeys, isKey } from '../../../chain/protocol/authorities.ts';
+import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { KeyStatus } from '../../../platform/p2p/interface.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
@@ -15,7 +16,7 @@ export type RosterChain = Pick<Chain, 'rules' | 'tip' | 'final' | 'execution' | 
 
 /** A member's status changes before its last step is metered. A light node's state lacks the cleared steps. */
 export function isStillBilled(state: StateStore, member: number): boolean {
-  if (state.member(member).status === 0) return true;
+  if (state.member(member).status === STATUS.active) return true;
   const unsettled = 'clearedStep' in state ? state.clearedStep(state.market().nextToSettle) : null;
   return unsettled !== null && !unsettled.departed.includes(member);
 }

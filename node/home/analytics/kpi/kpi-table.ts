@@ -1,6 +1,7 @@
 /** Every KPI of a run in one table with stable keys. */
 
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import { sumBigints } from '../../../platform/util/sums.ts';
 import type { MemberBill } from './bills.ts';
 import { participationWillingness, savingsQuantileNanoEur } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
@@ -201,7 +202,7 @@ function exchangeRows(totals: RunTotals, { exchangeWh }: KpiReferences) {
 }
 
 function moneyRows({ sums }: RunTotals, bills: readonly MemberBill[], references: KpiReferences) {
-  const total = (amount: (bill: MemberBill) => bigint) => bills.reduce((sum, bill) => sum + amount(bill), 0n);
+  const total = (amount: (bill: MemberBill) => bigint) => sumBigints(bills, amount);
   const gridOnly = total((bill) => bill.gridOnlyNanoEur);
   return {
     membersCostNanoEur: total((bill) => bill.costNanoEur),
@@ -254,7 +255,7 @@ function referenceRows(
   bills: readonly MemberBill[],
   { welfare, optimumCostNanoEur, regulation, negotiation }: KpiReferences,
 ) {
-  const gridOnlyNanoEur = bills.reduce((sum, bill) => sum + bill.gridOnlyNanoEur, 0n);
+  const gridOnlyNanoEur = sumBigints(bills, (bill) => bill.gridOnlyNanoEur);
   const communityNanoEur = sums.communityCostNanoEur;
   const effort = negotiation === undefined ? null : negotiationCost(negotiation, sums.boughtContractWh);
   return {

@@ -9,6 +9,7 @@ import {
 import { ASK } from '../../../chain/market/clearing/interface.ts';
 import { computeLegFees } from '../../../chain/market/fees.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import type { BaselineStep } from '../baselines/baseline.ts';
 import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
@@ -75,7 +76,7 @@ export function storedAfter(
 ): Pick<KpiReferences, 'storedWh' | 'standAloneStoredWh'> {
   const homes = last?.lines.map(({ member }) => last.flows[member]) ?? [];
   const total = (key: keyof KpiReferences, charges: (number | undefined)[]) =>
-    charges.every((wh) => wh !== undefined) ? { [key]: charges.reduce((sum, wh) => sum + wh, 0) } : {};
+    charges.every((wh) => wh !== undefined) ? { [key]: sum(charges) } : {};
   return {
     ...total(
       'storedWh',

@@ -1,4 +1,6 @@
 /** Running totals from which all KPIs follow, so that a run need not keep its steps. */
+
+import { sumBigints } from '../../../platform/util/sums.ts';
 import { communityCostNanoEur, createBillTotals, type MemberBill } from './bills.ts';
 import { type CommunityStep, checkCommunitySteps } from './community-step.ts';
 import { energyTotals } from './energy-kpis.ts';
@@ -7,8 +9,7 @@ import { loadLessPvWh, netExchangeWh } from './power-kpis.ts';
 import { sharingKpis } from './sharing-kpis.ts';
 
 function sumsOf(steps: readonly CommunityStep[]) {
-  const total = (amount: (step: CommunityStep) => bigint) =>
-    steps.reduce((sum, step) => sum + amount(step), 0n);
+  const total = (amount: (step: CommunityStep) => bigint) => sumBigints(steps, amount);
   const sharing = sharingKpis(steps);
   return {
     ...energyTotals(steps),

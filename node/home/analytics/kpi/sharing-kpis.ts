@@ -1,4 +1,6 @@
 /** KPIs of metered energy: the energy that members physically shared, and how much of it was agreed in advance. */
+
+import { sumBigints } from '../../../platform/util/sums.ts';
 import { type CommunityStep, type MemberStep, sumWh } from './community-step.ts';
 
 const netImportWh = (line: MemberStep) => (line.inexact ? 0 : Math.max(0, line.importWh - line.exportWh));
@@ -25,8 +27,7 @@ function resoldWh(step: CommunityStep): number {
 }
 
 export function sharingKpis(steps: readonly CommunityStep[]) {
-  const total = (wh: (step: CommunityStep) => number) =>
-    steps.reduce((sum, step) => sum + BigInt(wh(step)), 0n);
+  const total = (wh: (step: CommunityStep) => number) => sumBigints(steps, (step) => BigInt(wh(step)));
   return {
     sharedWh: total((step) => smallerSumWh(step, netImportWh, netExportWh)),
     // Version 5 does not record deliveries; the smaller side is an upper bound.

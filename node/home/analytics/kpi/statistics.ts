@@ -1,5 +1,6 @@
 /** Means over seeds with 95 % confidence intervals. */
 import { assert } from '../../../platform/util/errors.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 
 /** A sample; null where too few values leave a figure undefined. */
 export interface Summary {
@@ -67,10 +68,10 @@ export function summarise(values: readonly number[]): Summary {
   }
   // Computed relative to the first value, so that equal values have a deviation of exactly 0.
   const first = values[0]!;
-  const shift = values.reduce((sum, value) => sum + (value - first), 0) / count;
+  const shift = sumBy(values, (value) => value - first) / count;
   const mean = first + shift;
   if (count === 1) return { count, mean, standardDeviation: null, ci95Low: null, ci95High: null };
-  const squares = values.reduce((sum, value) => sum + (value - first - shift) ** 2, 0);
+  const squares = sumBy(values, (value) => (value - first - shift) ** 2);
   const standardDeviation = Math.sqrt(squares / (count - 1));
   const half = (studentT95(count - 1) * standardDeviation) / Math.sqrt(count);
   return { count, mean, standardDeviation, ci95Low: mean - half, ci95High: mean + half };

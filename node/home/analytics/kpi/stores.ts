@@ -4,6 +4,7 @@ import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { type HomeModel, headStartWh } from '../../household/model.ts';
 import type { HomeState } from '../../household/step.ts';
 import { policyOfStep, type SettledStep } from './settled-step.ts';
@@ -13,7 +14,7 @@ export type HomeModels = readonly HomeModel[];
 
 /** Charging that planners deferred from the warm-up into the run, in Wh. */
 export function sumPostponedAtStart(models: HomeModels): { community: number; standAlone: number } {
-  const owedWh = ({ flexible }: HomeState) => flexible.reduce((sum, device) => sum + device.owedWh, 0);
+  const owedWh = ({ flexible }: HomeState) => sumBy(flexible, (device) => device.owedWh);
   const postponed = { community: 0, standAlone: 0 };
 
   for (const { stores, standAlone, uncontrolled } of models.flatMap(({ start }) => start ?? [])) {

@@ -1,7 +1,7 @@
 /** Household appliances, modelled as cycles of constant power whose probability depends on the hour of the day. */
-import type { Rng } from '../../../platform/util/rng.ts';
+import { gaussian, type Rng } from '../../../platform/util/rng.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
-import { gaussian, logNormal, poisson } from './random.ts';
+import { logNormal, poisson } from './random.ts';
 
 /** One run of a device at constant power; times in ms since 1970. */
 export interface Cycle {

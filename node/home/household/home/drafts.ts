@@ -1,12 +1,12 @@
 /** Random draws for every hour and day of a home, from which its power is computed. */
-import { createRng, deriveSeed, type Rng } from '../../../platform/util/rng.ts';
+import { createRng, deriveSeed, gaussian, type Rng } from '../../../platform/util/rng.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import type { HouseholdOptions, HouseholdWorld } from '../options.ts';
 import { type Cycle, drawCycles, LONGEST_CYCLE_HOURS } from './appliances.ts';
 import type { HouseholdAttributes, LoadMoment } from './attributes.ts';
 import { NEUTRAL_CENTI_C } from './attributes.ts';
-import { gaussian, logNormal } from './random.ts';
+import { logNormal } from './random.ts';
 import type { Resident } from './resident.ts';
 import { COOLING_SHARE, thermalNeed } from './thermal.ts';
 

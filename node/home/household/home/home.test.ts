@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { centralEuropeanTime } from '../../../platform/util/calendar.ts';
-import { createRng } from '../../../platform/util/rng.ts';
+import { createRng, gaussian } from '../../../platform/util/rng.ts';
 import { mean } from '../../../platform/util/statistics.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { expectedLoadW, type HomeAttributes } from '../../forecast/load-profile.ts';
 import { createPower } from '../power.ts';
 import { APPLIANCES, createKitchen, drawCycles } from './appliances.ts';
-import { fillNoise, gaussian, logNormal, poisson } from './random.ts';
+import { fillNoise, logNormal, poisson } from './random.ts';
 import { deviation, sum } from './testing/statistics.ts';
 import { applianceLimitW, householdPeakW, ratedThermal, runningAt, thermalNeed } from './thermal.ts';
 

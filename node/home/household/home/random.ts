@@ -1,12 +1,5 @@
 import type { Rng } from '../../../platform/util/rng.ts';
 
-/** Standard normal from twelve uniforms (Irwin-Hall): no logarithm, so identical on every machine; |z| <= 6. */
-export function gaussian(rng: Rng): number {
-  let sum = -6;
-  for (let i = 0; i < 12; i++) sum += rng.next();
-  return sum;
-}
-
 /** A factor with mean 1 from a standard normal `z`; `sigma` is the deviation of its logarithm. */
 export const logNormal = (sigma: number, z: number): number => Math.exp(sigma * z - (sigma * sigma) / 2);
 

@@ -1,12 +1,12 @@
 /** Traits that distinguish homes with the same attributes: drawn once from the home's seed. */
-import type { Rng } from '../../../platform/util/rng.ts';
+import { gaussian, type Rng } from '../../../platform/util/rng.ts';
 import { mean } from '../../../platform/util/statistics.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import type { ConsumptionLevels } from '../model.ts';
 import { createKitchen, type Kitchen } from './appliances.ts';
 import type { ExpectedLoad, HouseholdAttributes } from './attributes.ts';
 import { NEUTRAL_CENTI_C } from './attributes.ts';
-import { gaussian, logNormal } from './random.ts';
+import { logNormal } from './random.ts';
 import {
   applianceLimitW,
   COOLING_SHARE,

@@ -10,7 +10,7 @@ import type { Signer } from '../../../chain/protocol/signing.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Transaction, TransactionBody } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
-import type { Rng } from '../../../platform/util/rng.ts';
+import { pick, type Rng } from '../../../platform/util/rng.ts';
 
 export interface MembershipView {
   /** A step that is open for orders. */
@@ -20,8 +20,6 @@ export interface MembershipView {
   readonly members: readonly { readonly meterKey: Uint8Array }[];
   readonly registrations: readonly { readonly id: Uint8Array }[];
 }
-
-const pick = <T>(rng: Rng, values: readonly T[]): T => values[rng.below(values.length)]!;
 
 function randomPosting(rng: Rng, { members, nextToSettle }: MembershipView): Posting {
   const kind = rng.below(POSTING_KINDS.length);

@@ -5,6 +5,7 @@ import type { HomeMeter, HomeReading } from '../../../home/household/home/meter.
 import type { HomeFigures } from '../../../home/metering/home-link.ts';
 import type { MeterFigures } from '../../../home/metering/publisher.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { MeterPort, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
 import { type Clock, prepare } from './prepare.ts';
@@ -49,7 +50,7 @@ function homeFiguresOf({
 
 /** Reading of the feeder meter or main meter that serves these homes, assuming no line losses. */
 function feederFigures(atMs: number, homes: readonly HomeReading[]): MeterFigures {
-  const sum = (of: (reading: HomeReading) => number) => homes.reduce((total, home) => total + of(home), 0);
+  const sum = (of: (reading: HomeReading) => number) => sumBy(homes, of);
   return {
     atMs,
     importWh: sum(({ importWh }) => importWh),
@@ -100,7 +101,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
         progress.skipped += left * meters.length;
         nextMs += left * intervalMs;
       }
-    } else if (meters.reduce((sum, { port }) => sum + port.waiting(), 0) > MOST_WAITING) {
+    } else if (sumBy(meters, ({ port }) => port.waiting()) > MOST_WAITING) {
       await ports.sleep(WAIT_MS, signal).catch(() => {});
       continue;
     }
@@ -130,7 +131,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
 function summaryOf(fleet: Fleet, progress: Progress, settled: boolean): MetersSummary {
   const last =
     progress.lastMs === null ? [] : fleet.meters.map(({ meter }) => meter.readAt(progress.lastMs!));
-  const total = (of: (reading: HomeReading) => number) => last.reduce((sum, reading) => sum + of(reading), 0);
+  const total = (of: (reading: HomeReading) => number) => sumBy(last, of);
   return {
     meters: fleet.meters.length,
     ...progress,

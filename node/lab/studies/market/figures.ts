@@ -11,9 +11,16 @@ import type { CommunityStep, MemberStep } from '../../../home/analytics/kpi/comm
 import { policyTotal } from '../../../home/analytics/kpi/policy.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { communityStepOf, isBetweenMembers } from '../../../home/analytics/kpi/settled-step.ts';
-import type { FigureData, FigureMember, FigureStep } from '../../../outputs/reports/html/data.ts';
-import { type FigureLink, rankLinks } from '../../../outputs/reports/html/data.ts';
+import {
+  describeStores,
+  type FigureData,
+  type FigureLink,
+  type FigureMember,
+  type FigureStep,
+  rankLinks,
+} from '../../../outputs/reports/html/data.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { raceForBlocks } from './mining.ts';
 import type { SettledStep } from './run.ts';
 
@@ -64,10 +71,7 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
       }
 
       const figure = stepOf(settled, community, calendarMs(genesis, settled.step));
-      const ownWh = community.members.reduce(
-        (sum, { loadWh, importWh }) => sum + Math.max(0, loadWh - importWh),
-        0,
-      );
+      const ownWh = sumBy(community.members, ({ loadWh, importWh }) => Math.max(0, loadWh - importWh));
       // A study has no negotiation.
       return { ...figure, tiers: { ownWh, p2pWh: usesSeedLabels(preset.name) ? figure.localWh : 0 } };
     },
@@ -111,43 +115,35 @@ function stepOf(settled: SettledStep, community: CommunityStep, startMs: number)
   const { step, clearing, prices, trades, flows, lines } = settled;
   const sharings = lines.flatMap(({ sharing }) => sharing ?? []);
   const local = trades.filter(isBetweenMembers);
-  const sum = <T>(values: readonly T[], of: (value: T) => number) =>
-    values.reduce((total, value) => total + of(value), 0);
-  const storedMean = meanBy(flows, ({ storedWh }) => storedWh);
-  const variance = meanBy(flows, ({ storedWh }) => (storedWh - storedMean) ** 2);
   return {
     step,
     startMs,
-    localWh: sum(local, ({ energyWh }) => energyWh),
-    gridBoughtWh: sum(community.members, ({ boughtGridWh }) => boughtGridWh),
-    gridSoldWh: sum(community.members, ({ soldGridWh }) => soldGridWh),
-    localValueNanoEur: sum(local, ({ energyWh, priceMicroEurPerKwh }) => energyWh * priceMicroEurPerKwh),
+    localWh: sumBy(local, ({ energyWh }) => energyWh),
+    gridBoughtWh: sumBy(community.members, ({ boughtGridWh }) => boughtGridWh),
+    gridSoldWh: sumBy(community.members, ({ soldGridWh }) => soldGridWh),
+    localValueNanoEur: sumBy(local, ({ energyWh, priceMicroEurPerKwh }) => energyWh * priceMicroEurPerKwh),
     wholesaleMicroEurPerKwh: clearing.wholesaleMicroEurPerKwh,
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
     gridSellMicroEurPerKwh: prices.sellMicroEurPerKwh,
     bonusNanoEur:
-      sum(trades, (trade) => Number(trade.sellerBonusNanoEur + trade.buyerBonusNanoEur)) +
-      sum(lines, (line) => Number(rewardsNanoEur(line))) +
+      sumBy(trades, (trade) => Number(trade.sellerBonusNanoEur + trade.buyerBonusNanoEur)) +
+      sumBy(lines, (line) => Number(rewardsNanoEur(line))) +
       Number(policyTotal(lines, 'policyRewardNanoEur')),
     penaltyNanoEur:
-      sum(trades, (trade) => Number(trade.penaltyNanoEur)) +
-      sum(lines, (line) => Number(levyNanoEur(line))) +
+      sumBy(trades, (trade) => Number(trade.penaltyNanoEur)) +
+      sumBy(lines, (line) => Number(levyNanoEur(line))) +
       Number(policyTotal(lines, 'policyPenaltyNanoEur')),
-    refundNanoEur: sum(sharings, (each) => Number(each.refundNanoEur)),
-    nettedWh: sum(sharings, (each) => each.nettedBoughtWh),
+    refundNanoEur: sumBy(sharings, (each) => Number(each.refundNanoEur)),
+    nettedWh: sumBy(sharings, (each) => each.nettedBoughtWh),
     poolMicroEurPerKwh: sharings[0]?.poolMicroEurPerKwh ?? null,
     balance: {
-      loadWh: sum(flows, (flow) => flow.loadWh),
-      pvWh: sum(flows, (flow) => flow.pvWh),
-      batteryWh: sum(flows, (flow) => flow.dischargedWh - flow.chargedWh),
+      loadWh: sumBy(flows, (flow) => flow.loadWh),
+      pvWh: sumBy(flows, (flow) => flow.pvWh),
+      batteryWh: sumBy(flows, (flow) => flow.dischargedWh - flow.chargedWh),
       sharedWh: sharedEnergyWh(lines),
-      gridWh: sum(lines, (line) => line.importWh - line.exportWh),
+      gridWh: sumBy(lines, (line) => line.importWh - line.exportWh),
     },
-    storedWh: {
-      mean: storedMean,
-      deviation: Math.sqrt(variance),
-      total: sum(flows, (flow) => flow.storedWh),
-    },
+    storedWh: describeStores(flows.map((flow) => flow.storedWh)),
     pvMeanWh: meanBy(flows, ({ pvWh }) => pvWh),
     loadMeanWh: meanBy(flows, ({ loadWh }) => loadWh),
   };

@@ -3,6 +3,7 @@ import { calendarMs, type StepCalendar } from '../../../chain/market/windows.ts'
 import { createIncentiveTally } from '../../../inputs/tariffs/italy.ts';
 import type { IncentiveSpec } from '../../../inputs/tariffs/schema.ts';
 import { createSupplierBill, type SupplierTerms } from '../../../inputs/tariffs/supplier.ts';
+import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import { marketCost } from './market.ts';
 import type { OptimumMember } from './members.ts';
 import type { Pool } from './pools.ts';
@@ -43,8 +44,8 @@ export function createTotals({ members, suppliers, pools, calendar, incentive }:
   return {
     add(step: CostedStep): void {
       const { flows, wholesaleMicroEurPerKwh } = step;
-      const imports = flows.reduce((sum, flow) => sum + flow.imports, 0);
-      const exports = flows.reduce((sum, flow) => sum + flow.exports, 0);
+      const imports = sumBy(flows, (flow) => flow.imports);
+      const exports = sumBy(flows, (flow) => flow.exports);
       sums.cost += marketCost(step);
       sums.imports += Math.max(0, imports - exports);
       sums.exports += Math.max(0, exports - imports);
@@ -61,7 +62,7 @@ export function createTotals({ members, suppliers, pools, calendar, incentive }:
     },
     result(): OptimumTotals {
       const incentiveNanoEur = tally?.result().totalNanoEur ?? 0n;
-      const charges = monthly.reduce((sum, { bill }) => sum + bill.result().totalNanoEur, 0n);
+      const charges = sumBigints(monthly, ({ bill }) => bill.result().totalNanoEur);
       return {
         costNanoEur: BigInt(Math.round(sums.cost * 1e9)) + charges - incentiveNanoEur,
         incentiveNanoEur,

@@ -5,9 +5,9 @@ import { meterCsv, writeCommunity } from '../../../inputs/community/file/testing
 import { loadVariant } from '../../../inputs/community/file/variants.ts';
 import { plan } from '../../../library/plan.ts';
 import { simulate } from '../../../library/simulate.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { communityOf } from '../community/simulated-community.ts';
 import { studyCommunity } from '../market/community.ts';
-import { total } from './finance.ts';
 import { loserSentences } from './tables.ts';
 
 const day = (of: (hour: number) => number) => meterCsv(Array.from({ length: 24 }, (_, hour) => of(hour)));
@@ -116,7 +116,7 @@ it("gives a variant's homes the same habits in the plan and in its test command"
   const [today, changed] = [loadsOf('today'), loadsOf('v')];
   expect(changed.slice(0, 96)).toEqual(today.slice(48));
   expect(changed.slice(96)).not.toEqual(today.slice(96));
-  expect((await plan({ community: path })).variants[1]!.loadKwh).toBe(total(changed) / 1000);
+  expect((await plan({ community: path })).variants[1]!.loadKwh).toBe(sum(changed) / 1000);
 });
 
 it("keeps today's seeds in a full simulation, and gives a newcomer its own", () => {

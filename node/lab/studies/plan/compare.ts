@@ -1,7 +1,8 @@
 /** Compares a variant with today's community, for the same people. */
 import type { Variant } from '../../../inputs/community/file/variant-schema.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import type { AloneMember, Evaluation } from './evaluate.ts';
-import { annuityFactor, cents, centsAddingUp, paybackYears, roundTo, total, YEAR_DAYS } from './finance.ts';
+import { annuityFactor, cents, centsAddingUp, paybackYears, roundTo, YEAR_DAYS } from './finance.ts';
 import { ownerNotes, type Party } from './owners.ts';
 import { byCase } from './summary.ts';
 import type { PlanCases, PlanComparison, PlanOutcome, PlanStake } from './types.ts';
@@ -28,8 +29,8 @@ function sumCostAndImport(community: Evaluation, nonMembers: readonly AloneMembe
   const aloneCost = (member: AloneMember) =>
     name === 'netted' ? member.uncontrolledCost : member.controlledAloneCost;
   return {
-    cost: cents(community[name].cost + total(nonMembers.map(aloneCost))),
-    netImportWh: community[name].netImportWh + total(nonMembers.map(({ netImportWh }) => netImportWh[name])),
+    cost: cents(community[name].cost + sum(nonMembers.map(aloneCost))),
+    netImportWh: community[name].netImportWh + sum(nonMembers.map(({ netImportWh }) => netImportWh[name])),
   };
 }
 
@@ -104,7 +105,7 @@ function divideGains(
 
   // What a party earns for the owners is divided by their shares, after running costs.
   const ownersIncome =
-    total(billSavings.filter((_, i) => parties[i]!.earnsForOwners)) - (variant.runningCostPerYear ?? 0);
+    sum(billSavings.filter((_, i) => parties[i]!.earnsForOwners)) - (variant.runningCostPerYear ?? 0);
   const netted = centsAddingUp(
     parties.map(
       ({ share, earnsForOwners }, i) => (earnsForOwners ? 0 : billSavings[i]!) + share * ownersIncome,
@@ -162,7 +163,7 @@ export function compare(
       netPresentValue: presentValues ? byCase((each) => presentValues[each][i]!) : null,
     }),
   );
-  const ownersGain = byCase((name) => cents(total(gains[name].filter((_, i) => parties[i]!.share > 0))));
+  const ownersGain = byCase((name) => cents(sum(gains[name].filter((_, i) => parties[i]!.share > 0))));
 
   return {
     investment,
@@ -173,7 +174,7 @@ export function compare(
         ...outcomes[name],
         ownersYearlyGain: ownersGain[name],
         ownersPaybackYears: paybackYears(investment, ownersGain[name]),
-        unallocatedYearlyGain: cents(outcomes[name].yearlyGain - total(gains[name])),
+        unallocatedYearlyGain: cents(outcomes[name].yearlyGain - sum(gains[name])),
       }),
     ),
     members,

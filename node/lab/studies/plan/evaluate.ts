@@ -4,11 +4,11 @@ import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { supplierOf } from '../../../inputs/community/file/suppliers.ts';
 import { isEligible } from '../../../inputs/tariffs/italy.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { hasDevices } from '../optimum/members.ts';
 import { type ControlledHome, controlled, type UncontrolledHome, uncontrolled } from './alone.ts';
 import { computeFee, computeMarkups, findInvoiceTerms } from './billing.ts';
 import { createEnergySource } from './energy.ts';
-import { total } from './finance.ts';
 import { incentiveOn, settleNetted } from './netted.ts';
 import { optimise, type PlannedHome } from './optimise.ts';
 import type { PlanPeriod } from './prices.ts';
@@ -114,7 +114,7 @@ async function optimumOf(
   };
   const solved = await solve();
   // A single home cannot gain from sharing, so discard the few cents that the idealised programme saves.
-  const alone = { ...solved, cost: total(members.map(({ controlledAloneCost }) => controlledAloneCost)) };
+  const alone = { ...solved, cost: sum(members.map(({ controlledAloneCost }) => controlledAloneCost)) };
   const avoidsFees = sharedWh === 0 && fees > 0 && alone.cost < solved.cost;
   const plain = members.length === 1 || avoidsFees ? alone : solved;
   const { incentive } = plan.file.tariff;
@@ -149,10 +149,10 @@ export function evaluateNetted(
     };
   });
   const netted = {
-    cost: total(members.map(({ nettedCost, incentive }) => nettedCost - incentive)),
-    incentive: total(members.map(({ incentive }) => incentive)),
+    cost: sum(members.map(({ nettedCost, incentive }) => nettedCost - incentive)),
+    incentive: sum(members.map(({ incentive }) => incentive)),
     gridImportWh: settled.gridImportWh,
-    netImportWh: total(members.map(({ flows }) => flows.netImportWh)),
+    netImportWh: sum(members.map(({ flows }) => flows.netImportWh)),
     isLowerBound: false,
   };
 

@@ -1,15 +1,15 @@
 /** Payback, net present value and rounding. Amounts are in currency units. */
+import { sum } from '../../../platform/util/sums.ts';
 
 export const YEAR_DAYS = 365;
 
 export const roundTo = (value: number, digits: number): number => Number(value.toFixed(digits)) || 0;
 export const cents = (amount: number): number => roundTo(amount, 2);
-export const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
-/** Rounds to cents that add up to `sum`; the amounts with the largest rounding error absorb the remainder. */
-export function centsAddingUp(amounts: readonly number[], sum = cents(total(amounts))): number[] {
+/** Rounds to cents that add up to `total`; the amounts with the largest rounding error absorb the remainder. */
+export function centsAddingUp(amounts: readonly number[], total = cents(sum(amounts))): number[] {
   const rounded = amounts.map((amount) => Math.round(100 * amount));
-  const missing = Math.round(100 * sum) - total(rounded);
+  const missing = Math.round(100 * total) - sum(rounded);
   const sign = Math.sign(missing);
   const error = (i: number) => sign * (100 * amounts[i]! - rounded[i]!);
   const order = [...amounts.keys()].filter((i) => amounts[i] !== 0).sort((a, b) => error(b) - error(a));

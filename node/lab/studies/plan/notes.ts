@@ -1,9 +1,10 @@
 /** Text notes on a plan's assumptions and a variant's changes. */
 import { nameKey, type Variant } from '../../../inputs/community/file/variant-schema.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { hasModelledPv, measureYield } from './basis.ts';
 import type { Assumptions } from './compare.ts';
 import type { AloneMember, Evaluation } from './evaluate.ts';
-import { roundTo, total, YEAR_DAYS } from './finance.ts';
+import { roundTo, YEAR_DAYS } from './finance.ts';
 
 export const IDLE_BATTERY_NOTE =
   'A battery on a meter without consumption earns only when it is controlled, so the netted case counts no gain for it.';
@@ -61,7 +62,7 @@ export function changeNotes(
     return changes.length === 0 ? [] : `${after.name}: ${changes.join('; ')}.`;
   });
   const curtailedKwh = ({ members: all }: Evaluation) =>
-    total(all.map(({ flows }) => flows.curtailedWh)) / 1000;
+    sum(all.map(({ flows }) => flows.curtailedWh)) / 1000;
   const curtailed = Math.round(((curtailedKwh(changed) - curtailedKwh(today)) * YEAR_DAYS) / days);
   const hasIdleBattery = [...changeMembers, ...addMembers].some(
     ({ name, battery }) => battery && named(changed, name)!.flows.loadWh === 0,

@@ -4,7 +4,7 @@ import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import { nameKey, type Variant } from '../../../inputs/community/file/variant-schema.ts';
 import { isNewInstallation } from '../../../inputs/community/file/variants.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
-import { total } from './finance.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import type { PlanStake } from './types.ts';
 
 export interface Party {
@@ -47,7 +47,7 @@ export function partiesOf({ file, fail }: CommunitySource, variant: Variant, at:
   const hosts = new Set(
     changeMembers.filter(({ pv, battery }) => owners && (pv || battery)).map(({ name }) => nameKey(name)),
   );
-  const whole = total([...weights.values()]);
+  const whole = sum([...weights.values()]);
   return parties.map(({ name, role }) => ({
     name,
     role,

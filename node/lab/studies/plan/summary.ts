@@ -1,6 +1,8 @@
 /** Rounds an evaluation for display, so that members add up to the total and the saving follows from the costs. */
+
+import { sum } from '../../../platform/util/sums.ts';
 import type { EvaluatedMember, Evaluation } from './evaluate.ts';
-import { cents, centsAddingUp, roundTo, total } from './finance.ts';
+import { cents, centsAddingUp, roundTo } from './finance.ts';
 import type { PlanCases, PlanMember, PlanVariant } from './types.ts';
 
 export const byCase = <T>(of: (name: keyof PlanCases<T>) => T): PlanCases<T> => ({
@@ -11,7 +13,7 @@ export const byCase = <T>(of: (name: keyof PlanCases<T>) => T): PlanCases<T> => 
 const kwh = (wh: number): number => roundTo(wh / 1000, 3);
 
 export function selfSufficiencyOf(evaluation: Evaluation): PlanCases<number> | null {
-  const loadWh = total(evaluation.members.map(({ flows }) => flows.loadWh));
+  const loadWh = sum(evaluation.members.map(({ flows }) => flows.loadWh));
   if (loadWh === 0) return null;
   return byCase((name) => roundTo(Math.max(0, 1 - evaluation[name].gridImportWh / loadWh), 4));
 }
@@ -42,31 +44,31 @@ function membersOf({ members, community }: Evaluation): PlanMember[] {
 }
 
 function costsOf(evaluation: Evaluation, members: readonly PlanMember[]) {
-  const sum = (key: Exclude<keyof PlanMember, 'name'>) =>
-    cents(total(members.map((member) => member[key] ?? 0)));
-  const [nettedCost, controlledAloneCost] = [sum('nettedCost'), sum('controlledAloneCost')];
-  const exactAlone = total(evaluation.members.map((member) => member.controlledAloneCost));
-  const exactNetted = total(evaluation.members.map((member) => member.nettedCost));
+  const sumMembers = (key: Exclude<keyof PlanMember, 'name'>) =>
+    cents(sum(members.map((member) => member[key] ?? 0)));
+  const [nettedCost, controlledAloneCost] = [sumMembers('nettedCost'), sumMembers('controlledAloneCost')];
+  const exactAlone = sum(evaluation.members.map((member) => member.controlledAloneCost));
+  const exactNetted = sum(evaluation.members.map((member) => member.nettedCost));
   const rounded = (cost: number): number => {
     if (cents(cost - exactAlone) === 0) return controlledAloneCost;
     if (cents(cost - exactNetted) === 0) return nettedCost;
-    return cost === evaluation.netted.cost ? cents(nettedCost - sum('incentive')) : cents(cost);
+    return cost === evaluation.netted.cost ? cents(nettedCost - sumMembers('incentive')) : cents(cost);
   };
   const best = rounded(evaluation.optimum.cost);
   return {
-    uncontrolledCost: sum('uncontrolledCost'),
-    standAloneCost: sum('uncontrolledCost'),
-    bestAloneCost: sum('bestAloneCost'),
+    uncontrolledCost: sumMembers('uncontrolledCost'),
+    standAloneCost: sumMembers('uncontrolledCost'),
+    bestAloneCost: sumMembers('bestAloneCost'),
     controlledAloneCost,
     nettedCost,
     optimumCost: rounded(evaluation.optimumCost),
     ...(members[0]!.incentive !== undefined && {
-      incentive: sum('incentive'),
+      incentive: sumMembers('incentive'),
       optimumLessIncentive: best,
       optimumIncentive: cents(evaluation.optimum.incentive),
     }),
     isOptimumLowerBound: evaluation.optimum.isLowerBound,
-    saving: { netted: sum('saving'), optimum: cents(controlledAloneCost - best) },
+    saving: { netted: sumMembers('saving'), optimum: cents(controlledAloneCost - best) },
   };
 }
 
@@ -76,7 +78,7 @@ export function summaryOf(
 ): Omit<PlanVariant, 'name' | 'command' | 'comparison'> {
   const members = membersOf(evaluation);
   const energy = (key: 'loadWh' | 'pvWh' | 'curtailedWh') =>
-    kwh(total(evaluation.members.map(({ flows }) => flows[key])));
+    kwh(sum(evaluation.members.map(({ flows }) => flows[key])));
   return {
     ...costsOf(evaluation, members),
     loadKwh: energy('loadWh'),

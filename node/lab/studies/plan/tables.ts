@@ -1,6 +1,7 @@
 /** A plan as tables and sentences, for the terminal and the report's appendix. */
 import type { Table } from '../../../outputs/charts/spec.ts';
-import { annuityFactor, cents, roundTo, total, YEAR_DAYS } from './finance.ts';
+import { sum } from '../../../platform/util/sums.ts';
+import { annuityFactor, cents, roundTo, YEAR_DAYS } from './finance.ts';
 import { IDLE_BATTERY_NOTE } from './notes.ts';
 import { byCase } from './summary.ts';
 import type {
@@ -163,8 +164,8 @@ export function calculationTable({ days, discountPercent }: PlanReport, comparis
 
 export function stakesTable(comparison: PlanComparison): Table {
   const { members, netted, optimum, investment, lifetimeYears } = comparison;
-  const sum = (name: keyof PlanCases<number>) =>
-    cents(total(members.map((row) => row.netPresentValue?.[name] ?? 0)));
+  const sumCase = (name: keyof PlanCases<number>) =>
+    cents(sum(members.map((row) => row.netPresentValue?.[name] ?? 0)));
   const row = { role: 'member', ownerPercent: 0, investment: 0, netPresentValue: null } as const;
   const unallocated = { netted: netted.unallocatedYearlyGain, optimum: optimum.unallocatedYearlyGain };
   const rows = [
@@ -177,7 +178,7 @@ export function stakesTable(comparison: PlanComparison): Table {
       name: 'Total',
       investment,
       yearlyGain: { netted: netted.yearlyGain, optimum: optimum.yearlyGain },
-      netPresentValue: { netted: sum('netted'), optimum: sum('optimum') },
+      netPresentValue: { netted: sumCase('netted'), optimum: sumCase('optimum') },
     },
   ];
   return tableOf(rows, [

@@ -9,11 +9,11 @@ import {
   findOwnChange,
   includeExpelled,
   isEstimate,
-  shareText,
 } from '../../../outputs/reports/effect.ts';
 import { kwhText } from '../../../outputs/reports/format.ts';
 import { type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
-import { amountText } from '../../../outputs/reports/regulator.ts';
+import { smallAmountText } from '../../../outputs/reports/regulator.ts';
+import { shareText } from '../../../platform/util/text.ts';
 
 /** German and Italian are model-translated. */
 const LABELS = {
@@ -74,7 +74,7 @@ export function keyFiguresHtml(
     own ? card(own.change, `${say(own.measure)} ${say('effect')}${estimate}`) : '',
     card(`${kwhText(flows.gridImportWh, { decimals: 1 })} kWh`, say('gridImport')),
     card(shareText(computeLocalShare(flows)), say('localShare')),
-    card(`${amountText(savingsNanoEur)} ${locale.currency}`, say('saving')),
+    card(`${smallAmountText(savingsNanoEur)} ${locale.currency}`, say('saving')),
     card(`${membersWorseOff} / ${members}`, say('worseOff')),
   ];
   return `<section lang="${language}"><p>${escapeText(formatPeriod(data, language))}</p>

@@ -24,6 +24,7 @@ import { type RegulatorReport, regulatorSentences } from '../../../outputs/repor
 import { tabulateSanctions } from '../../../outputs/reports/sanctions.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { compareFigures } from '../compare/figures.ts';
 import {
   type CompareDocument,
@@ -56,8 +57,7 @@ const HOMES_UNKNOWN =
 /** Summary derived from the figure data. */
 function energySentences(data: FigureData, withTotals = true): string[] {
   const { steps, members, blocks, areBlocksRaced } = data;
-  const sum = (of: (step: FigureData['steps'][number]) => number) =>
-    steps.reduce((total, step) => total + of(step), 0);
+  const sum = (of: (step: FigureData['steps'][number]) => number) => sumBy(steps, of);
   const localWh = sum(({ localWh: wh }) => wh);
   const nettedWh = sum((step) => step.nettedWh ?? 0);
   const insideWh = localWh + nettedWh;

@@ -5,6 +5,7 @@ import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { CommunityStep } from '../../../home/analytics/kpi/community-step.ts';
 import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import type { SavingsReport } from './types.ts';
 
@@ -23,8 +24,6 @@ const emptyMember = () => ({
 });
 
 export type MemberEnergy = ReturnType<typeof emptyMember>;
-
-const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
 
 /** Shared energy in total and by line. Version 5 does not allocate it, so it is split pro rata. */
 function sharedOf({ lines }: SettledStep, { members }: CommunityStep) {

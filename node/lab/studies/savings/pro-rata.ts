@@ -1,8 +1,9 @@
 /** Plain sharing under the dynamic key. */
+import { sumBy } from '../../../platform/util/sums.ts';
 
 /** The shared part of each net flow, as a magnitude. Rounding the running sums makes both sides add up exactly. */
 export function shareProRata(netsWh: readonly number[]): number[] {
-  const sumSide = (sign: number) => netsWh.reduce((sum, wh) => sum + Math.max(0, sign * wh), 0);
+  const sumSide = (sign: number) => sumBy(netsWh, (wh) => Math.max(0, sign * wh));
   const buyers = { totalWh: sumSide(1), seenWh: 0, givenWh: 0 };
   const sellers = { totalWh: sumSide(-1), seenWh: 0, givenWh: 0 };
   const sharedWh = Math.min(buyers.totalWh, sellers.totalWh);

@@ -2,7 +2,7 @@
 import { cleanText, TableError } from '../../../inputs/tables/table.ts';
 import { readXmlTree } from '../../../inputs/tables/xml.ts';
 import { MIB } from '../../../platform/files/read-file.ts';
-import { sumOf } from '../model/invoice.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { findReasonCode, type ReturnDetails, readReturnText, splitFee } from './returns.ts';
 import type { BankStatement, BankTransaction } from './transaction.ts';
 
@@ -112,7 +112,7 @@ function sumCharges(node: Node, currency: string | null): number {
     const listed = all(charges, 'Rcrd');
     return listed.length > 0 ? listed : [charges];
   });
-  return sumOf(
+  return sumBy(
     records.filter((record) => !['false', '0'].includes(texts(record, 'ChrgInclInd')[0] ?? '')),
     (record) => readSize(record, 'Amt', currency) ?? readSize(record, 'TtlChrgsAndTaxAmt', currency) ?? 0,
   );
@@ -182,7 +182,7 @@ function splitEntry(
     ...part,
     cents: part.cents - sumCharges(details[i]!, part.currency),
   }));
-  const parts = [stated, charged].find((list) => sumOf(list, (part) => part.cents) === cents);
+  const parts = [stated, charged].find((list) => sumBy(list, (part) => part.cents) === cents);
   return parts?.map((part, i) => addReturn(part, [details[i]!], entry)) ?? null;
 }
 

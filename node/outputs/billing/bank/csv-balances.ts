@@ -1,7 +1,7 @@
 /** Checks a bank's table against its own balances. This needs no word for "debit". */
 import { parseNumber } from '../../../inputs/tables/numbers.ts';
 import { type Row, TableError, textAt } from '../../../inputs/tables/table.ts';
-import { centsText } from '../cents.ts';
+import { centsText, sumCents } from '../cents.ts';
 import { findLabel, LABELS } from './csv-balance-rows.ts';
 import { isDate } from './csv-headerless.ts';
 import type { BankTable } from './csv-table.ts';
@@ -39,8 +39,6 @@ function findBalance(table: BankTable, rows: readonly Row[], label: RegExp, sign
   const sign = isBelow && column === amount ? signOf(row) : 1;
   return { line: row.line, cents: isBelow && column === debit ? -Math.abs(cents) : sign * cents };
 }
-
-const sumCents = (entries: readonly ReadRow[]): number => entries.reduce((sum, { cents }) => sum + cents, 0);
 
 const isOtherUnit = (cents: number, change: number): boolean =>
   cents === 100 * change || change === 100 * cents;

@@ -3,7 +3,7 @@ import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts
 import { BANK_COLUMNS, BANK_ROLES } from '../../../inputs/community/file/bank-columns.ts';
 import { type GuessedLayout, listExamples } from '../../../inputs/tables/layout-name.ts';
 import { textAt } from '../../../inputs/tables/table.ts';
-import { centsText } from '../cents.ts';
+import { centsText, sumCents } from '../cents.ts';
 import type { ReadRow } from './csv-balances.ts';
 import { type BankTable, listPositions, nameColumn } from './csv-table.ts';
 
@@ -23,7 +23,7 @@ export function describeReading(
 ): TableReading {
   const { header, columns } = table;
   const rows = entries.map(({ row }) => row);
-  const sum = (some: readonly ReadRow[]) => centsText(some.reduce((total, { cents }) => total + cents, 0));
+  const sum = (some: readonly ReadRow[]) => centsText(sumCents(some));
   const [received, paid] = [1, -1].map((sign) => sum(entries.filter(({ cents }) => sign * cents > 0)));
   const totals = { [columns.credit]: received, [columns.debit]: paid, [columns.amount]: sum(entries) };
 

@@ -1,7 +1,9 @@
 /** SEPA core direct debits (pain.008.001.08) and credit transfers (pain.001.001.09) for an issue's invoices. */
+
+import { sumBy } from '../../../platform/util/sums.ts';
 import { escaped } from '../../reports/statement/markup.ts';
 import { centsText } from '../cents.ts';
-import { type BankDetails, type Invoice, type Issue, sumOf } from '../model/invoice.ts';
+import type { BankDetails, Invoice, Issue } from '../model/invoice.ts';
 
 export const ORDER_KINDS = ['debit', 'payout'] as const;
 type OrderKind = (typeof ORDER_KINDS)[number];
@@ -174,7 +176,7 @@ export function sepaFile(issue: Issue, kind: OrderKind): string | null {
   const [id, name] = [batchId(issue, kind), sepaName(issue.issuer.name) || 'NOTPROVIDED'];
   const totals: Element[] = [
     ['NbOfTxs', String(invoices.length)],
-    ['CtrlSum', centsText(sumOf(invoices, (invoice) => Math.abs(orderedCents(invoice))))],
+    ['CtrlSum', centsText(sumBy(invoices, (invoice) => Math.abs(orderedCents(invoice))))],
   ];
   const created = `${new Date(issue.issuedAtMs).toISOString().slice(0, 19)}Z`;
   const document: Element = [

@@ -1,5 +1,8 @@
 /** A member's documents, payments and orders. What the member owes is positive. */
-import { type Invoice, type Issue, sumOf } from '../model/invoice.ts';
+
+import { sumBy } from '../../../platform/util/sums.ts';
+import { sumCents } from '../cents.ts';
+import type { Invoice, Issue } from '../model/invoice.ts';
 import type { BankEntry, Booking, OrderEvent } from './records.ts';
 
 export interface IssuedDocument {
@@ -46,12 +49,9 @@ export const emptyAccount = (): Account => ({
   writtenOffItems: new Map(),
 });
 
-export const sumCents = (rows: readonly { readonly cents: number }[]): number =>
-  sumOf(rows, ({ cents }) => cents);
-
 export const balanceCents = ({ openingCents, documents, payments, writeOffs }: Account): number =>
   openingCents +
-  sumOf(documents, ({ invoice }) => invoice.totalCents) -
+  sumBy(documents, ({ invoice }) => invoice.totalCents) -
   sumCents([...payments, ...writeOffs]);
 
 /** The part of `openingCents` that came from the community file. */

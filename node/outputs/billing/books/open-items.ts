@@ -1,7 +1,8 @@
 /** The open amount of each document, and the money that no document explains. */
 
-import { sumOf } from '../model/invoice.ts';
-import { type Account, sumCents } from './account.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
+import { sumCents } from '../cents.ts';
+import type { Account } from './account.ts';
 import type { BookedPayment } from './records.ts';
 
 interface OpenItem {
@@ -36,7 +37,7 @@ export function listOpenItems(
     ...documents.map(({ invoice }) => ({ number: invoice.number, cents: invoice.totalCents })),
   ];
 
-  const rest = sumOf(items, (item) =>
+  const rest = sumBy(items, (item) =>
     applyAmount([item], sumCents(paid.filter(({ number }) => number === item.number))),
   );
   const unappliedCents = applyAmount(items, rest);

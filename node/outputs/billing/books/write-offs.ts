@@ -1,9 +1,10 @@
 /** A write-off is no payment: whatever would turn it into a credit reverses it instead. */
+
+import { sumCents } from '../cents.ts';
 import {
   type Account,
   balanceCents,
   listUnconfirmedOrders,
-  sumCents,
   uncoveredCents,
   type WriteOff,
 } from './account.ts';

@@ -1,9 +1,9 @@
 /** Finds write-offs that count as payments. Format 3 booked them so, and an upgrade changes no balance. */
 import { shellWord } from '../../../platform/util/shell-word.ts';
-import { type Account, orderState, sumCents } from '../books/account.ts';
+import { type Account, orderState } from '../books/account.ts';
 import type { Books } from '../books/journal.ts';
 import { buildLedger, deriveHandle, ensureAccount } from '../books/ledger.ts';
-import { centsText } from '../cents.ts';
+import { centsText, sumCents } from '../cents.ts';
 
 /** `rightCents` is what should still be written off. */
 function describeRepair(key: string, account: Account, rightCents: number): string {

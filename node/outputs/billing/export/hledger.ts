@@ -1,6 +1,7 @@
 /** A year as a double-entry journal for hledger, with one account per member. */
+
+import { sumBy } from '../../../platform/util/sums.ts';
 import { centsText } from '../cents.ts';
-import { sumOf } from '../model/invoice.ts';
 import type { Amount, Year } from './year.ts';
 
 type Posting = readonly [account: string, cents: number, assertedBalanceCents?: number];
@@ -27,7 +28,7 @@ const postAmount = ({ kind, direction, vatBps, netCents, vatCents }: Amount): Po
 
 const balanceWith = (account: string, postings: readonly Posting[]): Posting[] => [
   ...postings,
-  [account, -sumOf(postings, ([, cents]) => cents)],
+  [account, -sumBy(postings, ([, cents]) => cents)],
 ];
 
 function listTransactions({ year, currency, members, documents, payments, entries }: Year): Transaction[] {

@@ -1,8 +1,7 @@
 /** A year's CSV files. Each column of amounts can be added up. */
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
-import { sumCents } from '../books/account.ts';
-import { centsText } from '../cents.ts';
+import { centsText, sumCents } from '../cents.ts';
 import { type Amount, sumAmounts, type Year } from './year.ts';
 
 const writeTable = <T>(rows: readonly T[], columns: Record<string, (row: T) => CsvCell>): string =>

@@ -1,5 +1,6 @@
 /** The VAT that write-offs contain. Whether it can be reclaimed depends on the country, so it is only shown. */
-import { type Account, sumCents, type WriteOff } from '../books/account.ts';
+import type { Account, WriteOff } from '../books/account.ts';
+import { sumCents } from '../cents.ts';
 import type { Invoice } from '../model/invoice.ts';
 import { sumVat } from '../model/vat.ts';
 

@@ -1,12 +1,14 @@
 /** A year of the books: documents by their day of issue, and money by the day on which it moved. */
 
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
-import { type Account, type IssuedDocument, sumCents } from '../books/account.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
+import type { Account, IssuedDocument } from '../books/account.ts';
 import { assignMemberIds } from '../books/identity.ts';
 import { buildLedger, isFromChain, type Ledger } from '../books/ledger.ts';
 import type { Booking } from '../books/records.ts';
+import { sumCents } from '../cents.ts';
 import type { IssueRequest } from '../invoices/issue.ts';
-import { type InvoiceLine, sumOf } from '../model/invoice.ts';
+import type { InvoiceLine } from '../model/invoice.ts';
 import { isSaleLine } from '../model/vat.ts';
 import { listWriteOffParts } from './write-offs.ts';
 
@@ -151,7 +153,7 @@ export const sumAmounts = (
   direction: Amount['direction'],
   key: 'netCents' | 'vatCents',
 ): number =>
-  sumOf(
+  sumBy(
     amounts.filter((amount) => amount.direction === direction),
     (amount) => (direction === 'purchase' ? -amount[key] : amount[key]),
   );

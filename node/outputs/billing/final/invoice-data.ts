@@ -1,13 +1,13 @@
 /** A chain month's final settlement as the input of invoices. */
 import { DIRECTIONS } from '../../../chain/accounting/official-readings.ts';
 import { cancelledIn } from '../../../chain/accounting/period.ts';
-import { sum } from '../../../chain/market/sharing/keys.ts';
 import { metersIn } from '../../../inputs/community/file/billing-schema.ts';
 import { cutPricesNotice } from '../../../inputs/tariffs/cut-prices.ts';
 import { createIncentiveTally } from '../../../inputs/tariffs/italy.ts';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { offChainKeyOf } from '../../../inputs/tariffs/schema.ts';
 import { localDateAt, localTimeAt } from '../../../platform/time/local-time.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { type Activity, balancesOf } from '../activity.ts';
 import { listIssues } from '../books/journal.ts';
 import { centsOf, centsText } from '../cents.ts';

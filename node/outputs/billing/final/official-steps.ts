@@ -8,10 +8,11 @@ import {
   type StepValues,
   spreadInterval,
 } from '../../../chain/accounting/official-readings.ts';
-import { apportion, sum } from '../../../chain/market/sharing/keys.ts';
+import { apportion } from '../../../chain/market/sharing/keys.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { measure, type Series } from '../../../inputs/meter-exports/series.ts';
 import { partitionPoint } from '../../../platform/util/binary-search.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import type { Official } from '../official-meters.ts';
 import { stepStartMs } from '../period.ts';
 import type { ChainMonth } from './chain-month.ts';

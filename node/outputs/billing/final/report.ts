@@ -5,7 +5,7 @@ import { findOutage } from '../../../chain/accounting/carry.ts';
 import { sumBooked } from '../../../chain/accounting/corrections.ts';
 import { DIRECTIONS, type Direction, type Outage } from '../../../chain/accounting/official-readings.ts';
 import { cancelledIn } from '../../../chain/accounting/period.ts';
-import { sum } from '../../../chain/market/sharing/keys.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import { finalSteps, spanText, stepTime } from '../period.ts';

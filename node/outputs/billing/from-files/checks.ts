@@ -11,10 +11,10 @@ import {
   sliceSeries,
 } from '../../../inputs/meter-exports/series.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { kwhText } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
-import { sumOf } from '../model/invoice.ts';
 import type { MonthMember } from './members.ts';
 import type { Flow } from './meters.ts';
 import { type MemberReadings, substitutedMs } from './readings.ts';
@@ -134,7 +134,7 @@ export function allocationWarnings(
   const differs = (a: number, b: number) => Math.abs(a - b) > Math.max(10, a / 1000);
   const differences = members.flatMap(({ entry }, i) => {
     const total = (key: `${'received' | 'supplied' | 'keyReceived' | 'keySupplied'}Wh`) =>
-      sumOf(settled[i]!, (row) => row[key]);
+      sumBy(settled[i]!, (row) => row[key]);
     const sides = [
       ['received', total('receivedWh'), total('keyReceivedWh')],
       ['supplied', total('suppliedWh'), total('keySuppliedWh')],
@@ -147,8 +147,8 @@ export function allocationWarnings(
       );
   });
   const [received, supplied] = [
-    sumOf(settled.flat(), (row) => row.receivedWh),
-    sumOf(settled.flat(), (row) => row.suppliedWh),
+    sumBy(settled.flat(), (row) => row.receivedWh),
+    sumBy(settled.flat(), (row) => row.suppliedWh),
   ];
   return [
     stated.length < members.length &&

@@ -8,12 +8,12 @@ import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { checkAccounts } from '../books/identity.ts';
 import { listIssues } from '../books/journal.ts';
 import { type IssueRequest, prepareIssue, resolveTerms } from '../invoices/issue.ts';
-import { sumOf } from '../model/invoice.ts';
 import type { MonthData } from '../model/totals.ts';
 import { type Calculation, PRESENT_CALCULATION, selectCalculation } from './calculation.ts';
 import { allocationWarnings, checkData, disputeLines, missingLines } from './checks.ts';
@@ -153,7 +153,7 @@ function describeRecalculation(request: IssueRequest, kept: MonthData, options: 
 }
 
 const countEstimated = ({ totals }: MonthData): number =>
-  sumOf(totals.members, ({ estimate }) => estimate?.steps ?? 0);
+  sumBy(totals.members, ({ estimate }) => estimate?.steps ?? 0);
 
 /** A folder of the named files that has readings which those lack, as when next month's downloads lie beside them. */
 function findBetterFolder(request: IssueRequest, named: MonthData, options: FileOptions): string | undefined {

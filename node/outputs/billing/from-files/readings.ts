@@ -12,6 +12,7 @@ import {
   totalWh,
 } from '../../../inputs/meter-exports/series.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import type { MemberTotals } from '../model/totals.ts';
 import type { Flow } from './meters.ts';
 
@@ -69,10 +70,7 @@ function onSteps(series: Series | undefined, grid: Grid, method: Estimate): Step
   const { wh, filled, filledWh } = resample(series, grid);
   const periods = joinPeriods([...missingIn(series, grid), ...spread]);
   if (method === 'similar-days') {
-    const spreadWh = spread.reduce(
-      (sum, period) => sum + measure(series, period.startMs, period.endMs).wh,
-      0,
-    );
+    const spreadWh = sumBy(spread, (period) => measure(series, period.startMs, period.endMs).wh);
     return { wh, filled, estimatedWh: filledWh + spreadWh, periods };
   }
   return { wh: wh.map((value, step) => (filled[step] ? 0 : value)), filled, estimatedWh: 0, periods };
@@ -169,9 +167,7 @@ export function substitutedMs(flows: readonly Flow[], span: Period): number {
   const periods = joinPeriods(
     flows.flatMap(({ series, span: held }) => (series && sliceSeries(series, held)?.estimated) ?? []),
   );
-  return periods.reduce(
-    (sum, { startMs, endMs }) =>
-      sum + Math.max(0, Math.min(endMs, span.endMs) - Math.max(startMs, span.startMs)),
-    0,
+  return sumBy(periods, ({ startMs, endMs }) =>
+    Math.max(0, Math.min(endMs, span.endMs) - Math.max(startMs, span.startMs)),
   );
 }

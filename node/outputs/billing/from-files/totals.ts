@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
 import type { Period } from '../../../inputs/meter-exports/series.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
-import { sumOf } from '../model/invoice.ts';
+import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import { type BillingTerms, listRatePeriods } from '../model/terms.ts';
 import type { Energy, MemberTotals } from '../model/totals.ts';
 import type { Calculation } from './calculation.ts';
@@ -31,10 +31,10 @@ function hashInputs(
 }
 
 const sumEnergy = (rows: readonly Energy[]): Energy => ({
-  importWh: sumOf(rows, (row) => row.importWh),
-  exportWh: sumOf(rows, (row) => row.exportWh),
-  receivedWh: sumOf(rows, (row) => row.receivedWh),
-  suppliedWh: sumOf(rows, (row) => row.suppliedWh),
+  importWh: sumBy(rows, (row) => row.importWh),
+  exportWh: sumBy(rows, (row) => row.exportWh),
+  receivedWh: sumBy(rows, (row) => row.receivedWh),
+  suppliedWh: sumBy(rows, (row) => row.suppliedWh),
 });
 
 function sumParts(
@@ -55,8 +55,8 @@ function sumParts(
     ...sumEnergy(settled),
     days: days.slice(localTimeAt(span.startMs, timeZone).day - 1),
     items: parts[0]!.items.flatMap((_, i) => parts.map(({ items, from }) => ({ ...items[i]!, from }))),
-    standAloneNanoEur: isPriced ? parts.reduce((sum, part) => sum + part.standAloneNanoEur!, 0n) : null,
-    incentiveNanoEur: parts.reduce((sum, part) => sum + part.incentiveNanoEur, 0n),
+    standAloneNanoEur: isPriced ? sumBigints(parts, (part) => part.standAloneNanoEur!) : null,
+    incentiveNanoEur: sumBigints(parts, (part) => part.incentiveNanoEur),
     estimate: readings.estimate,
     isAllocated: readings.points[0]!.allocation !== null,
   };

@@ -4,8 +4,9 @@ import { roundHalfAway } from '../../../chain/protocol/rounding.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import { percentToBps } from '../../../inputs/tariffs/bands.ts';
+import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import { lineCents, NANO_PER_CENT } from '../cents.ts';
-import { grossCents, type Invoice, type InvoiceLine, sumOf } from '../model/invoice.ts';
+import { grossCents, type Invoice, type InvoiceLine } from '../model/invoice.ts';
 import {
   type BillingTerms,
   lastDayOf,
@@ -75,7 +76,7 @@ function dateItem(
   const ends = periods.map(({ to }, i) =>
     i === periods.length - 1
       ? energyWh
-      : sumOf(days.slice(0, daysBetween(firstDay, to) + 1), (day) => day[`${kind}Wh`]),
+      : sumBy(days.slice(0, daysBetween(firstDay, to) + 1), (day) => day[`${kind}Wh`]),
   );
 
   return periods.map(({ from }, i) => {
@@ -139,8 +140,8 @@ function buildItemLines(
     // With virtual sharing the suppliers bill all energy, so shared energy has no price unless one is fixed.
     if (terms.isVirtual && isShared(kind) && price === null) return [];
 
-    const energyWh = sumOf(run, (part) => part.energyWh);
-    const netNanoEur = run.reduce((sum, part) => sum + part.netNanoEur, 0n);
+    const energyWh = sumBy(run, (part) => part.energyWh);
+    const netNanoEur = sumBigints(run, (part) => part.netNanoEur);
     const covered = run.map(({ period }) => period);
     return {
       ...buildItemLine({ kind, energyWh, netNanoEur }, vatBps, terms.currency),
@@ -212,12 +213,10 @@ export function computeSaving(
   if (totals.standAloneNanoEur === null) return null;
 
   const standAloneCents = toCents(totals.standAloneNanoEur, terms.currency);
-  const restNanoEur = totals.items
-    .filter(({ kind }) => terms.model === 'own-suppliers' && SUPPLIER_KINDS.includes(kind))
-    .reduce(
-      (sum, { netNanoEur, vatBps = 0 }) => sum + (netNanoEur * BigInt(BPS_ONE + vatBps)) / BigInt(BPS_ONE),
-      0n,
-    );
+  const restNanoEur = sumBigints(
+    totals.items.filter(({ kind }) => terms.model === 'own-suppliers' && SUPPLIER_KINDS.includes(kind)),
+    ({ netNanoEur, vatBps = 0 }) => (netNanoEur * BigInt(BPS_ONE + vatBps)) / BigInt(BPS_ONE),
+  );
 
   // One-off amounts and corrections of earlier months are no part of this month's saving.
   const ofMonth = lines.filter(({ kind }) => kind !== 'earlier' && kind !== 'charge');
@@ -247,7 +246,7 @@ export function divideIncentive(
   keptBps: number,
   paidCents: number | undefined,
 ) {
-  const total = members.reduce((sum, { incentiveNanoEur = 0n }) => sum + incentiveNanoEur, 0n);
+  const total = sumBigints(members, ({ incentiveNanoEur = 0n }) => incentiveNanoEur);
   const cents = paidCents ?? toCents(total, 'EUR');
   const divided = BigInt(divideRounded(BigInt(cents) * BigInt(BPS_ONE - keptBps), BigInt(BPS_ONE)));
 

@@ -5,17 +5,11 @@ import type { BillingSection } from '../../../inputs/community/file/billing-sche
 import { lastUploadDay } from '../bank/calendar.ts';
 import { sepaArea } from '../bank/identifiers.ts';
 import { ORDER_KINDS, orderedCents, ordersOf } from '../bank/sepa.ts';
-import {
-  balanceCents,
-  listUnconfirmedOrders,
-  orderState,
-  sumCents,
-  uncoveredCents,
-} from '../books/account.ts';
+import { balanceCents, listUnconfirmedOrders, orderState, uncoveredCents } from '../books/account.ts';
 import { type Books, listIssues } from '../books/journal.ts';
 import { buildLedger, ensureAccount, type Ledger, listBookings } from '../books/ledger.ts';
 import { listOpenItems } from '../books/open-items.ts';
-import { centsText } from '../cents.ts';
+import { centsText, sumCents } from '../cents.ts';
 import type { Issue } from '../model/invoice.ts';
 import { findPossibleRepeats } from '../payments/chain-repeats.ts';
 import type { Draft } from '../payments/draft.ts';

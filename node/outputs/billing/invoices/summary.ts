@@ -1,6 +1,8 @@
 /** One flat record per invoice, for `--json` and the bookkeeper's CSV. */
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
-import { type Invoice, type InvoiceLine, type Issue, sumOf, supplierEnergy } from '../model/invoice.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
+import { sumCents } from '../cents.ts';
+import { type Invoice, type InvoiceLine, type Issue, supplierEnergy } from '../model/invoice.ts';
 import { sumVat, supplyVatCents } from '../model/vat.ts';
 
 /** Null for a correction whose deductions do not state their direction. */
@@ -16,7 +18,7 @@ function buildVatFields({ lines, deductions }: Invoice) {
       .join(' ');
 
   return {
-    outputVat: (sumOf(all, ({ vatCents }) => vatCents) + inputCents) / 100,
+    outputVat: (sumBy(all, ({ vatCents }) => vatCents) + inputCents) / 100,
     inputVat: inputCents / 100,
     outputVatRates: rates(false),
     inputVatRates: rates(true),
@@ -27,7 +29,7 @@ function buildVatFields({ lines, deductions }: Invoice) {
 export function summariseInvoice(issue: Issue, invoice: Invoice) {
   const lines = [...invoice.lines, ...invoice.deductions];
   const net = (...kinds: InvoiceLine['kind'][]) =>
-    sumOf(lines, (line) => (kinds.includes(line.kind) ? line.netCents : 0)) / 100;
+    sumBy(lines, (line) => (kinds.includes(line.kind) ? line.netCents : 0)) / 100;
   const supplier = supplierEnergy(issue.terms, invoice);
 
   return {
@@ -64,11 +66,11 @@ export function summariseInvoice(issue: Issue, invoice: Invoice) {
     incentive: net('incentive'),
     earlierMonths: net('earlier'),
     invoicedBefore: net('invoiced'),
-    vat: sumOf(lines, ({ vatCents }) => vatCents) / 100,
+    vat: sumBy(lines, ({ vatCents }) => vatCents) / 100,
     total: invoice.totalCents / 100,
     dueBefore: invoice.previousCents / 100,
-    paid: sumOf(invoice.payments, ({ cents }) => cents) / 100,
-    ordered: sumOf(invoice.pending, ({ cents }) => cents) / 100,
+    paid: sumCents(invoice.payments) / 100,
+    ordered: sumCents(invoice.pending) / 100,
     amountDue: invoice.dueCents / 100,
     settledBy: invoice.settledBy,
     saving: invoice.saving && invoice.saving.cents / 100,

@@ -1,5 +1,6 @@
 /** An issued document as the books store it. Amounts are whole cents; what the member owes is positive. */
 import type { Language, MeterDates } from '../../../inputs/community/file/billing-schema.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import type { BillingTerms } from './terms.ts';
 import type { Energy, ItemKind, MemberTotals, Payment } from './totals.ts';
 
@@ -145,11 +146,8 @@ export interface Issue {
   readonly invoices: readonly Invoice[];
 }
 
-export const sumOf = <T>(rows: readonly T[], value: (row: T) => number): number =>
-  rows.reduce((sum, row) => sum + value(row), 0);
-
 export const grossCents = (lines: readonly InvoiceLine[]): number =>
-  sumOf(lines, ({ netCents, vatCents }) => netCents + vatCents);
+  sumBy(lines, ({ netCents, vatCents }) => netCents + vatCents);
 
 /** The part of the amount due that no other document requests. */
 export const requestedCents = ({ dueCents, carried, repeats }: Invoice): number =>

@@ -1,7 +1,8 @@
 /** VAT by rate and direction. The community and a member are different sellers, so their VAT is never netted. */
 import { listOf } from '../../../inputs/tables/table.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
-import { type Invoice, type InvoiceLine, type Issue, sumOf } from './invoice.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
+import type { Invoice, InvoiceLine, Issue } from './invoice.ts';
 
 type VatSum = Required<Pick<InvoiceLine, 'isSale' | 'vatBps' | 'netCents' | 'vatCents'>>;
 
@@ -21,15 +22,15 @@ export function sumVat(lines: readonly InvoiceLine[]): VatSum[] {
     .map((group) => ({
       isSale: isSaleLine(group[0]!),
       vatBps: group[0]!.vatBps,
-      netCents: sumOf(group, ({ netCents }) => netCents),
-      vatCents: sumOf(group, ({ vatCents }) => vatCents),
+      netCents: sumBy(group, ({ netCents }) => netCents),
+      vatCents: sumBy(group, ({ vatCents }) => vatCents),
     }))
     .sort((a, b) => Number(a.isSale) - Number(b.isSale) || b.vatBps - a.vatBps);
 }
 
 /** VAT that a member charges on its own supply. It passes it on to the tax office, so it is no saving. */
 export const supplyVatCents = (lines: readonly InvoiceLine[]): number =>
-  sumOf(lines.filter(isSaleLine), ({ vatCents }) => vatCents);
+  sumBy(lines.filter(isSaleLine), ({ vatCents }) => vatCents);
 
 /** Warns of details that a document with VAT must state: the seller's VAT number and the addresses. */
 export function listVatWarnings({ issuer, invoices }: Issue): string[] {

@@ -1,14 +1,15 @@
 /** What a new document asks of a member, given what earlier documents have asked or announced. */
 
+import { sumBy } from '../../../platform/util/sums.ts';
 import {
   type Account,
   fileOpeningCents,
   listUnconfirmedOrders,
   type Order,
   orderState,
-  sumCents,
 } from '../books/account.ts';
-import { type Invoice, requestedCents, sumOf } from '../model/invoice.ts';
+import { sumCents } from '../cents.ts';
+import { type Invoice, requestedCents } from '../model/invoice.ts';
 
 interface Demand {
   readonly number: string;
@@ -70,7 +71,7 @@ export function sumCorrectionsSince({ documents }: Account, { number }: Order, n
   const end = invoices.findIndex((invoice) => invoice.number === number) + 1;
   const months = new Set(invoices.slice(0, end).map(({ to }) => to.slice(0, 7)));
 
-  return sumOf(invoices.slice(end), ({ to, totalCents }) => (months.has(to.slice(0, 7)) ? totalCents : 0));
+  return sumBy(invoices.slice(end), ({ to, totalCents }) => (months.has(to.slice(0, 7)) ? totalCents : 0));
 }
 
 /** A payout that a correction has made too large is asked back only once a statement shows that it was paid. */
@@ -106,7 +107,7 @@ function listWithdrawn({ documents, orders }: Account): Demand[] {
 export function stateDemand(account: Account, settled: Invoice): Invoice {
   const invoice = awaitPayout(account, settled);
   const withdrawn = listWithdrawn(account);
-  const shownCents = sumOf(account.documents, (earlier) => earlier.invoice.writtenOffCents ?? 0);
+  const shownCents = sumBy(account.documents, (earlier) => earlier.invoice.writtenOffCents ?? 0);
   const writtenOffCents = sumCents(account.writeOffs) - (invoice.reversedCents ?? 0) - shownCents;
 
   return {

@@ -8,13 +8,12 @@ import {
   listUnconfirmedOrders,
   type Order,
   orderState,
-  sumCents,
   uncoveredCents,
 } from '../books/account.ts';
 import { type EntryState, ensureAccount } from '../books/ledger.ts';
 import { listOpenItems, openDemandCents } from '../books/open-items.ts';
 import type { Doubt } from '../books/records.ts';
-import { centsText } from '../cents.ts';
+import { centsText, sumCents } from '../cents.ts';
 import { type Clues, isOfAnotherMember, listCandidates, quotes } from './clues.ts';
 import type { Draft, Share } from './draft.ts';
 

@@ -2,6 +2,7 @@
 
 import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { sepaArea, validIban } from '../bank/identifiers.ts';
 import {
   type Account,
@@ -9,13 +10,13 @@ import {
   listUnconfirmedOrders,
   type Order,
   orderState,
-  sumCents,
   uncoveredCents,
 } from '../books/account.ts';
 import { adoptPayments, ensureAccount, type Ledger } from '../books/ledger.ts';
 import { readRecipient } from '../books/parties.ts';
 import { findReversal } from '../books/write-offs.ts';
-import { type BankDetails, grossCents, type Invoice, type Issue, sumOf } from '../model/invoice.ts';
+import { sumCents } from '../cents.ts';
+import { type BankDetails, grossCents, type Invoice, type Issue } from '../model/invoice.ts';
 import type { MemberTotals } from '../model/totals.ts';
 import { findChainRepeats } from './chain-repeats.ts';
 import { findStop } from './stops.ts';
@@ -62,7 +63,7 @@ function sumUnpaidIncentive({ documents }: Account, { billing, head, lines }: Ne
   const latest = new Map(
     [...documents, { issue: head, invoice: { lines } }].map((entry) => [entry.issue.month, entry]),
   );
-  return sumOf([...latest], ([month, { issue, invoice }]) => {
+  return sumBy([...latest], ([month, { issue, invoice }]) => {
     if (!issue.incentive?.isEstimate) return 0;
 
     const estimated = -grossCents(invoice.lines.filter(({ kind }) => kind === 'incentive'));

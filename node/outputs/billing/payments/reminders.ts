@@ -5,11 +5,11 @@ import {
   type Account,
   type IssuedDocument,
   listUnconfirmedOrders,
-  sumCents,
   uncoveredCents,
 } from '../books/account.ts';
 import { assignMemberIds } from '../books/identity.ts';
 import { readIssuer } from '../books/parties.ts';
+import { sumCents } from '../cents.ts';
 import type { Issuer } from '../model/invoice.ts';
 import { addDays } from '../period.ts';
 import { listOpenDemands } from './demands.ts';

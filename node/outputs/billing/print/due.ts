@@ -1,6 +1,8 @@
 /** The box of a document that says what to pay, and how. */
+
 import { groupedIban } from '../bank/identifiers.ts';
-import { type Issuer, requestedCents, sumOf } from '../model/invoice.ts';
+import { sumCents } from '../cents.ts';
+import { type Issuer, requestedCents } from '../model/invoice.ts';
 import { type Context, type Field, present } from './context.ts';
 import { type Drawing, paymentCode } from './drawings.ts';
 import type { InvoiceTranslator } from './language.ts';
@@ -96,7 +98,7 @@ export function dueOf(context: Context): DueBox {
   const isTransfer = settledBy === 'transfer';
   const sentences = present<string>([
     ...methodSentences(context),
-    isTransfer && !repeats && previousCents > sumOf(payments, ({ cents }) => cents) && say('deduct'),
+    isTransfer && !repeats && previousCents > sumCents(payments) && say('deduct'),
     earlierDemandText(context),
   ]);
   const hasCode = isTransfer && !isDraft && issue.issuer.iban !== null && issue.terms.currency === 'EUR';

@@ -1,7 +1,7 @@
 /** A payment reminder, laid out like an invoice. It has no payment code, because its invoices have theirs. */
 
-import { sumCents } from '../books/account.ts';
 import { readRecipient } from '../books/parties.ts';
+import { sumCents } from '../cents.ts';
 import type { Reminder } from '../payments/reminders.ts';
 import { transferFields } from './due.ts';
 import { translatorOf } from './language.ts';

@@ -1,13 +1,7 @@
 /** The content of an invoice in the member's language. The PDF, the HTML page and the mail only lay it out. */
 import { percentToBps, toMicro } from '../../../inputs/tariffs/bands.ts';
-import {
-  type Invoice,
-  type InvoiceLine,
-  type Issue,
-  type Issuer,
-  sumOf,
-  supplierEnergy,
-} from '../model/invoice.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
+import { type Invoice, type InvoiceLine, type Issue, type Issuer, supplierEnergy } from '../model/invoice.ts';
 import { changesTariff, ratesOn } from '../model/terms.ts';
 import { isSaleLine, sumVat, supplyVatCents } from '../model/vat.ts';
 import { daysBetween, daysOfMonth } from '../period.ts';
@@ -70,7 +64,7 @@ function rowsOf(context: Context): TableRow[] {
   const { issue, invoice, speaker } = context;
   const { say, cents } = speaker;
   const lines = [...invoice.lines, ...invoice.deductions];
-  const [net, vat] = [sumOf(lines, (line) => line.netCents), sumOf(lines, (line) => line.vatCents)];
+  const [net, vat] = [sumBy(lines, (line) => line.netCents), sumBy(lines, (line) => line.vatCents)];
   // The VAT of two sellers has no sum; the note below the table states each one's.
   const sellers = new Set(lines.filter(({ vatCents }) => vatCents !== 0).map(isSaleLine));
   const sums = issue.separatesVat && sellers.size > 1 ? ['', '', ''] : [cents(net), '', cents(vat)];
@@ -158,7 +152,7 @@ function energyFields({ issue: { terms }, invoice, speaker }: Context): Field[] 
   const { importWh, exportWh, receivedWh, suppliedWh, lines } = invoice;
   const supplier = supplierEnergy(terms, invoice);
   const hasSupplier = terms.model === 'own-suppliers';
-  const gridWh = sumOf(lines, ({ kind, energyWh }) =>
+  const gridWh = sumBy(lines, ({ kind, energyWh }) =>
     kind === 'grid-import' || kind === 'corrected-import' ? energyWh : 0,
   );
   const cancelledWh = hasSupplier ? 0 : importWh - receivedWh - gridWh;

@@ -1,7 +1,9 @@
 /** Energy and amounts that neither the season nor a holiday explains. */
+
+import { sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { centsText } from '../cents.ts';
-import { grossCents, type Invoice, sumOf } from '../model/invoice.ts';
+import { grossCents, type Invoice } from '../model/invoice.ts';
 import { addDays } from '../period.ts';
 import { type Change, type Comparison, labelChanges } from './comparison.ts';
 
@@ -62,7 +64,7 @@ const QUANTITIES: readonly Quantity[] = [
     level: (invoice) =>
       Math.max(
         50,
-        sumOf(listRegularLines(invoice), ({ netCents }) => Math.abs(netCents)) / invoice.days.length,
+        sumBy(listRegularLines(invoice), ({ netCents }) => Math.abs(netCents)) / invoice.days.length,
       ),
     total: (invoice) => centsText(grossCents(listRegularLines(invoice))),
     factor: 4,

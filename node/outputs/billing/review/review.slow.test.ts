@@ -5,10 +5,10 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { createRng } from '../../../platform/util/rng.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { dataFile } from '../../../platform/util/testing/data-file.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { prepareIssue } from '../invoices/issue.ts';
-import { sumOf } from '../model/invoice.ts';
 import { buildTotals } from '../payments/testing/slips.ts';
 import { daysBetween, daysOfMonth } from '../period.ts';
 import { formatReviewLine, reviewIssue } from './review.ts';
@@ -34,7 +34,7 @@ function settle(source, homes: Homes, month: string) {
 
   for (let hour = 0; hour < 24 * daysOfMonth(month); hour++) {
     const flows = homes.map((home) => Math.round(home[firstHour + hour] ?? 0));
-    const [demand, supply] = [1, -1].map((sign) => sumOf(flows, (wh) => Math.max(0, sign * wh)));
+    const [demand, supply] = [1, -1].map((sign) => sumBy(flows, (wh) => Math.max(0, sign * wh)));
     for (const [i, wh] of flows.entries()) {
       const day = days[i][Math.floor(hour / 24)];
       day[wh > 0 ? 'importWh' : 'exportWh'] += Math.abs(wh);
@@ -50,7 +50,7 @@ function settle(source, homes: Homes, month: string) {
   );
   const members = totals.members.map((member, i) => {
     const sums = Object.fromEntries(
-      Object.keys(days[i][0]).map((key) => [key, sumOf(days[i], (day) => day[key])]),
+      Object.keys(days[i][0]).map((key) => [key, sumBy(days[i], (day) => day[key])]),
     );
     const items = ['received', 'supplied'].map((kind) => ({
       kind,

@@ -4,7 +4,7 @@ import { createHasher, listCorrections } from '../../../chain/accounting/correct
 import { withKwh } from '../../reports/format.ts';
 import { kindText, type Line } from '../../reports/statement/rows.ts';
 import { type Activity, balancesOf, type Caller, readActivity } from '../activity.ts';
-import { centsOf } from '../cents.ts';
+import { centsOf, sumCents } from '../cents.ts';
 import { finalSteps, type Period, spanText, stepTime } from '../period.ts';
 import { monthOutcome } from './outcome.ts';
 
@@ -58,8 +58,6 @@ interface BillLine {
   /** Credits to the member are positive. */
   cents: number;
 }
-
-const sumCents = (lines: readonly BillLine[]): number => lines.reduce((sum, { cents }) => sum + cents, 0);
 
 function postingNote(period: Period, line: Line): string {
   const posting = line.posting!;

@@ -9,6 +9,7 @@ import type { AuditOutcome } from '../../../home/analytics/kpi/quality-kpis.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import { nearestRankQuantile } from '../../../platform/util/statistics.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { proofRules } from '../../proofs/verify.ts';
 import { type Check, checkThat, concludeCheck } from './check.ts';
 import type { ChainData } from './collect.ts';
@@ -80,7 +81,7 @@ export async function auditProofs(
     audits.push(auditProofText(proofTextOf([row]), rules, nowMs));
   }
   if (audits.length === 0) return null;
-  const sum = (of: (audit: ProofAudit) => number) => audits.reduce((total, audit) => total + of(audit), 0);
+  const sum = (of: (audit: ProofAudit) => number) => sumBy(audits, of);
   return {
     proofs: audits.length,
     sound: sum(({ sound }) => sound),

@@ -7,6 +7,7 @@ import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
+import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type FigureForecast, listForecasts } from '../html/data.ts';
 import { type Outcome, outcomeLines } from '../outcome.ts';
@@ -86,11 +87,8 @@ export interface Summary {
 type Purchase = { energyWh: number; priceMicroEurPerKwh: number };
 
 function totalOf(purchases: readonly Purchase[]): Summary['netted'] {
-  const value = purchases.reduce(
-    (sum, each) => sum + valueNanoEur(each.energyWh, each.priceMicroEurPerKwh),
-    0n,
-  );
-  return { energyWh: purchases.reduce((sum, each) => sum + each.energyWh, 0), valueNanoEur: String(value) };
+  const value = sumBigints(purchases, (each) => valueNanoEur(each.energyWh, each.priceMicroEurPerKwh));
+  return { energyWh: sumBy(purchases, (each) => each.energyWh), valueNanoEur: String(value) };
 }
 
 function poolPurchases(lines: ChainData['settlements']): Purchase[] {
@@ -106,7 +104,7 @@ function tiersOf(trades: ChainData['trades'], preset: string): Record<TradeKind,
     return {
       trades: mine.length,
       ...totalOf(mine),
-      feesNanoEur: String(mine.reduce((sum, trade) => sum + BigInt(trade.feeNanoEur), 0n)),
+      feesNanoEur: String(sumBigints(mine, (trade) => BigInt(trade.feeNanoEur))),
     };
   };
   return Object.fromEntries(TRADE_KINDS.map((kind) => [kind, tier(kind)])) as Record<TradeKind, TierSummary>;

@@ -1,9 +1,13 @@
 /** Builds figure data from prosumer_stats.csv and blockchain_stats.csv. */
 import { parse } from 'csv-parse/sync';
 import { unescapeFormula } from '../../../platform/files/csv-output.ts';
-import { DAY_MS } from '../../../platform/util/time.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
+import { mean } from '../../../platform/util/statistics.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
+import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import {
   damaged,
+  describeStores,
   type FigureBlock,
   type FigureData,
   type FigureLink,
@@ -100,7 +104,7 @@ const maybe = (text: string | undefined): number | null =>
 
 /** Total energy of those trades of a member that `keep` selects. */
 function wattHours(trades: readonly CsvTrade[], keep: (trade: CsvTrade) => boolean): number {
-  return Math.round(trades.reduce((sum, trade) => sum + (keep(trade) ? trade.amount * 1000 : 0), 0));
+  return Math.round(sumBy(trades, (trade) => (keep(trade) ? trade.amount * 1000 : 0)));
 }
 
 interface Reading {
@@ -112,13 +116,14 @@ function readingsOf({ path }: CsvFile, rows: readonly Row[]): Reading[] {
   return rows.map((row) => ({ row, trades: json<CsvTrade[]>(path, row.transactions!) }));
 }
 
-/** Mean and standard deviation of a behind-the-meter column; null if the run left it empty. */
-function behindMeters(readings: readonly Reading[], column: string): FigureStep['storedWh'] {
+/** Summarises a behind-the-meter column; null if the run left it empty. */
+function summariseColumn<T>(
+  readings: readonly Reading[],
+  column: string,
+  summarise: (values: number[]) => T,
+) {
   const values = readings.flatMap(({ row }) => maybe(row[column]) ?? []);
-  if (values.length === 0) return null;
-  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
-  const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / values.length;
-  return { mean, deviation: Math.sqrt(variance), total: Math.round(mean * values.length) };
+  return values.length === 0 ? null : summarise(values);
 }
 
 /** The aggregator's import or export price per kWh; null if the step has no such trade. */
@@ -128,13 +133,11 @@ function gridPrice(readings: readonly Reading[], type: 'GRID_buy' | 'GRID_sell')
 }
 
 function balanceOf(rows: readonly Row[]): NonNullable<FigureStep['balance']> {
-  const sum = (some: readonly Row[], of: (row: Row) => number) =>
-    some.reduce((total, row) => total + of(row), 0);
   const netWh = (row: Row) => numberOf(row.import_wh) - numberOf(row.export_wh);
   const isExact = (row: Row) => row.reading_substituted !== '1' && row.metering !== 'catch-up';
-  const sideWh = (sign: number) => sum(rows.filter(isExact), (row) => Math.max(0, sign * netWh(row)));
+  const sideWh = (sign: number) => sumBy(rows.filter(isExact), (row) => Math.max(0, sign * netWh(row)));
   const homes = rows.filter((row) => maybe(row.load_wh) !== null);
-  const ofHomes = (of: (row: Row) => number) => (homes.length === 0 ? null : sum(homes, of));
+  const ofHomes = (of: (row: Row) => number) => (homes.length === 0 ? null : sumBy(homes, of));
   return {
     loadWh: ofHomes((row) => numberOf(row.load_wh)),
     pvWh: ofHomes((row) => numberOf(row.pv_generation_wh)),
@@ -142,7 +145,7 @@ function balanceOf(rows: readonly Row[]): NonNullable<FigureStep['balance']> {
       isExact(row) ? numberOf(row.load_wh) - numberOf(row.pv_generation_wh) - netWh(row) : 0,
     ),
     sharedWh: Math.min(sideWh(1), sideWh(-1)),
-    gridWh: sum(rows, (row) => netWh(row) - numberOf(row.corrected_wh)),
+    gridWh: sumBy(rows, (row) => netWh(row) - numberOf(row.corrected_wh)),
   };
 }
 
@@ -153,8 +156,7 @@ function ownUseWh({ row }: Reading): number {
 }
 
 function stepOf(step: number, readings: readonly Reading[]): FigureStep {
-  const sum = (of: (reading: Reading) => number) =>
-    readings.reduce((total, reading) => total + of(reading), 0);
+  const sum = (of: (reading: Reading) => number) => sumBy(readings, of);
   const bought = ({ row, trades }: Reading, kinds: readonly string[]) =>
     wattHours(trades, ({ type, receiver }) => kinds.includes(type) && receiver === row.id);
   const [first] = readings;
@@ -185,9 +187,9 @@ function stepOf(step: number, readings: readonly Reading[]): FigureStep {
     poolMicroEurPerKwh: maybe(first!.row.pool_price_micro_eur_per_kwh),
     tiers: { ownWh: sum(ownUseWh), p2pWh: sum((reading) => bought(reading, ['P2P'])) },
     balance: balanceOf(readings.map(({ row }) => row)),
-    storedWh: behindMeters(readings, 'battery_level_wh'),
-    pvMeanWh: behindMeters(readings, 'pv_generation_wh')?.mean ?? null,
-    loadMeanWh: behindMeters(readings, 'load_wh')?.mean ?? null,
+    storedWh: summariseColumn(readings, 'battery_level_wh', describeStores),
+    pvMeanWh: summariseColumn(readings, 'pv_generation_wh', mean),
+    loadMeanWh: summariseColumn(readings, 'load_wh', mean),
   };
 }
 
@@ -226,17 +228,14 @@ function membersOf(readings: readonly Reading[]): FigureMember[] {
 function between(readings: readonly Reading[], members: readonly FigureMember[], names: readonly string[]) {
   const rowOf = new Map(members.map(({ id, neighbourhood }) => [id, names.indexOf(neighbourhood)]));
   const matrix = names.map(() => names.map(() => 0));
-  for (const { row, trades } of readings) {
-    for (const { type, sender, receiver, amount } of trades) {
-      // Every trade appears in both parties' rows; count it for the buyer only.
-      if (!BETWEEN_MEMBERS.includes(type) || receiver !== row.id) continue;
-      const [from, to] = [rowOf.get(sender), rowOf.get(receiver)];
-      if (from !== undefined && to !== undefined) matrix[from]![to]! += Math.round(amount * 1000);
-    }
+  for (const { members: parties, energyWh } of readings.flatMap(listPurchases)) {
+    const [from, to] = parties.map((id) => rowOf.get(id));
+    if (from !== undefined && to !== undefined) matrix[from]![to]! += energyWh;
   }
   return matrix;
 }
 
+/** Every trade appears in both parties' rows, so only the buyer's counts. */
 function listPurchases({ row, trades }: Reading): FigureLink[] {
   return trades
     .filter(({ type, receiver }) => BETWEEN_MEMBERS.includes(type) && receiver === row.id)
@@ -263,12 +262,8 @@ export function chainFigures(given: { title: string; prosumers: CsvFile; blocks:
   const { title, prosumers, blocks } = given;
   const readings = readingsOf(prosumers, checked(prosumers.path, parseCsv(prosumers, PROSUMER)));
   const bySteps = new Map<number, Reading[]>();
-  for (const reading of readings) {
-    const step = numberOf(reading.row.step);
-    const held = bySteps.get(step);
-    if (held === undefined) bySteps.set(step, [reading]);
-    else held.push(reading);
-  }
+  for (const reading of readings) getOrInsert(bySteps, numberOf(reading.row.step), () => []).push(reading);
+
   const steps = [...bySteps].sort(([a], [b]) => a - b).map(([step, held]) => stepOf(step, held));
   const members = membersOf(readings);
   const neighbourhoods = [...new Set(members.map(({ neighbourhood }) => neighbourhood))].sort();
@@ -276,7 +271,7 @@ export function chainFigures(given: { title: string; prosumers: CsvFile; blocks:
   const firstDay = readings.filter(({ row }) => Date.parse(row.step_start_utc!) < first!.startMs + DAY_MS);
   return {
     title,
-    stepMs: first !== undefined && second !== undefined ? second.startMs - first.startMs : 3_600_000,
+    stepMs: first !== undefined && second !== undefined ? second.startMs - first.startMs : HOUR_MS,
     steps,
     members,
     neighbourhoods,

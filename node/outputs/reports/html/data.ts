@@ -5,6 +5,7 @@ import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { mean } from '../../../platform/util/statistics.ts';
+import { sum, sumBy } from '../../../platform/util/sums.ts';
 
 /** One market step of the whole community. Values that the source lacks are null. */
 export interface FigureStep {
@@ -40,6 +41,13 @@ export interface FigureStep {
     sharedWh: number;
     gridWh: number;
   };
+}
+
+/** The spread of the homes' stored energy. */
+export function describeStores(storedWh: readonly number[]): NonNullable<FigureStep['storedWh']> {
+  const meanWh = mean(storedWh);
+  const variance = mean(storedWh.map((wh) => (wh - meanWh) ** 2));
+  return { mean: meanWh, deviation: Math.sqrt(variance), total: sum(storedWh) };
 }
 
 export interface FigureMember {
@@ -135,8 +143,8 @@ export const currencyOf = ({ locale = DEFAULT_LOCALE }: FigureData): string => l
 export function sumFlows({ steps }: FigureData): { sharedWh: number; gridImportWh: number } {
   const balances = steps.flatMap(({ balance }) => balance ?? []);
   return {
-    sharedWh: balances.reduce((sum, { sharedWh }) => sum + sharedWh, 0),
-    gridImportWh: balances.reduce((sum, { gridWh }) => sum + Math.max(0, gridWh), 0),
+    sharedWh: sumBy(balances, ({ sharedWh }) => sharedWh),
+    gridImportWh: sumBy(balances, ({ gridWh }) => Math.max(0, gridWh)),
   };
 }
 
@@ -173,7 +181,7 @@ export function slotAxis(data: FigureData): string {
 }
 
 export function sumOf(slot: FigureSlot, of: (step: FigureStep) => number | null): number {
-  return slot.steps.reduce((sum, step) => sum + (of(step) ?? 0), 0);
+  return sumBy(slot.steps, (step) => of(step) ?? 0);
 }
 
 /** Mean of the slot's non-null values; null if there are none. */

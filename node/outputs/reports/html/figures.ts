@@ -2,6 +2,7 @@
 
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
+import { sum, sumBy } from '../../../platform/util/sums.ts';
 import type { ChartSpec, Series, XyChart } from '../../charts/spec.ts';
 import { renderSvg } from '../../charts/svg.ts';
 import type { FigureData, FigureMember, FigureStep } from './data.ts';
@@ -194,9 +195,7 @@ function regulatorFigure(data: FigureData): Figure[] {
 function neighbourhoodFigures({ neighbourhoods: names, members, betweenWh }: FigureData): Figure[] {
   const x = { name: 'neighbourhood', categories: names };
   const kilo = (field: (member: FigureMember) => number) =>
-    names.map(
-      (name) => members.reduce((sum, each) => sum + (each.neighbourhood === name ? field(each) : 0), 0) / KWH,
-    );
+    names.map((name) => sumBy(members, (each) => (each.neighbourhood === name ? field(each) : 0)) / KWH);
   const values = betweenWh.map((row) => row.map((wh) => wh / KWH));
   return [
     figure(
@@ -249,11 +248,11 @@ function miningFigures(data: FigureData): Figure[] {
   if (blocks.length === 0) return [];
   const x = { name: 'step', categories: blocks.map(({ step }) => String(step)) };
   const miners = [...new Set(blocks.flatMap(({ powers }) => Object.keys(powers)))].sort();
-  const totals = blocks.map(({ powers }) => Object.values(powers).reduce((sum, power) => sum + power, 0));
+  const totals = blocks.map(({ powers }) => sum(Object.values(powers)));
   const wins = miners.map((miner) => blocks.filter(({ winner }) => winner === miner).length);
   const shares = (miner: string) => blocks.map(({ powers }, i) => (powers[miner] ?? 0) / (totals[i] || 1));
   const dots = miners.map((name, i): Series => {
-    const power = shares(name).reduce((sum, share) => sum + share, 0) / blocks.length;
+    const power = sum(shares(name)) / blocks.length;
     return { name, shape: 'dots', colour: colourAt(i), points: [{ x: power, y: wins[i]! / blocks.length }] };
   });
   const diagonal = [0, ...dots.map(({ points }) => points[0]!.x)]

@@ -1,5 +1,6 @@
 /** The charts that open a run's report. Each caption is one sentence on how to read it; a chart without data is left out. */
 
+import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import type { Series } from '../../charts/spec.ts';
 import { currencyOf, type FigureData, type FigureForecast, type FigureStep } from './data.ts';
@@ -143,7 +144,7 @@ export function drawPrices(data: FigureData): Figure[] {
 
 export function drawBatteries(data: FigureData): Figure[] {
   const { members, steps } = data;
-  const capacityWh = members.reduce((sum, { batteryWh }) => sum + batteryWh, 0);
+  const capacityWh = sumBy(members, ({ batteryWh }) => batteryWh);
   if (capacityWh === 0 || steps.every(({ storedWh }) => storedWh?.total === undefined)) return [];
 
   const { x, means } = timeline(data);
@@ -172,8 +173,8 @@ export function drawMiners({ blocks, blocksPerMiner, areBlocksRaced }: FigureDat
   const found = miners.map((miner) =>
     blocksPerMiner ? (blocksPerMiner[miner] ?? 0) : blocks.filter(({ winner }) => winner === miner).length,
   );
-  const total = found.reduce((sum, count) => sum + count, 0);
-  const power = Object.values(powers).reduce((sum, each) => sum + each, 0);
+  const total = sum(found);
+  const power = sum(Object.values(powers));
   const expected = miners.map((miner) => (powers[miner] ? (total * powers[miner]) / power : null));
   const series = [
     ...plot('found', found, { shape: 'bar', colour: BLUE }),

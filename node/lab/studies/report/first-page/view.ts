@@ -1,5 +1,6 @@
 /** The content of the page for neighbours as plain text in one language. */
 import type { Language } from '../../../../inputs/community/file/billing-schema.ts';
+import { sumBy } from '../../../../platform/util/sums.ts';
 import type {
   Equipment,
   FirstPage,
@@ -46,7 +47,7 @@ function yearlyOf({ perYear }: Writer, member: FirstPageMember): Yearly {
 
 /** Adds the rounded amounts, so that the columns add up as printed. */
 function totalOf(rows: readonly Yearly[]): Yearly {
-  const sum = (of: (row: Yearly) => number) => rows.reduce((total, row) => total + of(row), 0);
+  const sum = (of: (row: Yearly) => number) => sumBy(rows, of);
   return {
     cost: sum((row) => row.cost),
     saving: [sum((row) => row.saving[0]), sum((row) => row.saving[1])],
@@ -219,14 +220,14 @@ function seasonalSentences({ say, number, moneyRange }: Writer, page: FirstPage)
   const days = number(page.days < 2 ? page.days : Math.round(page.days));
   if (page.variants?.length) return [say('seasonalOptions', { days })];
 
-  const end = (i: 0 | 1) => page.members.reduce((sum, { saving }) => sum + saving[i], 0);
+  const end = (i: 0 | 1) => sumBy(page.members, ({ saving }) => saving[i]);
   const amount = moneyRange(scaled([end(0), page.bestSaving ?? end(1)], centsOf));
   return [say('seasonal', { days, amount })];
 }
 
 /** In a short run, the batteries' final charge can outweigh the saving. */
 function storedSentences({ say, money, perYear }: Writer, { members }: FirstPage, total: Yearly): string[] {
-  const cents = perYear(members.reduce((sum, { storedValue = 0 }) => sum + storedValue, 0));
+  const cents = perYear(sumBy(members, ({ storedValue = 0 }) => storedValue));
   if (Math.abs(cents) <= NOTABLE_SHARE * Math.abs(total.saving[0])) return [];
   return [say(cents < 0 ? 'storedLess' : 'storedMore', { amount: money(Math.abs(cents)) })];
 }

@@ -3,17 +3,19 @@
 import { strict as assert } from 'node:assert';
 import { rmSync } from 'node:fs';
 import type { CommunitySource } from '../../../../inputs/community/file/read.ts';
+import { sumBy } from '../../../../platform/util/sums.ts';
 import { addMonths } from '../../../../platform/util/time.ts';
 import { ORDER_KINDS, sepaFile } from '../../bank/sepa.ts';
-import { balanceCents, isUnconfirmed, sumCents } from '../../books/account.ts';
+import { balanceCents, isUnconfirmed } from '../../books/account.ts';
 import type { Entry } from '../../books/journal.ts';
 import { buildLedger, type EntryState, isInSuspense, listSuspense } from '../../books/ledger.ts';
 import { listOpenItems } from '../../books/open-items.ts';
+import { sumCents } from '../../cents.ts';
 import { listWriteOffWarnings } from '../../checks/write-offs.ts';
 import { issueFolder } from '../../invoices/documents.ts';
 import { prepareIssue } from '../../invoices/issue.ts';
 import { findWrongOrders, withdrawOrders } from '../../invoices/wrong-orders.ts';
-import { type Invoice, type Issue, requestedCents, sumOf } from '../../model/invoice.ts';
+import { type Invoice, type Issue, requestedCents } from '../../model/invoice.ts';
 import { addDays } from '../../period.ts';
 import { bookByHand } from '../by-hand.ts';
 import { assignToMember, assignToOrder, ignoreEntry, markNotExecuted, undo } from '../decisions.ts';
@@ -100,7 +102,7 @@ export class Year {
   private owed(name: string, paid: readonly Movement[]): number {
     const index = this.source.file.members.findIndex((member) => member.name === name);
     return (
-      sumOf([...this.charged.values()], (amounts) => amounts[index] ?? 0) -
+      sumBy([...this.charged.values()], (amounts) => amounts[index] ?? 0) -
       sumCents(paid.filter(({ member }) => member === name))
     );
   }
@@ -139,8 +141,8 @@ export class Year {
     const assigned = [...this.ledger.payments.values()].filter((payment) => payment.entry !== null);
     const entries = [...this.ledger.entries.values()];
     assert.equal(
-      sumOf(entries, ({ cents, repeatedCents }) => cents - repeatedCents),
-      sumCents(assigned) + sumOf(entries, (own) => own.feeCents + own.ignoredCents + own.suspenseCents),
+      sumBy(entries, ({ cents, repeatedCents }) => cents - repeatedCents),
+      sumCents(assigned) + sumBy(entries, (own) => own.feeCents + own.ignoredCents + own.suspenseCents),
       'bank entries',
     );
   }
@@ -261,7 +263,7 @@ export class Year {
     const coded = invoices.filter(
       ({ settledBy, number }) => settledBy === 'transfer' && !replaced.includes(number),
     );
-    const asked = sumOf(coded, (invoice) => (invoice.account === 'Loft' ? requestedCents(invoice) : 0));
+    const asked = sumBy(coded, (invoice) => (invoice.account === 'Loft' ? requestedCents(invoice) : 0));
     const owed = Math.max(0, this.owed('Loft', this.decided()));
     assert.ok(asked <= owed, `the codes ask for ${asked}, but ${owed} is justified`);
   }

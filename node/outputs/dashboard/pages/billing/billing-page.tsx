@@ -2,6 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';
+import { sumBy } from '../../../../platform/util/sums.ts';
 import { addMonths } from '../../../../platform/util/time.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
@@ -100,7 +101,7 @@ function Month({ period }: { period: Period }) {
 
 function Totals({ billed: { bills, currency }, paidSinceCents }: Read) {
   const total = (cents: (bill: Bill) => number) =>
-    `${centsText(bills.reduce((sum, bill) => sum + Math.max(0, cents(bill)), 0))} ${currency}`;
+    `${centsText(sumBy(bills, (bill) => Math.max(0, cents(bill))))} ${currency}`;
   const side = (sign: number) => ({
     value: total((bill) => sign * bill.closingCents),
     hint: text.open(

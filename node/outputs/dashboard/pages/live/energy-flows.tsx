@@ -2,6 +2,7 @@
 import { useMemo } from 'react';
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { sumBy } from '../../../../platform/util/sums.ts';
 import { nameOf } from '../../app/names.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ledgerHref, settlementHref } from '../../app/urls.ts';
@@ -63,10 +64,7 @@ function Flows({ step }: { step: Step }) {
 
 function Picture({ step, flows }: { step: Step; flows: readonly StepFlow[] }) {
   // Netted energy is drawn twice: into the pool and out of it.
-  const total = flows.reduce(
-    (sum, { kind, energyWh }) => sum + (kind === 'NETTING' ? energyWh / 2 : energyWh),
-    0,
-  );
+  const total = sumBy(flows, ({ kind, energyWh }) => (kind === 'NETTING' ? energyWh / 2 : energyWh));
   if (total === 0) return <p className="quiet">{step.settled ? text.nothing : text.noTrades}</p>;
   const from = (flow: StepFlow) => (flow.from === null ? text.sellers : nameOf(flow.from));
   const to = (flow: StepFlow) => (flow.to === null ? text.buyers : nameOf(flow.to));
