@@ -12,5 +12,5 @@ jobs:
   nightly:
     uses: ./.github/workflows/stages.yml
     with:
-      stages: '["advisories", "chaos", "mutants", "fuzz", "hundred"]'
+      stages: '["advisories", "all-figures", "chaos", "mutants", "fuzz", "hundred"]'
       timeout-minutes: 180

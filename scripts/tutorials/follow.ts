@@ -26,9 +26,10 @@ const PATIENCE_MS = 300_000;
 const POLL_MS = 5000;
 
 type RunStep = Extract<Step, { kind: 'run' }>;
-type Shell = ReturnType<typeof openShell>;
+export type Shell = ReturnType<typeof openShell>;
 
-function openShell(page: URL, home: string) {
+export function openShell(page: URL, name: string) {
+  const home = realpathSync(mkdtempSync(join(tmpdir(), `wattmesh-${name}-`)));
   const dir = join(home, 'wattmesh');
   mkdirSync(join(dir, 'node_modules'), { recursive: true });
   symlinkSync(fileURLToPath(DOCS), join(dir, 'docs'));
@@ -47,7 +48,7 @@ function openShell(page: URL, home: string) {
   let count = 0;
   const run = async (script: string) =>
     (await shell.runScript(`step ${++count}`, script)).replaceAll(home, '~');
-  return { dir, env, run, close: shell.close };
+  return { home, dir, env, run, close: shell.close };
 }
 
 /** Returns the real lines for the shown ones. Throws if a command fails, or does not print what the page shows. */
@@ -77,8 +78,8 @@ export async function followTutorial(name: string, update: boolean): Promise<voi
   const page = new URL(`tutorials/${name}.md`, DOCS);
   let markdown = readFileSync(page, 'utf8');
   const steps = readSteps(markdown);
-  const home = realpathSync(mkdtempSync(join(tmpdir(), `wattmesh-${name}-`)));
-  const shell = openShell(page, home);
+  const shell = openShell(page, name);
+  const { home } = shell;
 
   const outputs: [Span, string[]][] = [];
   try {

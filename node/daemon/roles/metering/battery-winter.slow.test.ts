@@ -1,20 +1,12 @@
 /** The whole path from plan to set-point to inverter, with the faults of real homes. */
 import { describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../../rpc/testing/server.ts';
-import { runWinter } from './testing/winter-home.ts';
+import { runWinter, WINTER_FAULTS } from './testing/winter-home.ts';
 
 const runWithNode = async (winter) => runWinter({ ...winter, dir: await temporaryFolder() });
 const listCodes = (warnings) => warnings.map(({ code }) => code);
 
 describe('over four weeks', () => {
-  const FAULTS = {
-    'a heat pump': { hasHeatPump: true },
-    'an inverter that is offline for a night': { isOffline: (hours) => hours >= 72 && hours < 78 },
-    'a PV sensor that sleeps': { pvSleeps: true },
-    'a timeout of 60 s': { timeoutS: 60 },
-    'a restart every night': { restartsAtHour: 2 },
-  };
-
   async function measure(faults) {
     const winter = { days: 28, ...faults };
     const result = await runWithNode(winter);
@@ -44,18 +36,18 @@ describe('over four weeks', () => {
     for (const hourly of warnings.slice(4 * 24)) expect(listCodes(hourly)).toEqual(['HOME_SENSORS_DISAGREE']);
   });
 
-  it.each([...Object.entries(FAULTS), ['all of these', Object.assign({}, ...Object.values(FAULTS))]])(
-    'it keeps 85 percent of that gain with %s',
-    async (_, faults) => {
-      const { gainEur, warnings } = await measure(faults);
-      expect(gainEur).toBeGreaterThanOrEqual(0.85 * (await measureUndisturbed()).gainEur);
+  it.each([
+    ...Object.entries(WINTER_FAULTS),
+    ['all of these', Object.assign({}, ...Object.values(WINTER_FAULTS))],
+  ])('it keeps 85 percent of that gain with %s', async (_, faults) => {
+    const { gainEur, warnings } = await measure(faults);
+    expect(gainEur).toBeGreaterThanOrEqual(0.85 * (await measureUndisturbed()).gainEur);
 
-      // Only the offline inverter is blamed, and only until it has followed a probe in the next night.
-      const hours = warnings.flatMap((list, hour) => (list.length > 0 ? [hour] : []));
-      expect(hours.filter((hour) => !faults.isOffline || hour < 72 || hour > 101)).toEqual([]);
-      if (faults.isOffline) expect(listCodes(warnings[77])).toEqual(['BATTERY_NOT_FOLLOWING']);
-    },
-  );
+    // Only the offline inverter is blamed, and only until it has followed a probe in the next night.
+    const hours = warnings.flatMap((list, hour) => (list.length > 0 ? [hour] : []));
+    expect(hours.filter((hour) => !faults.isOffline || hour < 72 || hour > 101)).toEqual([]);
+    if (faults.isOffline) expect(listCodes(warnings[77])).toEqual(['BATTERY_NOT_FOLLOWING']);
+  });
 });
 
 it('a restart changes neither the load forecast nor the doubt about an inverter', async () => {

@@ -1,0 +1,28 @@
+/** Every set of figures, under the name that `npm run tutorials` takes. */
+import { engines, inverter, predictions, winterBattery } from './guides.ts';
+import { contracts, courseDay, objectives } from './policies.ts';
+import { clearingRules, misreporting, negotiation, perfectForecasts } from './rules.ts';
+import { fullDay, months, oneDay } from './savings.ts';
+import type { FigureSet } from './set.ts';
+
+/** Every change checks these, so together they should stay below 100 CPU seconds. */
+export const QUICK_FIGURES: Record<string, FigureSet> = {
+  engines,
+  inverter,
+  'winter-battery': winterBattery,
+  'one-day': oneDay,
+};
+
+export const ALL_FIGURES: Record<string, FigureSet> = {
+  ...QUICK_FIGURES,
+  predictions,
+  'course-day': courseDay,
+  'clearing-rules': clearingRules,
+  'perfect-forecasts': perfectForecasts,
+  negotiation,
+  misreporting,
+  ...months,
+  'full-day': fullDay,
+  contracts,
+  ...objectives,
+};
