@@ -98,6 +98,7 @@ export const outcome = {
   savingLater: 'Savings appear after the first settled step.',
   shared: 'Shared energy',
   sharedHint: 'exported and used by members in one step',
+  loss: (amount: string) => `loss ${amount}`,
   worseOff: 'Members worse off',
   worseOffHint: 'than stand-alone, in the whole community',
   largestLoss: (amount: string) => `in the whole community; largest loss ${amount}`,

@@ -83,10 +83,12 @@ function Saving({ outcome: { savingNanoEur, standAloneNanoEur, costNanoEur } }: 
   if (savingNanoEur === null || standAloneNanoEur === null) {
     return <Figure label={text.saving} value="–" hint={text.unknown} />;
   }
+
+  const isTinyLoss = savingNanoEur.startsWith('-') && -Number(savingNanoEur) < LEAST_SHOWN_NANO_EUR;
   return (
     <Figure
       label={text.saving}
-      value={money(savingNanoEur)}
+      value={isTinyLoss ? text.loss(formatLoss(savingNanoEur.slice(1))) : money(savingNanoEur)}
       hint={text.savingHint(costText(costNanoEur), costText(standAloneNanoEur))}
       bad={-Number(savingNanoEur) >= HALF_CENT_NANO_EUR}
     />
