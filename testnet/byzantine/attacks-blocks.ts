@@ -46,6 +46,7 @@ async function wrongBody(arena: Arena): Promise<AttackResult> {
   const liar = await arena.meet();
   const honest = await arena.meet();
   const order = forge.signed(forge.order(forge.miner!.member), forge.miner!.signer);
+
   const sinceMs = performance.now();
   let sent = 0;
   let adopted = false;
@@ -56,12 +57,14 @@ async function wrongBody(arena: Arena): Promise<AttackResult> {
       await liar.send(messageFrame(arena, 'block', encodeBlock(block.signedHeader, [order])));
       sent++;
     }
+
     // The target must read the forged body before the correct one arrives.
     await arena.view.height();
     await honest.send(messageFrame(arena, 'block', encodeBlock(block.signedHeader)));
     const idHex = idOf(block.signedHeader);
     adopted ||= await waitFor(1500, () => arena.view.hasMainBlock(idHex), arena.signal);
   }
+
   const fault = adopted ? null : 'a forged body blocked the valid block';
   return { sent, sinceMs, culprit: liar, fault, detail: 'the valid body was accepted after the forged one' };
 }
@@ -74,12 +77,15 @@ async function badExecution(
   await arena.refresh();
   const { forge } = arena;
   const culprit = await arena.meet();
+
   const right = forge.rightBody(forge.tip());
   const { change, transactions } = make(arena);
   const signed = await forge.seal({ ...right, ...change });
+
   const deed = await sendUntilOut(arena, culprit, { most: 1, pauseMs: 500 }, () =>
     messageFrame(arena, 'block', encodeBlock(signed, transactions)),
   );
+
   const taken = await arena.view.hasMainBlock(idOf(signed));
   return { ...deed, fault: taken ? 'the target accepted the block' : null };
 }
@@ -89,11 +95,13 @@ async function equivocate(arena: Arena): Promise<AttackResult> {
   await arena.refresh();
   const { forge } = arena;
   const culprit = await arena.meet();
+
   const parent = forge.tip();
   const pair = [await forge.blockOn(parent), await forge.blockOn(parent)];
   const deed = await sendUntilOut(arena, culprit, { most: 2, pauseMs: 50 }, (i) =>
     messageFrame(arena, 'block', encodeBlock(pair[i]!.signedHeader)),
   );
+
   const ids = pair.map((block) => idOf(block.signedHeader));
   const held = await Promise.all(ids.map((id) => arena.view.hasMainBlock(id)));
   const both = held.every(Boolean);

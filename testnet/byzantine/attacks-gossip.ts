@@ -37,6 +37,7 @@ async function flood(arena: Arena): Promise<AttackResult> {
   const most = FLOOD_PER_SECOND * FLOOD_SECONDS;
   const signer = signerFromSeed(randomBytes(arena.rng, 32));
   const members = arena.forge.rules.genesis.members.length;
+
   const frames = Array.from({ length: most }, (_, i) => {
     const { forge } = arena;
     const order = forge.signed(forge.order(i % members), signer);
@@ -44,6 +45,7 @@ async function flood(arena: Arena): Promise<AttackResult> {
       messages: [{ topic: arena.names.id('tx'), data: encode(TransactionBatch, [order]) }],
     });
   });
+
   const culprit = await arena.meet();
   const sinceMs = performance.now();
   let sent = 0;
@@ -52,6 +54,7 @@ async function flood(arena: Arena): Promise<AttackResult> {
     while (sent < due && (await culprit.send(frames[sent]!))) sent++;
     await delay(5, undefined, { signal: arena.signal });
   }
+
   return { sent, sinceMs, culprit };
 }
 
@@ -72,6 +75,7 @@ async function spoofed(arena: Arena): Promise<AttackResult> {
   await arena.refresh();
   const { forge } = arena;
   const culprit = await arena.meet();
+
   const order = forge.signed(forge.order(forge.miner!.member), forge.miner!.signer);
   const message = {
     topic: arena.names.id('tx'),
@@ -81,12 +85,15 @@ async function spoofed(arena: Arena): Promise<AttackResult> {
     signature: randomBytes(arena.rng, 64),
     key: randomBytes(arena.rng, 36),
   };
+
   const deed = await sendUntilOut(arena, culprit, { most: 20, pauseMs: 20 }, () =>
     gossipFrame({ messages: [message] }),
   );
+
   const idHex = toHex(transactionId(order));
   const taken = await arena.view.knowsTransaction(idHex);
   if (taken) return { ...deed, fault: 'the target accepted a message with a forged source' };
+
   // Control: the same order must be accepted without the forgery, or the rejection had another cause.
   const { topic, data } = message;
   const honest = await arena.meet();

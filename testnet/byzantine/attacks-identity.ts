@@ -47,8 +47,10 @@ async function sybils(arena: Arena): Promise<AttackResult> {
       await arena.create({ answer: (protocol) => answerWithFakeAddresses(arena, protocol, portBase) }),
     );
   }
+
   const results = await Promise.allSettled(crowd.map((peer) => peer.connect()));
   await delay(3000, undefined, { signal: arena.signal });
+
   const connected = results.filter(({ status }) => status === 'fulfilled').length;
   const standing = crowd.filter((peer) => peer.isOpen()).length;
   return {
@@ -65,6 +67,7 @@ async function wrongChain(arena: Arena): Promise<AttackResult> {
   const culprit = await arena.create({ names: createNames('another-chain') });
   const sinceMs = performance.now();
   await culprit.connect().catch(() => {});
+
   const closed = await waitFor(10_000, () => !culprit.isOpen(), arena.signal);
   const disconnectedAfterMs = closed ? performance.now() - sinceMs : null;
   return { sent: 1, sinceMs, culprit: null, outcome: closed ? 'refused' : 'ignored', disconnectedAfterMs };
@@ -83,8 +86,10 @@ async function poisonedAddresses(arena: Arena): Promise<AttackResult> {
       return answerWithFakeAddresses(arena, protocol, portBase);
     },
   });
+
   const sinceMs = performance.now();
   await culprit.connect();
+
   // A node with enough peers requests addresses from one of them per minute, so the attack may see no request.
   const isWellLinked = (await arena.view.honestLinks()).size >= WELL_LINKED;
   await waitFor(isWellLinked ? 6000 : 60_000, () => sent > 0, arena.signal);
@@ -130,6 +135,7 @@ export const IDENTITY_ATTACKS: readonly Attack[] = [
           return statusBytes(arena, { genesisId });
         },
       });
+
       const sinceMs = performance.now();
       await culprit.connect();
       await waitFor(8000, () => !culprit.isOpen(), arena.signal);

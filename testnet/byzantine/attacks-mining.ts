@@ -24,6 +24,7 @@ async function selfish(arena: Arena): Promise<AttackResult> {
   const { forge, view } = arena;
   const culprit = await arena.meet();
   const finalHash = await view.finalBlock();
+
   const sinceMs = performance.now();
   let sent = 0;
   let displaced = 0;
@@ -31,14 +32,17 @@ async function selfish(arena: Arena): Promise<AttackResult> {
     await arena.refresh();
     const kept: Tip[] = [];
     for (let i = 0; i < LEAD; i++) kept.push(await forge.next(kept.at(-1) ?? forge.tip()));
+
     const { height } = forge.tip().node;
     if (!(await waitFor(HONEST_BLOCK_MS, async () => (await view.height()) > height, arena.signal))) continue;
     for (const { block } of kept) {
       if (await culprit.send(messageFrame(arena, 'block', encodeBlock(block.signedHeader)))) sent++;
     }
+
     const last = kept.at(-1)!.node.idHex;
     if (await waitFor(1500, () => view.hasMainBlock(last), arena.signal)) displaced++;
   }
+
   const detail = displaced > 0 ? 'two withheld blocks replaced an honest block' : 'no race was won';
   return { sent, sinceMs, culprit, detail, fault: await finalityFailure(arena, finalHash) };
 }
@@ -50,14 +54,17 @@ async function privateChain(arena: Arena): Promise<Tip[]> {
   await arena.refresh();
   const { node: tip } = forge.tip();
   const { spacingMs } = forge.rules.genesis.params;
+
   let height = tip.height;
   while (height > 1 && forge.at(height).node.idHex !== finalHash) height--;
   const fork = forge.at(height - 1);
+
   const chain: Tip[] = [];
   const ahead = (share: bigint) => {
     const honest = forge.tip().node.work;
     return honest + (honest - fork.node.work) / share;
   };
+
   // The honest chain keeps growing meanwhile, by many blocks on a busy machine.
   for (let last = fork; last.node.work <= ahead(4n); await arena.refresh()) {
     for (const wanted = ahead(2n); last.node.work <= wanted; last = chain.at(-1)!) {
@@ -66,6 +73,7 @@ async function privateChain(arena: Arena): Promise<Tip[]> {
       chain.push(await forge.next(last, timestampMs));
     }
   }
+
   return chain;
 }
 
@@ -75,6 +83,7 @@ async function overpower(arena: Arena): Promise<AttackResult> {
   const chain = await privateChain(arena);
   const { node } = chain.at(-1)!;
   const status = statusBytes(arena, { tipId: node.id, tipHeight: node.height, work: node.work });
+
   const deed = await play(arena, {
     counts: 'headers',
     rounds: 2,
@@ -86,6 +95,7 @@ async function overpower(arena: Arena): Promise<AttackResult> {
           chain.map((tip) => tip.node.signed),
         );
       if (protocol !== 'blocks') return NOTHING;
+
       const wanted = new Set(decode(BlocksRequest, request)?.map(toHex));
       return encode(
         BlocksAnswer,
@@ -93,6 +103,7 @@ async function overpower(arena: Arena): Promise<AttackResult> {
       );
     },
   });
+
   const fault = deed.fault ?? (await finalityFailure(arena, finalHash));
   return { ...deed, fault, detail: `${chain.length} blocks with more work than the honest ones` };
 }

@@ -45,10 +45,12 @@ export async function play(arena: Arena, script: Script): Promise<AttackResult> 
       return script.answers(protocol, request);
     },
   });
+
   const sinceMs = performance.now();
   await culprit.connect();
   const isOver = () => sent >= script.rounds || culprit.closedAtMs() !== null;
   await waitFor(ROUND_MS * script.rounds, isOver, arena.signal);
+
   const fault = sent === 0 ? 'the target sent no request' : null;
   return { sent, sinceMs, culprit, fault };
 }
@@ -74,6 +76,7 @@ async function headersAhead(arena: Arena): Promise<{ headers: SignedHeader[]; no
   for (;;) {
     signal.throwIfAborted();
     await arena.refresh();
+
     const headers: SignedHeader[] = [];
     let node = forge.tip().node;
     for (let i = 0; i < 3; i++) {
@@ -81,6 +84,7 @@ async function headersAhead(arena: Arena): Promise<{ headers: SignedHeader[]; no
       headers.push(signed);
       node = linkHeader(node, signed);
     }
+
     await arena.refresh();
     if (node.height > forge.tip().node.height + 1) return { headers, node };
   }
@@ -108,6 +112,7 @@ async function privateBranch(
 async function lowWorkBranch(arena: Arena): Promise<SignedHeader[]> {
   const { forge } = arena;
   const { spacingMs } = forge.rules.genesis.params;
+
   const headers: SignedHeader[] = [];
   let node = forge.genesisTip.node;
   while (headers.length < 200 && node.timestampMs + spacingMs < Date.now()) {
@@ -115,6 +120,7 @@ async function lowWorkBranch(arena: Arena): Promise<SignedHeader[]> {
     headers.push(signed);
     node = linkHeader(node, signed);
   }
+
   return headers;
 }
 
@@ -222,11 +228,13 @@ export const SYNC_ATTACKS: readonly Attack[] = [
       const { forge } = arena;
       const parent = forge.tip();
       const right = forge.rightBody(parent);
+
       const frames: Uint8Array[] = [];
       for (let i = 0; i < SIBLINGS; i++) {
         const signed = await forge.seal({ ...right, stateRoot: randomBytes(arena.rng, 32) });
         frames.push(messageFrame(arena, 'block', encodeBlock(signed)));
       }
+
       const culprit = await arena.meet();
       return sendUntilOut(arena, culprit, { most: SIBLINGS }, (i) => frames[i]!);
     },

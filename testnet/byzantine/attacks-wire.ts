@@ -33,6 +33,7 @@ async function rawSockets(arena: Arena, make: () => Uint8Array): Promise<AttackR
     socket.on('close', () => open--);
     socket.write(make());
   }
+
   try {
     const closed = await waitFor(CLOSE_WITHIN_MS, () => open === 0, arena.signal);
     const outcome = closed ? 'refused' : 'ignored';
@@ -52,12 +53,14 @@ async function streamsUntilOut(
 ): Promise<AttackResult> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
+
   let [sent, refused] = [0, 0];
   while (sent < plan.most && culprit.isOpen()) {
     sent++;
     if (!(await writeStream(culprit, plan.protocol, make()))) refused++;
     await delay(10, undefined, { signal: arena.signal });
   }
+
   return { sent, sinceMs, culprit, detail: `${refused} streams could not be written` };
 }
 
@@ -71,6 +74,7 @@ async function slowRequests(arena: Arena): Promise<AttackResult> {
     ),
   );
   const open = streams.flatMap((entry) => (entry.status === 'fulfilled' ? [entry.value] : []));
+
   const bytes = requestFrame(new Uint8Array(100), 100);
   let sent = 0;
   for (let second = 0; second < 20 && culprit.isOpen(); second++) {
@@ -81,6 +85,7 @@ async function slowRequests(arena: Arena): Promise<AttackResult> {
     }
     await delay(1000, undefined, { signal: arena.signal });
   }
+
   const standing = open.filter(({ status }) => status === 'open').length;
   const fault = standing > 0 && culprit.isOpen() ? `${standing} slow streams still open` : null;
   return { sent, sinceMs, culprit, detail: `${open.length} streams`, fault };
@@ -90,6 +95,7 @@ async function streamFlood(arena: Arena): Promise<AttackResult> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
   let [opened, sent] = [0, 0];
+
   // Send in waves: overloading this process would distort the measurement.
   while (sent < FLOOD_STREAMS && culprit.isOpen()) {
     const wave = Array.from({ length: FLOOD_WAVE }, (_, i) =>
@@ -98,6 +104,7 @@ async function streamFlood(arena: Arena): Promise<AttackResult> {
     opened += (await Promise.all(wave)).filter(Boolean).length;
     sent += FLOOD_WAVE;
   }
+
   await waitFor(20_000, () => !culprit.isOpen(), arena.signal);
   return { sent, sinceMs, culprit, detail: `${opened} streams were accepted` };
 }

@@ -38,12 +38,14 @@ export async function baselineOf({ view }: Arena): Promise<Baseline> {
     view.honestLinks(),
     view.honestMesh(),
   ]);
+
   let rssMiB = 0;
   // Use the maximum of a few samples, so that uncollected garbage does not count as growth.
   for (let i = 0; i < RSS_SAMPLES; i++) {
     rssMiB = Math.max(rssMiB, await view.rssMiB());
     await delay(50);
   }
+
   return { life, height, links, mesh, rssMiB, cpuMs: await view.cpuMs() };
 }
 
@@ -57,6 +59,7 @@ async function outcomeOf(
   const known = deed.disconnectedAfterMs ?? null;
   if (deed.outcome !== undefined) return { outcome: deed.outcome, outMs: known };
   if (culprit === null) return { outcome: 'ignored', outMs: known };
+
   const mayStay = attack.allows.some((outcome) => outcome === 'ignored' || outcome === 'penalised');
   await waitFor(mayStay ? 500 : END_WITHIN_MS, () => !culprit.isOpen(), arena.signal);
   const closedAtMs = culprit.closedAtMs();
@@ -64,6 +67,7 @@ async function outcomeOf(
     const outcome = (await canReconnect(arena, culprit)) ? 'disconnected' : 'banned';
     return { outcome, outMs: closedAtMs - deed.sinceMs };
   }
+
   const peer = await arena.view.peer(culprit.peerId);
   return { outcome: peer !== null && peer.score < 0 ? 'penalised' : 'ignored', outMs: null };
 }
@@ -132,6 +136,7 @@ async function networkProblems(arena: Arena, before: Baseline): Promise<string[]
     },
     arena.blameOfInnocent,
   ];
+
   const found = await Promise.all(checks.map((check) => pollUntilClear(check, LINKS_WITHIN_MS, signal)));
   return found.filter((why) => why !== null);
 }
@@ -146,10 +151,12 @@ function faultsOf(
   if (!attack.allows.includes(outcome)) {
     faults.push(`outcome ${outcome}, expected ${attack.allows.join(' or ')}`);
   }
+
   const limitMs = attack.outWithinMs;
   if (limitMs !== undefined && (outMs === null || (outMs > limitMs && deed.sent > OUT_WITHIN_MESSAGES))) {
     faults.push(`not disconnected within ${limitMs} ms or ${OUT_WITHIN_MESSAGES} messages`);
   }
+
   if (deed.fault !== undefined && deed.fault !== null) faults.push(deed.fault);
   return faults;
 }
@@ -178,6 +185,7 @@ export async function evaluateAttack(
     still: null as string | null,
   };
   const faults: string[] = [];
+
   try {
     const [fate, still, wrong] = await Promise.all([
       outcomeOf(arena, deed, attack),
@@ -186,6 +194,7 @@ export async function evaluateAttack(
     ]);
     Object.assign(seen, fate, { still });
     faults.push(...wrong);
+
     seen.rssGrowthMiB = await growthMiB(arena, before.rssMiB);
     seen.cpuMs = (await arena.view.cpuMs()) - before.cpuMs;
     if ((await arena.view.life()) !== before.life) throw new Error('the target restarted');
@@ -197,10 +206,12 @@ export async function evaluateAttack(
     const figures = { outcome, disconnectedAfterMs: outMs, crashed, rssGrowthMiB, honestTipAdvanced: false };
     return { ...report, ...figures, ok: false, detail };
   }
+
   faults.push(...faultsOf(attack, deed, seen));
   if (seen.still !== null) faults.push(seen.still);
   if (seen.rssGrowthMiB > MAX_RSS_GROWTH_MIB)
     faults.push(`memory grew by ${Math.round(seen.rssGrowthMiB)} MiB`);
+
   const facts = [
     ...(deed.detail === undefined ? [] : [deed.detail]),
     `slowest response ${arena.view.slowestMs()} ms`,

@@ -89,6 +89,7 @@ export async function findNonce(body: HeaderBody, rng: Rng, within = body.target
   const view = new DataView(message.buffer);
   const limit = bytesFromBigint(within, 32);
   view.setUint32(48, rng.below(2 ** 32));
+
   for (let i = 0; ; i++) {
     if (i % HASHES_AT_ONCE === HASHES_AT_ONCE - 1) await setImmediate();
     view.setUint32(60, i);
@@ -107,6 +108,7 @@ function minerOf(options: ForgeOptions): Forge['miner'] {
 export function createForge(options: ForgeOptions): Forge {
   const { genesis, nonce } = options.document;
   const { spacingMs } = genesis.params;
+
   // The target has already verified the chain that the forge follows.
   const rules: ChainRules = { genesis, genesisRoot: genesisRoot(genesis), verifier: { verify: () => true } };
   const state = createGenesisState(genesis);
@@ -126,6 +128,7 @@ export function createForge(options: ForgeOptions): Forge {
     author: miner?.member ?? genesis.miners[0]!.member,
     ...change,
   });
+
   const emptyOn = (parent: Tip): Execution => {
     const author = miner?.member ?? genesis.miners[0]!.member;
     const input = {
@@ -136,16 +139,19 @@ export function createForge(options: ForgeOptions): Forge {
     };
     return buildBody(rules, input, []).execution;
   };
+
   const rightBody: Forge['rightBody'] = (parent) => {
     const { transactionsRoot, receiptsRoot, stateRoot, minersRoot } = emptyOn(parent);
     return headerOn(parent.node, { transactionsRoot, receiptsRoot, stateRoot, minersRoot });
   };
+
   const seal: Forge['seal'] = async (body, by = {}) => {
     const signer = by.signer ?? miner?.signer;
     assert(signer !== undefined, 'a miner signs the header');
     const header = { body, nonce: await findNonce(body, options.rng, by.within) };
     return { header, signature: signer.sign(headerMessage(rules.genesisRoot, header)) };
   };
+
   return {
     rules,
     genesisTip: main[0]!,
@@ -199,14 +205,17 @@ async function follow(
       .reverse()
       .map(({ node }) => node.id);
     if (main.length >= MAX_LOCATOR) locator.push(main[0]!.node.id);
+
     const asked = encode(HeadersRequest, { locator, limit: MAX_HEADERS });
     const headers = decode(HeadersAnswer, await request('headers', asked));
     assert(headers !== null, 'the target answers with headers');
     if (headers.length === 0) return;
+
     const forkId = headers[0]!.header.body.parent;
     const fork = main.findLastIndex(({ node }) => equalBytes(node.id, forkId));
     assert(fork >= 0, 'the headers follow the locator');
     main.length = fork + 1;
+
     for (let i = 0; i < headers.length; i += MAX_BLOCKS) {
       const before = main.length;
       await fetchBodies(rules, main, headers.slice(i, i + MAX_BLOCKS), request);
@@ -227,9 +236,11 @@ async function fetchBodies(
     node = linkHeader(node, signed);
     return node;
   });
+
   const ids = wanted.map(({ id }) => id);
   const blocks = decode(BlocksAnswer, await request('blocks', encode(BlocksRequest, ids)));
   assert(blocks !== null, 'the target answers with blocks');
+
   for (const [i, block] of blocks.entries()) {
     const parent = main[main.length - 1]!;
     const input = {
@@ -238,6 +249,7 @@ async function fetchBodies(
       height: parent.node.height + 1,
       author: wanted[i]!.author,
     };
+
     const body = { transactions: block.transactions, isKnown: () => true };
     const execution = executeBody(rules, input, body);
     assert(!isViolation(execution), 'the target holds valid blocks');

@@ -11,6 +11,7 @@ export function varint(value: bigint | number): Uint8Array {
     out.push(Number(rest & 0x7fn) | 0x80);
     rest >>= 7n;
   }
+
   out.push(Number(rest));
   return Uint8Array.from(out);
 }

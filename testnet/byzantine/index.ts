@@ -60,6 +60,7 @@ export async function runByzantinePeer(options: ByzantineOptions): Promise<Attac
   requireLoopback(options);
   const attacks = chosen(options.attacks);
   setHasher(hasher);
+
   const arena = await createArena(options);
   const reports: AttackReport[] = [];
   try {
@@ -74,6 +75,7 @@ export async function runByzantinePeer(options: ByzantineOptions): Promise<Attac
   } finally {
     await arena.close();
   }
+
   return reports;
 }
 
@@ -87,9 +89,11 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
     rssGrowthMiB: 0,
     honestTipAdvanced: true,
   };
+
   if (attack.needsMiner === true && arena.forge.miner === null) {
     return { ...untried, ok: true, detail: 'requires a miner key' };
   }
+
   let before: Baseline;
   try {
     before = await baselineOf(arena);
@@ -98,6 +102,7 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
     const detail = `the target was unreachable before the attack: ${(error as Error).message}`;
     return { ...untried, crashed: true, honestTipAdvanced: false, ok: false, detail };
   }
+
   try {
     return await evaluateAttack(arena, { attack, before, deed: await attempt(arena, attack) });
   } finally {
@@ -138,6 +143,7 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
   const forge = createForge({ document, minerSeed, rng, now: Date.now });
   const names = createNames(toHex(blockId(forge.genesisTip.block.signedHeader.header)).slice(0, 16));
   const view = createView(options);
+
   const peers: HostilePeer[] = [];
   const base = { view, address: target.p2p, names, forge, rng, signal };
   const make = (given: Partial<PeerOptions>): Promise<HostilePeer> =>
@@ -148,8 +154,10 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
       answer: (protocol) => (protocol === 'status' ? statusBytes({ forge }) : NOTHING),
       ...given,
     });
+
   /** An honest peer that only requests the chain; the target must not penalise it. */
   const scout = await make({});
+
   const open: OpenArena = {
     ...base,
     async create(given = {}) {
@@ -182,6 +190,7 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
       await scout.stop();
     },
   };
+
   await scout.connect();
   await open.refresh();
   // Let the first connections settle before measuring.

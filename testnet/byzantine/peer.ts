@@ -71,6 +71,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
     services: { identify: identify() },
   });
   await serve(node, options);
+
   const stopping = new AbortController();
   let link: Link | null = null;
 
@@ -78,6 +79,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
     if (link === null || link.connection.status !== 'open') throw new Error('not connected to the target');
     return link.connection;
   };
+
   return {
     peerId: identity.peerId,
     async connect() {
@@ -89,6 +91,7 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
         fresh.closedBy ??= `${local === true ? 'this side' : 'the target'} (${error?.message ?? 'no error'})`;
       });
       link = fresh;
+
       const gossip = await connection.newStream(GOSSIP_PROTOCOLS, { signal });
       swallow(gossip);
       fresh.gossip = gossip;
@@ -139,6 +142,7 @@ async function reply(stream: Stream, answer: (request: Uint8Array) => Answer): P
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const response = answer((await frames.read({ signal })).slice());
     if (response === 'silence') return;
+
     if (response instanceof Uint8Array) await frames.write(response, { signal });
     else stream.send(response.raw);
     await stream.close({ signal });

@@ -83,6 +83,7 @@ export function createView({ target, honest }: ViewOptions): TargetView {
     { name: 'target', call },
     ...honest.map(({ name, url }) => ({ name, call: callWithRetry(url) })),
   ];
+
   let slowest = 0;
   const timed = async <T>(answer: Promise<T>): Promise<T> => {
     const fromMs = performance.now();
@@ -90,6 +91,7 @@ export function createView({ target, honest }: ViewOptions): TargetView {
     slowest = Math.max(slowest, performance.now() - fromMs);
     return result;
   };
+
   const found = async <T>(answer: Promise<T>): Promise<T | null> => {
     try {
       return await answer;
@@ -98,12 +100,14 @@ export function createView({ target, honest }: ViewOptions): TargetView {
       throw error;
     }
   };
+
   const honestPeers = async (): Promise<Peer[]> => {
     const ids = await Promise.all(
       nodes.slice(1).map(async (node) => (await node.call('node_info', {})).peerId),
     );
     return (await call('net_peers', {})).filter(({ peerId }) => ids.includes(peerId));
   };
+
   return {
     async life() {
       const { pid, startedMs } = await timed(call('node_info', {}));

@@ -119,6 +119,7 @@ export function createHandle(network: Network, seed: bigint): ScenarioNet {
     resume: (name) => run(() => faults.resume(findNode(name))),
     async check() {
       const { checks } = await network.takeTurn(watch.judge);
+
       return {
         status: combineStatuses(checks),
         checks: checks.map(({ name, status, ok, detail }) => ({ name, status, ok, detail })),

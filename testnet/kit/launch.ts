@@ -63,6 +63,7 @@ async function save(network: Network, target: string): Promise<void> {
       remedy: 'save into a new folder',
     });
   }
+
   // The restart would end the faults unasked.
   if (network.faults.isActive()) {
     throw usageError(
@@ -88,6 +89,7 @@ export async function launchKit(options: TestnetOptions): Promise<Testnet> {
   const removeFolder = (): void => {
     if (options.dir === undefined) rmSync(dir, { recursive: true, force: true });
   };
+
   const { network, opened } = await openNetwork(options, dir).catch((error: unknown) => {
     removeFolder();
     throw error;
@@ -106,6 +108,7 @@ export async function launchKit(options: TestnetOptions): Promise<Testnet> {
     await network.close();
     removeFolder();
   };
+
   return {
     ...createHandle(network, BigInt(network.testnet.manifest.seed)),
     save: (target) =>

@@ -57,6 +57,7 @@ export function checkTestnetOptions(options: TestnetOptions): void {
   const given = Object.entries(options)
     .filter(isGiven)
     .map(([name]) => name);
+
   const conflicts = [
     ['realTime', 'speed'],
     ['community', 'config'],

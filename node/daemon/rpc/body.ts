@@ -34,6 +34,7 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
   } catch {
     return refusal('RPC_PARSE', 'the body is not JSON', 'send one JSON-RPC 2.0 request, or an array of them');
   }
+
   const flaw = flawOf(value, limits.maxDepth);
   if (flaw === 'deep') {
     return refusal(
@@ -45,6 +46,7 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
   if (flaw === 'proto') {
     return refusal('RPC_INVALID_REQUEST', 'the key "__proto__" is not allowed', 'remove that key');
   }
+
   if (!Array.isArray(value)) return { batch: false, entries: withIdSources([envelope(value)], text) };
   if (value.length === 0) {
     return refusal('RPC_INVALID_REQUEST', 'the batch is empty', 'put at least one request into the array');
@@ -74,6 +76,7 @@ function withIdSources(entries: ParsedEntry[], text: string): ParsedEntry[] {
   const isInexact = (entry: ParsedEntry) =>
     typeof idOf(entry) === 'number' && !Number.isSafeInteger(idOf(entry));
   if (!entries.some(isInexact)) return entries;
+
   const quoted = text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`));
   const sources = [JSON.parse(quoted)].flat() as { id: string }[];
   return entries.map((entry, i) => (isInexact(entry) ? { ...entry, idSource: sources[i]!.id } : entry));
@@ -87,11 +90,13 @@ function refusal(code: ErrorCode, message: string, remedy: string): ParsedBody {
 function flawOf(value: unknown, depthLeft: number): 'deep' | 'proto' | null {
   if (typeof value !== 'object' || value === null) return null;
   if (depthLeft === 0) return 'deep';
+
   for (const key of Object.keys(value)) {
     if (key === '__proto__') return 'proto';
     const flaw = flawOf((value as Record<string, unknown>)[key], depthLeft - 1);
     if (flaw !== null) return flaw;
   }
+
   return null;
 }
 
@@ -100,6 +105,7 @@ function envelope(value: unknown): ParsedEntry {
   const id = isId(given.id) ? given.id : null;
   const fault = envelopeFault(value, given);
   if (fault === null) return { request: given as unknown as RpcRequest };
+
   const error = new WattmeshError({
     code: 'RPC_INVALID_REQUEST',
     message: fault,

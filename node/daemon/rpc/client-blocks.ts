@@ -26,6 +26,7 @@ function createBlockReader(
   const isConnected = ({ height, parent }: Block): boolean => {
     if (height === firstHeight) return true;
     if (hashes.has(height - 1)) return hashes.get(height - 1) === parent;
+
     throw usageError(
       `the node replaced more than ${REMEMBERED_BLOCKS} blocks`,
       'subscribe again from an earlier height',
@@ -48,10 +49,12 @@ function createBlockReader(
       for (const block of page.items) {
         if (signal.aborted || (block.height <= lastHeight && hashes.get(block.height) === block.hash))
           continue;
+
         lastHeight = block.height;
         hashes.set(lastHeight, block.hash).delete(lastHeight - REMEMBERED_BLOCKS);
         deliver(block);
       }
+
       from = page.nextFrom;
     }
   };
@@ -90,6 +93,7 @@ export async function followBlocks(
     limit: PAGE_BLOCKS,
     order: 'desc',
   });
+
   // A subscription from the tip also delivers what replaces the latest blocks.
   const known = fromHeight === undefined ? items : [];
   const readBlocks = createBlockReader(
@@ -117,6 +121,7 @@ export async function followBlocks(
     if ((await client.call('node_info')).genesisHash !== genesisHash) {
       throw usageError('the node now serves another chain', 'subscribe again to follow the new one');
     }
+
     while (isOpen && !signal.aborted) {
       await readBlocks(signal);
       await alarm.sleep(SILENCE_MS);

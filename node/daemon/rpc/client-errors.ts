@@ -17,6 +17,7 @@ export function answerOf(answer: unknown, url: string): Outcome<unknown> {
   if (given.jsonrpc !== '2.0' || !('result' in given)) {
     return { ok: false, error: connectionError('RPC_BAD_RESPONSE', url) };
   }
+
   return { ok: true, result: given.result };
 }
 
@@ -73,6 +74,7 @@ export function connectionError(code: string, url: string, cause?: unknown): Wat
       ...common,
     });
   }
+
   if (code === 'ETIMEDOUT') {
     return new WattmeshError({
       code: 'RPC_TIMEOUT',
@@ -81,6 +83,7 @@ export function connectionError(code: string, url: string, cause?: unknown): Wat
       ...common,
     });
   }
+
   return new WattmeshError({
     code: 'NODE_UNREACHABLE',
     message: `cannot reach a node at ${url} (${code})`,

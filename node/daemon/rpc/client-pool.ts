@@ -19,11 +19,13 @@ export function clientOf(target: RpcTarget): RpcClient {
   const timeoutMs = target.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   const token = target.token ?? undefined;
   const key = JSON.stringify([target.url, token, timeoutMs]);
+
   let client = clients.get(key);
   if (client === undefined) {
     client = createRpcClient({ url: target.url, timeoutMs, ...(token === undefined ? {} : { token }) });
     clients.set(key, client);
   }
+
   return client;
 }
 

@@ -48,6 +48,7 @@ export async function connectSocket(options: ConnectionOptions): Promise<ClientS
     handshakeTimeout: timeoutMs,
     perMessageDeflate: false,
   });
+
   await new Promise<void>((resolve, reject) => {
     socket.once('open', resolve);
     socket.once('error', (error: NodeJS.ErrnoException) => {
@@ -66,17 +67,20 @@ export async function connectSocket(options: ConnectionOptions): Promise<ClientS
       resolve();
     });
   });
+
   // A failing connection also emits `close`, which rejects the pending calls.
   socket.on('error', () => undefined);
   socket.on('message', (data) => {
     const message = parse(String(data));
     // The server is not a node; closing rejects the pending calls.
     if (message === null) return socket.terminate();
+
     if (message.method === 'sub_event') {
       const event = message.params as SubscriptionEvent;
       listeners.get(event.subscription)?.(event);
       return;
     }
+
     const call = waiting.get(message.id as number);
     waiting.delete(message.id as number);
     call?.resolve(message);
@@ -89,6 +93,7 @@ export async function connectSocket(options: ConnectionOptions): Promise<ClientS
         waiting.delete(id);
         reject(connectionError('ETIMEDOUT', url));
       }, timeoutMs);
+
       waiting.set(id, {
         resolve(answer) {
           clearTimeout(timer);
@@ -103,6 +108,7 @@ export async function connectSocket(options: ConnectionOptions): Promise<ClientS
           reject(error);
         },
       });
+
       socket.send(JSON.stringify({ jsonrpc: '2.0', id, method, params }));
     });
 
@@ -114,6 +120,7 @@ export async function connectSocket(options: ConnectionOptions): Promise<ClientS
         subscription = result as string;
         listeners.set(subscription, onEvent);
       });
+
       return {
         id: subscription,
         closed,

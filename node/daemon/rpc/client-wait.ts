@@ -41,6 +41,7 @@ export async function waitForTransaction(
 
     seenMs = performance.now();
     if (seenMs < endMs) continue;
+
     throw new WattmeshError({
       code: 'TX_WAIT_TIMEOUT',
       message: `transaction ${id} is ${status}, and not ${until} after ${timeoutMs / 1000} s`,

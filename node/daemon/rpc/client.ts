@@ -86,14 +86,17 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
       if (leftMs <= 0) throw connectionError('ETIMEDOUT', options.url);
       response = await exchange({ ...target, agent: false, timeoutMs: leftMs }, text);
     }
+
     return response;
   };
+
   const callAny = async (method: string, params?: unknown): Promise<unknown> => {
     const id = nextId++;
     const outcome = answerOf(await post({ jsonrpc: '2.0', id, method, params }), options.url);
     if (outcome.ok) return outcome.result;
     throw outcome.error;
   };
+
   const openSocket = (): Promise<ClientSocket> => {
     const opening = connectSocket({ ...target, timeoutMs });
     const forget = (): void => {
@@ -108,6 +111,7 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
     callAny,
     async batch(calls) {
       if (calls.length === 0) return [] as never;
+
       const firstId = nextId;
       nextId += calls.length;
       const answers = await post(
@@ -118,10 +122,12 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
           params: call.params,
         })),
       );
+
       if (!Array.isArray(answers)) {
         const refused = answerOf(answers, options.url);
         throw refused.ok ? connectionError('RPC_BAD_RESPONSE', options.url) : refused.error;
       }
+
       const byId = new Map(answers.map((answer: { id?: unknown }) => [answer.id, answer]));
       return calls.map((_, i) => answerOf(byId.get(firstId + i), options.url)) as never;
     },
@@ -147,6 +153,7 @@ function exchange(target: ConnectionOptions & { agent: Agent | false }, text: st
     const content = { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(text)) };
     const options = { method: 'POST', agent, headers: { ...headers, ...content } };
     const request = usesTls(url) ? httpsRequest(url, { ...options, ca }) : httpRequest(url, options);
+
     const timer = setTimeout(() => {
       reject(connectionError('ETIMEDOUT', url));
       request.destroy();
@@ -156,6 +163,7 @@ function exchange(target: ConnectionOptions & { agent: Agent | false }, text: st
       if (mayRetry && request.reusedSocket && error.code === 'ECONNRESET') resolve(RETRY);
       else reject(connectionError(error.code ?? error.message, url, error));
     };
+
     request.on('error', (error) => fail(error, true));
     request.on('response', (response) => {
       // A node that was stalled for seconds finds the request's time limit passed before it reads the socket.
@@ -177,6 +185,7 @@ function exchange(target: ConnectionOptions & { agent: Agent | false }, text: st
         },
       );
     });
+
     request.end(text);
   });
 }
@@ -184,6 +193,7 @@ function exchange(target: ConnectionOptions & { agent: Agent | false }, text: st
 async function readJson(response: IncomingMessage, url: string): Promise<unknown> {
   const parts: Buffer[] = [];
   for await (const part of response) parts.push(part as Buffer);
+
   try {
     return JSON.parse(Buffer.concat(parts).toString('utf8'));
   } catch (cause) {

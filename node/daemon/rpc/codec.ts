@@ -32,5 +32,6 @@ export function jsonOf(value: unknown): JsonValue {
         .map(([key, entry]) => [key, jsonOf(entry)]),
     );
   }
+
   throw new TypeError(`cannot serialise ${typeof value} as JSON`);
 }

@@ -12,6 +12,7 @@ export async function mapPool<T, R>(
       results[index] = await work(items[index]!, index);
     }
   };
+
   await Promise.all(Array.from({ length: Math.min(width, items.length) }, lane));
   return results;
 }

@@ -74,11 +74,13 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   return {
     async handle(text, context) {
       const { batch, entries } = parseBody(text, limits);
+
       const answers: string[] = [];
       // Every call needs a response, so first reserve space for its error response and comma.
       const reserved = entries.map((entry) => (batch ? refusalBytes(entry, limits) : 0));
       let free = limits.maxResponseBytes - reserved.reduce((sum, bytes) => sum + bytes + 1, batch ? 1 : -1);
       let isFull = false;
+
       // Run sequentially, so that a batch puts no more concurrent load on the node than a single request.
       for (const [index, entry] of entries.entries()) {
         const room = free + reserved[index]!;
@@ -87,6 +89,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
         else {
           const found = await answer(entry, context, room);
           if (found === null) continue;
+
           const fits = found.bytes <= room;
           next = fits ? found.text : tooLarge(entry, limits, { executed: true });
           // A response that exceeds the limit by itself leaves its space to the others.
@@ -95,6 +98,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
         }
         if (next !== null) answers.push(next);
       }
+
       if (answers.length === 0) return null;
       return batch ? `[${answers.join(',')}]` : answers[0]!;
     },
@@ -124,6 +128,7 @@ export function errorText(idJson: string, error: unknown): string {
 function tooLarge(entry: ParsedEntry, limits: RpcLimits, details: { executed: boolean }): string | null {
   const id = responseId(entry);
   if (id === undefined) return null;
+
   return errorText(
     id,
     new WattmeshError({
@@ -215,6 +220,7 @@ function checkParams(definition: AnyMethod, given: unknown): unknown {
   const schema = definition.params();
   const parsed = schema.safeParse(Array.isArray(given) ? named(definition, schema, given) : (given ?? {}));
   if (parsed.success) return parsed.data;
+
   const issues = parsed.error.issues.slice(0, 10).map((issue) => ({
     path: issue.path.join('.'),
     message: issue.message,
@@ -236,6 +242,7 @@ function named(
   if (values.length > keys.length) {
     throw invalidParams(`invalid params: ${given.length} given, at most ${keys.length}: ${keys.join(', ')}`);
   }
+
   return Object.fromEntries(
     values.map((value, i) => [keys[i]!, value] as const).filter(([, value]) => value !== null),
   );

@@ -42,6 +42,7 @@ export function checkSource(
       remedy: 'use localhost, 127.0.0.1, [::1] or the bound address, or add the name to rpc.allowedHosts',
     });
   }
+
   const { origin } = headers;
   if (origin !== undefined && !isOwnOrigin(origin, host) && !options.corsOrigins?.includes(origin)) {
     return refuse(403, {
@@ -51,6 +52,7 @@ export function checkSource(
         'open the page from the node itself, or add its origin to rpc.corsOrigins; a reverse proxy must forward the Host header with its port',
     });
   }
+
   if (method === 'POST' && !/^application\/json\s*(?:;|$)/i.test(headers['content-type'] ?? '')) {
     return refuse(415, {
       code: 'RPC_INVALID_REQUEST',
@@ -58,6 +60,7 @@ export function checkSource(
       remedy: 'send the header "Content-Type: application/json"',
     });
   }
+
   return null;
 }
 
@@ -99,8 +102,10 @@ function checkToken(headers: IncomingHttpHeaders, token: Token): Verdict {
   const { authorization, 'x-wattmesh-token': explicit } = headers;
   const isAnonymous = authorization === undefined || isProxyLogin(authorization);
   if (explicit === undefined && isAnonymous) return { access: 'read' };
+
   const given = explicit ?? /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1];
   if (typeof given === 'string' && token.matches(given)) return { access: 'admin' };
+
   return refuse(401, {
     code: 'RPC_UNAUTHORISED',
     message: 'invalid token',

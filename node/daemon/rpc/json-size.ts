@@ -10,6 +10,7 @@ export function minJsonBytes(value: unknown, limit: number): number {
   if (typeof value === 'boolean') return value ? 4 : 5;
   if (value === null) return 4;
   if (typeof value !== 'object' || 'toJSON' in value) return 0;
+
   // The opening bracket; each member adds its comma or the closing one.
   let bytes = 1;
   if (Array.isArray(value)) {
@@ -22,5 +23,6 @@ export function minJsonBytes(value: unknown, limit: number): number {
       if (bytes > limit) break;
     }
   }
+
   return Math.max(2, bytes);
 }

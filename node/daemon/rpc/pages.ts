@@ -55,15 +55,18 @@ function loadPages(folder: string): Map<string, Page> {
   } catch {
     return pages;
   }
+
   for (const name of names) {
     const type = TYPES[extname(name)];
     if (type === undefined) continue;
+
     const bytes = readFileSync(join(folder, name));
     const path = `/${relative(folder, join(folder, name)).split(sep).join('/')}`;
     const etag = `"${createHash('sha256').update(bytes).digest('hex').slice(0, 32)}"`;
     const immutable = path.startsWith('/assets/');
     pages.set(path, { bytes, gzip: gzipSync(bytes), etag, type, immutable });
   }
+
   return pages;
 }
 
@@ -81,9 +84,11 @@ export function createPages(folder: string | null): Pages {
   return {
     serve(path, request, reply) {
       if (folder === null) return false;
+
       loaded ??= loadPages(folder);
       const page = loaded.get(extname(path) === '' ? '/index.html' : path);
       if (page === undefined) return false;
+
       send(page, request, reply);
       return true;
     },
@@ -101,6 +106,7 @@ function send(
     reply.code(304).send();
     return;
   }
+
   const zipped = /\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
   if (zipped) reply.header('content-encoding', 'gzip');
   reply.send(zipped ? gzip : bytes);
@@ -116,6 +122,7 @@ export function addPageRoutes(
     const path = new URL(request.url, 'http://node').pathname;
     return pages.serve(path === '/home' ? HOME_FILE : path, request, reply) ? reply : missing(reply);
   };
+
   for (const name of ['home', ...PAGE_NAMES]) app.get(`/${name}`, answer);
   app.get('/assets/*', answer);
 }

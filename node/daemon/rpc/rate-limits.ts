@@ -14,16 +14,19 @@ export interface RateLimits {
 export function createRateLimits(given: Readonly<Record<string, number>>, nowMs: () => number): RateLimits {
   const perMinute = new Map(Object.entries(given));
   const buckets = new Map<string, { calls: number; atMs: number }>();
+
   return {
     take(method) {
       const limit = perMinute.get(method) ?? findMethod(method)?.callsPerMinute;
       if (limit === undefined) return;
+
       const atMs = nowMs();
       const bucket = buckets.get(method) ?? { calls: limit, atMs };
       const filled = bucket.calls + ((atMs - bucket.atMs) * limit) / 60_000;
       const calls = Math.min(limit, filled);
       buckets.set(method, { calls: calls >= 1 ? calls - 1 : calls, atMs });
       if (calls >= 1) return;
+
       throw limitExceeded(
         'RPC_RATE_LIMIT',
         `${method} is limited to ${limit} calls per minute without the token`,

@@ -89,6 +89,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
     blocksFrom: async (height) =>
       handlers.chain_getBlocks({ from: height, limit: 500, order: 'asc' }, { access: 'read' }),
   });
+
   const token = createToken(options.tokenPath);
   const parts: Parts = {
     app: createApp(limits),
@@ -139,6 +140,7 @@ export function createApp(limits: RpcLimits): FastifyInstance {
       maxHeaderSize: 16 * 1024,
     },
   });
+
   app.server.maxConnections = limits.maxConnections;
   app.server.maxHeadersCount = 64;
   guardUpgrades(app);
@@ -175,6 +177,7 @@ function addRoutes(parts: Parts): void {
       app.websocketServer.close(() => done());
     },
   });
+
   app.decorateRequest('access', 'read');
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) =>
@@ -185,6 +188,7 @@ function addRoutes(parts: Parts): void {
   app.setNotFoundHandler((_request, reply) => {
     return refuse(reply, 404, noSuchPath());
   });
+
   app.after(() => {
     app.route({
       method: 'GET',
@@ -230,6 +234,7 @@ async function answer(
     const error = limitExceeded('RPC_BUSY', 'the node is busy with other requests', 'try again in a moment');
     return refuse(reply, 503, error);
   }
+
   load.inFlight += 1;
   try {
     const text = typeof request.body === 'string' ? request.body : '';
@@ -360,6 +365,7 @@ async function start({ app, options }: Parts, token: Token): Promise<{ url: stri
       details: { host },
     });
   }
+
   try {
     // Fastify would open two listeners for `localhost`, each with its own limits.
     await app.listen({ host: bindHost(host), port });
@@ -372,6 +378,7 @@ async function start({ app, options }: Parts, token: Token): Promise<{ url: stri
     await app.close();
     throw error;
   }
+
   const bound = (app.server.address() as AddressInfo).port;
   return { url: listenerUrl('http', host, bound), port: bound };
 }

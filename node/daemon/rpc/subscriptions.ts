@@ -104,6 +104,7 @@ export function createSessions(options: SessionsOptions): Sessions {
         socket.close(CLOSE_TRY_LATER, 'too many WebSocket clients');
         return;
       }
+
       const session: Session = {
         socket,
         access,
@@ -113,6 +114,7 @@ export function createSessions(options: SessionsOptions): Sessions {
         alive: true,
       };
       sessions.add(session);
+
       socket.on('pong', () => {
         session.alive = true;
       });
@@ -121,6 +123,7 @@ export function createSessions(options: SessionsOptions): Sessions {
         session.subscriptions.clear();
         session.queue.length = 0;
       });
+
       socket.on('message', (data, isBinary) => {
         session.alive = true;
         if (isBinary) return socket.close(CLOSE_UNSUPPORTED, 'text only');
@@ -135,6 +138,7 @@ export function createSessions(options: SessionsOptions): Sessions {
 
     emit(topic, data) {
       if (sessions.size === 0) return;
+
       const text = JSON.stringify(data);
       for (const session of sessions) {
         for (const subscription of session.subscriptions.values()) {
@@ -170,23 +174,27 @@ type Drop = (subscription: Subscription) => void;
 /** Handles a client's queued messages sequentially. */
 async function work(session: Session, options: SessionsOptions, drop: Drop): Promise<void> {
   if (session.busy) return;
+
   session.busy = true;
   const { socket } = session;
   try {
     for (;;) {
       const text = session.queue.shift();
       if (text === undefined) break;
+
       const started: Subscription[] = [];
       const subscriptions = portOf(session, options.limits, started);
       const answer = await options.dispatcher.handle(text, { access: session.access, subscriptions });
       // The next message waits until the client has read this answer.
       if (answer !== null) await send(socket, answer);
+
       for (const subscription of started) {
         void goLive(session, subscription, options, drop).catch((error: unknown) => {
           options.log('warn', 'subscription replay failed', { error: String(error) });
           socket.terminate();
         });
       }
+
       if (session.queue.length < options.limits.maxQueuedMessages) socket.resume();
     }
   } finally {
@@ -204,6 +212,7 @@ function portOf(session: Session, limits: RpcLimits, started: Subscription[]): S
           'cancel one with sub_unsubscribe',
         );
       }
+
       const subscription: Subscription = {
         id: randomBytes(8).toString('hex'),
         topic,
@@ -230,6 +239,7 @@ async function goLive(
   const active = () => session.subscriptions.has(subscription.id) && session.socket.readyState === OPEN;
   const sent = new Set<string>();
   let from = subscription.fromHeight;
+
   while (from !== null && active()) {
     const page = await options.blocksFrom(from);
     for (const block of page.items) {
@@ -239,6 +249,7 @@ async function goLive(
     }
     from = page.nextFrom;
   }
+
   while (subscription.waiting !== null && active()) {
     const next = subscription.waiting.shift();
     if (next === undefined) subscription.waiting = null;

@@ -16,6 +16,7 @@ export interface Token {
 export function createToken(path: string): Token {
   const text = randomBytes(32).toString('hex');
   const digest = sha256(text);
+
   return {
     matches: (given) => timingSafeEqual(sha256(given), digest),
     async publish() {
