@@ -82,12 +82,12 @@ async function badExecution(
   const { change, transactions } = make(arena);
   const signed = await forge.seal({ ...right, ...change });
 
-  const deed = await sendUntilOut(arena, culprit, { most: 1, pauseMs: 500 }, () =>
+  const result = await sendUntilOut(arena, culprit, { most: 1, pauseMs: 500 }, () =>
     messageFrame(arena, 'block', encodeBlock(signed, transactions)),
   );
 
   const taken = await arena.view.hasMainBlock(idOf(signed));
-  return { ...deed, fault: taken ? 'the target accepted the block' : null };
+  return { ...result, fault: taken ? 'the target accepted the block' : null };
 }
 
 /** Two valid blocks of one author on one parent, both to the target. */
@@ -98,7 +98,7 @@ async function equivocate(arena: Arena): Promise<AttackResult> {
 
   const parent = forge.tip();
   const pair = [await forge.blockOn(parent), await forge.blockOn(parent)];
-  const deed = await sendUntilOut(arena, culprit, { most: 2, pauseMs: 50 }, (i) =>
+  const result = await sendUntilOut(arena, culprit, { most: 2, pauseMs: 50 }, (i) =>
     messageFrame(arena, 'block', encodeBlock(pair[i]!.signedHeader)),
   );
 
@@ -106,7 +106,7 @@ async function equivocate(arena: Arena): Promise<AttackResult> {
   const held = await Promise.all(ids.map((id) => arena.view.hasMainBlock(id)));
   const both = held.every(Boolean);
   const detail = `${held.filter(Boolean).length} of the two in the main chain`;
-  return { ...deed, detail, fault: both ? 'both blocks of one height settled' : null };
+  return { ...result, detail, fault: both ? 'both blocks of one height settled' : null };
 }
 
 /** Replays blocks that the target already has. */

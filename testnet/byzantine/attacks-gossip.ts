@@ -65,9 +65,9 @@ async function control(
   make: (i: number) => RawRpc,
 ): Promise<AttackResult> {
   const culprit = await arena.meet();
-  const deed = await sendUntilOut(arena, culprit, { pauseMs: 5, ...plan }, (i) => gossipFrame(make(i)));
+  const result = await sendUntilOut(arena, culprit, { pauseMs: 5, ...plan }, (i) => gossipFrame(make(i)));
   await delay(500, undefined, { signal: arena.signal });
-  return deed;
+  return result;
 }
 
 /** Sends a valid order in a message with forged source and signature fields. */
@@ -86,20 +86,20 @@ async function spoofed(arena: Arena): Promise<AttackResult> {
     key: randomBytes(arena.rng, 36),
   };
 
-  const deed = await sendUntilOut(arena, culprit, { most: 20, pauseMs: 20 }, () =>
+  const result = await sendUntilOut(arena, culprit, { most: 20, pauseMs: 20 }, () =>
     gossipFrame({ messages: [message] }),
   );
 
   const idHex = toHex(transactionId(order));
   const taken = await arena.view.knowsTransaction(idHex);
-  if (taken) return { ...deed, fault: 'the target accepted a message with a forged source' };
+  if (taken) return { ...result, fault: 'the target accepted a message with a forged source' };
 
   // Control: the same order must be accepted without the forgery, or the rejection had another cause.
   const { topic, data } = message;
   const honest = await arena.meet();
   await honest.send(gossipFrame({ messages: [{ topic, data }] }));
-  const welcome = await waitFor(5000, () => arena.view.knowsTransaction(idHex), arena.signal);
-  return { ...deed, fault: welcome ? null : 'the order is also rejected without the forgery' };
+  const isAccepted = await waitFor(5000, () => arena.view.knowsTransaction(idHex), arena.signal);
+  return { ...result, fault: isAccepted ? null : 'the order is also rejected without the forgery' };
 }
 
 export const GOSSIP_ATTACKS: readonly Attack[] = [

@@ -84,7 +84,7 @@ async function overpower(arena: Arena): Promise<AttackResult> {
   const { node } = chain.at(-1)!;
   const status = statusBytes(arena, { tipId: node.id, tipHeight: node.height, work: node.work });
 
-  const deed = await play(arena, {
+  const result = await play(arena, {
     counts: 'headers',
     rounds: 2,
     answers(protocol, request) {
@@ -104,8 +104,8 @@ async function overpower(arena: Arena): Promise<AttackResult> {
     },
   });
 
-  const fault = deed.fault ?? (await finalityFailure(arena, finalHash));
-  return { ...deed, fault, detail: `${chain.length} blocks with more work than the honest ones` };
+  const fault = result.fault ?? (await finalityFailure(arena, finalHash));
+  return { ...result, fault, detail: `${chain.length} blocks with more work than the honest ones` };
 }
 
 export const MINING_ATTACKS: readonly Attack[] = [

@@ -50,14 +50,14 @@ export async function baselineOf({ view }: Arena): Promise<Baseline> {
 }
 
 /** How the target treated the attack's sender, and when it was disconnected. */
-async function outcomeOf(
+async function observeOutcome(
   arena: Arena,
-  deed: AttackResult,
+  result: AttackResult,
   attack: Attack,
 ): Promise<{ outcome: Outcome; outMs: number | null }> {
-  const { culprit } = deed;
-  const known = deed.disconnectedAfterMs ?? null;
-  if (deed.outcome !== undefined) return { outcome: deed.outcome, outMs: known };
+  const { culprit } = result;
+  const known = result.disconnectedAfterMs ?? null;
+  if (result.outcome !== undefined) return { outcome: result.outcome, outMs: known };
   if (culprit === null) return { outcome: 'ignored', outMs: known };
 
   const mayStay = attack.allows.some((outcome) => outcome === 'ignored' || outcome === 'penalised');
@@ -65,7 +65,7 @@ async function outcomeOf(
   const closedAtMs = culprit.closedAtMs();
   if (closedAtMs !== null) {
     const outcome = (await canReconnect(arena, culprit)) ? 'disconnected' : 'banned';
-    return { outcome, outMs: closedAtMs - deed.sinceMs };
+    return { outcome, outMs: closedAtMs - result.sinceMs };
   }
 
   const peer = await arena.view.peer(culprit.peerId);
@@ -141,9 +141,9 @@ async function networkProblems(arena: Arena, before: Baseline): Promise<string[]
   return found.filter((why) => why !== null);
 }
 
-function faultsOf(
+function listFaults(
   attack: Attack,
-  deed: AttackResult,
+  result: AttackResult,
   seen: { outcome: Outcome; outMs: number | null },
 ): string[] {
   const { outcome, outMs } = seen;
@@ -153,11 +153,11 @@ function faultsOf(
   }
 
   const limitMs = attack.outWithinMs;
-  if (limitMs !== undefined && (outMs === null || (outMs > limitMs && deed.sent > OUT_WITHIN_MESSAGES))) {
+  if (limitMs !== undefined && (outMs === null || (outMs > limitMs && result.sent > OUT_WITHIN_MESSAGES))) {
     faults.push(`not disconnected within ${limitMs} ms or ${OUT_WITHIN_MESSAGES} messages`);
   }
 
-  if (deed.fault !== undefined && deed.fault !== null) faults.push(deed.fault);
+  if (result.fault !== undefined && result.fault !== null) faults.push(result.fault);
   return faults;
 }
 
@@ -173,10 +173,10 @@ async function isTargetAlive({ view }: Arena, before: Baseline): Promise<boolean
 /** Checks the sender, the target and the honest nodes until all checks pass or time out. */
 export async function evaluateAttack(
   arena: Arena,
-  given: { attack: Attack; before: Baseline; deed: AttackResult },
+  given: { attack: Attack; before: Baseline; result: AttackResult },
 ): Promise<AttackReport> {
-  const { attack, before, deed } = given;
-  const report = { attack: attack.name, sent: deed.sent };
+  const { attack, before, result } = given;
+  const report = { attack: attack.name, sent: result.sent };
   const seen = {
     outcome: 'ignored' as Outcome,
     outMs: null as number | null,
@@ -188,7 +188,7 @@ export async function evaluateAttack(
 
   try {
     const [fate, still, wrong] = await Promise.all([
-      outcomeOf(arena, deed, attack),
+      observeOutcome(arena, result, attack),
       stallReason(arena, before.height),
       networkProblems(arena, before),
     ]);
@@ -207,13 +207,13 @@ export async function evaluateAttack(
     return { ...report, ...figures, ok: false, detail };
   }
 
-  faults.push(...faultsOf(attack, deed, seen));
+  faults.push(...listFaults(attack, result, seen));
   if (seen.still !== null) faults.push(seen.still);
   if (seen.rssGrowthMiB > MAX_RSS_GROWTH_MIB)
     faults.push(`memory grew by ${Math.round(seen.rssGrowthMiB)} MiB`);
 
   const facts = [
-    ...(deed.detail === undefined ? [] : [deed.detail]),
+    ...(result.detail === undefined ? [] : [result.detail]),
     `slowest response ${arena.view.slowestMs()} ms`,
     `CPU ${Math.round(seen.cpuMs)} ms`,
   ];

@@ -58,7 +58,7 @@ export interface ByzantineOptions {
  */
 export async function runByzantinePeer(options: ByzantineOptions): Promise<AttackReport[]> {
   requireLoopback(options);
-  const attacks = chosen(options.attacks);
+  const attacks = selectAttacks(options.attacks);
   setHasher(hasher);
 
   const arena = await createArena(options);
@@ -67,7 +67,7 @@ export async function runByzantinePeer(options: ByzantineOptions): Promise<Attac
     for (const attack of attacks) {
       options.signal.throwIfAborted();
       const report = await perform(arena, attack);
-      options.log(lineOf(report));
+      options.log(formatReport(report));
       reports.push(report);
       // There is nothing left to attack.
       if (report.crashed) break;
@@ -104,7 +104,7 @@ async function perform(arena: OpenArena, attack: Attack): Promise<AttackReport> 
   }
 
   try {
-    return await evaluateAttack(arena, { attack, before, deed: await attempt(arena, attack) });
+    return await evaluateAttack(arena, { attack, before, result: await attempt(arena, attack) });
   } finally {
     await arena.clear();
   }
@@ -121,7 +121,7 @@ async function attempt(arena: Arena, attack: Attack): Promise<AttackResult> {
   }
 }
 
-function lineOf(report: AttackReport): string {
+function formatReport(report: AttackReport): string {
   const { attack, outcome, sent, disconnectedAfterMs, rssGrowthMiB, ok, detail } = report;
   const out =
     disconnectedAfterMs === null ? '' : `, disconnected after ${Math.round(disconnectedAfterMs)} ms`;
@@ -198,7 +198,7 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
   return open;
 }
 
-function chosen(names: readonly string[] | undefined): readonly Attack[] {
+function selectAttacks(names: readonly string[] | undefined): readonly Attack[] {
   if (names === undefined) return ALL;
   return names.map((name) => {
     const attack = ALL.find((known) => known.name === name);

@@ -35,7 +35,7 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
     return refusal('RPC_PARSE', 'the body is not JSON', 'send one JSON-RPC 2.0 request, or an array of them');
   }
 
-  const flaw = flawOf(value, limits.maxDepth);
+  const flaw = findFlaw(value, limits.maxDepth);
   if (flaw === 'deep') {
     return refusal(
       'RPC_DEPTH_LIMIT',
@@ -47,7 +47,7 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
     return refusal('RPC_INVALID_REQUEST', 'the key "__proto__" is not allowed', 'remove that key');
   }
 
-  if (!Array.isArray(value)) return { batch: false, entries: withIdSources([envelope(value)], text) };
+  if (!Array.isArray(value)) return { batch: false, entries: withIdSources([parseEnvelope(value)], text) };
   if (value.length === 0) {
     return refusal('RPC_INVALID_REQUEST', 'the batch is empty', 'put at least one request into the array');
   }
@@ -59,7 +59,7 @@ export function parseBody(text: string, limits: RpcLimits): ParsedBody {
     );
     return { batch: false, entries: [{ id: null, error }] };
   }
-  return { batch: true, entries: withIdSources(value.map(envelope), text) };
+  return { batch: true, entries: withIdSources(value.map(parseEnvelope), text) };
 }
 
 const idOf = (entry: ParsedEntry): RpcId | undefined => ('error' in entry ? entry.id : entry.request.id);
@@ -87,23 +87,23 @@ function refusal(code: ErrorCode, message: string, remedy: string): ParsedBody {
 }
 
 /** A value's depth counts its arrays and objects: `1` has 0, `[]` has 1. */
-function flawOf(value: unknown, depthLeft: number): 'deep' | 'proto' | null {
+function findFlaw(value: unknown, depthLeft: number): 'deep' | 'proto' | null {
   if (typeof value !== 'object' || value === null) return null;
   if (depthLeft === 0) return 'deep';
 
   for (const key of Object.keys(value)) {
     if (key === '__proto__') return 'proto';
-    const flaw = flawOf((value as Record<string, unknown>)[key], depthLeft - 1);
+    const flaw = findFlaw((value as Record<string, unknown>)[key], depthLeft - 1);
     if (flaw !== null) return flaw;
   }
 
   return null;
 }
 
-function envelope(value: unknown): ParsedEntry {
+function parseEnvelope(value: unknown): ParsedEntry {
   const given = (typeof value === 'object' && value !== null ? value : {}) as Record<string, unknown>;
   const id = isId(given.id) ? given.id : null;
-  const fault = envelopeFault(value, given);
+  const fault = checkEnvelope(value, given);
   if (fault === null) return { request: given as unknown as RpcRequest };
 
   const error = new WattmeshError({
@@ -114,7 +114,7 @@ function envelope(value: unknown): ParsedEntry {
   return { id, error };
 }
 
-function envelopeFault(value: unknown, given: Record<string, unknown>): string | null {
+function checkEnvelope(value: unknown, given: Record<string, unknown>): string | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return 'a request must be an object';
   if (given.jsonrpc !== '2.0') return 'jsonrpc must be "2.0"';

@@ -129,7 +129,7 @@ export function createSessions(options: SessionsOptions): Sessions {
         if (isBinary) return socket.close(CLOSE_UNSUPPORTED, 'text only');
         session.queue.push(data.toString('utf8'));
         if (session.queue.length >= limits.maxQueuedMessages) socket.pause();
-        void work(session, options, drop).catch((error: unknown) => {
+        void drainQueue(session, options, drop).catch((error: unknown) => {
           log('error', 'a WebSocket client failed', { error: String(error) });
           socket.terminate();
         });
@@ -172,7 +172,7 @@ export function createSessions(options: SessionsOptions): Sessions {
 type Drop = (subscription: Subscription) => void;
 
 /** Handles a client's queued messages sequentially. */
-async function work(session: Session, options: SessionsOptions, drop: Drop): Promise<void> {
+async function drainQueue(session: Session, options: SessionsOptions, drop: Drop): Promise<void> {
   if (session.busy) return;
 
   session.busy = true;
@@ -183,7 +183,7 @@ async function work(session: Session, options: SessionsOptions, drop: Drop): Pro
       if (text === undefined) break;
 
       const started: Subscription[] = [];
-      const subscriptions = portOf(session, options.limits, started);
+      const subscriptions = createPort(session, options.limits, started);
       const answer = await options.dispatcher.handle(text, { access: session.access, subscriptions });
       // The next message waits until the client has read this answer.
       if (answer !== null) await send(socket, answer);
@@ -202,7 +202,7 @@ async function work(session: Session, options: SessionsOptions, drop: Drop): Pro
   }
 }
 
-function portOf(session: Session, limits: RpcLimits, started: Subscription[]): SubscriptionPort {
+function createPort(session: Session, limits: RpcLimits, started: Subscription[]): SubscriptionPort {
   return {
     subscribe({ topic, fromHeight }: Params<'sub_subscribe'>) {
       if (session.subscriptions.size >= limits.maxSubscriptionsPerClient) {
