@@ -1,6 +1,7 @@
 /** The members' savings in docs/market-figures.md. */
-import { sum } from '../../../node/chain/market/sharing/keys.ts';
+
 import { mean } from '../../../node/platform/util/statistics.ts';
+import { sum } from '../../../node/platform/util/sums.ts';
 import { NANO_PER_EUR, type Runs, runPrinting, simulate } from './runs.ts';
 import { defineFigures, type Passages } from './set.ts';
 
