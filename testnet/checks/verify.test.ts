@@ -5,7 +5,7 @@ import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { judgeVerification, verifyNodes } from './verify.ts';
 
 async function verifyTestnet(addresses: NodeAddress[], signal: AbortSignal) {
-  const verification = await verifyNodes(addresses, { signal });
+  const verification = await verifyNodes(addresses, { signal, restartLimitMs: 1 });
   return { nodes: verification.nodes, checks: judgeVerification(verification, []) };
 }
 

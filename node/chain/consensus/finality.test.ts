@@ -2,14 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type SignedAgainst, VOTE_WINDOW } from './conflicts.ts';
 import { fixedFinality, quorumOf } from './finality.ts';
-import { ancestorAt, findCommonAncestor, type HeaderNode } from './header-chain.ts';
 import { fakeBranch, fakeNode } from './testing/helpers.ts';
-
-const cycle = (authors: number, length: number) => Array.from({ length }, (_, i) => i % authors);
-const heights = (tip: HeaderNode, depth = 12, minerCount = 10) => {
-  const finality = fixedFinality({ depth, minerCount });
-  return [finality.justifiedHeight(tip), finality.finalHeight(tip)];
-};
+import { cycle, heights, playMiners } from './testing/play-miners.ts';
 
 describe('finality', () => {
   it('needs more than two thirds of the admitted miners', () => {
@@ -64,30 +58,6 @@ describe('finality', () => {
     expect(stuck(VOTE_WINDOW - 1)).toBe(0);
   });
 
-  it('scans no deeper than the vote window, however long nothing was justified', () => {
-    // A quorum of authors mines, but one of them casts no votes.
-    const stalled = (length: number) => {
-      let tip = fakeNode(null);
-      for (const author of cycle(7, length)) {
-        tip = fakeNode(tip, { author, against: author === 0 ? [{ after: 0, upTo: length }] : [] });
-      }
-      heights(tip.parent!);
-      let looks = 0;
-      for (let node: HeaderNode | null = tip; node !== null; node = node.parent) {
-        const { height } = node;
-        Object.defineProperty(node, 'height', {
-          get() {
-            looks++;
-            return height;
-          },
-        });
-      }
-      expect(heights(tip)).toEqual([0, 0]);
-      return looks;
-    };
-    expect(stalled(7 * 220)).toBe(stalled(7 * 110));
-  });
-
   it('only grows along a branch', () => {
     const reach = fc.record({ after: fc.nat({ max: 40 }), upTo: fc.nat({ max: 60 }) });
     const run = fc.array(
@@ -115,48 +85,6 @@ describe('finality', () => {
   });
 });
 
-interface Phase {
-  /** Side of the partition that each miner is on. */
-  sides: readonly number[];
-  authors: readonly number[];
-}
-
-/** Miners under a shifting partition: each side knows all blocks of its members, and signs by the rules. */
-function playMiners(phases: readonly Phase[], miners: number): HeaderNode[] {
-  const finality = fixedFinality({ depth: 1, minerCount: miners });
-  const genesis = fakeNode(null);
-  const known = Array.from({ length: miners }, () => new Set([genesis]));
-  const signed: HeaderNode[][] = Array.from({ length: miners }, () => []);
-  const finals: HeaderNode[] = [];
-  const best = (nodes: readonly HeaderNode[]): HeaderNode => {
-    const anchor = nodes
-      .map((node) => ancestorAt(node, finality.justifiedHeight(node))!)
-      .reduce((a, b) => (b.height > a.height ? b : a));
-    return nodes
-      .filter((node) => ancestorAt(node, anchor.height) === anchor)
-      .reduce((a, b) => (b.work > a.work ? b : a));
-  };
-  for (const { sides, authors } of phases) {
-    const together = (miner: number) => known.filter((_, other) => sides[other] === sides[miner]);
-    for (let miner = 0; miner < miners; miner++) {
-      for (const other of together(miner)) for (const node of other) known[miner]!.add(node);
-    }
-    for (const miner of authors) {
-      const parent = best([...known[miner]!]);
-      const against = signed[miner]!.filter((own) => ancestorAt(parent, own.height) !== own);
-      const block = fakeNode(parent, {
-        author: miner,
-        against: against.map((own) => ({ after: findCommonAncestor(own, parent).height, upTo: own.height })),
-        timestampMs: parent.timestampMs + 2000 + miner,
-      });
-      signed[miner]!.push(block);
-      for (const other of together(miner)) other.add(block);
-      finals.push(ancestorAt(block, finality.finalHeight(block))!);
-    }
-  }
-  return finals;
-}
-
 describe('two final blocks never conflict', () => {
   it('although two justified ones may, when miners switch before the quorum is complete', () => {
     const apart = { sides: [0, 0, 0, 1], authors: [2, 0, 1, 3, 3, 3, 3] };
@@ -177,24 +105,5 @@ describe('two final blocks never conflict', () => {
       [1, 0],
       [4, 0],
     ]);
-  });
-
-  it('under shifting partitions', () => {
-    const miners = 4;
-    const phase = fc.record({
-      sides: fc.array(fc.nat({ max: 1 }), { minLength: miners, maxLength: miners }),
-      authors: fc.array(fc.nat({ max: miners - 1 }), { minLength: 1, maxLength: 10 }),
-    });
-    let reached = 0;
-    fc.assert(
-      fc.property(fc.array(phase, { minLength: 4, maxLength: 14 }), (phases) => {
-        const finals = playMiners(phases, miners);
-        const highest = finals.reduce((a, b) => (b.height > a.height ? b : a));
-        if (highest.height > 0) reached++;
-        for (const final of finals) expect(ancestorAt(highest, final.height)).toBe(final);
-      }),
-      { numRuns: 500 },
-    );
-    expect(reached).toBeGreaterThan(100);
   });
 });

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { notFound, rejected } from './errors.ts';
 import { createRpcServer } from './server.ts';
@@ -274,12 +274,15 @@ describe('start and stop', () => {
   });
 
   it('lets an in-flight request finish when it stops', async () => {
+    onTestFinished(() => void vi.useRealTimers());
     let stopped: Promise<void> | undefined;
     const { server, url, token } = await startTestServer({
       handlers: exampleHandlers({
         async node_shutdown() {
+          // The grace period does not run out, however busy the machine is.
+          vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
           stopped = server.stop();
-          await vi.waitFor(() => expect(http(url)).rejects.toThrow('ECONNREFUSED'), { timeout: 900 });
+          await vi.waitFor(() => expect(http(url)).rejects.toThrow('ECONNREFUSED'), { interval: 0 });
           return { accepted: true };
         },
       }),

@@ -1,50 +1,8 @@
+import { once } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { WebSocket } from 'ws';
 import { SAMPLE_STEP } from './schema/market.ts';
-import { SAMPLE_SUMMARY } from './schema/samples.ts';
 import { callBody, exampleHandlers, startTestServer } from './testing/server.ts';
-
-// biome-ignore lint/suspicious/noExplicitAny: tests look into messages of any shape
-type Message = any;
-
-interface TestClient {
-  socket: WebSocket;
-  messages: Message[];
-  call(method: string, params?: unknown): Promise<Message>;
-  events(): Message[];
-}
-
-async function client(url: string, headers: Record<string, string> = {}): Promise<TestClient> {
-  const socket = new WebSocket(url.replace('http', 'ws'), { headers });
-  onTestFinished(() => socket.terminate());
-  const messages: Message[] = [];
-  socket.on('message', (data) => messages.push(JSON.parse(String(data))));
-  await new Promise((resolve, reject) => {
-    socket.once('open', resolve);
-    socket.once('error', reject);
-  });
-  let nextId = 1;
-  return {
-    socket,
-    messages,
-    async call(method, params) {
-      const id = nextId++;
-      socket.send(JSON.stringify(callBody(method, params, id)));
-      await vi.waitFor(() => expect(messages.some((message) => message.id === id)).toBe(true), {
-        timeout: 10_000,
-      });
-      return messages.find((message) => message.id === id);
-    },
-    events: () => messages.filter((message) => message.method === 'sub_event').map((event) => event.params),
-  };
-}
-
-const block = (height: number) => ({
-  ...SAMPLE_SUMMARY,
-  height,
-  hash: height.toString(16).padStart(64, '0'),
-});
-const until = (check: () => void) => vi.waitFor(check, { timeout: 20_000 });
+import { block, client, type Message, until } from './testing/socket-client.ts';
 
 /** A chain for `chain_getBlocks`, in pages of three. */
 function chainHandlers(tip: () => number) {
@@ -123,12 +81,23 @@ describe('WebSocket', () => {
   });
 
   it('disconnects unresponsive clients', async () => {
-    const { url, server } = await startTestServer({ limits: { heartbeatMs: 1000 } });
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const heartbeatMs = 3_600_000;
+    const { url, server } = await startTestServer({ limits: { heartbeatMs } });
     const silent = await client(url);
-    await client(url);
+    const responsive = await client(url);
+
     // A paused socket reads no ping and sends no pong.
     silent.socket.pause();
+    vi.advanceTimersByTime(heartbeatMs);
+    await once(responsive.socket, 'ping');
+    // The server reads the pong before this call.
+    await responsive.call('node_info');
+    vi.advanceTimersByTime(heartbeatMs);
+
     await until(() => expect(server.stats().clients).toBe(1));
+    expect(await responsive.call('node_info')).toHaveProperty('result');
   });
 
   it('notifies clients of shutdown', async () => {
@@ -224,30 +193,6 @@ describe('subscriptions', () => {
       code: -32005,
       data: { reason: 'RPC_SUBSCRIPTION_LIMIT' },
     });
-  });
-
-  it('drop and count events for a client that does not read, and resume when it does', async () => {
-    const { url, server } = await startTestServer({ limits: { maxBufferedBytes: 100_000 } });
-    const slow = await client(url);
-    const quick = await client(url);
-    await slow.call('sub_subscribe', { topic: 'newBlock' });
-    await quick.call('sub_subscribe', { topic: 'newBlock' });
-    slow.socket.pause();
-    let sent = 0;
-    // The kernel's buffers fill first, and their size varies.
-    while (server.stats().droppedEvents < 10 && sent < 200_000) {
-      for (let i = 0; i < 100; i++) server.emit('newBlock', block(sent++));
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-    expect(server.stats().droppedEvents).toBeGreaterThanOrEqual(10);
-    slow.socket.resume();
-    await until(() => {
-      server.emit('newBlock', block(sent++));
-      expect(slow.events().at(-1).dropped).toBeGreaterThan(0);
-    });
-    const received = slow.events();
-    expect(received).toHaveLength(received.at(-1).seq + 1 - received.at(-1).dropped);
-    for (const event of received) expect(event.data.height).toBe(event.seq);
   });
 
   it('end with their client', async () => {

@@ -22,8 +22,8 @@ const node = (name: string, state: Answer['state'], height: number | null): Answ
   peers: [],
 });
 
-describe('the nodes of a laboratory', () => {
-  it('show an exited process while another node is unresponsive', async () => {
+describe("the survey of a testnet's nodes", () => {
+  it('shows an exited process while another node is unresponsive', async () => {
     const gone = new Set<string>();
     let isPaused = false;
     let resume = (_: Answer): void => {};

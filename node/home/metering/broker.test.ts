@@ -1,71 +1,10 @@
 import { connect as connectTcp } from 'node:net';
-import mqtt, { type MqttClient } from 'mqtt';
 import { describe, expect, it } from 'vitest';
-import { type Broker, startBroker } from './broker.ts';
+import { startBroker } from './broker.ts';
 import { brokerPassword, brokerSecret, isPassword } from './credentials.ts';
-import type { Gateway, Message } from './gateway.ts';
 import { writePayload } from './payload.ts';
-import { createMeterPublisher } from './publisher.ts';
-import type { ReadingStore } from './reading-store.ts';
-import {
-  figuresOf,
-  gatewayOf,
-  openStore,
-  readingOf,
-  sequencesOf,
-  silentLog,
-  sourceOf,
-  until,
-  withFolder,
-} from './testing/helpers.ts';
-
-const SECRET = brokerSecret(new Uint8Array(32).fill(7));
-
-interface World {
-  broker: Broker;
-  store: ReadingStore;
-  gateway: Gateway;
-  /** Connects a user, with its own password unless another is given. */
-  join(user: string, password?: string): Promise<MqttClient>;
-}
-
-async function withBroker(
-  body: (world: World) => Promise<void>,
-  receive?: (message: Message, gateway: Gateway) => Promise<unknown>,
-  meters = [sourceOf(), sourceOf({ meterId: 'm2' })],
-): Promise<void> {
-  await withFolder(async (dir) => {
-    const store = await openStore(dir);
-    const gateway = gatewayOf(store, { meters });
-    const broker = await startBroker({
-      host: '127.0.0.1',
-      port: 0,
-      meters: gateway.meters,
-      meterOf: gateway.meterOf,
-      secret: SECRET,
-      receive: (message) => receive?.(message, gateway) ?? gateway.receive(message),
-      log: silentLog,
-      maxClients: 4,
-    });
-    const clients: MqttClient[] = [];
-    const join = (user: string, password = brokerPassword(SECRET, user)) => {
-      const client = mqtt.connect(broker.url, { username: user, password, reconnectPeriod: 0 });
-      clients.push(client);
-      return new Promise<MqttClient>((resolve, reject) => {
-        client.once('connect', () => resolve(client));
-        client.once('error', reject);
-        client.once('close', () => reject(new Error('closed')));
-      });
-    };
-    try {
-      await body({ broker, store, gateway, join });
-    } finally {
-      for (const client of clients) client.end(true);
-      await broker.close();
-      await store.close();
-    }
-  });
-}
+import { readingOf, sequencesOf, silentLog, sourceOf, until } from './testing/helpers.ts';
+import { SECRET, withBroker } from './testing/with-broker.ts';
 
 const payloadOf = (sequence: number, meterId = 'm1') =>
   writePayload(readingOf(sequence, { meterId, atMs: readingOf(0).atMs }));
@@ -221,26 +160,6 @@ describe('the embedded broker', () => {
         log: silentLog,
       });
       await expect(again).rejects.toMatchObject({ code: 'METER_BROKER_PORT' });
-    });
-  });
-
-  it('stores thousands of readings from a publisher, each once', async () => {
-    await withBroker(async ({ broker, store }) => {
-      const publisher = await createMeterPublisher({
-        url: broker.url,
-        meterId: 'm1',
-        password: brokerPassword(SECRET, 'm1'),
-        confirm: 'puback',
-        nowMs: Date.now,
-        log: silentLog,
-      });
-      for (let sequence = 1; sequence <= 3000; sequence++) publisher.publish(figuresOf(sequence));
-      expect(await publisher.settled(60_000)).toBe(true);
-      await until(() => store.latest('m1') !== null);
-      await publisher.close();
-      const sequences = await sequencesOf(store);
-      expect(sequences).toHaveLength(3000);
-      expect(store.counters().duplicate).toBe(0);
     });
   });
 });

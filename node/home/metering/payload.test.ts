@@ -100,8 +100,10 @@ describe('the payload', () => {
   });
 
   it('of any bytes yields values or an error reason, never an exception', () => {
+    // The unit 'binary' spends a second on building tables.
+    const unit = fc.nat(0x10ffff).map((point) => String.fromCodePoint(point));
     fc.assert(
-      fc.property(fc.oneof(fc.json(), fc.string(), fc.string({ unit: 'binary' })), (text) => {
+      fc.property(fc.oneof(fc.json(), fc.string(), fc.string({ unit })), (text) => {
         const result = read(text);
         expect('figures' in result || typeof result.refused === 'string').toBe(true);
       }),

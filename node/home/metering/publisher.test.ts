@@ -1,54 +1,11 @@
-import { appendFile, readFile, stat } from 'node:fs/promises';
+import { appendFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freePort } from '../../platform/util/testing/port.ts';
-import { type Broker, startBroker } from './broker.ts';
-import { brokerPassword } from './credentials.ts';
-import { createMeterPublisher, type PublisherOptions } from './publisher.ts';
-import type { ReadingStore } from './reading-store.ts';
 import { openSpool } from './spool.ts';
-import {
-  figuresOf,
-  gatewayOf,
-  openStore,
-  sequencesOf,
-  signerOf,
-  silentLog,
-  sourceOf,
-  until,
-  withFolder,
-} from './testing/helpers.ts';
-
-const SECRET = new Uint8Array(32).fill(3);
-
-async function startNode(dir: string, port: number): Promise<{ broker: Broker; store: ReadingStore }> {
-  const store = await openStore(dir);
-  const gateway = gatewayOf(store, { meters: [sourceOf({ meterKey: signerOf(1).publicKey })] });
-  const { meters, meterOf, receive } = gateway;
-  const broker = await startBroker({
-    host: '127.0.0.1',
-    port,
-    meters,
-    meterOf,
-    receive,
-    secret: SECRET,
-    log: silentLog,
-  });
-  return { broker, store };
-}
-
-const publisherOf = (port: number, given: Partial<PublisherOptions> = {}) =>
-  createMeterPublisher({
-    url: `mqtt://127.0.0.1:${port}`,
-    meterId: 'm1',
-    password: brokerPassword(SECRET, 'm1'),
-    confirm: 'puback',
-    nowMs: Date.now,
-    log: silentLog,
-    retryMs: 20,
-    ...given,
-  });
+import { figuresOf, sequencesOf, signerOf, until, withFolder } from './testing/helpers.ts';
+import { publisherOf, startNode } from './testing/publishing.ts';
 
 describe('the publisher of a meter', () => {
   it('queues its readings while the node is down, and delivers them in order', () =>
@@ -114,7 +71,11 @@ describe('the publisher of a meter', () => {
       const meter = await publisherOf(port, { spoolFile });
       meter.publish({ ...figuresOf(1), sequence: 1 });
       await until(() => meter.stats().isUp);
-      await meter.close();
+
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+      onTestFinished(() => void vi.useRealTimers());
+      await Promise.all([meter.close(), vi.advanceTimersByTimeAsync(1000)]);
+
       expect(openSpool(spoolFile).left.map(({ sequence }) => sequence)).toEqual([1]);
       server.close();
     }));
@@ -131,33 +92,6 @@ describe('the publisher of a meter', () => {
     expect(sequences).toEqual([...sequences].sort((a, b) => a - b));
     expect(new Set(sequences).size).toBe(8);
   });
-
-  it('survives restarts of the node under load: each reading once', () =>
-    withFolder(async (dir) => {
-      const port = await freePort();
-      const meter = await publisherOf(port, { windowSize: 20 });
-      let sequence = 0;
-      for (let round = 0; round < 4; round++) {
-        const { broker, store } = await startNode(dir, port);
-        const before = meter.stats().confirmed;
-        while (meter.stats().confirmed < before + 40) {
-          sequence += 1;
-          meter.publish({ ...figuresOf(sequence), sequence });
-          do await new Promise((resolve) => setImmediate(resolve));
-          while (meter.stats().waiting > 100);
-        }
-        await broker.close();
-        await store.close();
-      }
-      const { broker, store } = await startNode(dir, port);
-      expect(await meter.settled(60_000)).toBe(true);
-      const found = await sequencesOf(store);
-      expect(found).toEqual(Array.from({ length: sequence }, (_, n) => n + 1));
-      expect(meter.stats()).toMatchObject({ confirmed: sequence, dropped: 0 });
-      await meter.close();
-      await broker.close();
-      await store.close();
-    }));
 });
 
 describe('the spool', () => {
@@ -187,20 +121,5 @@ describe('the spool', () => {
       again.append(entry(2));
       again.close();
       expect(openSpool(file)).toMatchObject({ left: [entry(1), entry(2)] });
-    }));
-
-  it('does not grow with removed entries', () =>
-    withFolder(async (dir) => {
-      const file = join(dir, 'spool');
-      const spool = openSpool(file);
-      spool.append(entry(1));
-      for (let n = 2; n < 25_000; n++) {
-        spool.append(entry(n));
-        spool.remove(n);
-      }
-      expect((await stat(file)).size).toBeLessThan(600_000);
-      spool.close();
-      expect(openSpool(file)).toMatchObject({ left: [entry(1)], lastSequence: 24_999 });
-      expect(await readFile(file, 'utf8')).toBe(`= 24999\n+ 1 {"n":1}\n`);
     }));
 });

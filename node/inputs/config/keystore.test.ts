@@ -1,38 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { fromHex, toHex } from '../../platform/util/bytes.ts';
 import { decryptSecret, encryptSecret, Keystore, passwordBytes } from './keystore.ts';
-
-/** Test cases of ERC-2335: password, secret, salt and iv are the same in both. */
-const PASSWORD = '𝔱𝔢𝔰𝔱𝔭𝔞𝔰𝔰𝔴𝔬𝔯𝔡🔑';
-const SECRET = '000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f';
-const salt = 'd4e56740f876aef8c010b86a40d5f56745a118d0906a34e69aec8c0db1cb8fa3';
-const iv = '264daa3f303d7259501c93d997d84fe6';
-const VECTORS = [
-  {
-    kdf: 'scrypt',
-    checksum: 'd2217fe5f3e9a1e34581ef8a78f7c9928e436d36dacc5e846690a5581e8ea484',
-    cipher: '06ae90d55fe0a6e9c5c3bc5b170827b2e5cce3929ed3f116c2811e6366dfe20f',
-  },
-  {
-    kdf: 'pbkdf2',
-    checksum: '8a9f5d9912ed7e75ea794bc5a89bca5f193721d30868ade6f73043c6ea6febf1',
-    cipher: 'cee03fde2af33149775b7223e7845e4fb2c8ae1792e5f99fe9ecf474cc8c16ad',
-  },
-] as const;
-
-const options = { description: 'a test', publicKey: 'aa' };
+import { iv, options, PASSWORD, SECRET, salt } from './testing/keystore-inputs.ts';
 
 describe('a keystore', () => {
-  it.each(VECTORS)(
-    'produces the published bytes with $kdf, and recovers the secret',
-    ({ kdf, checksum, cipher }) => {
-      const keystore = encryptSecret(fromHex(SECRET)!, PASSWORD, { ...options, kdf, salt, iv });
-      expect(keystore.crypto.checksum.message).toBe(checksum);
-      expect(keystore.crypto.cipher.message).toBe(cipher);
-      expect(Keystore.parse(JSON.parse(JSON.stringify(keystore)))).toEqual(keystore);
-    },
-  );
-
   it('strips control characters from a password, and encodes it as UTF-8', () => {
     expect(toHex(passwordBytes(PASSWORD))).toBe('7465737470617373776f7264f09f9491');
     expect(toHex(passwordBytes('a b\u0000\u001f\u007f\u0080\u009f\u00a0c\r\n'))).toBe('6120622063');

@@ -2,36 +2,23 @@
 import { describe, expect, it } from 'vitest';
 import { encodeConflicts } from '../../chain/consensus/conflicts.ts';
 import { finalityOf } from '../../chain/consensus/finality.ts';
-import { ancestorAt, type HeaderNode, markArchived } from '../../chain/consensus/header-chain.ts';
+import { ancestorAt, markArchived } from '../../chain/consensus/header-chain.ts';
 import { signHeader } from '../../chain/consensus/testing/helpers.ts';
 import type { Chain } from '../../chain/core/chain.ts';
 import { declareConflicts } from '../../chain/core/own-conflicts.ts';
 import { encode } from '../../chain/protocol/codec.ts';
 import { checkProofText } from '../../chain/protocol/proof-check.ts';
-import type { FinalityProof } from '../../chain/protocol/proof-file.ts';
 import { Miners } from '../../chain/protocol/types.ts';
 import { proveFinality } from '../../daemon/store/chain/finality-proofs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { finalityLines, missingFinalityLines } from './finality-notes.ts';
-import { createSignedChain, span } from './testing/signed-chain.ts';
+import { chainOf } from './testing/header-chain.ts';
+import { span } from './testing/signed-chain.ts';
 import { requireFinal, requireProof } from './verify.ts';
 
 const upTo = (count: number) => Array.from({ length: count }, (_, i) => i);
 const TEN = upTo(10);
 const REFUSED = { ok: false, check: 'finality' };
-
-function chainOf(version: number, depth?: number) {
-  const chain = createSignedChain(version, depth);
-  const check = (node: HeaderNode, proof?: FinalityProof, checkpoints?: string[]) =>
-    checkProofText(chain.fileOf(node, proof), chain.proofRules(checkpoints));
-  return {
-    ...chain,
-    check,
-    forge: (node: HeaderNode, nodes: HeaderNode[]) => check(node, chain.evidence(nodes)),
-    prove: (node: HeaderNode, tip: HeaderNode) =>
-      proveFinality(chain.rules.genesis, node, tip) as FinalityProof,
-  };
-}
 
 describe.each([5, 6])('on protocol %i', (version) => {
   const { genesisNode, rules, extend, grow, check, forge, prove, evidence, fileOf, proofRules } =
@@ -234,32 +221,6 @@ describe('across miner changes', () => {
       expect(check(node, proof, [checkpoint.idHex])).toMatchObject({ final: true, untrustedCheckpoints: [] });
     }
     expect(forge(before, span(before, last))).toMatchObject({ final: true });
-  });
-
-  it('agrees with a full node on the first header at which each block is final', () => {
-    const { finalHeight, minerSchedule } = finalityOf(rules.genesis);
-    const changes = { 10: { add: 10 }, 12: { add: 11 }, 90: { remove: 2 }, 150: { remove: 4, add: 2 } };
-    let last = genesisNode;
-    for (let height = 1, seed = 7; height <= 220; height++) {
-      seed = (seed * 48_271) % 2_147_483_647;
-      const { miners } = minerSchedule(last).inForce;
-      const author = miners[seed % miners.length]!.member;
-      const against = seed % 7 === 0 ? [{ after: height - 6, upTo: height - 2 }] : [];
-      last = changes[height]
-        ? change(last, author, changes[height])
-        : extend(last, author, { conflicts: encodeConflicts(height, against) });
-    }
-    expect(minerSchedule(last).inForce).toBe(minerSchedule(last).decreed);
-    const unsigned = { ...chainOf(6).proofRules(), verifier: { verify: () => true } };
-    const isShown = (node: HeaderNode, proof: FinalityProof) =>
-      unsigned.checkFinality(proof, rules.genesisRoot, unsigned).finalIds.has(node.idHex);
-    expect(finalHeight(last)).toBeGreaterThan(160);
-    for (let height = 1; height <= finalHeight(last); height += 3) {
-      const node = ancestorAt(last, height)!;
-      const proof = prove(node, last);
-      const cut = { ...proof, headers: proof.headers.slice(0, -1) };
-      expect([height, isShown(node, proof), isShown(node, cut)]).toEqual([height, true, false]);
-    }
   });
 
   it('reports why a node has no proof', () => {

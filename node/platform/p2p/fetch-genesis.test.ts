@@ -1,5 +1,6 @@
 import { createServer, type Server } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import type { Libp2p } from '@libp2p/interface';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { fetchGenesis } from './fetch-genesis.ts';
 import { GENESIS_PROTOCOL_ID, MAX_GENESIS_BYTES } from './genesis-protocol.ts';
 import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
@@ -8,8 +9,21 @@ const cluster = createTestCluster();
 const servers: Server[] = [];
 afterEach(async () => {
   for (const server of servers.splice(0)) server.close();
+  vi.restoreAllMocks();
   await cluster.stopAll();
 });
+
+/** Asks a peer that never answers. The request's deadline passes as soon as the peer has been asked. */
+async function fetchUnanswered(peer: Libp2p, onAsked = () => {}) {
+  const timeoutMs = 100_001;
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  await peer.handle(GENESIS_PROTOCOL_ID, () => {
+    onAsked();
+    const [expire] = timers.mock.calls.findLast(([, ms]) => ms === timeoutMs)!;
+    expire();
+  });
+  return fetchGenesis(peer.getMultiaddrs()[0]!.toString(), { timeoutMs });
+}
 
 describe("fetching a peer's genesis", () => {
   it('serves a client without a chain, which does not become a peer', async () => {
@@ -67,7 +81,7 @@ describe("fetching a peer's genesis", () => {
       [`/ip4/127.0.0.1/tcp/${port}`, 'JOIN_NOT_WATTMESH'],
     ] as const;
     for (const [address, code] of failures) {
-      await expect(fetchGenesis(address, { timeoutMs: 10_000 })).rejects.toMatchObject({ code });
+      await expect(fetchGenesis(address)).rejects.toMatchObject({ code });
     }
   });
 
@@ -85,8 +99,7 @@ describe("fetching a peer's genesis", () => {
     const address = peer.getMultiaddrs()[0]!.toString();
     await peer.unhandle('/ipfs/id/1.0.0');
     await expect(fetchGenesis(address)).rejects.toMatchObject({ code: 'JOIN_NOT_WATTMESH' });
-    await peer.handle(GENESIS_PROTOCOL_ID, () => {});
-    await expect(fetchGenesis(address, { timeoutMs: 1000 })).rejects.toMatchObject({
+    await expect(fetchUnanswered(peer)).rejects.toMatchObject({
       code: 'JOIN_NO_ANSWER',
       message: expect.stringContaining('timed out'),
     });
@@ -95,14 +108,12 @@ describe("fetching a peer's genesis", () => {
   it('fails if the peer never responds', async () => {
     const node = await cluster.node();
     const { peer } = await cluster.raw(node);
-    let asked = 0;
-    await peer.handle(GENESIS_PROTOCOL_ID, () => {
-      asked++;
+    const onAsked = vi.fn();
+    await expect(fetchUnanswered(peer, onAsked)).rejects.toMatchObject({
+      code: 'JOIN_NO_ANSWER',
+      message: expect.stringContaining('timed out'),
     });
-    await expect(
-      fetchGenesis(peer.getMultiaddrs()[0]!.toString(), { timeoutMs: 1000 }),
-    ).rejects.toMatchObject({ code: 'JOIN_NO_ANSWER', message: expect.stringContaining('timed out') });
-    expect(asked).toBe(1);
+    expect(onAsked).toHaveBeenCalledOnce();
     await until('the chain goes on', () => node.upPeers().length === 1);
   });
 });

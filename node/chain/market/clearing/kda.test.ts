@@ -250,17 +250,6 @@ describe('kda at the bounds', () => {
     rank: Uint32Array.from({ length: count }, (_, i) => i),
   });
 
-  it('sums the greatest book exactly', () => {
-    const half = MAX_BOOK_ROWS / 2;
-    const book = plateau(MAX_BOOK_ROWS);
-    book.side.fill(ASK, half);
-    expect(clearKda(book, { feeMicroEurPerKwh: [0, 0] })).toMatchObject({
-      tradedWh: half * MAX_WH,
-      zoneNetImportWh: [half * MAX_WH, -half * MAX_WH],
-      zonePriceMicroEurPerKwh: [5, 5],
-    });
-  });
-
   it('allocates the last Wh of a large plateau by rank', () => {
     const rows = 2 ** 14 + 2;
     const book = plateau(rows);

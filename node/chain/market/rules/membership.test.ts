@@ -1,78 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { AGGREGATOR, FUND, TREASURY } from '../../protocol/accounts.ts';
 import { createBody, decode, encode } from '../../protocol/codec.ts';
-import {
-  buildAmendment,
-  NEVER,
-  POSTING_KINDS,
-  type Posting,
-  type PostingKind,
-} from '../../protocol/membership.ts';
+import { buildAmendment, NEVER } from '../../protocol/membership.ts';
 import { Receipts } from '../../protocol/receipts.ts';
-import type { TransactionBody } from '../../protocol/types.ts';
 import { postedNanoEur } from '../postings.ts';
-import {
-  balanceOf,
-  bid,
-  createTestGenesis,
-  createTestMarket,
-  decree,
-  EUR,
-  reading,
-  register,
-  testSigner,
-} from '../testing/helpers.ts';
-
-type Change = Parameters<typeof buildAmendment>[1];
-
-function entry(kind: PostingKind, account: number, euros: number, reference: number, untilStep = 0): Posting {
-  const period = { fromStep: 0, untilStep, importWh: 0, exportWh: 0 };
-  return {
-    kind: POSTING_KINDS.indexOf(kind),
-    account,
-    amountNanoEur: BigInt(euros) * EUR,
-    reference: BigInt(reference),
-    ...period,
-  };
-}
-
-function community(version = 6, members = 3) {
-  const market = createTestMarket({
-    ...createTestGenesis({ version, members, miners: 1 }),
-    grantNanoEur: 0n,
-  });
-  const receipts: Receipts[] = [];
-  let now = 0;
-  const send = (...bodies: TransactionBody[]) => {
-    const block = market.block(market.startMs(now), bodies);
-    receipts.push(block.receipts);
-    return block.violations.at(-1)?.code ?? null;
-  };
-  const place = () => ({ step: now + 1, sequence: market.state().market().adminSequence });
-  return {
-    state: market.state,
-    receipts,
-    send,
-    place,
-    balance: (account: number) => balanceOf(market.state(), account),
-    at(step: number, ...bodies: TransactionBody[]) {
-      now = step;
-      return send(...bodies);
-    },
-    post: (...entries: Posting[]) => send(decree('post', place(), { entries })),
-    amend: (member: number, change: Change) => send(decree('amend', place(), buildAmendment(member, change))),
-    declare: (account: number, change: Change, member = account) =>
-      send(
-        createBody({
-          kind: 'declare',
-          step: now + 1,
-          account,
-          sequence: 0,
-          payload: buildAmendment(member, change),
-        }),
-      ),
-  };
-}
+import { bid, decree, EUR, reading } from '../testing/helpers.ts';
+import { community, entry } from './testing/membership-market.ts';
 
 describe('postings', () => {
   it('free up credit atomically, once per reference', () => {
@@ -204,22 +137,4 @@ it('a day ends correctly with no members left to bill', () => {
   for (const member of [1, 2]) chain.declare(member, { leaveStep: 0 });
   for (let step = 0; step < 25; step++) chain.at(step + 1, reading(step, 0, 0));
   expect(chain.receipts.at(-1)).toMatchObject({ settlements: [], predictionInputs: [{ issuedStep: 23 }] });
-});
-
-it('sixty months of payments, corrections and turnover among 30 members reach no bound', () => {
-  const chain = community(6, 30);
-  for (let month = 0; month < 60; month++) {
-    chain.at((month + 1) * 2922);
-    const member = { ...chain.state().member(month), key: testSigner(`joiner ${month}`).publicKey };
-    chain.send(register(chain.place().step, member));
-    const admission = { registration: chain.state().registrations()[0]!.id, creditLimitNanoEur: EUR };
-    const entries = Array.from({ length: 60 }, (_, i) =>
-      entry(i < 30 ? 'payment' : 'correction-debit', month + (i % 30), 80, 1 + 60 * month + i, 1),
-    );
-    expect(chain.send(decree('admitWithLimit', chain.place(), admission))).toBeNull();
-    expect(chain.post(...entries)).toBeNull();
-    expect(chain.declare(month, { leaveStep: 0 })).toBeNull();
-  }
-  expect(chain.state().member(89).creditLimitNanoEur).toBe(EUR);
-  expect(chain.post(entry('payment', 0, 80, 1))).toBe('POSTING_DUPLICATE');
 });

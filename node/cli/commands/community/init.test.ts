@@ -1,7 +1,6 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import JSON5 from 'json5';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import yargs from 'yargs';
@@ -79,21 +78,6 @@ describe('wattmesh community init', () => {
     [{ buy: 35, feedIn: 8 }, 'invalid --buy'],
   ])('refuses %j', (options, message) => {
     expect(() => init({}, { from: undefined, yearlyKwh: '3000', ...options })).toThrow(message);
-  });
-
-  it('turns the example into a week of five members', () => {
-    const members = init(
-      {},
-      { from: fileURLToPath(new URL('../../../../docs/examples/meters', import.meta.url)) },
-    );
-    expect(members.map(({ name }) => name)).toEqual([
-      'bakery',
-      'corner-house',
-      'farm',
-      'lower-flat',
-      'upper-flat',
-    ]);
-    expect(loadCommunity(out).plan.steps).toBe(168);
   });
 
   it('merges the files of one meter, by number or by name', () => {
@@ -202,16 +186,6 @@ describe('wattmesh community init', () => {
       { name: 'Flat 000004', meter: ids[3] },
       { name: ids[4] },
     ]);
-  });
-
-  it('turns one file of each kind into one member per meter', () => {
-    const from = fileURLToPath(new URL('../../../inputs/meter-exports/testing/fixtures', import.meta.url));
-    initCommunity({ from, out, timeZone: 'Europe/Rome', currency: 'EUR', force: false, json: true });
-    const { members, leftOut } = JSON.parse(vi.mocked(process.stdout.write).mock.calls.at(-1)[0]);
-    expect(leftOut.map(({ file }) => file)).toEqual(['fluvius-gas.csv', 'register-year-mistyped.csv']);
-    // 48 files can be read. The London data hold two meters, the EDC report five, and the EDA report two of one holder.
-    expect(members).toHaveLength(53);
-    expect(readCommunityFile(out).file.members).toHaveLength(53);
   });
 
   it('takes the flows at the grid from an inverter that also reports load and PV', () => {

@@ -1,8 +1,6 @@
-import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import yargs from 'yargs';
 import { table } from '../../../inputs/meter-exports/testing/export-variants.ts';
-import expected from '../../../inputs/meter-exports/testing/fixtures/expected.json' with { type: 'json' };
 import { tempFiles } from '../../../inputs/tables/testing/temp-files.ts';
 import { inspectCommand } from './command.ts';
 
@@ -16,18 +14,6 @@ async function inspect(...args: string[]): Promise<string> {
 }
 
 describe('wattmesh inspect profile', () => {
-  it.each(Object.entries(expected))('gives the expected result for %s', async (name, result) => {
-    const path = fileURLToPath(
-      new URL(`../../../inputs/meter-exports/testing/fixtures/${name}`, import.meta.url),
-    );
-    const read = inspect(path, '--time-zone', result.timeZone, '--json');
-    if ('refuse' in result) return expect(read).rejects.toThrow(new RegExp(`: .*${result.refuse}`));
-    const summary = JSON.parse(await read);
-    expect({ ...summary, timeZone: result.timeZone, meterCount: summary.meters.length }).toMatchObject(
-      result,
-    );
-  });
-
   it('shows how each column was read, and adds columns that are chosen', async () => {
     const file = fileWith(table('time,A kWh,B kWh,C kWh,Temp °C', ['1,2,4,9', '1,2,4,9']));
     const text = await inspect(

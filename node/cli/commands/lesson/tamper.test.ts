@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { createTestChain, mineBlock, signTransaction } from '../../../chain/consensus/testing/helpers.ts';
 import { checkBundle } from '../../../chain/market/prediction/bundle.ts';
@@ -156,6 +156,8 @@ describe('a bundle', () => {
   });
 
   it('of another community is refused when the reader specifies its own', async () => {
+    const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
     const file = join(folder, 'bundle.json');
     writeFileSync(file, bundle);
     const { genesisRoot } = settled.chain.rules;

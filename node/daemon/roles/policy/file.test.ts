@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { NO_TARIFF } from '../../../chain/protocol/presets/seed-policy.ts';
 import { toChainTariff } from '../../../inputs/tariffs/convert.ts';
 import { bundleWorker } from '../member/testing/worker.ts';
@@ -17,6 +17,15 @@ afterAll(() => {
 });
 const member = 'p-0001';
 const VIEW = { step: 0, members: [{ id: member }] } as unknown as PolicyStep;
+
+// A busy machine must not make a policy time out.
+const { wait } = Atomics;
+beforeEach(() => {
+  const patient = vi
+    .spyOn(Atomics, 'wait')
+    .mockImplementation((array, index, value) => wait(array, index, value, 60_000));
+  return () => patient.mockRestore();
+});
 
 function load(source: string, seed = '1') {
   const path = join(dir, 'my policy.mjs');
@@ -42,7 +51,9 @@ it('names a missing function and the line of an exception', () => {
 
 it('restarts a policy that hangs', () => {
   const file = load('export default { decide({ step }) { while (step === 0); return {} } }');
+  vi.mocked(Atomics.wait).mockReturnValueOnce('timed-out');
   expect(() => file.decide(VIEW)).toThrow('timed out');
+  expect(vi.mocked(Atomics.wait).mock.lastCall![3]).toBe(2000);
   expect(file.decide({ ...VIEW, step: 1 })).toEqual({});
 });
 

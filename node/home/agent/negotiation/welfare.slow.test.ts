@@ -33,7 +33,7 @@ describe('welfare of 100 truthful prosumers over 10 seeds', () => {
     ['the public prices of six earlier steps', { pastSteps: 6 }],
     ['nothing but the tariff', { pastSteps: 0 }],
   ])(
-    'knowing %s',
+    'is near the optimum when they know %s',
     (_name, variant) => {
       const outcomes = runs(10, variant);
       expect(negotiated(outcomes)).toBeGreaterThanOrEqual(0.85);

@@ -1,12 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { createRng, deriveSeed, type Rng } from '../../../platform/util/rng.ts';
-import { summarise } from '../kpi/statistics.ts';
-import { welfareEfficiency } from '../kpi/welfare-kpis.ts';
-import type { Baseline } from './baseline.ts';
-import { optimum } from './optimum.ts';
+import { createRng, type Rng } from '../../../platform/util/rng.ts';
 import { randomBilateral } from './random-bilateral.ts';
+import { efficiency } from './testing/efficiency.ts';
 import { plainStep, truthfulTraders } from './testing/markets.ts';
-import { welfareNanoEur } from './welfare.ts';
 import { zeroIntelligence } from './zero-intelligence.ts';
 
 /** One buyer worth 200 and one seller at 100 with 10 Wh each, `fee` between them. */
@@ -18,19 +14,6 @@ const pair = (fee: number, values = [200, 100]) =>
     ],
     tariff: { feeMicroEurPerKwh: [fee, 0] },
   });
-
-/** Share of the optimum over seeded draws of truthful traders. */
-function efficiency(baseline: Baseline, traders: number, draws: number) {
-  const shares: number[] = [];
-  for (let draw = 0; draw < draws; draw++) {
-    const rng = createRng(deriveSeed(5n, `${traders}/${draw}`));
-    const step = truthfulTraders(traders, rng);
-    const best = welfareNanoEur(step, optimum(step, rng).trades);
-    const share = welfareEfficiency(welfareNanoEur(step, baseline(step, rng).trades), best);
-    if (share !== null) shares.push(share);
-  }
-  return summarise(shares);
-}
 
 describe('random bilateral trade', () => {
   it('meets halfway after the fee, the odd microEUR for the buyer', () => {
@@ -65,12 +48,6 @@ describe('random bilateral trade', () => {
     const once = randomBilateral(step, createRng(7n));
     expect(randomBilateral(step, createRng(7n))).toEqual(once);
     expect(randomBilateral(step, createRng(8n)).trades).not.toEqual(once.trades);
-  });
-
-  it('reaches about 0.74 of the optimum with 100 truthful traders', () => {
-    const { mean } = efficiency(randomBilateral, 100, 200);
-    expect(mean!).toBeGreaterThan(0.7);
-    expect(mean!).toBeLessThan(0.78);
   });
 
   it('refuses more than 2^24 meetings', () => {

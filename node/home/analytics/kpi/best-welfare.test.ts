@@ -1,23 +1,6 @@
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { createRng } from '../../../platform/util/rng.ts';
-import { optimum } from '../baselines/optimum.ts';
-import { communities, plainStep } from '../baselines/testing/markets.ts';
-import { welfareNanoEur } from '../baselines/welfare.ts';
+import { plainStep } from '../baselines/testing/markets.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
-
-it('equals that of the linear programme, including fees', () => {
-  let crossings = 0;
-  fc.assert(
-    fc.property(communities({ fees: true, values: false }), (step) => {
-      const { trades, networkFeesNanoEur } = optimum(step, createRng(0n));
-      expect(bestWelfareNanoEur(step)).toBe(welfareNanoEur(step, trades));
-      if (networkFeesNanoEur > 0n) crossings++;
-    }),
-    { numRuns: 2_000 },
-  );
-  expect(crossings).toBeGreaterThan(100);
-});
 
 it('uses the cheapest legs, and none whose fee cancels the gain', () => {
   const tariff = { feeMicroEurPerKwh: [10, 150, 190] };

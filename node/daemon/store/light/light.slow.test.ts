@@ -28,7 +28,7 @@ let fixture: Fixture;
 beforeAll(async () => {
   fixture = await createFixture(11);
   await fixture.run(120_000);
-}, 60_000);
+});
 
 function openLight(headers: LightCoreHeaders = { headers: [], finalHeight: 0 }): LightCore {
   const { document, members } = fixture.community;

@@ -66,7 +66,7 @@ it('frees the space of deleted records in a compaction, once the disk has room f
 
   hasSpace = true;
   timers.pop()!();
-  await expect.poll(store.skippedCompaction!, { timeout: 20_000 }).toBeNull();
+  await expect.poll(store.skippedCompaction!).toBeNull();
   expect(timers).toEqual([]);
   expect(diskBytes()).toBeLessThan(100_000);
   expect(await store.get(records[0]!.key)).toEqual(records[0]!.value);

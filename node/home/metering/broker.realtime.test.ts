@@ -1,0 +1,27 @@
+import { describe, expect, it } from 'vitest';
+import { brokerPassword } from './credentials.ts';
+import { createMeterPublisher } from './publisher.ts';
+import { figuresOf, sequencesOf, silentLog, until } from './testing/helpers.ts';
+import { SECRET, withBroker } from './testing/with-broker.ts';
+
+describe('the embedded broker', () => {
+  it('stores thousands of readings from a publisher, each once', async () => {
+    await withBroker(async ({ broker, store }) => {
+      const publisher = await createMeterPublisher({
+        url: broker.url,
+        meterId: 'm1',
+        password: brokerPassword(SECRET, 'm1'),
+        confirm: 'puback',
+        nowMs: Date.now,
+        log: silentLog,
+      });
+      for (let sequence = 1; sequence <= 3000; sequence++) publisher.publish(figuresOf(sequence));
+      expect(await publisher.settled(60_000)).toBe(true);
+      await until(() => store.latest('m1') !== null);
+      await publisher.close();
+      const sequences = await sequencesOf(store);
+      expect(sequences).toHaveLength(3000);
+      expect(store.counters().duplicate).toBe(0);
+    });
+  });
+});
