@@ -1,7 +1,12 @@
-import { configDefaults, defineConfig } from 'vitest/config';
+import { existsSync } from 'node:fs';
+import { posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { configDefaults, defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { createCpuReporter } from './scripts/testing/cpu-reporter.ts';
 import { createSkipReporter } from './scripts/testing/skip-reporter.ts';
 
+const fromRoot = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const withSuffix = (suffix: string) => [`{node,testnet,scripts}/**/*${suffix}.test.ts`];
 
 /** Run in a process of their own: they replace modules or globals, count the heap, or inspect ports. */
@@ -32,6 +37,7 @@ const COMPATIBILITY = ['testnet/compatibility/*.{e2e,long}.test.ts'];
 
 /** Files that start first, in this order: the longest ones, then the users of `sharedTestnet()`, the last of which stops it. */
 const ORDER = [
+  '/e2e/catch-up.test.ts',
   ...['reference/model', 'swarm/swarm'].map((name) => `/${name}.slow.test.ts`),
   ...['repair', 'join', 'members-only', 'warnings', 'negotiation', 'lessons'].map(
     (name) => `/${name}.long.test.ts`,
@@ -72,6 +78,21 @@ const SHARED_MODULES = {
   ],
 };
 
+/** Fast tests end before most optimising and collecting pays off. These V8 flags save about 8% of their CPU time. */
+const SHORT_RUN_FLAGS = [
+  '--initial-old-space-size=512',
+  '--no-flush-bytecode',
+  '--single-threaded-gc',
+  // Later versions lack this flag.
+  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : []),
+];
+
+/** The projects of `npm test`. The console writes straight to the standard streams, where stray output is noticed. */
+const FAST = {
+  setupFiles: ['scripts/testing/no-output.ts', 'scripts/testing/cpu-time.ts'],
+  disableConsoleIntercept: true,
+};
+
 /** Projects of different groups never run at the same time. */
 const serial = (groupOrder: number) => ({ ...PATIENT, maxWorkers: 1, sequence: { groupOrder } });
 
@@ -81,8 +102,10 @@ const PROJECTS = [
     include: withSuffix(''),
     exclude: [configDefaults.exclude, ISOLATED, SLOW, REAL_TIME, PROCESSES, TESTNETS, CHAOS].flat(),
     ...SHARED_MODULES,
+    ...FAST,
+    execArgv: [...SHARED_MODULES.execArgv, ...SHORT_RUN_FLAGS],
   },
-  { name: 'unit-isolated', include: ISOLATED, sequence: { groupOrder: 1 } },
+  { name: 'unit-isolated', include: ISOLATED, ...FAST },
   { name: 'slow', include: SLOW, exclude: SLOW_ISOLATED, ...SHARED_MODULES, ...LOW_PRIORITY },
   { name: 'slow-isolated', include: SLOW_ISOLATED, ...LOW_PRIORITY },
   {
@@ -111,12 +134,40 @@ const PROJECTS = [
   { name: 'chaos', include: CHAOS },
 ];
 
-const skipList = process.env.WATTMESH_SKIPPED;
+/** Our imports name their files in full. Vite's resolver would pass each of them to another thread. */
+const relativeImports: Plugin = {
+  name: 'relative-imports',
+  enforce: 'pre',
+  resolveId(source, importer) {
+    if (importer === undefined || !/^\..*\.ts$/.test(source)) return null;
+
+    const path = posix.join(posix.dirname(importer), source);
+    return existsSync(path) ? path : null;
+  },
+};
+
+/** Adds to the reporters that Vitest or the command line chose. */
+const summaries: Plugin = {
+  name: 'summaries',
+  configureVitest({ vitest, project }) {
+    // Every project inherits this plugin.
+    if (project !== vitest.projects[0]) return;
+
+    const { WATTMESH_SKIPPED: ciSkipList, WATTMESH_TEST_CPU: wantsCpu } = process.env;
+    vitest.config.reporters.push(createSkipReporter(vitest, ciSkipList));
+    if (wantsCpu || ciSkipList) vitest.config.reporters.push(createCpuReporter(vitest));
+  },
+};
 
 export default defineConfig({
+  plugins: [relativeImports, summaries],
   test: {
     maxWorkers: 2,
-    ...(skipList && { reporters: ['default', createSkipReporter(skipList)] }),
+    // Keeps transformed sources between runs, by their content.
+    experimental: { fsModuleCache: true, fsModuleCachePath: fromRoot('node_modules/.vite/modules') },
+    // As in the bundles. yargs lays out help for every command that it runs, which took up to half of a command's test.
+    alias: { 'string-width': fromRoot('node/cli/help-width.ts') },
+    server: { deps: { inline: [/node_modules\/(yargs\/(index|lib)|cliui\/index|wrap-ansi\/)/] } },
     sequence: { sequencer: InOrder },
     projects: PROJECTS.map((test) => ({ extends: true, test })),
     coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },
