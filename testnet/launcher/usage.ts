@@ -5,6 +5,7 @@ import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { RoleUsage, Usage } from '../../node/outputs/reports/chain/summary.ts';
 import type { Traffic } from '../../node/platform/p2p/interface.ts';
+import { sum } from '../../node/platform/util/sums.ts';
 import { runningMeters } from './meters.ts';
 import { nodeCall } from './observe.ts';
 import { birthOf } from './processes.ts';
@@ -100,8 +101,6 @@ export async function readCounters(
 
 /** The increase of a counter; a lower value means that it was reset. */
 const grown = (before: number, after: number): number => (after >= before ? after - before : after);
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** Usage per role between two samples; omits roles without processes. */
 export function usageBetween(groups: readonly RoleGroup[], before: Counters, after: Counters): Usage {

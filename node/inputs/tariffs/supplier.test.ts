@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { toChainTariff } from './convert.ts';
 import { offChainKeyOf, tariffSchema } from './schema.ts';
-import { priceBill, supplierTermsOf } from './supplier.ts';
+import { createSupplierBill, type SupplierTerms, supplierTermsOf } from './supplier.ts';
 
 const termsOf = (tariff: object, start: string, stepNominalMs = HOUR_MS) =>
   supplierTermsOf(
@@ -10,6 +10,17 @@ const termsOf = (tariff: object, start: string, stepNominalMs = HOUR_MS) =>
     { params: { calendarStartMs: Date.parse(start), stepNominalMs } },
   );
 const WINTER = { buyPerKwh: 0.2, bands: [{ months: 'nov-mar', buyPerKwh: 0.4 }] };
+
+function priceBill(
+  terms: SupplierTerms,
+  flows: { netWh: ArrayLike<number>; sharedWh?: ArrayLike<number>; wholesale?: ArrayLike<number> },
+) {
+  const bill = createSupplierBill(terms);
+  for (let step = 0; step < flows.netWh.length; step++) {
+    bill.add(step, flows.wholesale?.[step] ?? 0, flows.netWh[step]!, flows.sharedWh?.[step]);
+  }
+  return bill.result();
+}
 
 describe("a supplier's bill", () => {
   it('prices what is not shared', () => {

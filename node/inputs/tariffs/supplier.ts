@@ -132,8 +132,8 @@ function chargesOf(terms: SupplierTerms, month: BillingMonth, steps: number, pea
 }
 
 /**
- * `priceBill`, one step at a time, in ascending order. `netWh` is the meter's import minus export, and `sharedWh` the
- * magnitude of its part that the community allocated. Sharing does not lower the peak, which is measured at the meter.
+ * The supplier's bill, with steps added in ascending order. `netWh` is the meter's import minus export, and `sharedWh`
+ * the magnitude of its part that the community allocated. Sharing does not lower the peak, which is measured at the meter.
  */
 export function createSupplierBill(terms: SupplierTerms) {
   const closed = { standing: 0n, peak: 0n };
@@ -165,16 +165,4 @@ export function createSupplierBill(terms: SupplierTerms) {
       return { energyNanoEur, standingNanoEur: standing, peakNanoEur: peak, totalNanoEur };
     },
   };
-}
-
-/** The supplier's bill from step 0 on. Without `sharedWh` this is the stand-alone cost. */
-export function priceBill(
-  terms: SupplierTerms,
-  flows: { netWh: ArrayLike<number>; sharedWh?: ArrayLike<number>; wholesale?: ArrayLike<number> },
-): SupplierBill {
-  const bill = createSupplierBill(terms);
-  for (let step = 0; step < flows.netWh.length; step++) {
-    bill.add(step, flows.wholesale?.[step] ?? 0, flows.netWh[step]!, flows.sharedWh?.[step]);
-  }
-  return bill.result();
 }

@@ -25,8 +25,7 @@ export interface WorkerJob {
 export type ToWorker =
   | { readonly type: 'job'; readonly job: WorkerJob }
   | { readonly type: 'cancel' }
-  | { readonly type: 'pace'; readonly pace: Pace }
-  | { readonly type: 'rate'; readonly hashesPerSecond: number | null };
+  | { readonly type: 'pace'; readonly pace: Pace };
 
 export interface FoundMessage {
   readonly type: 'found';

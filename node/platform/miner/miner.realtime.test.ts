@@ -91,12 +91,6 @@ describe('miner', () => {
       (hashesPerSecond * (performance.now() - startMs + MAX_SLICE_MS)) / 1000;
     const total = miner.stats().hashesTotal;
     expect(total).toBeLessThanOrEqual(allowance(20_000));
-
-    miner.setHashesPerSecond(200_000);
-    expect(miner.stats().declaredHashesPerSecond).toBe(200_000);
-    // More than the old cap would ever have allowed by then.
-    await vi.waitFor(() => expect(miner.stats().hashesTotal).toBeGreaterThan(2 * allowance(20_000)), WAIT);
-    expect(miner.stats().hashesTotal).toBeLessThanOrEqual(total + allowance(200_000));
   });
 
   it('never reports a job that was replaced or cancelled', async () => {
@@ -266,8 +260,6 @@ describe('miner', () => {
 
   it.each([0, -1, Number.NaN, Infinity])('refuses a hash rate of %s', (hashesPerSecond) => {
     expect(() => setup({ hashesPerSecond })).toThrow(expect.objectContaining({ code: 'MINER_INVALID_RATE' }));
-    const { miner } = setup();
-    expect(() => miner.setHashesPerSecond(hashesPerSecond)).toThrow();
   });
 
   it('refuses a target that is not a 256-bit number', () => {

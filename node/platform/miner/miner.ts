@@ -76,8 +76,6 @@ export interface Miner {
   /** Replaces the job immediately; the old one is never reported. Before `start`, the job is queued. */
   mine(job: MiningJob): void;
   cancel(): void;
-  /** Positive, or null for no cap; otherwise throws `MINER_INVALID_RATE`. */
-  setHashesPerSecond(hashesPerSecond: number | null): void;
   stats(): MinerStats;
 }
 
@@ -96,7 +94,6 @@ interface MinerState {
   readonly counter: SharedArrayBuffer;
   readonly meter: RateMeter;
   readonly supervisor: Supervisor;
-  rate: number | null;
   current: ActiveJob | null;
   generation: number;
   ready: { readonly hasher: HasherName; readonly passedOver: readonly string[] } | null;
@@ -111,7 +108,7 @@ export function createMiner(options: MinerOptions): Miner {
     workerUrl: options.workerUrl,
     settings: () => ({
       hasher: options.hasher ?? null,
-      hashesPerSecond: state.rate,
+      hashesPerSecond: options.hashesPerSecond,
       sliceMs: chooseSliceMs(options.spacingMs),
       pace: chainClock.pace(),
       counter,
@@ -124,7 +121,6 @@ export function createMiner(options: MinerOptions): Miner {
     counter,
     meter: createRateMeter(RATE_WINDOW_MS),
     supervisor,
-    rate: options.hashesPerSecond,
     current: null,
     generation: 0,
     ready: null,
@@ -144,11 +140,6 @@ export function createMiner(options: MinerOptions): Miner {
       postJob(state);
     },
     cancel: () => cancel(state),
-    setHashesPerSecond(hashesPerSecond) {
-      assertRate(hashesPerSecond);
-      state.rate = hashesPerSecond;
-      supervisor.post({ type: 'rate', hashesPerSecond });
-    },
     stats: () => stats(state),
   };
 }
@@ -205,7 +196,6 @@ function postJob({ current, options, supervisor }: MinerState): void {
 function receive(state: MinerState, message: FromWorker): void {
   if (message.type === 'ready') {
     state.ready = message;
-    state.supervisor.post({ type: 'rate', hashesPerSecond: state.rate });
     postJob(state);
   } else if (state.current !== null && message.generation === state.current.generation) {
     settle(state, state.current, message);
@@ -233,7 +223,7 @@ function stats(state: MinerState): MinerStats {
     running,
     hashesTotal: total,
     hashesPerSecond: running ? state.meter.perSecond(chainClock.monoMs(), total) : 0,
-    declaredHashesPerSecond: state.rate,
+    declaredHashesPerSecond: state.options.hashesPerSecond,
     hasher: state.ready?.hasher ?? null,
     hashersPassedOver: state.ready?.passedOver ?? [],
   };

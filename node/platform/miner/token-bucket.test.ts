@@ -71,18 +71,4 @@ describe('token bucket', () => {
     expect(bucket.available(0)).toBe(Infinity);
     expect(bucket.waitMs(0)).toBe(0);
   });
-
-  it('applies a rate change from that moment on', () => {
-    const bucket = createTokenBucket(1000, 0);
-    bucket.setRate(2000, 10);
-    expect(bucket.available(10)).toBe(10);
-    expect(bucket.available(20)).toBe(30);
-    bucket.setRate(100, 20);
-    expect(bucket.available(20)).toBe((100 * MAX_SLICE_MS) / 1000);
-    bucket.setRate(null, 20);
-    expect(bucket.available(20)).toBe(Infinity);
-    bucket.setRate(1000, 30);
-    expect(bucket.available(30)).toBe(0);
-    expect(bucket.available(31)).toBe(1);
-  });
 });

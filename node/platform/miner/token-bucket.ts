@@ -16,8 +16,6 @@ export interface TokenBucket {
   spend(hashes: number): void;
   /** Milliseconds until a regular slice is allowed (at least one hash); 0 when it is allowed already. */
   waitMs(nowMs: number): number;
-  /** Changes the cap. The accumulated allowance is kept, up to the new capacity. */
-  setRate(hashesPerSecond: number | null, nowMs: number): void;
 }
 
 /**
@@ -32,33 +30,28 @@ export function createTokenBucket(
 ): TokenBucket {
   const capacity = (perSecond: number) =>
     Math.max(1, (perSecond * Math.max(MAX_SLICE_MS, 3 * sliceMs)) / 1000);
-  let rate = hashesPerSecond;
   let tokens = 0;
   let lastMs = startMs;
 
   const refill = (nowMs: number): void => {
     if (nowMs <= lastMs) return;
-    if (rate !== null) tokens = Math.min(capacity(rate), tokens + (rate * (nowMs - lastMs)) / 1000);
+    if (hashesPerSecond !== null)
+      tokens = Math.min(capacity(hashesPerSecond), tokens + (hashesPerSecond * (nowMs - lastMs)) / 1000);
     lastMs = nowMs;
   };
   return {
     available(nowMs) {
       refill(nowMs);
-      return rate === null ? Infinity : Math.floor(tokens);
+      return hashesPerSecond === null ? Infinity : Math.floor(tokens);
     },
     spend(hashes) {
-      if (rate !== null) tokens -= hashes;
+      if (hashesPerSecond !== null) tokens -= hashes;
     },
     waitMs(nowMs) {
       refill(nowMs);
-      if (rate === null) return 0;
-      const slice = Math.max(1, (rate * sliceMs) / 1000);
-      return Math.max(0, ((slice - tokens) * 1000) / rate);
-    },
-    setRate(next, nowMs) {
-      refill(nowMs);
-      rate = next;
-      tokens = next === null ? 0 : Math.min(tokens, capacity(next));
+      if (hashesPerSecond === null) return 0;
+      const slice = Math.max(1, (hashesPerSecond * sliceMs) / 1000);
+      return Math.max(0, ((slice - tokens) * 1000) / hashesPerSecond);
     },
   };
 }

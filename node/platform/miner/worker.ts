@@ -45,15 +45,6 @@ function run(): void {
 
 port.on('message', (message: ToWorker) => {
   if (message.type === 'pace') return chainClock.follow(message.pace);
-  if (message.type === 'rate') {
-    bucket.setRate(message.hashesPerSecond, now());
-    // The pending wait was computed for the old rate.
-    if (cancelTimer !== null) {
-      cancelTimer();
-      run();
-    }
-    return;
-  }
   loop.setJob(message.type === 'job' ? message.job : null);
   if (immediate === null && cancelTimer === null) run();
 });

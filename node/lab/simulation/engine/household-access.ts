@@ -115,7 +115,6 @@ function minerOf({ machine, node }: { machine: Machine; node: HouseholdNode }, t
     stop: refuse,
     mine: refuse,
     cancel: refuse,
-    setHashesPerSecond: refuse,
     stats: () => ({
       running: true,
       hashesTotal: total(),
