@@ -1,6 +1,10 @@
 /** Price forecasts for evcc and Home Assistant. Advisory: nothing here affects consensus. */
 
-import { establishReportedValues, findFallbackValues } from '../../chain/market/observations.ts';
+import {
+  establishReportedValues,
+  findFallbackValues,
+  lastObserved,
+} from '../../chain/market/observations.ts';
 import { forecastReferences } from '../../chain/market/prediction/community.ts';
 import { scaled } from '../../chain/market/prediction/factors.ts';
 import { priorShareBps, sumRegisteredHomes } from '../../chain/market/prediction/homes.ts';
@@ -46,9 +50,14 @@ function predictedPrice(state: StateStore, step: number): number | null {
 
 /** The newest wholesale price; also known before the chain has settled a step. */
 export function openingWholesale(genesis: Genesis, state: StateStore): number {
-  const step = state.market().nextToClear;
+  const market = state.market();
+  const step = market.nextToClear;
   const reported = establishReportedValues(state, step).wholesaleMicroEurPerKwh;
-  return reported ?? findFallbackValues({ genesis, state }, step).wholesaleMicroEurPerKwh;
+  if (reported !== null) return reported;
+
+  // A light node lacks the previous day's prices, so the last observed one is the newest that it knows.
+  if (!('priceRows' in state)) return lastObserved(genesis.params, market, step).wholesaleMicroEurPerKwh;
+  return findFallbackValues({ genesis, state }, step).wholesaleMicroEurPerKwh;
 }
 
 /**

@@ -1,5 +1,5 @@
-/** A light node's overview, against a full node's. */
-import { beforeAll, describe, expect, it } from 'vitest';
+/** A light node's overview and tariff, against a full node's. */
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { createGenesisState } from '../../chain/consensus/genesis.ts';
 import { isProven } from '../../chain/core/light/proven-state.ts';
 import { createMemoryStore } from '../../platform/storage/testing/memory-store.ts';
@@ -12,6 +12,7 @@ const member = 'p-0003';
 
 describe.each(VERSIONS)('a light node on protocol %i', (version) => {
   let full: Fixture;
+  let own: Fixture['core']['chain'];
   let light: Pick<Fixture, 'call' | 'fail'>;
 
   beforeAll(async () => {
@@ -30,7 +31,7 @@ describe.each(VERSIONS)('a light node on protocol %i', (version) => {
     opened.store.index.enable();
 
     const ask = serving(full.access);
-    const own = opened.core.chain;
+    own = opened.core.chain;
     const isSynced = () => own.tip().idHex === chain.tip().idHex && isProven(own.execution(own.tip()).state);
     await syncTo(opened, Number.POSITIVE_INFINITY, async (...args) => (isSynced() ? null : ask(...args)));
 
@@ -43,6 +44,13 @@ describe.each(VERSIONS)('a light node on protocol %i', (version) => {
     const expected = await full.call('community_getOverview', { member });
     expect(expected.outcome.sharedWh).toBeGreaterThan(0);
     expect(await light.call('community_getOverview', { member })).toEqual({ ...expected, fundNanoEur: null });
+  });
+
+  it('gives the tariff of a step whose price is not reported yet', async () => {
+    for (const chain of [full.core.chain, own]) {
+      vi.spyOn(chain.execution(chain.tip()).state, 'observations').mockReturnValueOnce([]);
+    }
+    expect(await light.call('market_getTariff')).toEqual(await full.call('market_getTariff'));
   });
 
   it.each([{}, { member: 'p-0001' }])('refuses the overview of others: %j', async (params) => {
