@@ -35,6 +35,19 @@ describe('final settlement of a period', () => {
     expect(owedNanoEur(large!, 'community')).toBe(95n * CENT);
   });
 
+  it('separates the VAT in supplied energy and in the charges on shared energy', () => {
+    const sharing = { ...DEFAULT_SHARING, networkMicroEurPerKwh: 50_000, vatBps: 2000 };
+    const bands = [{ weekdays: 127, fromMinute: 0, untilMinute: 1440, energyMicroEurPerKwh: 240_000 }];
+    const tariff = { ...SEED_POLICY.tariff, bands, vatBps: 2500, sharing };
+
+    // 2 kWh are charged 5 cents plus 20%; 1 kWh is bought for 24 cents plus 25%.
+    expect(settlePeriod([stepOf([-2000, 3000], { tariff })])[1]).toMatchObject({
+      chargesNanoEur: 12n * CENT,
+      chargesVatNanoEur: 2n * CENT,
+      supplierVatNanoEur: 6n * CENT,
+    });
+  });
+
   it("bills the grid operator's allocation and keeps the key's beside it", () => {
     const readings = [
       { member: 0, importWh: 0, exportWh: 2000, allocation: { receivedWh: 0, suppliedWh: 800 } },
