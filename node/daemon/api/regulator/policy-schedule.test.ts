@@ -86,3 +86,15 @@ it.each([
   const replaced = apply({ current, entries: [] }, 9, withTariff(tariffOf({ buyPerKwh: 0.3 })));
   expect(at(apply(replaced, 5, withTariff(tariff)), 9).tariff.local.pricing).toBeUndefined();
 });
+
+it('gives a later tariff without local terms the currency of an earlier one, but not its feed-in rule', () => {
+  const context = { timeZone: 'UTC', currency: 'HUF', startMs: Date.parse('2027-04-01') };
+  const april = toChainTariff({ buyPerKwh: 2, feedInPerKwh: 1, feedInAtNegativePrices: false }, context);
+  const july = toChainTariff({ buyPerKwh: 3, feedInPerKwh: 1 }, context);
+  const withoutLocal = ({ sharing, local, ...tariff }) => tariff;
+  const old = { current: { ...current, tariff: withoutLocal(FLAT) }, entries: [] };
+
+  const schedule = apply(apply(old, 9, withTariff(withoutLocal(july))), 5, withTariff(april));
+
+  expect(at(schedule, 9).tariff).toEqual(july);
+});

@@ -29,7 +29,8 @@ function settingsOf(genesis: Grant, { tariff, ...policy }: Policy) {
     buyIndexBps: local?.buyIndexBps ?? 0,
     feedInIndexBps: local?.feedInIndexBps ?? 0,
     feedInFeeMicroEurPerKwh: local?.feedInFeeMicroEurPerKwh ?? 0,
-    pricing: local?.pricing ?? null,
+    currencyScale: local?.pricing?.currencyScale ?? null,
+    suspendsFeedIn: local?.pricing?.suspendsFeedIn ?? false,
     locale: local === undefined ? null : { currency: local.currency, calendar: local.calendar },
   };
 }
@@ -39,9 +40,9 @@ type Name = keyof Settings;
 function policyOf(settings: Settings, hasSharing: boolean): Policy {
   const { bands, networkMicroEurPerKwh, leviesMicroEurPerKwh, vatBps, ...withoutBands } = settings;
   const { feedInMicroEurPerKwh, sharedMicroEurPerKwh, ...withoutPrices } = withoutBands;
-  const { locale, pricing, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...withoutLocal } =
-    withoutPrices;
-  const { sharingNetwork, sharingLevies, sharingVat, ...withoutCharges } = withoutLocal;
+  const { locale, buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...withoutLocal } = withoutPrices;
+  const { currencyScale, suspendsFeedIn, ...withoutPricing } = withoutLocal;
+  const { sharingNetwork, sharingLevies, sharingVat, ...withoutCharges } = withoutPricing;
   const { key, sharesBps, lossProtection, fundReserveNanoEur, ...policy } = withoutCharges;
 
   const sharing = {
@@ -53,7 +54,9 @@ function policyOf(settings: Settings, hasSharing: boolean): Policy {
     lossProtection,
     fundReserveNanoEur,
   };
-  const terms = { buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...(pricing && { pricing }) };
+  const hasPricing = currencyScale !== null || suspendsFeedIn;
+  const pricing = { currencyScale: currencyScale ?? 1, suspendsFeedIn };
+  const terms = { buyIndexBps, feedInIndexBps, feedInFeeMicroEurPerKwh, ...(hasPricing && { pricing }) };
   const tariff = {
     bands,
     networkMicroEurPerKwh,
@@ -80,6 +83,7 @@ const TARIFF_PRICES: readonly Name[] = [
   'buyIndexBps',
   'feedInIndexBps',
   'feedInFeeMicroEurPerKwh',
+  'suspendsFeedIn',
 ];
 
 const isSame = (a: Settings, b: Settings, name: Name): boolean =>
@@ -95,7 +99,9 @@ const differences = (a: Settings, b: Settings): Name[] =>
 function statedBy(before: Settings, entry: Settings): Name[] {
   const names = differences(before, entry);
   if (!names.includes('bands')) return names;
-  return [...names, ...TARIFF_PRICES, ...(entry.locale === null ? [] : (['locale', 'pricing'] as const))];
+
+  const local: Name[] = entry.locale === null ? [] : ['locale', 'currencyScale'];
+  return [...names, ...TARIFF_PRICES, ...local];
 }
 
 /** Replacements for the later entries that would undo `change`. A setting lasts until an entry sets it again. */
