@@ -8,6 +8,5 @@ const daemon = loadBundle<typeof import('./daemon.ts')>(url, 'daemon');
 await daemon.exports.main();
 if (!process.exitCode) daemon.saveCache();
 
-// Optimising took almost a third of a sync's CPU time. The flags come last, because the cached code depends on them.
-setFlagsFromString('--max-inlined-bytecode-size-cumulative=100');
+// Parallel collection costs more CPU time in all. The flag comes last, because the cached code depends on V8's flags.
 setFlagsFromString('--no-parallel-scavenge');
