@@ -44,7 +44,7 @@ const MONTH_MODES = [
 const PAY_MODES = [
   'With --community: works from files, and writes to the books.',
   'Without it: works from a node, and writes to the chain.',
-  'A payment that is recorded in both counts twice.',
+  'A payment that is recorded in both can count twice.',
 ].join('\n');
 
 const PREVIEW_GROUPS = {
