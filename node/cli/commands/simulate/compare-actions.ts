@@ -27,6 +27,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import type { CompareArguments } from './compare-options.ts';
+import { reduceInlining } from './engine-flags.ts';
 import { loadSimulateInput } from './input.ts';
 
 const MOST_SEEDS = 10_000;
@@ -103,6 +104,8 @@ export async function compare(args: CompareArguments): Promise<void> {
   const choice = await choiceOf(args);
   const folder = makeOutFolder(args.out);
   await installHasher();
+  reduceInlining();
+
   let done = 0;
   const customPolicies: SchemePolicyReport[] = [];
   const comparison = await withInterrupt((signal) =>

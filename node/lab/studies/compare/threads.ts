@@ -18,6 +18,9 @@ export type SeedReply<T> = { results: T } | { error: ConstructorParameters<typeo
 const MIN_SEEDS_PER_THREAD = 3;
 const MAX_THREADS = 4;
 
+/** Three semi-spaces of 64 MB, so that a step's objects die young. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
+
 export function planThreads(seeds: number): SeedThreads {
   const threads = Math.min(availableParallelism(), MAX_THREADS, Math.floor(seeds / MIN_SEEDS_PER_THREAD));
   return { count: Math.max(0, threads - 1), workerUrl: new URL('./compare-worker.mjs', import.meta.url) };
@@ -49,7 +52,11 @@ export async function mapSeeds<T>(seeds: readonly string[], work: SeedWork<T>): 
   }
 
   async function runWorker(): Promise<void> {
-    const worker = new Worker(threads!.workerUrl, { workerData, execArgv: [] });
+    const worker = new Worker(threads!.workerUrl, {
+      workerData,
+      execArgv: [],
+      resourceLimits: RESOURCE_LIMITS,
+    });
     await takeSeeds(async (seed) => {
       worker.postMessage(seed);
       const [reply] = (await once(worker, 'message', { signal })) as [SeedReply<T>];
