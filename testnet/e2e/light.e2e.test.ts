@@ -1,5 +1,6 @@
 /** A miner and two households whose light nodes share a process, as real daemons. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findMethod, METHOD_NAMES } from '../../node/daemon/rpc/schema/methods.ts';
 import { startTestnet, type Testnet } from '../kit/index.ts';
 import { findTestnet, runningNodes } from '../launcher/state.ts';
 import { build, until } from '../testing/daemon.ts';
@@ -28,6 +29,19 @@ async function follows(name: string): Promise<boolean> {
   ]);
   return height > 1 && own.items[0]?.hash === items[0]!.hash;
 }
+
+/** Refusals that a full node in this testnet would give as well. */
+const ORDINARY_REFUSALS = {
+  chain_getCheckpoint: 'CHECKPOINT_UNAVAILABLE',
+  member_leave: 'TX_DUPLICATE',
+  member_recordMeter: 'METER_RECORD',
+  member_register: 'TX_DUPLICATE',
+  recovery_acceptFile: 'RECOVERY_CHAIN',
+  recovery_inspectFile: 'RECOVERY_CHAIN',
+  sub_subscribe: 'RPC_WEBSOCKET_ONLY',
+  sub_unsubscribe: 'RPC_WEBSOCKET_ONLY',
+  tx_submit: 'TX_MALFORMED',
+};
 
 describe('light nodes in one process', () => {
   it(
@@ -92,6 +106,49 @@ describe('light nodes in one process', () => {
         async () => (await callOf(first)('node_health', {})).ready,
       );
       expect(await callOf(first)('chain_verify', {})).toMatchObject({ ok: true });
+    },
+    LIMIT_MS,
+  );
+
+  it(
+    'answer every method that is declared for them',
+    async () => {
+      const call = callOf(LIGHT[1]!);
+      await untilChain(
+        fullNode(),
+        'a step is final',
+        async () => (await call('billing_getPeriod', {})).finalUntilStep > 0,
+      );
+
+      const { member } = await call('node_info', {});
+      const order = { side: 'buy', energyWh: 10, limitMicroEurPerKwh: 100_000 } as const;
+      const { id } = await call('market_submitOrder', order);
+      const ownParams = {
+        billing_getActivity: { member, fromStep: 0, untilStep: 1 },
+        chain_verify: {},
+        dev_setClockSkew: { skewMs: 0 },
+        dev_setLinks: { rules: [] },
+        lab_act: { verb: 'heal' },
+        market_getStep: {},
+        market_submitOrder: { ...order, energyWh: 20 },
+        tx_get: { id },
+        tx_getTimeline: { id },
+      };
+
+      // rpc.discover reads only the schema, and is slow in a process of low priority. The shutdown comes last.
+      const apart = ['rpc.discover', 'node_shutdown'];
+      const names = METHOD_NAMES.filter((name) => findMethod(name)!.light && !apart.includes(name));
+      const failures: string[] = [];
+      for (const name of [...names, 'node_shutdown']) {
+        const example = JSON.stringify(findMethod(name)!.example().params).replaceAll('p-0003', member!);
+        await call(name, ownParams[name] ?? JSON.parse(example)).catch(({ code, message }) => {
+          if (code === undefined || code !== ORDINARY_REFUSALS[name])
+            failures.push(`${name}: ${code}: ${message}`);
+        });
+      }
+
+      expect(names).toContain('community_getOverview');
+      expect(failures).toEqual([]);
     },
     LIMIT_MS,
   );
