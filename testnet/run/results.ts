@@ -40,7 +40,7 @@ import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import { awaitFinality, type FinalityEvidence, type FinalityWait } from '../checks/finality.ts';
 import { prepareEvidence } from '../checks/judge.ts';
-import { createPatientCalls, listSome, mapNodes } from '../checks/patient-call.ts';
+import { createPatientCalls, ignoreSilence, listSome, mapNodes } from '../checks/patient-call.ts';
 import { describeReadings } from '../checks/readings.ts';
 import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';
@@ -137,6 +137,15 @@ interface Ending {
 }
 
 export async function judge(run: FinishedRun, ending: Ending): Promise<Summary> {
+  const summary = await judgeOnce(run, ending).catch(ignoreSilence);
+  if (summary !== null) return summary;
+
+  // The evidence still counts that node as verified. New evidence names it, and the results come from another node.
+  run.output.line('A node stopped answering while the results were read.');
+  return judgeOnce(run, ending);
+}
+
+async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   const { testnet, addresses, preset, steps, output } = run;
   const { manifest } = testnet;
   const { finished, finality, usage, clockRate, wasLaunched, restartLimitMs } = ending;
