@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -62,6 +62,12 @@ describe('a growing file', () => {
     truncateSync(path);
     appendFileSync(path, 'new\n');
     expect(reader.read()).toEqual(['new']);
+  });
+
+  it('is not taken for empty when it cannot be opened', () => {
+    const path = join(dir, 'loop');
+    symlinkSync(path, path);
+    expect(() => createLineReader(path).read()).toThrow('ELOOP');
   });
 
   it('may be longer than one chunk', () => {

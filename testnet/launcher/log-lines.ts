@@ -99,8 +99,9 @@ export function createLineReader(path: string, maxBackBytes = Number.POSITIVE_IN
       let file: number;
       try {
         file = openSync(path, 'r');
-      } catch {
-        return [];
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+        throw error;
       }
 
       try {

@@ -67,8 +67,9 @@ function listDatabaseFiles(folder: string): { name: string; bytes: number }[] {
   let names: string[];
   try {
     names = readdirSync(folder);
-  } catch {
-    return [];
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw error;
   }
 
   return names

@@ -52,8 +52,9 @@ function loadPages(folder: string): Map<string, Page> {
   let names: string[];
   try {
     names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  } catch {
-    return pages;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return pages;
+    throw error;
   }
 
   for (const name of names) {
