@@ -31,6 +31,15 @@ it.each(['4', '2', '3.4', '3.00'])('refuses %s as the total of 3.216 kWh', (tota
   expect(() => read(`${csv('Import (kWh)', 0.134)}\nTotal,${total}`)).toThrow('is not the sum');
 });
 
+it('checks a total that follows the id of its meter', () => {
+  const rows = Array.from({ length: 24 }, (_, hour) => `M1,2025-04-07 ${hour}:00,0.5`);
+  const withFooter = (footer) => ['Meter,Time,Import (kWh)', ...rows, footer].join('\n');
+
+  expect(read(withFooter('M1,Total,12')).wh).toBe(12_000);
+  expect(() => read(withFooter('M1,Total,20'))).toThrow('is not the sum');
+  expect(() => read(withFooter('M1,Max Road,12'))).toThrow('is not a date');
+});
+
 it.each(['Restverbrauch (kWh)', 'Residual import (kWh)'])(
   'asks whether %s is the whole import',
   (heading) => {

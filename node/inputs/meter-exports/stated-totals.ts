@@ -3,7 +3,7 @@
 import { partitionPoint } from '../../platform/util/binary-search.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { isSummaryRow, type Table } from '../tables/layout.ts';
+import { findSummaryLabel, type Table } from '../tables/layout.ts';
 import { parseNumber } from '../tables/numbers.ts';
 import { type Cell, type Grid, textAt, wordsOf } from '../tables/table.ts';
 import type { Column } from './file.ts';
@@ -31,10 +31,7 @@ function listRowTotals(
 ) {
   const skipped = new Set(table.skippedLines);
   const rows = grid.rows.filter(
-    (row) =>
-      skipped.has(row.line) &&
-      isSummaryRow(row) &&
-      TOTAL_LABEL.test(wordsOf(String(row.cells.find(Boolean)))),
+    (row) => skipped.has(row.line) && TOTAL_LABEL.test(findSummaryLabel(row, table.dateColumn) ?? ''),
   );
 
   const all = rows.length > 0 ? [...values] : [];

@@ -29,8 +29,20 @@ const VALUE_UNIT = /^(?:\S{1,4} ?\/ ?)?[km]?w[hp]?$|^(?:€|eur|[[(].*[\])])$/i;
 
 const filled = (row: Row) => row.cells.filter((cell) => cell !== '');
 const isComment = (row: Row): boolean => /^(?:#(?![#A-Z/]+!?$)|\/\/|[-=]{3})/.test(textAt(row, 0));
-/** Whether a row's first text labels a total, an average or the like. */
-export const isSummaryRow = (row: Row): boolean => SUMMARY.test(wordsOf(String(filled(row)[0])));
+
+/** The words that label a row as a total, an average or the like: its first text, or the one in place of its date. */
+export function findSummaryLabel(row: Row, dateColumn: number): string | undefined {
+  const first = wordsOf(String(filled(row)[0]));
+  if (SUMMARY.test(first)) return first;
+
+  // Further right, only a bare label beside a number counts: a title may hold a name that begins with "Max".
+  const words = wordsOf(textAt(row, dateColumn));
+  return SUMMARY.exec(words)?.[0] === words && hasValue(row, dateColumn) ? words : undefined;
+}
+
+export const isSummaryRow = (row: Row, dateColumn = 0): boolean =>
+  findSummaryLabel(row, dateColumn) !== undefined;
+
 const hasValue = (row: Row, dateColumn: number): boolean =>
   row.cells.some((cell, i) => i !== dateColumn && isNumeric(cell));
 
@@ -151,7 +163,8 @@ export function findTable(grid: Grid): Table {
         !DATE_LIKE.test(textAt(row, dateColumn)) &&
         !hasValue(row, dateColumn) &&
         (i > last || filled(row).length === 1);
-      const isTotal = () => isSummaryRow(row) || (i === last + 1 && isUnlabelledTotal(row, rows, dateColumn));
+      const isTotal = () =>
+        isSummaryRow(row, dateColumn) || (i === last + 1 && isUnlabelledTotal(row, rows, dateColumn));
       if (!isRemark && !isComment(row) && !isTotal()) throw notADate(row, dateColumn);
       skippedLines.push(row.line);
     }

@@ -44,7 +44,7 @@ function splitBlocks({ rows }: Grid, dateColumn: number): Block[] {
     const isData = hasBegun
       ? /^\d/.test(textAt(row, dateColumn)) ||
         isDated(row.cells[dateColumn]) ||
-        isSummaryRow(row) ||
+        isSummaryRow(row, dateColumn) ||
         (textAt(row, 0) === '' && row.cells.some(isNumeric))
       : isDated(row.cells[dateColumn]) && (blocks.length > 1 || row.cells.some(isNumeric));
 
