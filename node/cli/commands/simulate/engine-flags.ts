@@ -8,3 +8,8 @@ import { setFlagsFromString } from 'node:v8';
 export function reduceInlining(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=100');
 }
+
+/** Lowers a long study's peak memory. Little survives a step, so collecting the old generation early is cheap. */
+export function limitHeapGrowth(): void {
+  setFlagsFromString('--heap-growing-percent=30');
+}

@@ -19,7 +19,7 @@ import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
 import { writeEffectChart } from './effect-chart.ts';
-import { reduceInlining } from './engine-flags.ts';
+import { limitHeapGrowth, reduceInlining } from './engine-flags.ts';
 import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
 
@@ -102,6 +102,8 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const input = await loadSimulateInput(args);
   const steps = args.steps ?? defaultSteps(input.community, Number.POSITIVE_INFINITY);
   if (steps === undefined || steps <= MAX_SHORT_STEPS) reduceInlining();
+  else limitHeapGrowth();
+
   const isPreset = input.community === null;
   const startedMs = performance.now();
   const { summary, paths } = await withInterrupt((signal) =>
