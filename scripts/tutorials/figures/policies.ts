@@ -35,7 +35,7 @@ export const contracts = defineFigures({
   command: 'wattmesh simulate run --policy none --seed N --out DIR',
   async measure(shell, command) {
     const runs = await simulate(shell, command, [7102, 7104, 7105, 7106, 7107]);
-    return ['boughtContractWh', 'boughtAuctionWh'].map((key) => mean(runs(`kpis.${key}`)) / WH_PER_KWH);
+    return ['P2P', 'AUCTION'].map((tier) => mean(runs(`tiers.${tier}.energyWh`)) / WH_PER_KWH);
   },
   passages: { '# kWh a day by contract and # kWh by auction': (kwh) => kwh },
 });
