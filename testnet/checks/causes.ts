@@ -4,7 +4,7 @@ import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/account
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import type { Disturbance } from '../../node/daemon/rpc/schema/lab-activity.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
-import type { ManifestNode } from '../../node/inputs/community/manifest.ts';
+import { listOracles, type ManifestNode } from '../../node/inputs/community/manifest.ts';
 import {
   BLOCK_GAP,
   type Expired,
@@ -37,10 +37,10 @@ export function describeDisturbance(name: string, { cause }: Disturbance): strin
 /** The node that sends the transactions of an account, such as `p-0003` or `oracle-0`. */
 export function findOwner(account: string, nodes: readonly ManifestNode[]): ManifestNode | undefined {
   return nodes.find(
-    ({ member, oracle, roles }) =>
-      (member !== null && account === accountName(member)) ||
-      account === `oracle-${oracle}` ||
-      (account === accountName(NETWORK_OPERATOR) && roles.includes('network-operator')),
+    (node) =>
+      (node.member !== null && account === accountName(node.member)) ||
+      listOracles(node).some((oracle) => account === `oracle-${oracle}`) ||
+      (account === accountName(NETWORK_OPERATOR) && node.roles.includes('network-operator')),
   );
 }
 

@@ -11,6 +11,7 @@ import {
   createManifest,
   isDevelopment,
   lightOf,
+  listOracles,
   type Manifest,
 } from '../../node/inputs/community/manifest.ts';
 import { type PolicyChoice, requirePolicySupport } from '../../node/inputs/community/policy-choice.ts';
@@ -60,8 +61,8 @@ export function describeDevelopment(manifest: Manifest): string[] {
 
   const miners = manifest.miners === 1 ? '1 miner' : `${manifest.miners} miners`;
   const notes = [`With ${miners}, this testnet is for development: a real community needs ${MIN_MINERS}.`];
-  if (manifest.prices !== null && manifest.nodes.filter(({ oracle }) => oracle !== null).length < 2) {
-    notes.push('warning: one oracle cannot change the wholesale price; for --prices, use --miners 2 or more');
+  if (manifest.prices !== null && manifest.nodes.flatMap(listOracles).length < 2) {
+    notes.push('warning: one oracle cannot change the wholesale price; for --prices, create a new testnet');
   }
 
   return notes;
@@ -72,12 +73,14 @@ interface ChainOrigin {
   protocol?: number | undefined;
   /** The date selects only the day in the price file, as it did up to release 0.3.0. */
   keepsCalendar?: boolean;
+  /** No node holds more than one oracle key, as up to release 0.4.0. */
+  oneOracleKey?: boolean | undefined;
 }
 
 /** Checks a description and plans its testnet, with ports from 1 up. Throws the codes of `presetOf` and of price files. */
 export async function planTestnet(
   description: TestnetDescription,
-  { timeMs, protocol, keepsCalendar = false }: ChainOrigin,
+  { timeMs, protocol, keepsCalendar = false, oneOracleKey }: ChainOrigin,
 ): Promise<Manifest> {
   const { config = null, objective, protectMembers, policyFile } = description;
   const chain = {
@@ -105,6 +108,7 @@ export async function planTestnet(
     seed: description.seed ?? DEFAULT_SEED,
     timeMs,
     portBase: 1,
+    oneOracleKey,
     prices: (await loadRunPrices(preset, description))?.source ?? null,
     light: lightOf({ preset, config }, description),
   });

@@ -129,7 +129,7 @@ export function configOf(
 
 export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
   const hex = (seed: Uint8Array | null) => (seed === null ? null : toHex(seed));
-  const { peer, account, meter, oracle, regulator, feeder } = keySeedsOf(manifest, node);
+  const { peer, account, meter, oracle, extraOracles, regulator, feeder } = keySeedsOf(manifest, node);
 
   return NodeKeys.parse({
     peer: toHex(peer),
@@ -138,6 +138,7 @@ export function keysOf(manifest: Manifest, node: ManifestNode): NodeKeys {
     oracle: hex(oracle),
     regulator: hex(regulator),
     ...(feeder === null ? {} : { feeder: toHex(feeder) }),
+    ...(extraOracles.length > 0 && { extraOracles: extraOracles.map(hex) }),
   });
 }
 

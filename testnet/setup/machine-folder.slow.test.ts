@@ -311,6 +311,19 @@ describe('the data folder of a machine', () => {
     expect(await writeMachineFolder(joining)).toMatchObject({ isNew: false });
   });
 
+  it('keeps the single oracle of a one-miner testnet from an earlier release', async () => {
+    const small = { miners: 1, prosumers: 1 };
+    const countOracles = ({ dataDir }) =>
+      JSON.parse(readFileSync(dataFolder(dataDir).genesis, 'utf8')).genesis.oracles.length;
+    const [earlier, newer] = [optionsOf('0', small), optionsOf('n01', small)];
+    await writeMachineFolder({ ...earlier, oneOracleKey: true });
+    await writeMachineFolder(newer);
+
+    for (const options of [earlier, newer])
+      expect(await writeMachineFolder(options)).toMatchObject({ isNew: false });
+    expect([earlier, newer].map(countOracles)).toEqual([1, 3]);
+  });
+
   it('looks up nodes by name and position', async () => {
     expect((await writeMachineFolder(optionsOf('11'))).node).toBe('n12');
     for (const node of ['12', 'n13', '']) {

@@ -45,6 +45,8 @@ export interface MachineFolderOptions extends TestnetDescription, Placement {
   timeMs: number;
   /** Joins a testnet of release 0.3.0 or earlier, whose date selected only the day in its price file. */
   keepCalendar?: boolean | undefined;
+  /** Joins a testnet of release 0.4.0 or earlier, in which no node holds more than one oracle key. */
+  oneOracleKey?: boolean | undefined;
   dataDir: string;
 }
 
@@ -100,7 +102,7 @@ function planEarlierFolder(
 ): Promise<Manifest> {
   return planTestnet(
     { preset, config, seed, protectMembers: true },
-    { timeMs: genesis.timeMs, protocol: genesisVersion(genesis) },
+    { timeMs: genesis.timeMs, protocol: genesisVersion(genesis), oneOracleKey: true },
   );
 }
 
@@ -117,10 +119,11 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   const warmUpDays = options.warmUpDays ?? (existing ? (existing.warmUpDays ?? 0) : undefined);
   const protectMembers = options.protectMembers ?? (existing ? (existing.protectMembers ?? true) : undefined);
   const keepsCalendar = options.keepCalendar ?? (existing?.prices != null && existing.date === undefined);
+  const oneOracleKey = options.oneOracleKey ?? existing?.nodes.every(({ extraOracles }) => !extraOracles);
 
   const manifest = await planTestnet(
     { ...options, warmUpDays, protectMembers },
-    { timeMs, protocol, keepsCalendar },
+    { timeMs, protocol, keepsCalendar, oneOracleKey },
   );
   const places = placeNodes(manifest, options);
   if (existing === null) return { manifest, places };

@@ -197,6 +197,7 @@ async function assemble(assembly: Assembly): Promise<string> {
         account,
         meter,
         oracle: signerFromHex(keys.oracle),
+        extraOracles: keys.extraOracles?.map((key) => signerFromHex(key)!),
         feeder: signerFromHex(keys.feeder ?? null),
       },
       verifier,

@@ -6,7 +6,7 @@ import { versionField } from '../../chain/protocol/versions.ts';
 import { presetOf } from './configured.ts';
 import { creditLimitOf } from './file/terms.ts';
 import { deriveKeySeed, publicKeyOf } from './keys.ts';
-import type { Manifest, ManifestNode } from './manifest.ts';
+import { listOracles, type Manifest, type ManifestNode } from './manifest.ts';
 
 /** The keys of a node's data folder, as 32-byte seeds; null where the node has no such role. */
 export interface NodeKeySeeds {
@@ -14,6 +14,7 @@ export interface NodeKeySeeds {
   account: Uint8Array;
   meter: Uint8Array;
   oracle: Uint8Array | null;
+  extraOracles: Uint8Array[];
   regulator: Uint8Array | null;
   feeder: Uint8Array | null;
 }
@@ -29,6 +30,9 @@ export function keySeedsOf(manifest: Manifest, node: ManifestNode): NodeKeySeeds
     account: derive('account'),
     meter: derive('meter'),
     oracle: node.roles.includes('oracle') ? derive('oracle') : null,
+    extraOracles: listOracles(node)
+      .slice(1)
+      .map((number) => derive(`oracle ${number}`)),
     regulator: node.roles.includes('regulator') ? derive('regulator') : null,
     feeder: node.roles.includes('network-operator') ? derive('feeder') : null,
   };
@@ -61,7 +65,7 @@ export function buildGenesis(manifest: Manifest): Genesis {
         : creditLimitNanoEur,
     }),
   );
-  const holders = (purpose: 'oracle' | 'regulator' | 'feeder') =>
+  const holders = (purpose: 'regulator' | 'feeder') =>
     keys.flatMap((seeds) => (seeds[purpose] === null ? [] : [publicKeyOf(seeds[purpose])]));
   return {
     name: new TextEncoder().encode(chainNameOf(manifest)),
@@ -75,7 +79,9 @@ export function buildGenesis(manifest: Manifest): Genesis {
       .map(({ member }) => ({ member, key: members[member]!.key })),
     regulatorThreshold: 1,
     regulators: holders('regulator'),
-    oracles: holders('oracle'),
+    oracles: keys
+      .flatMap(({ oracle, extraOracles }) => (oracle ? [oracle, ...extraOracles] : []))
+      .map(publicKeyOf),
     // All zeros for older manifests, which have no feeder role.
     feederKey: holders('feeder')[0] ?? new Uint8Array(32),
     grantNanoEur: preset.grantNanoEur,

@@ -1,10 +1,11 @@
 /** A testnet's manifest: its nodes and all inputs from which their genesis and data folders are derived. */
 
 import * as z from 'zod';
+import { MIN_REPORTS } from '../../chain/market/observations.ts';
 import { MIN_MINERS } from '../../chain/protocol/authorities.ts';
 import { hasHousehold } from '../../chain/protocol/households.ts';
 import type { Preset } from '../../chain/protocol/presets/interface.ts';
-import { BASE_VERSION } from '../../chain/protocol/versions.ts';
+import { BASE_VERSION, rulesOfVersion } from '../../chain/protocol/versions.ts';
 import { PRICE_READ_FIELDS } from '../config/feeds-config.ts';
 import { ROLES } from '../config/node-config.ts';
 import { drawHashPowers, drawHomes, Home } from './community.ts';
@@ -29,6 +30,8 @@ const ManifestNode = z.strictObject({
   /** Member number (index in the genesis); null for a node that joined later, without a household. */
   member: count.nullable(),
   oracle: count.nullable(),
+  /** How many of the oracles after `oracle` the node also reports for; absent: none. */
+  extraOracles: count.optional(),
   hashPower: z.number().min(0.1).max(1),
   p2pPort: port,
   rpcPort: port,
@@ -45,6 +48,11 @@ const ManifestNode = z.strictObject({
 export type ManifestNode = z.infer<typeof ManifestNode>;
 
 export const isMinerOnly = ({ home }: ManifestNode): boolean => home !== null && !hasHousehold(home);
+
+/** The numbers of the oracles whose keys a node holds. */
+export function listOracles({ oracle, extraOracles = 0 }: ManifestNode): number[] {
+  return oracle === null ? [] : Array.from({ length: 1 + extraOracles }, (_, i) => oracle + i);
+}
 
 /** Every TCP port that a node listens on. */
 export function portsOf({ rpcPort, p2pPort, mqttPort }: ManifestNode): number[] {
@@ -120,6 +128,8 @@ export interface ManifestOptions extends PolicyChoice, RunStart, Pick<Manifest, 
   members?: number | undefined;
   /** Keeps our own load model, for a configuration that only sets the community's size. */
   keepsLoadModel?: boolean | undefined;
+  /** Gives no node more than one oracle key, as releases up to 0.4.0 did. */
+  oneOracleKey?: boolean | undefined;
 }
 
 export interface LightOptions {
@@ -167,6 +177,12 @@ function oracleAt(index: number, total: number, oracles: number): number | null 
   return null;
 }
 
+/** Where the full nodes are too few to establish a price, the last one holds the remaining oracle keys. */
+function countExtraOracles({ protocol, community }: Preset, full: number): number {
+  const quorum = rulesOfVersion(protocol).toleratesMissingOracle ? 2 : MIN_REPORTS;
+  return full < quorum ? community.oracles - full : 0;
+}
+
 /** Appends members without a grid connection until there are enough miners. */
 function withMinerOnly(homes: readonly Home[], miners: number): Home[] {
   const minerOnly = { ...homes[0]!, connectionW: 0, pvWp: 0, batteryWh: 0, residents: 0, areaM2: 0 };
@@ -211,6 +227,7 @@ export function createManifest(options: ManifestOptions): Manifest {
   const full = light ? community.miners : total;
   // The feeder's meter reports to a household's broker.
   const feederNode = Math.min(Math.max(0, full - 2), drawn.findLastIndex(hasHousehold));
+  const extraOracles = options.oneOracleKey ? 0 : countExtraOracles(preset, full);
   const nodes = members.map(({ home, ...devices }, i): ManifestNode => {
     const oracle = oracleAt(i, full, community.oracles);
     const roles: ManifestNode['roles'] = hasHousehold(home) ? ['prosumer'] : [];
@@ -224,6 +241,7 @@ export function createManifest(options: ManifestOptions): Manifest {
       roles,
       member: i,
       oracle,
+      ...(i === full - 1 && extraOracles > 0 && { extraOracles }),
       hashPower: powers[i] ?? 1,
       p2pPort: options.portBase + total + i,
       rpcPort: options.portBase + i,

@@ -348,5 +348,7 @@ export const NodeKeys = z.strictObject({
   feeder: keySeed.optional(),
   /** Replaces `account` once the regulator has activated it. */
   nextAccount: keySeed.optional(),
+  /** On a testnet with too few full nodes: the keys of the oracles whose numbers follow the node's own. */
+  extraOracles: z.array(keySeed).optional(),
 });
 export type NodeKeys = z.infer<typeof NodeKeys>;

@@ -54,6 +54,7 @@ async function folder(args: ArgumentsOf<typeof withFolderOptions>, signal: Abort
     protocol,
     timeMs: genesisTimeMs(args.genesisTime),
     keepCalendar: args.keepCalendar,
+    oneOracleKey: args.oneOracleKey,
     p2pPort: checkPort('p2p-port', args.p2pPort),
     rpcPort: checkPort('rpc-port', args.rpcPort),
     allowedHosts: (args.allowedHosts ?? '').split(',').filter((name) => name !== ''),
@@ -120,6 +121,11 @@ function withFolderOptions(y: Argv) {
       type: 'boolean',
       implies: 'prices',
       describe: 'Join a testnet made by 0.3.0 or earlier, in which --date selects only the prices',
+    })
+    .option('one-oracle-key', {
+      type: 'boolean',
+      describe:
+        'Join a testnet of one or two miners made by 0.4.0 or earlier, whose nodes hold one oracle key each',
     })
     .option('node', { type: 'string', describe: 'Node name (n03) or zero-based index (2)' })
     .option('process', {

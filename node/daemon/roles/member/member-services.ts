@@ -94,6 +94,21 @@ export function withMember(config: NodeConfig, services: Pick<MemberServices, 'm
   return Object.defineProperty({ ...config }, 'member', { get: () => services.member, enumerable: true });
 }
 
+/** Signs each observation that is due with every oracle key of the node. */
+function createOracleReports(
+  { config, genesis, keys, observations, model }: MemberServicesOptions,
+  sign: (signer: Signer, body: TransactionBody) => Transaction,
+): (core: Core) => Transaction[] {
+  if (config.oracle === null || keys.oracle === null) return () => [];
+
+  const observe = createOracle(config, genesis, config.oracle, observations, model);
+  const signers = [keys.oracle, ...(keys.extraOracles ?? [])];
+  return (core) =>
+    observe(core).flatMap((body) =>
+      signers.map((key, i) => sign(key, { ...body, account: body.account + i })),
+    );
+}
+
 /** Creates the services that the node's keys and settings call for. Throws the price file's errors at once. */
 export function createMemberServices(options: MemberServicesOptions): MemberServices {
   const { config, genesis, keys, ports } = options;
@@ -102,11 +117,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
   const root = genesisRoot(genesis);
   const sign = (signer: Signer, body: TransactionBody) => signBody(root, signer, body);
 
-  const observe =
-    config.oracle !== null && keys.oracle !== null
-      ? createOracle(config, genesis, config.oracle, options.observations, options.model)
-      : null;
-
+  const report = createOracleReports(options, sign);
   const feeder = keys.feeder
     ? createFeederMeter(options, (body) => options.submit([sign(keys.feeder!, body)]))
     : null;
@@ -184,8 +195,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
       const account = ownMember();
       if (account !== null) out.push(...(options.sealed?.reveals(core, account) ?? []).map(signOwn));
 
-      for (const body of observe?.(core) ?? []) out.push(sign(keys.oracle!, body));
-      return out;
+      return [...out, ...report(core)];
     },
     tick: () => signAll(household?.agent.step({ type: 'tick', nowMs: ports.nowMs() }) ?? []),
     nextTickMs: () => household?.agent.nextTickMs() ?? null,

@@ -25,6 +25,8 @@ export interface MemberKeys {
   account: Signer | null;
   meter: Signer | null;
   oracle: Signer | null;
+  /** The keys of the oracles whose numbers follow the node's own. */
+  extraOracles?: readonly Signer[] | undefined;
   /** Absent: this node does not act for the network operator. */
   feeder?: Signer | null;
 }

@@ -9,7 +9,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clientOf } from '../../rpc/client-pool.ts';
 import { type KeysFile, publicKeyHex, writeKeysFile } from './keys-file.ts';
 
-export type KeyName = Exclude<keyof NodeKeys, 'nextAccount'>;
+export type KeyName = Exclude<keyof NodeKeys, 'nextAccount' | 'extraOracles'>;
 
 /** Never overwrites a file: it may be the only copy of a key. */
 export function writeNewKeyFile(path: string, text: string): void {

@@ -90,6 +90,7 @@ function nodeOf(
       account: signerFromSeed(keys.account),
       meter: signerFromSeed(keys.meter),
       oracle: keys.oracle === null ? null : signerFromSeed(keys.oracle),
+      extraOracles: keys.extraOracles.map((key) => signerFromSeed(key)),
     },
     peerId: identityFromSeed(keys.peer).peerId,
   };

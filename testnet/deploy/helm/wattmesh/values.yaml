@@ -46,6 +46,8 @@ community:
   # Protocol version of the genesis; 5 or 6 for a chain that started on it, even after an upgrade.
   # 0: an existing volume keeps its version, and a new one gets the newest.
   genesisProtocol: 0
+  # True for a chain of one or two miners that 0.4.0 or earlier started. Only a new volume needs it.
+  oneOracleKey: false
 
 # One pod for each miner.
 miners:

@@ -85,6 +85,7 @@ wattmesh testnet folder {{ with $c.preset }}--preset {{ . }} {{ end }}--seed {{ 
 {{- with $c.date }} --date {{ . }}{{ end }}
 {{- range $option, $value := $c.priceOptions }} --{{ $option }}={{ toString $value | replace "'" "'\\''" | squote }}{{ end }}
 {{- with $c.genesisProtocol }} --protocol {{ . }}{{ end }}
+{{- if $c.oneOracleKey }} --one-oracle-key{{ end }}
 {{- if .Values.meters.enabled }} --broker mqtt://{{ $name }}-broker:1883 --meters-url http://{{ $name }}-meters:8646{{ end }}
 {{- end }}
 
