@@ -1,15 +1,14 @@
 /** Heals a testnet, waits for one chain, and finds out what became of the losing sides' blocks and transactions. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Network } from '../network/network.ts';
+import { waitUntil } from '../network/observer.ts';
 import { type Outcome, outcomeOf } from '../network/outcomes.ts';
 import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } from './heal-outcome.ts';
 
-const POLL_MS = 250;
 const ONE_CHAIN_LIMIT_MS = 120_000;
 /** Reverted transactions return to the mempool, and are normally in the next block. */
 const PENDING_LIMIT_MS = 30_000;
@@ -67,11 +66,14 @@ async function awaitFates(testnet: Testnet, network: LabNetwork, sent: readonly 
   const outcomes = new Map<string, Outcome>();
   const endMs = performance.now() + PENDING_LIMIT_MS;
 
-  for (let open = sent; ; await delay(2 * POLL_MS, undefined, { signal })) {
-    for (const transaction of open) outcomes.set(transaction.id, await outcomeOf(transaction, asking));
-    open = open.filter(({ id }) => outcomes.get(id) === 'pending');
-    if (open.length === 0 || performance.now() > endMs) break;
-  }
+  const isOpen = ({ id }: Sent): boolean => (outcomes.get(id) ?? 'pending') === 'pending';
+  const decided = async () => {
+    for (const transaction of sent.filter(isOpen))
+      outcomes.set(transaction.id, await outcomeOf(transaction, asking));
+    return { awaited: sent.some(isOpen) ? 'pending transactions' : null };
+  };
+
+  await waitUntil(decided, { signal, givesUp: () => performance.now() > endMs });
   return sent.map((transaction) => ({ ...transaction, fate: FATES[outcomes.get(transaction.id)!] }));
 }
 
@@ -89,26 +91,26 @@ export async function healAndWait(
   const { silent } = await faults.heal();
   onHealed(silent);
 
-  let after = await survey();
-  while (!isUnited(after)) {
-    if (
-      performance.now() - startMs > ONE_CHAIN_LIMIT_MS ||
-      after.nodes.every(({ state }) => state === 'down')
-    ) {
-      throw new WattmeshError({
-        code: 'CHECK_FAILED',
-        message: `the links are healed, but the nodes do not follow one chain: ${after.faults.join(' | ') || 'their tips differ'}`,
-        remedy: 'compare the nodes: wattmesh testnet status',
-      });
-    }
-
+  const united = async () => {
+    const after = await survey();
+    const durationMs = Math.round(performance.now() - startMs);
     await readBodies(after, bodies);
-    await delay(POLL_MS, undefined, { signal: start.signal });
-    after = await survey();
-  }
-  const durationMs = Math.round(performance.now() - startMs);
+    return { awaited: isUnited(after) ? null : 'one chain', after, durationMs };
+  };
 
-  await readBodies(after, bodies);
+  const { awaited, after, durationMs } = await waitUntil(united, {
+    signal: start.signal,
+    givesUp: (seen) =>
+      seen.durationMs > ONE_CHAIN_LIMIT_MS || seen.after.nodes.every(({ state }) => state === 'down'),
+  });
+  if (awaited !== null) {
+    throw new WattmeshError({
+      code: 'CHECK_FAILED',
+      message: `the links are healed, but the nodes do not follow one chain: ${after.faults.join(' | ') || 'their tips differ'}`,
+      remedy: 'compare the nodes: wattmesh testnet status',
+    });
+  }
+
   const { sides, dropped } = compareSides(before, after);
   const droppedBlocks = dropped.reduce((sum, { blocks, fork }) => sum + blocks[0]!.height - fork!.height, 0);
 

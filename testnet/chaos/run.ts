@@ -17,8 +17,8 @@ import { findLeader } from '../network/advance.ts';
 import type { FaultEvent } from '../network/injector.ts';
 import { listViolations } from '../network/invariants.ts';
 import { type Network, ownNetwork } from '../network/network.ts';
-import type { HeightSample } from '../network/observer.ts';
-import { listRunning, sleep } from '../network/parts.ts';
+import { type HeightSample, waitUntil } from '../network/observer.ts';
+import { listRunning } from '../network/parts.ts';
 import { readLastLines } from '../network/verdict.ts';
 import { startCalibration } from './calibrate.ts';
 import { type ChaosReport, makeReport } from './report.ts';
@@ -102,6 +102,15 @@ function createContext(network: Network, run: Run): ChaosContext {
       figures.notBack = figures.notBack.filter((name) => !times.has(name));
       return times;
     },
+    async waitUntil(condition, limitMs) {
+      const endMs = performance.now() + limitMs;
+      const wait = {
+        signal: network.start.signal,
+        pollMs: POLL_MS,
+        givesUp: () => performance.now() > endMs,
+      };
+      return (await waitUntil(condition, wait)).awaited === null;
+    },
     restartAfterwards: network.faults.restartOnUndo,
     topHeight: async () => (await findLeader(network)).info.height,
     bar: (bar) => void run.bars.push(bar),
@@ -115,12 +124,14 @@ async function awaitFinalTransactions(network: Network, { print }: Run): Promise
   const limitMs = (finalityDepth + FIRST_FINAL_LIMIT_SPACINGS) * spacingMs;
   const endMs = performance.now() + limitMs;
 
-  let final = await network.watch().countFinal();
-  if (final === 0) print('Waiting for the first final transaction ...');
-  while (final === 0 && performance.now() < endMs) {
-    await sleep(network, POLL_MS);
-    final = await network.watch().countFinal();
-  }
+  const isAnyFinal = async () => {
+    const final = await network.watch().countFinal();
+    return { awaited: final === 0 ? 'a final transaction' : null, final };
+  };
+
+  if ((await isAnyFinal()).final === 0) print('Waiting for the first final transaction ...');
+  const givesUp = (): boolean => performance.now() > endMs;
+  const { final } = await waitUntil(isAnyFinal, { signal: network.start.signal, pollMs: POLL_MS, givesUp });
 
   const detail = final > 0 ? `final transactions: ${final}` : `none within ${limitMs / 1000} s`;
   return checkThat(PREPARED, final > 0, detail);

@@ -4,6 +4,7 @@ import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Rng } from '../../node/platform/util/rng.ts';
 import type { ScenarioNet } from '../kit/interface.ts';
 import type { Testnet } from '../launcher/state.ts';
+import type { Condition } from '../network/observer.ts';
 import type { Watch } from '../network/verdict.ts';
 
 /** A timing target; inconclusive if missed on an overloaded machine. */
@@ -43,6 +44,8 @@ export interface ChaosContext {
   log(text: string): void;
   /** Waits for a common tip and returns each node's time. Nodes that time out are a violation. */
   waitOneTip: Watch['waitOneTip'];
+  /** Whether the condition came to hold within the limit. */
+  waitUntil(condition: Condition, limitMs: number): Promise<boolean>;
   /** For a node that runs with a temporary setting. */
   restartAfterwards(name: string): void;
   topHeight(): Promise<number>;

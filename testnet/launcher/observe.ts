@@ -1,4 +1,4 @@
-/** The state of a testnet, as observed over RPC. */
+/** The state of a testnet for the status table and the live view. Nothing waits on it. */
 
 import type { Outcome } from '../../node/daemon/rpc/client-errors.ts';
 import { callOf, clientOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
@@ -137,14 +137,4 @@ export async function observe(addresses: readonly NodeAddress[], lagBlocks = 0):
     nodes: views.map(({ info, ...view }) => view),
     community: chosen === undefined ? null : await viewCommunity(nodeCall(chosen.address), chosen.info),
   };
-}
-
-/** Height at which a step was seen settled on some node's main chain; null while it is not. */
-export async function settledHeight(address: NodeAddress, step: number): Promise<number | null> {
-  try {
-    const state = await nodeCall(address)('market_getStep', { step });
-    return state.settled ? state.asOf.height : null;
-  } catch {
-    return null;
-  }
 }

@@ -1,15 +1,16 @@
 /** Moves a testnet's time until a goal is reached, and waits until the nodes hold the result. */
-import { readingWindow, stepAt } from '../../node/chain/market/windows.ts';
+import { stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
-import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
+import { hasSettled, listLacking } from './conditions.ts';
 import { listExited } from './injector.ts';
+import { askTips, type Tip, waitUntil } from './observer.ts';
 import { listRunning, type NetworkParts, sleep } from './parts.ts';
 import { listSides } from './sides.ts';
 
@@ -28,10 +29,6 @@ const STALLED_SPACINGS = 300;
 const POLL_MS_PER_NODE = 10;
 const REAL_TIME_POLL_MS = 500;
 
-interface Tip extends NodeAddress {
-  info: Result<'chain_getInfo'>;
-}
-
 function stalled({ testnet }: NetworkParts, cause: string): WattmeshError {
   const exited = listExited(testnet);
   return new WattmeshError({
@@ -41,27 +38,13 @@ function stalled({ testnet }: NetworkParts, cause: string): WattmeshError {
   });
 }
 
-/** A restarted light node has no tip to report until a full node has sent it the state. */
-function ignoreMissingTip(error: unknown): null {
-  return error instanceof WattmeshError && error.code === 'LIGHT_DISABLED' ? null : ignoreSilence(error);
-}
-
-/** Of the nodes that answer, the highest first. */
-async function askTips({ start }: NetworkParts, addresses: readonly NodeAddress[]): Promise<Tip[]> {
-  const asked = mapNodes(addresses, async (address) => {
-    const info = await callOf(address)('chain_getInfo', {}).catch(ignoreMissingTip);
-    return info === null ? [] : [{ ...address, info }];
-  });
-  return (await raceSignal(asked, start.signal)).flat().sort((a, b) => b.info.height - a.info.height);
-}
-
 const listFull = ({ testnet }: NetworkParts): NodeAddress[] =>
   listRunning(testnet).filter(({ isLight }) => !isLight);
 
 /** The full node with the highest tip. Throws TESTNET_STALLED. */
 export async function findLeader(parts: NetworkParts): Promise<Tip> {
   const full = listFull(parts);
-  const [leader] = await askTips(parts, full);
+  const [leader] = await raceSignal(askTips(full), parts.start.signal);
   if (leader === undefined)
     throw stalled(parts, `no full node ${full.length === 0 ? 'is running' : 'answers'}`);
   return leader;
@@ -72,15 +55,6 @@ async function isAnybodyMining(parts: NetworkParts): Promise<boolean> {
     callOf(node)('mining_getInfo', {}).catch(ignoreSilence),
   );
   return infos.some((info) => info?.enabled !== false);
-}
-
-/** A full block may leave a due settlement to a later one, so the node is asked. */
-async function hasSettled(genesis: Genesis, leader: Tip, step: number): Promise<boolean> {
-  if (step < 0) return true;
-  if (leader.info.marketClockMs < readingWindow(genesis, step).untilMs) return false;
-
-  const state = await callOf(leader)('market_getStep', { step }).catch(ignoreSilence);
-  return state?.settled === true;
 }
 
 type IsReached = (leader: Tip) => Promise<boolean> | boolean;
@@ -94,18 +68,20 @@ async function defineGoal(genesis: Genesis, from: Tip, goal: ChainGoal): Promise
   return (leader) => hasSettled(genesis, leader, lastSettled + goal.steps);
 }
 
-function pause(parts: NetworkParts): Promise<void> {
-  return sleep(
-    parts,
-    parts.clock.pacer ? POLL_MS_PER_NODE * Math.max(1, listFull(parts).length) : REAL_TIME_POLL_MS,
-  );
+function choosePollMs(parts: NetworkParts): number {
+  return parts.clock.pacer ? POLL_MS_PER_NODE * Math.max(1, listFull(parts).length) : REAL_TIME_POLL_MS;
 }
 
 async function runUntil(parts: NetworkParts, { params }: Genesis, isReached: IsReached): Promise<void> {
   const { clock } = parts;
   let last = { height: -1, atMs: 0 };
 
-  for (let leader = await findLeader(parts); !(await isReached(leader)); leader = await findLeader(parts)) {
+  const reached = async () => {
+    const leader = await findLeader(parts);
+    return { awaited: (await isReached(leader)) ? null : 'the goal', leader };
+  };
+
+  const givesUp = async ({ leader }: { leader: Tip }): Promise<boolean> => {
     const { height } = leader.info;
     if (height !== last.height) last = { height, atMs: clock.nowMs() };
 
@@ -121,45 +97,38 @@ async function runUntil(parts: NetworkParts, { params }: Genesis, isReached: IsR
     }
 
     clock.run();
-    await pause(parts);
-  }
-}
+    return false;
+  };
 
-async function askHash(tip: Tip, height: number): Promise<string | undefined> {
-  if (tip.info.height <= height) return tip.info.height === height ? tip.info.hash : undefined;
-
-  const page = await callOf(tip)('chain_getHeaders', { from: height, limit: 1 }).catch(ignoreSilence);
-  return page?.items[0]?.hash;
-}
-
-/** The running nodes on the leader's side that do not hold its block at `height`. */
-async function listBehind(parts: NetworkParts, leader: Tip, height: number): Promise<string[]> {
-  const side = listSides(parts.testnet).find((names) => names.includes(leader.name)) ?? [];
-  const wanted = listRunning(parts.testnet).filter(({ name }) => side.includes(name));
-
-  const tips = await askTips(parts, wanted);
-  const [hash, ...hashes] = await mapNodes([leader, ...tips], (tip) => askHash(tip, height));
-  const holders = tips.filter((_, i) => hash !== undefined && hashes[i] === hash).map(({ name }) => name);
-  return wanted.flatMap(({ name }) => (holders.includes(name) ? [] : name));
+  await waitUntil(reached, { signal: parts.start.signal, pollMs: choosePollMs(parts), givesUp });
 }
 
 async function awaitFollowers(parts: NetworkParts): Promise<void> {
-  const { clock } = parts;
+  const { clock, testnet } = parts;
   await clock.stand();
   const startMs = performance.now();
   const { height: goalHeight } = (await findLeader(parts)).info;
 
-  for (; ; await pause(parts)) {
+  // Only the running nodes on the leader's side can receive its block.
+  const arrived = async () => {
     const leader = await findLeader(parts);
-    const behind = await listBehind(parts, leader, Math.min(goalHeight, leader.info.height));
-    if (behind.length === 0) break;
+    const side = listSides(testnet).find((names) => names.includes(leader.name)) ?? [];
+    const wanted = listRunning(testnet).filter(({ name }) => side.includes(name));
+    const behind = await listLacking(wanted, leader, Math.min(goalHeight, leader.info.height));
+    return { awaited: behind.length === 0 ? null : listNames(behind), leader };
+  };
 
-    const waitedMs = performance.now() - startMs;
-    if (waitedMs > ARRIVAL_MS) clock.run(CATCH_UP_RATE);
-    if (waitedMs > CATCH_UP_LIMIT_MS) {
-      throw stalled(parts, `${listNames(behind)} did not receive block ${goalHeight} from ${leader.name}`);
-    }
-  }
+  const { awaited, leader } = await waitUntil(arrived, {
+    signal: parts.start.signal,
+    pollMs: choosePollMs(parts),
+    givesUp() {
+      const waitedMs = performance.now() - startMs;
+      if (waitedMs > ARRIVAL_MS) clock.run(CATCH_UP_RATE);
+      return waitedMs > CATCH_UP_LIMIT_MS;
+    },
+  });
+  if (awaited !== null)
+    throw stalled(parts, `${awaited} did not receive block ${goalHeight} from ${leader.name}`);
 
   // A standing clock must show the same tip everywhere, also if blocks were mined meanwhile.
   await clock.stand();

@@ -1,11 +1,18 @@
-/** Polls the running nodes and updates the ledger. Neither a silent node nor the blocks' bodies delay the samples. */
+/**
+ * The one watcher of a testnet. It asks the nodes for their tips, waits for the conditions of ./conditions.ts, and can
+ * follow the nodes' chains into a ledger. Neither a silent node nor the blocks' bodies delay its samples.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
+import { ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
 import type { BlockRef, Ledger } from './ledger.ts';
 
+const POLL_MS = 250;
 const PERIOD_MS = 600;
 const ANSWER_LIMIT_MS = 4000;
 const PAGE = 60;
@@ -14,6 +21,53 @@ const PARALLEL_BODIES = 4;
 const SLOW_ROUNDS = 4;
 /** On an old chain the ledger begins this many blocks below the final one, which gives it final transactions to watch. */
 const HISTORY_BLOCKS = 30;
+
+export interface Tip extends NodeAddress {
+  info: Result<'chain_getInfo'>;
+}
+
+/** A restarted light node has no tip to report until a full node has sent it the state. */
+export function ignoreMissingTip(error: unknown): null {
+  return error instanceof WattmeshError && error.code === 'LIGHT_DISABLED' ? null : ignoreSilence(error);
+}
+
+/** Of the nodes that answer, the highest first. */
+export async function askTips(addresses: readonly NodeAddress[]): Promise<Tip[]> {
+  const tips = await mapNodes(addresses, async (address) => {
+    const info = await callOf(address)('chain_getInfo', {}).catch(ignoreMissingTip);
+    return info === null ? [] : [{ ...address, info }];
+  });
+  return tips.flat().sort((a, b) => b.info.height - a.info.height);
+}
+
+export interface Finding {
+  /** What is still missing, to follow "waiting for"; null: the condition holds. */
+  awaited: string | null;
+}
+
+/** Asks the nodes once. */
+export type Condition<F extends Finding = Finding> = () => Promise<F>;
+
+export interface Wait<F> {
+  signal: AbortSignal;
+  /** Real ms between two polls. */
+  pollMs?: number;
+  /** Called after each poll in which the condition does not hold; true ends the wait. */
+  givesUp(finding: F): Promise<boolean> | boolean;
+}
+
+/** Returns the last finding. Rejects with the reason of an interruption. */
+export async function waitUntil<F extends Finding>(
+  condition: Condition<F>,
+  { signal, pollMs = POLL_MS, givesUp }: Wait<NoInfer<F>>,
+): Promise<F> {
+  for (;;) {
+    const finding = await raceSignal(condition(), signal);
+    if (finding.awaited === null || (await givesUp(finding))) return finding;
+
+    await raceSignal(delay(pollMs, undefined, { signal }), signal);
+  }
+}
 
 export interface HeightSample {
   atMs: number;

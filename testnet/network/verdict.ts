@@ -9,7 +9,7 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { gatherEvidence } from '../checks/evidence.ts';
-import { awaitFinality, checkFinality } from '../checks/finality.ts';
+import { checkFinality } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import { askDisturbances } from '../checks/records.ts';
@@ -17,18 +17,18 @@ import { outputPath } from '../launcher/launcher.ts';
 import { tailOf } from '../launcher/log-lines.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { advance, CATCH_UP_RATE, findLeader } from './advance.ts';
+import { oneTip } from './conditions.ts';
 import { type FaultEvent, listExited } from './injector.ts';
 import { judgeObservation, listViolations, type Observation, type Question } from './invariants.ts';
 import { createLedger, type Ledger, type Violation } from './ledger.ts';
-import { type Observer, startObserver } from './observer.ts';
+import { type Observer, startObserver, waitUntil } from './observer.ts';
 import { outcomeOf } from './outcomes.ts';
-import { listAddresses, listRunning, type NetworkParts, sleep } from './parts.ts';
+import { listAddresses, listRunning, type NetworkParts } from './parts.ts';
+import { awaitFinality } from './recovery.ts';
 import { listSides } from './sides.ts';
-import { waitForOneTip } from './tips.ts';
 
 const ONE_TIP_LIMIT_MS = 60_000;
 const OUTCOME_LIMIT_MS = 120_000;
-const POLL_MS = 250;
 /** A node notes its recovery at its next heartbeat. */
 const RECOVERY_NOTE_MS = 2000;
 const FORKING_FAULTS = [
@@ -83,18 +83,21 @@ function describeExit(testnet: Testnet, name: string): Violation {
 }
 
 async function waitOneTip({ testnet, start }: State, names: readonly string[] | undefined, limitMs: number) {
-  const running = () => listRunning(testnet);
-  const { times, missing, top } = await waitForOneTip(running, names, { limitMs, signal: start.signal });
+  const endMs = performance.now() + limitMs;
+  const { times, missing, topHeight } = await waitUntil(
+    oneTip(() => listRunning(testnet), names),
+    { signal: start.signal, givesUp: () => performance.now() > endMs },
+  );
 
-  const tips = missing.map(({ name, tip }) => `${name} ${tip?.height ?? 'unreachable'}`);
+  const tips = missing.map(({ name, height }) => `${name} ${height ?? 'unreachable'}`);
   const when =
     listSides(testnet).length > 1 ? 'a partition or clock skew remains, and' : `after ${limitMs / 1000} s`;
 
   const split: Violation = {
     invariant: 'all nodes share one tip',
     nodes: missing.map(({ name }) => name),
-    heights: missing.map(({ tip }) => tip?.height ?? 0),
-    detail: `${when} the highest tip is ${top?.height ?? 'unknown'}; ${tips.join(', ')}`,
+    heights: missing.map(({ height }) => height ?? 0),
+    detail: `${when} the highest tip is ${topHeight ?? 'unknown'}; ${tips.join(', ')}`,
   };
   return { times, splits: missing.length === 0 ? [] : [split] };
 }
@@ -108,9 +111,9 @@ async function askOutcomes(
   const expired = new Set<string>();
   const endMs = clock.nowMs() + limitMs;
 
-  for (;;) {
+  const accounted = async () => {
     await clock.stand();
-    const answered = await raceSignal(observer.look(), start.signal);
+    const answered = await observer.look();
     const accounts = answered.reduce<Observation['accounts']>(
       (found, name) => found ?? ledger.account(name),
       null,
@@ -120,21 +123,24 @@ async function askOutcomes(
     const questions: Question[] = [];
     for (const transaction of accounts?.outside ?? []) {
       const { id } = transaction;
-      const outcome = expired.has(id)
-        ? 'expired'
-        : await raceSignal(outcomeOf(transaction, asking), start.signal);
+      const outcome = expired.has(id) ? 'expired' : await outcomeOf(transaction, asking);
       if (outcome === 'expired') expired.add(id);
       questions.push({ transaction, outcome });
     }
 
     const isOpen = ({ transaction, outcome }: Question): boolean =>
       outcome === 'unread' || (transaction.wasIncluded && outcome !== 'expired');
-    if ((accounts !== null && !questions.some(isOpen)) || clock.nowMs() >= endMs)
-      return { accounts, questions };
+    return { awaited: accounts === null || questions.some(isOpen) ? 'outcomes' : null, accounts, questions };
+  };
 
-    clock.run();
-    await sleep(state, POLL_MS);
-  }
+  const { accounts, questions } = await waitUntil(accounted, {
+    signal: start.signal,
+    givesUp() {
+      if (clock.nowMs() < endMs) clock.run();
+      return clock.nowMs() >= endMs;
+    },
+  });
+  return { accounts, questions };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Asks the regulator's node for the results of its policy file. */
 
 import { localeOf } from '../../node/chain/protocol/locale.ts';
-import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { PolicyResult } from '../../node/home/analytics/kpi/policy.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
@@ -9,7 +9,6 @@ import { hashPolicyFile } from '../../node/inputs/community/testnet-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { type PolicyReport, policyReportOf } from '../../node/outputs/reports/policy.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import { nodeCall } from '../launcher/observe.ts';
 
 interface Regulated {
   testnet: { manifest: Manifest };
@@ -27,11 +26,8 @@ function askResults({ testnet, addresses, steps }: Regulated, callAt: (url: stri
   });
 }
 
-export async function askPolicyComplete(
-  run: Regulated,
-  callAt = (url: string) => nodeCall({ url }),
-): Promise<boolean> {
-  return (await askResults(run, callAt))?.isComplete === true;
+export async function askPolicyComplete(run: Regulated): Promise<boolean> {
+  return (await askResults(run, (url) => callOf({ url })))?.isComplete === true;
 }
 
 /** Whether exactly this version of the file decided all of the steps. */

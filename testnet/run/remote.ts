@@ -1,27 +1,25 @@
 /** `testnet report`: finds a running testnet through one of its nodes, and waits until its steps are final. */
 
-import { setTimeout as delay } from 'node:timers/promises';
-import { readingWindow } from '../../node/chain/market/windows.ts';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
-import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts';
 import type { CommunityPlan } from '../../node/inputs/community/file/plan.ts';
 import { copyForPublic } from '../../node/inputs/community/file/testnet-copy.ts';
-import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { parseManifest } from '../../node/inputs/community/manifest-file.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
-import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
+import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import { explainUnknownTariffs } from '../../node/outputs/reports/outcome.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
-import { ignoreSilence, listSome, mapNodes, raceSignal } from '../checks/patient-call.ts';
+import { ignoreSilence, raceSignal } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
-import { askPolicyComplete, ranOnly } from './policy.ts';
+import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
+import { ranOnly } from './policy.ts';
 import { awaitRecovery, type FinishedRun, judge } from './results.ts';
+import { awaitLastStep } from './watch.ts';
 
 export interface RemoteOptions extends Pick<FinishedRun, 'output'> {
   /** Of any full node. */
@@ -50,24 +48,21 @@ const RESTART_LIMIT_MS = 180_000;
 
 const callAt = (url: string): RpcCall => callOf({ url, timeoutMs: ANSWER_LIMIT_MS });
 
-/** The result of one poll: a value, or what it is still waiting for. */
-type Polled<T> = { value: T } | { awaited: string };
-
-/** Polls until there is a value or the time is up, and prints each change of what it waits for. */
-async function waitFor<T>(
-  poll: () => Promise<Polled<T>>,
+/** Waits until the time is up at the latest, and prints each change of what it waits for. */
+function waitAloud<F extends Finding>(
+  condition: Condition<F>,
   untilMs: number,
   { output, signal }: RemoteOptions,
-): Promise<Polled<T>> {
-  let shown = '';
-  for (;;) {
-    const polled = await raceSignal(poll(), signal);
-    if ('value' in polled || Date.now() >= untilMs) return polled;
+): Promise<F> {
+  let shown: string | null = null;
+  const givesUp = ({ awaited }: Finding): boolean => {
+    if (Date.now() >= untilMs) return true;
 
-    if (polled.awaited !== shown) output.line(`Waiting for ${polled.awaited}`);
-    shown = polled.awaited;
-    await delay(POLL_MS, undefined, { signal });
-  }
+    if (awaited !== shown) output.line(`Waiting for ${awaited}`);
+    shown = awaited;
+    return false;
+  };
+  return waitUntil(condition, { signal, pollMs: POLL_MS, givesUp });
 }
 
 /** Throws USAGE if the copy describes another community. */
@@ -92,12 +87,12 @@ async function findTestnet(options: RemoteOptions): Promise<{
 }> {
   const { url, waitMs = FIRST_NODE_LIMIT_MS } = options;
   const poll = async () => {
-    const value = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
-    return value === null ? { awaited: `the node at ${url}` } : { value };
+    const found = await callAt(url)('lab_getTestnet', {}).catch(ignoreSilence);
+    return { awaited: found === null ? `the node at ${url}` : null, found };
   };
 
-  const found = await waitFor(poll, Date.now() + waitMs, options);
-  if ('awaited' in found) {
+  const { found } = await waitAloud(poll, Date.now() + waitMs, options);
+  if (found === null) {
     throw new WattmeshError({
       code: 'NODE_UNREACHABLE',
       message: `no node answered at ${url} within ${durationText(waitMs)}`,
@@ -105,81 +100,16 @@ async function findTestnet(options: RemoteOptions): Promise<{
     });
   }
 
-  const manifest = addPrivateTerms(parseManifest(JSON.stringify(found.value.manifest), url), options);
+  const manifest = addPrivateTerms(parseManifest(JSON.stringify(found.manifest), url), options);
   const addresses = manifest.nodes.map(({ name, roles }, i) => ({
     name,
-    url: found.value.urls[i]!,
+    url: found.urls[i]!,
     isLight: roles.includes('light'),
   }));
 
-  const unknownTariffs = options.community ? 0 : found.value.withheldTariffs;
+  const unknownTariffs = options.community ? 0 : found.withheldTariffs;
   for (const line of explainUnknownTariffs({ unknownTariffs })) options.output.line(`warning: ${line}`);
-  return { manifest, addresses, steps: found.value.steps, unknownTariffs };
-}
-
-/** Searches back to `closeMs`, the end of the step's readings: a full block leaves the settlement to a later one. */
-async function isSettledBy(
-  call: RpcCall,
-  last: Result<'chain_getBlock'>,
-  { step, closeMs }: { step: number; closeMs: number },
-): Promise<boolean> {
-  let block = last;
-  while (block.marketClockMs >= closeMs) {
-    const { settlements = [], emptyRanges = [] } = block.receipts ?? {};
-    if (settlements.some((line) => line.step >= step) || emptyRanges.some(({ endStep }) => endStep > step))
-      return true;
-
-    block = await call('chain_getBlock', { height: block.height - 1 });
-  }
-
-  return false;
-}
-
-/** Returns a poll for a final height that holds the last step and the policy's decisions. It moves on from a silent node. */
-function createFinalityPoll(run: FinishedRun): () => Promise<Polled<number>> {
-  const { testnet, steps, addresses } = run;
-  const { manifest } = testnet;
-  const hasPolicy = manifest.policyFile !== undefined;
-
-  // Only the regulator's node knows when the policy's decisions are final.
-  const full = addresses.filter(
-    ({ isLight }, i) => !isLight && (!hasPolicy || manifest.nodes[i]!.roles.includes('regulator')),
-  );
-  const closeMs = readingWindow(buildGenesis(manifest), steps - 1).untilMs;
-  let turn = 0;
-
-  const ask = async (call: RpcCall): Promise<Polled<number>> => {
-    const isDecided = !hasPolicy || (await askPolicyComplete(run, callAt));
-    const { step, height } = await call('chain_getInfo', {});
-    if (Date.now() < manifest.timeMs)
-      return { awaited: `the genesis time, ${new Date(manifest.timeMs).toISOString()}` };
-    if (height === 0) return { awaited: 'the first block' };
-    if (step < steps)
-      return { awaited: step < 0 ? 'step 0' : `the end of step ${step}; the last is ${steps - 1}` };
-
-    const final = await call('chain_getBlock', { height: 'final' });
-    if (!(await isSettledBy(call, final, { step: steps - 1, closeMs })))
-      return { awaited: `the settlement of step ${steps - 1} to be final` };
-    return isDecided ? { value: final.height } : { awaited: "the policy's last decision to be final" };
-  };
-
-  return async () => {
-    const { name, url } = full[turn % full.length]!;
-    const polled = await ask(callAt(url)).catch(ignoreSilence);
-    if (polled === null) turn++;
-    return polled ?? { awaited: `a full node: ${name} does not answer at ${url}` };
-  };
-}
-
-/** Returns a poll for the height to be final on every node. It asks only those that were behind. */
-function createCatchUpPoll(addresses: readonly NodeAddress[], height: number): () => Promise<Polled<null>> {
-  let behind = addresses;
-  return async () => {
-    const infos = await mapNodes(behind, ({ url }) => callAt(url)('chain_getInfo', {}).catch(ignoreSilence));
-    behind = behind.filter((_, i) => (infos[i]?.finalHeight ?? 0) < height);
-    if (behind.length === 0) return { value: null };
-    return { awaited: `block ${height} to be final on ${listSome(behind.map(({ name }) => name))}` };
-  };
+  return { manifest, addresses, steps: found.steps, unknownTariffs };
 }
 
 /** What a command has stopped, according to the first full node that answers. Those of earlier releases name nothing. */
@@ -191,20 +121,19 @@ async function askStopped({ addresses, startOptions: { signal } }: FinishedRun):
   return [];
 }
 
-async function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOptions): Promise<Check> {
-  const name = `step ${run.steps - 1} settled and final`;
-  const final = await waitFor(createFinalityPoll(run), untilMs, options);
-  if ('awaited' in final) return checkThat(name, false, `gave up waiting for ${final.awaited}`);
+function waitUntilFinal(run: FinishedRun, untilMs: number, options: RemoteOptions): Promise<Check> {
+  const { timeMs } = run.testnet.manifest;
+  if (Date.now() < timeMs) run.output.line(`Waiting for the genesis time, ${new Date(timeMs).toISOString()}`);
 
-  // A node that stays behind fails the verification, which names it.
-  const stopped = await askStopped(run);
-  const catchUp = createCatchUpPoll(
-    run.addresses.filter(({ name }) => !stopped.includes(name)),
-    final.value,
-  );
-  await waitFor(catchUp, Math.min(untilMs, Date.now() + RESTART_LIMIT_MS), options);
-
-  return checkThat(name, true, `by block ${final.value}`);
+  return awaitLastStep(run, {
+    until: (condition, limitMs = Number.POSITIVE_INFINITY) =>
+      waitAloud(condition, Math.min(untilMs, Date.now() + limitMs), options),
+    async listRunning() {
+      const stopped = await askStopped(run);
+      return run.addresses.filter(({ name }) => !stopped.includes(name));
+    },
+    stragglerMs: RESTART_LIMIT_MS,
+  });
 }
 
 /** A study of another file than the one that ran would credit the run with an effect that it never had. */

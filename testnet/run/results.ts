@@ -38,12 +38,13 @@ import {
 import { objectiveChanges, regulatorReportOf, sumPayments } from '../../node/outputs/reports/regulator.ts';
 import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
-import { awaitFinality, type FinalityEvidence, type FinalityWait } from '../checks/finality.ts';
+import type { FinalityEvidence } from '../checks/finality.ts';
 import { prepareEvidence } from '../checks/judge.ts';
 import { createPatientCalls, ignoreSilence, listSome, mapNodes } from '../checks/patient-call.ts';
 import { describeReadings } from '../checks/readings.ts';
 import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';
+import { awaitFinality, type FinalityWait } from '../network/recovery.ts';
 import { judgeRun, measureMining } from './checks.ts';
 import { askPolicyReport } from './policy.ts';
 import type { RunOutput, Watch } from './watch.ts';

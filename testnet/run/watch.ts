@@ -1,15 +1,18 @@
 /** Follows a running testnet until its last step is final. */
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../node/inputs/community/configured.ts';
+import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
-import { type NodeView, observe, settledHeight, type TestnetView } from '../launcher/observe.ts';
+import { type NodeView, observe, type TestnetView } from '../launcher/observe.ts';
 import type { Testnet } from '../launcher/state.ts';
-import { durationText, type ViewFrame } from '../launcher/view.ts';
+import type { ViewFrame } from '../launcher/view.ts';
+import { finalEverywhere, findStepFinal } from '../network/conditions.ts';
+import { type Condition, type Finding, waitUntil } from '../network/observer.ts';
+import { listRunning } from '../network/parts.ts';
 import { askPolicyComplete } from './policy.ts';
 
 export interface RunOutput {
@@ -23,12 +26,10 @@ export interface RunOutput {
   frameEnd(): void;
 }
 
-const POLL_MS = 2500;
-/** After the last step, the run's end should not wait for a poll. */
-const LAST_POLL_MS = 1000;
+const POLL_MS = 1000;
+const FRAME_MS = 2500;
 /** Light nodes are polled in turn, this many at a time, so that the view does not dominate their load. */
 const LIGHT_NODES_PER_POLL = 5;
-/** How long nodes behind the others may take to make the last block final. */
 const STRAGGLER_MS = 30_000;
 /** Blocks that a node may lag and still summarise the market. Each node that is asked has to compute the summary. */
 const SUMMARY_LAG_BLOCKS = 2;
@@ -60,20 +61,16 @@ function buildFrame(watch: Watch, view: TestnetView): ViewFrame {
   };
 }
 
-/** Returns a function that refreshes the view of the next few nodes, or of all that may not have `finalHeight` yet. */
-function createPoller(
-  addresses: readonly NodeAddress[],
-): (given: { finalHeight: number | null }) => Promise<TestnetView> {
+/** Returns a function that refreshes the view of the next few nodes. */
+function createPoller(addresses: readonly NodeAddress[]): () => Promise<TestnetView> {
   const light = addresses.filter(({ isLight }) => isLight === true);
   const views = new Map<string, NodeView>();
   let turn = 0;
 
-  return async ({ finalHeight }) => {
+  return async () => {
     const turns = Math.ceil(light.length / LIGHT_NODES_PER_POLL);
-    const isDue = ({ name }: NodeAddress, index: number): boolean => {
-      const up = views.get(name)?.up ?? null;
-      return up === null || index % turns === turn % turns || up.finalHeight < (finalHeight ?? 0);
-    };
+    const isDue = ({ name }: NodeAddress, index: number): boolean =>
+      !views.get(name)?.up || index % turns === turn % turns;
     const skipped = new Set(light.filter((address, index) => !isDue(address, index)));
     turn++;
 
@@ -86,54 +83,78 @@ function createPoller(
   };
 }
 
-/** Queries the nodes in turn for a height at which the step is settled. */
-async function findSettled(addresses: readonly NodeAddress[], step: number): Promise<number | null> {
-  for (const address of addresses) {
-    const height = await settledHeight(address, step);
-    if (height !== null) return height;
-  }
-  return null;
+/** How a command waits for the end of its run. */
+interface RunWait {
+  /** Returns the last finding, at the latest when the time for the run is up or `limitMs` have passed. */
+  until<F extends Finding>(condition: Condition<F>, limitMs?: number): Promise<F>;
+  listRunning(): Promise<readonly NodeAddress[]>;
+  /** How long nodes behind the others may take to make the last block final. */
+  stragglerMs: number;
 }
 
-/** Waits until the last step is settled in a block that is final on every responsive node; reports what is missing. */
+/** Waits until the last step is settled in a final block, as are the decisions of a policy file, and the nodes hold it. */
+export async function awaitLastStep(
+  run: Pick<Watch, 'testnet' | 'addresses' | 'steps'>,
+  wait: RunWait,
+): Promise<Check> {
+  const { manifest } = run.testnet;
+  const name = `step ${run.steps - 1} settled and final`;
+  const genesis = buildGenesis(manifest);
+  const hasPolicy = manifest.policyFile !== undefined;
+
+  // Only the regulator's node knows when the policy's decisions are final.
+  const isWitness = ({ name: node, isLight }: NodeAddress): boolean =>
+    hasPolicy
+      ? manifest.nodes.some((each) => each.name === node && each.roles.includes('regulator'))
+      : !isLight;
+
+  const { awaited, height = 0 } = await wait.until(async () => {
+    // Read before the final height, so that it covers the policy's last transactions.
+    const isDecided = !hasPolicy || (await askPolicyComplete(run));
+    const finding = await findStepFinal(genesis, (await wait.listRunning()).filter(isWitness), run.steps - 1);
+    if (isDecided || finding.awaited !== null) return finding;
+    return { ...finding, awaited: "the policy's last decision to be final" };
+  });
+  if (awaited !== null) return checkThat(name, false, `gave up waiting for ${awaited}`);
+
+  // A node that stays behind fails the verification, which names it.
+  const running = await wait.listRunning();
+  await wait.until(
+    finalEverywhere(() => running, height),
+    wait.stragglerMs,
+  );
+  return checkThat(name, true, `by block ${height}`);
+}
+
+/** Waits for the last step of a run that this process launched, and draws the live view meanwhile. */
 export async function watchUntilFinal(watch: Watch): Promise<Check> {
-  const { addresses, steps, preset, startOptions, output } = watch;
-  const name = `step ${steps - 1} settled and final`;
-  const limitMs = 2 * expectedMs(preset, steps) + 180_000;
+  const { testnet, addresses, steps, preset, startOptions, output } = watch;
   const nowMs = (): number => startOptions.pacer?.nowMs() ?? performance.now();
-  const endMs = nowMs() + limitMs;
+  const endMs = nowMs() + 2 * expectedMs(preset, steps) + 180_000;
 
-  const full = addresses.filter(({ isLight }) => isLight !== true);
-  const hasPolicy = watch.testnet.manifest.policyFile !== undefined;
   const poll = createPoller(addresses);
-  let settled: number | null = null;
-  let firstFinalMs: number | null = null;
+  let nextFrameMs = 0;
+  const draw = async (): Promise<void> => {
+    output.frame(buildFrame(watch, await poll()));
+    nextFrameMs = performance.now() + FRAME_MS - POLL_MS / 2;
+  };
 
-  while (nowMs() < endMs) {
-    startOptions.signal.throwIfAborted();
-    // Read before the nodes' heights, so that those cover the policy's last transactions.
-    const isDecided = hasPolicy && (await askPolicyComplete(watch));
-    const view = await poll({ finalHeight: firstFinalMs === null ? null : settled });
-    output.frame(buildFrame(watch, view));
+  const check = await awaitLastStep(watch, {
+    until(condition, limitMs) {
+      const untilMs = limitMs === undefined ? endMs : nowMs() + limitMs;
+      return waitUntil(condition, {
+        signal: startOptions.signal,
+        pollMs: POLL_MS,
+        async givesUp() {
+          if (performance.now() >= nextFrameMs) await draw();
+          return nowMs() > untilMs;
+        },
+      });
+    },
+    listRunning: async () => listRunning(testnet),
+    stragglerMs: STRAGGLER_MS,
+  });
 
-    const finals = view.nodes.flatMap((node) => (node.up === null ? [] : [node.up.finalHeight]));
-    const isDelivered = (view.community?.step ?? steps) >= steps;
-    if (!hasPolicy && isDelivered) settled ??= await findSettled(full, steps - 1);
-    else if (isDecided && finals.length > 0) settled ??= Math.max(...finals);
-
-    const height = settled;
-    if (height !== null && finals.length > 0 && Math.max(...finals) >= height) {
-      firstFinalMs ??= nowMs();
-      const everybody = finals.every((final) => final >= height) && !view.nodes.some(({ isSlow }) => isSlow);
-      if (everybody || nowMs() - firstFinalMs > STRAGGLER_MS) {
-        return checkThat(name, true, `by block ${height}`);
-      }
-    }
-
-    await delay(isDelivered ? LAST_POLL_MS : POLL_MS, undefined, { signal: startOptions.signal });
-  }
-
-  const missing = hasPolicy ? "no final decision from the regulator's node" : 'never settled';
-  const reached = settled === null ? missing : `settled by block ${settled}, which is not final`;
-  return checkThat(name, false, `${reached} after ${durationText(limitMs)}`);
+  await draw();
+  return check;
 }

@@ -1,7 +1,7 @@
 /** Scenarios that partition or pause running processes. */
 
 import type { ScenarioNet } from '../../kit/interface.ts';
-import { observe } from '../../launcher/observe.ts';
+import { heightEverywhere } from '../../network/conditions.ts';
 import { halves } from '../../network/faults.ts';
 import { quantile } from '../calibrate.ts';
 import type { ChaosContext, Scenario } from '../scenario.ts';
@@ -27,16 +27,10 @@ export async function healToOneTip(context: ChaosContext, endFaults: () => Promi
 
 /** Block times are random: in a short split, a side may mine nothing, which would leave no fork to resolve. */
 async function waitForBothSides(net: ScenarioNet, context: ChaosContext): Promise<void> {
-  const height = await context.topHeight();
-  const endMs = performance.now() + ONE_TIP_LIMIT_MS;
-
-  while (performance.now() < endMs) {
-    const { nodes } = await observe(net.nodes.filter(({ name }) => context.miners.includes(name)));
-    if (nodes.every(({ up }) => up === null || up.height > height)) return;
-
-    await net.advance({ seconds: 1 });
-  }
-  context.log('one side has mined no block since the split');
+  const miners = net.nodes.filter(({ name }) => context.miners.includes(name));
+  const grown = heightEverywhere(miners, (await context.topHeight()) + 1, { allowsSilence: true });
+  if (!(await context.waitUntil(grown, ONE_TIP_LIMIT_MS)))
+    context.log('one side has mined no block since the split');
 }
 
 /** Five miners on either side of a partition for a minute, then healed. */

@@ -5,13 +5,12 @@ import { readSummaries } from '../../../node/daemon/store/chain/deep-fork/summar
 import { nodeFolder } from '../../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../../node/inputs/config/data-folder.ts';
 import { writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
-import { ignoreSilence } from '../../checks/patient-call.ts';
 import type { ScenarioNet } from '../../kit/interface.ts';
+import { heightEverywhere } from '../../network/conditions.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 
 const REORG_DEPTH = 8;
 const LIMIT_MS = 240_000;
-const POLL_MS = 500;
 
 const folderOf = ({ testnet }: ChaosContext, name: string) => dataFolder(nodeFolder(testnet.dir, name));
 
@@ -29,17 +28,6 @@ async function restartWithShortDepth(net: ScenarioNet, context: ChaosContext, na
   } finally {
     writeFileAtomic(path, original);
   }
-}
-
-/** Whether `holds` became true within the limit. */
-async function waitUntil(net: ScenarioNet, holds: () => Promise<boolean> | boolean): Promise<boolean> {
-  const endMs = performance.now() + LIMIT_MS;
-  while (!(await holds())) {
-    if (performance.now() > endMs) return false;
-    await net.advance({ seconds: POLL_MS / 1000 });
-  }
-
-  return true;
 }
 
 /** Six and four miners apart for twice the reorganisation depth, then healed. */
@@ -64,19 +52,16 @@ export const longSplit: Scenario = {
 
     await net.partition([four]);
     const height = (await context.topHeight()) + 2 * REORG_DEPTH;
-    const haveGrown = await waitUntil(net, async () => {
-      const infos = await Promise.all(
-        sides.map(([name]) => net.node(name!).call('chain_getInfo').catch(ignoreSilence)),
-      );
-      return infos.every((info) => info !== null && info.height >= height);
-    });
+    const witnesses = net.nodes.filter(({ name }) => sides.some(([first]) => first === name));
+    const haveGrown = await context.waitUntil(heightEverywhere(witnesses, height), LIMIT_MS);
     conclude('the chain goes on', haveGrown, `both sides reached block ${height}`);
 
     await net.heal();
     context.figures.oneTipMs.push(...(await context.waitOneTip({ limitMs: LIMIT_MS })).values());
 
     const findLosers = () => sides.find((side) => side.every((name) => reportsOf(name) > earlier.get(name)!));
-    const haveReported = await waitUntil(net, () => findLosers() !== undefined);
+    const reported = async () => ({ awaited: findLosers() === undefined ? 'the reports' : null });
+    const haveReported = await context.waitUntil(reported, LIMIT_MS);
     conclude(
       'every node of the losing side reports its abandoned branch',
       haveReported,

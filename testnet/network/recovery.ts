@@ -1,0 +1,77 @@
+/** Waits until a block mined after the last fault is final on every running node. */
+import type { Genesis } from '../../node/chain/protocol/types.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { describeShortage, type FinalityEvidence, listBehind } from '../checks/finality.ts';
+import { ignoreSilence, mapNodes, raceSignal } from '../checks/patient-call.ts';
+import { finalEverywhere } from './conditions.ts';
+import { type Tip, waitUntil } from './observer.ts';
+
+/** With a bare quorum, finality waits twice for the weakest miner. In block spacings, beyond the finality depth. */
+const LIMIT_SPACINGS = 200;
+/** The wait ends early once too few miners have been mining, or only silent nodes have been left, for this long. */
+const HOPELESS_SPACINGS = 30;
+/** Reconnecting takes real time, however fast the chain's clock runs. */
+const LEAST_REAL_MS = 30_000;
+
+export interface FinalityWait {
+  /** The nodes that should be running; asked again in each round. */
+  listRunning(): readonly NodeAddress[];
+  params: Genesis['params'];
+  /** Chain time. */
+  nowMs(): number;
+  signal: AbortSignal;
+  /** A shorter limit than the chain's own. */
+  limitMs?: number;
+}
+
+function describeNodes(
+  wait: FinalityWait,
+  tips: ReadonlyMap<string, Tip>,
+): Promise<FinalityEvidence['nodes']> {
+  return mapNodes(wait.listRunning(), async ({ name, url, isLight }) => {
+    const info = tips.get(name)?.info;
+    if (info === undefined) return { name, state: null };
+
+    const mining = isLight ? undefined : await callOf({ url })('mining_getInfo', {}).catch(ignoreSilence);
+    const { height, finalHeight, finality } = info;
+    const state = { height, finalHeight, quorum: finality.quorum, isMining: mining?.enabled === true };
+    return { name, state: mining === null ? null : state };
+  });
+}
+
+/** After a fault, waits until a block above all present tips is final. A silent node and too few miners are faults too. */
+export async function awaitFinality(wait: FinalityWait, hadFault: boolean): Promise<FinalityEvidence> {
+  const { listRunning, params, nowMs, signal, limitMs = Number.POSITIVE_INFINITY } = wait;
+  const [startMs, realStartMs] = [nowMs(), performance.now()];
+  const chainLimitMs = (params.finalityDepth + LIMIT_SPACINGS) * params.spacingMs;
+
+  const { tips } = await raceSignal(finalEverywhere(listRunning, 0)(), signal);
+  const first = await raceSignal(describeNodes(wait, tips), signal);
+  const isFaulty = hadFault || first.some(({ state }) => state === null) || describeShortage(first) !== null;
+  const afterHeight = isFaulty ? Math.max(0, ...first.map(({ state }) => state?.height ?? 0)) : 0;
+
+  const isFinal = finalEverywhere(listRunning, afterHeight + 1);
+  const condition = async () => {
+    const finding = await isFinal();
+    const nodes = await describeNodes(wait, finding.tips);
+    const awaited = finding.awaited ?? nodes.find(({ state }) => state === null)?.name ?? null;
+    return { awaited, evidence: { afterHeight, nodes, waitedMs: nowMs() - startMs } };
+  };
+
+  let hopeMs = startMs;
+  let wasCutShort = false;
+  const { evidence } = await waitUntil(condition, {
+    signal,
+    givesUp({ evidence: seen }) {
+      if (listBehind(seen).length > 0 && describeShortage(seen.nodes) === null) hopeMs = nowMs();
+      const isHopeless = nowMs() - hopeMs > HOPELESS_SPACINGS * params.spacingMs;
+      const isLate = seen.waitedMs > chainLimitMs && performance.now() - realStartMs > LEAST_REAL_MS;
+      if (isHopeless || isLate) return true;
+
+      wasCutShort = seen.waitedMs > limitMs;
+      return wasCutShort;
+    },
+  });
+  return { ...evidence, wasCutShort };
+}
