@@ -39,7 +39,8 @@ import { answerRequest } from './server.ts';
 import { onSnapshotAnswer, planNextPart } from './snapshot-sync.ts';
 import { createTransfer } from './snapshot-transfer.ts';
 import { createSnapshots } from './snapshots.ts';
-import { createSync, type Sync } from './sync.ts';
+import { createSync } from './sync.ts';
+import type { SyncStatus } from './sync-status.ts';
 import { flushOutbox, onSubmit, onTransactionGossip } from './transactions.ts';
 
 export interface CoreOptions {
@@ -76,7 +77,7 @@ export interface Core {
   readonly mempool: Mempool;
   /** Absent until `withOutbox` wraps the core. */
   readonly outbox?: OutboxView;
-  readonly sync: Pick<Sync, 'peerCount'>;
+  readonly sync: { status(): SyncStatus };
   step(event: CoreEvent, now: Now): Effect[];
   /** Market clock of the next block. */
   clockMs(): number;
@@ -105,7 +106,7 @@ export function createCore(options: CoreOptions): Core {
   return {
     chain: machine.chain,
     mempool: machine.mempool,
-    sync: machine.sync,
+    sync: { status: () => readSyncStatus(machine) },
     clockMs: () => nextClockMs(machine),
     holdBlocks: machine.snapshots.hold,
     mining: () => machine.mining,
@@ -140,6 +141,11 @@ export function createCore(options: CoreOptions): Core {
       return machine.effects;
     },
   };
+}
+
+function readSyncStatus({ sync, transfer, deepForks, now }: Machine): SyncStatus {
+  const isSwitching = deepForks.isDownloading();
+  return sync.status({ wallMs: now.wallMs, isSwitching, needsBlocks: transfer === null && !isSwitching });
 }
 
 function createMachine(options: CoreOptions): Machine {

@@ -1,4 +1,4 @@
-/** Finds the requests of a bulk sync that are slow enough to ask another peer as well. */
+/** Finds the sync requests that are slow enough to ask another peer as well. */
 import type { Protocol } from '../protocol/wire.ts';
 
 /** A request is slow once this many later ones of its protocol have been answered. */
@@ -6,10 +6,12 @@ const OVERTAKEN_BY = 3;
 /** A request is also slow after this multiple of the latest response time, in case no peer in use responds. */
 const SLOW_FACTOR = 4;
 const MIN_SLOW_MS = 500;
+/** So that a peer cannot raise the limit by answering ever more slowly. */
+const MAX_SLOW_MS = 20_000;
 
 export interface SlowRequests {
-  /** Request ids must increase. */
-  sent(requestId: number, protocol: Protocol, monoMs: number): void;
+  /** Request ids must increase. Unless it is overtaken, the request is not slow within `patienceMs`. */
+  sent(requestId: number, protocol: Protocol, monoMs: number, patienceMs: number): void;
   answered(requestId: number, monoMs: number): void;
   /** Stops tracking a request that failed or whose peer disconnected. */
   forget(requestId: number): void;
@@ -19,14 +21,23 @@ export interface SlowRequests {
   nextMs(): number;
 }
 
+interface OpenRequest {
+  readonly protocol: Protocol;
+  readonly sentMs: number;
+  readonly patienceMs: number;
+  overtaken: number;
+}
+
 export function createSlowRequests(): SlowRequests {
-  const open = new Map<number, { protocol: Protocol; sentMs: number; overtaken: number }>();
+  const open = new Map<number, OpenRequest>();
   const responseMs = new Map<Protocol, number>();
-  const slowAtMs = ({ protocol, sentMs }: { protocol: Protocol; sentMs: number }): number =>
-    sentMs + Math.max(MIN_SLOW_MS, SLOW_FACTOR * (responseMs.get(protocol) ?? 0));
+  const slowAtMs = ({ protocol, sentMs, patienceMs }: OpenRequest): number =>
+    sentMs +
+    Math.min(MAX_SLOW_MS, Math.max(MIN_SLOW_MS, patienceMs, SLOW_FACTOR * (responseMs.get(protocol) ?? 0)));
 
   return {
-    sent: (requestId, protocol, sentMs) => void open.set(requestId, { protocol, sentMs, overtaken: 0 }),
+    sent: (requestId, protocol, sentMs, patienceMs) =>
+      void open.set(requestId, { protocol, sentMs, patienceMs, overtaken: 0 }),
     answered(requestId, monoMs) {
       const request = open.get(requestId);
       if (request === undefined) return;

@@ -19,7 +19,7 @@ import { SNAPSHOT_INTERVAL } from './snapshots.ts';
 
 /** Largest state accepted from a peer. */
 export const MAX_STATE_BYTES = 256 * 1024 * 1024;
-/** After this long without snapshot data, the node executes the chain from genesis. */
+/** After this long without headers or snapshot data, the node executes the chain from genesis. */
 const GIVE_UP_MS = 60_000;
 
 /** The next part to request. Ends the transfer if a snapshot would save nothing or no peer serves one. */
@@ -27,7 +27,10 @@ export function planNextPart(machine: Machine): SnapshotRequestPlan | null {
   const { transfer, chain, sync, now } = machine;
   if (transfer === null) return null;
 
-  if (transfer.giveUpMs === Number.POSITIVE_INFINITY) transfer.giveUpMs = now.monoMs + GIVE_UP_MS;
+  // On a slow line the headers alone take minutes. The chain's own growth is no progress.
+  const { height } = chain.bestHeader();
+  const hasNewHeaders = transfer.target === null && height > transfer.headerHeight;
+  if (hasNewHeaders) Object.assign(transfer, { headerHeight: height, giveUpMs: now.monoMs + GIVE_UP_MS });
   if (chain.tip().height > 0 || now.monoMs >= transfer.giveUpMs) {
     machine.transfer = null;
     return null;
@@ -40,8 +43,9 @@ export function planNextPart(machine: Machine): SnapshotRequestPlan | null {
     return null;
   }
 
-  // Peers keep the states after their newest final blocks only.
-  if (transfer.target !== target) {
+  // Peers keep the states after their newest final blocks only, but a slow download must be allowed to finish.
+  const isMoving = transfer.receivedBytes > 0 && transfer.refused.size === 0;
+  if (transfer.target !== target && !isMoving) {
     restart(transfer);
     transfer.refused.clear();
     transfer.target = target;
@@ -49,7 +53,7 @@ export function planNextPart(machine: Machine): SnapshotRequestPlan | null {
 
   const { sources, refused, isStrict, receivedBytes } = transfer;
   return {
-    bytes: encode(SnapshotRequest, { blockId: target.id, offset: receivedBytes }),
+    bytes: encode(SnapshotRequest, { blockId: transfer.target!.id, offset: receivedBytes }),
     mayGive: (peer) => !refused.has(peer) && (!isStrict || sources.size === 0 || sources.has(peer)),
   };
 }

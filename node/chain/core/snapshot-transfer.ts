@@ -15,11 +15,14 @@ export interface Transfer {
   /** Set after an inconsistent download: all parts must then come from one peer, which can be held responsible. */
   isStrict: boolean;
   giveUpMs: number;
+  /** The best header's height when `giveUpMs` was last extended for it. */
+  headerHeight: number;
 }
 
 export function createTransfer(): Transfer {
   return {
     target: null,
+    headerHeight: -1,
     ...{ parts: [], receivedBytes: 0, sizeBytes: 0 },
     ...{ sources: new Set(), refused: new Set(), isStrict: false, giveUpMs: Number.POSITIVE_INFINITY },
   };

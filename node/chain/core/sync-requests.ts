@@ -17,24 +17,30 @@ import type { Chain } from './chain.ts';
 import type { CoreLimits } from './limits.ts';
 import { buildLocator, chooseRequestStart } from './locator.ts';
 import type { Refusals } from './refusals.ts';
+import { type Flight, HEADER_BYTES, type RequestSizes } from './request-sizes.ts';
 import type { SlowRequests } from './slow-requests.ts';
 import type { SnapshotRequestPlan } from './snapshot-transfer.ts';
 import { encodeOwnStatus, type Pending } from './sync-messages.ts';
+import { type Claimant, hasShownFarAbove, isFarAbove } from './sync-status.ts';
 
+/** Until an answer begins. The host extends it while the answer arrives fast enough. */
 export const REQUEST_TIMEOUT_MS = 5000;
 
-export interface PeerState {
+export interface PeerState extends Claimant {
   readonly peer: string;
+  /** Its `claim`, unless it has failed or had nothing new since. */
   status: Status | null;
   statusAskedMs: number;
   /** One request of each protocol at a time. */
   pending: Set<Protocol>;
   /** Failed requests since the last useful response; peers with fewer are preferred. */
   failures: number;
-  /** The last header that the peer sent; more follow if it is on a long branch of its own. */
-  reached: HeaderNode | null;
-  /** New headers in the response that ended with `reached`. */
+  /** The id and the size of the last request for its headers. */
+  askedHeaders: { requestId: number; count: number };
+  /** New headers in the response that ended with `shown`. */
   addedHeaders: number;
+  /** Its last headers began below the start of the request, so a short answer may end before its fork. */
+  isForked: boolean;
   /** The last block that it announced with transactions unknown here; it has the body. */
   announced: HeaderNode | null;
 }
@@ -56,15 +62,20 @@ export interface SyncTargets {
 }
 
 export interface SyncState {
+  readonly sizes: RequestSizes;
   readonly refusals: Refusals;
   readonly slow: SlowRequests;
   readonly chain: Chain;
   readonly limits: CoreLimits;
   readonly rng: Rng;
   readonly peers: Map<string, PeerState>;
-  readonly pending: Map<number, Pending>;
+  readonly pending: Map<number, Pending & { flight: Flight; expectedBytes: number }>;
   readonly wantHeaders: Set<string>;
   nextRequestId: number;
+  /** Time of the latest event. */
+  monoMs: number;
+  /** Since when a better chain is known and requests fail, or none can be made; null: there is progress. */
+  stalledSinceMs: number | null;
   /** Time of the last status requests. */
   askedMs: number;
   /** When the next status request is due; null: must be recomputed. */
@@ -81,13 +92,14 @@ function trackRequest(
   sync: SyncState,
   peer: PeerState,
   protocol: Protocol,
-  message: { bytes: Uint8Array; ids: string[] },
+  { bytes, ids, expectedBytes = 0 }: { bytes: Uint8Array; ids: string[]; expectedBytes?: number },
 ): OutgoingRequest {
   const requestId = sync.nextRequestId++;
   peer.pending.add(protocol);
   sync.statusDueMs = null;
-  sync.pending.set(requestId, { peer: peer.peer, protocol, ids: message.ids });
-  return { requestId, peer: peer.peer, protocol, bytes: message.bytes, timeoutMs: REQUEST_TIMEOUT_MS };
+  const flight = sync.sizes.depart(sync.monoMs);
+  sync.pending.set(requestId, { peer: peer.peer, protocol, ids, flight, expectedBytes });
+  return { requestId, peer: peer.peer, protocol, bytes, timeoutMs: REQUEST_TIMEOUT_MS };
 }
 
 /** At least one block spacing: a status is unlikely to change sooner. */
@@ -156,7 +168,7 @@ function isFarAhead({ chain, limits }: SyncState): boolean {
   return chain.bestHeader().height - chain.tip().height >= limits.headersAhead;
 }
 
-/** More than two block responses behind a peer's claimed tip. Only then is a slow request repeated elsewhere. */
+/** More than two block responses behind a peer's claimed tip. Only then is a slow request repeated early. */
 function isBulk({ chain, peers }: SyncState): boolean {
   const height = chain.tip().height + 2 * MAX_BLOCKS;
   for (const { status } of peers.values()) if (status !== null && status.tipHeight > height) return true;
@@ -196,8 +208,13 @@ function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
   for (const peer of sync.peers.values()) isBehind ||= isAhead(peer);
   if (!isBehind) return NONE;
 
-  const out: OutgoingRequest[] = [];
   const peers = [...sync.peers.values()].sort((a, b) => a.failures - b.failures);
+  const lacksMany = (peer: PeerState): boolean => countLacking(sync, peer) > sync.sizes.headerCount();
+  if (sync.sizes.isNarrow() && peers.some((peer) => !peer.isDoubted && lacksMany(peer))) {
+    return requestHeadersInTurn(sync, peers, isAhead);
+  }
+
+  const out: OutgoingRequest[] = [];
   // In a bulk sync one peer that delivers is enough: the others would send the same headers.
   const source = isBulk(sync) ? peers.find((peer) => isDelivering(sync, peer) && isAhead(peer)) : undefined;
   let open = listAwaited(sync, 'headers').length;
@@ -209,19 +226,55 @@ function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
     if (!isWanted && !(isAhead(peer) && hasTurn)) continue;
 
     open++;
-    const locator = buildLocator(chain, chooseRequestStart(chain, peer.reached));
-    const bytes = encode(HeadersRequest, { locator, limit: LIMIT_WITH_WITNESS });
-    out.push(trackRequest(sync, peer, 'headers', { bytes, ids: locator.map(toHex) }));
+    out.push(requestHeadersFrom(sync, peer));
   }
   return out;
+}
+
+/** A narrow line has no room for duplicates. The peers take turns, in case the narrow line is that of one of them. */
+function requestHeadersInTurn(
+  sync: SyncState,
+  peers: readonly PeerState[],
+  isAhead: (peer: PeerState) => boolean,
+): readonly OutgoingRequest[] {
+  if (listAwaited(sync, 'headers').length > 0) return NONE;
+
+  const [next] = peers
+    .filter((peer) => !peer.pending.has('headers') && (isAhead(peer) || sync.wantHeaders.has(peer.peer)))
+    .sort(
+      (a, b) =>
+        Number(a.isDoubted) - Number(b.isDoubted) || a.askedHeaders.requestId - b.askedHeaders.requestId,
+    );
+  if (next === undefined) return NONE;
+
+  sync.wantHeaders.delete(next.peer);
+  return [requestHeadersFrom(sync, next)];
+}
+
+const countLacking = ({ chain }: SyncState, { claim }: PeerState): number =>
+  Math.max(1, (claim?.tipHeight ?? 0) - chain.bestHeader().height);
+
+function requestHeadersFrom(sync: SyncState, peer: PeerState): OutgoingRequest {
+  const { chain, sizes } = sync;
+  const lacking = countLacking(sync, peer);
+  const count = peer.isForked || lacking <= sizes.headerCount() ? MAX_HEADERS : sizes.headerCount();
+  peer.askedHeaders = { requestId: sync.nextRequestId, count };
+
+  const locator = buildLocator(chain, chooseRequestStart(chain, peer.shown));
+  return trackRequest(sync, peer, 'headers', {
+    bytes: encode(HeadersRequest, { locator, limit: count === MAX_HEADERS ? LIMIT_WITH_WITNESS : count }),
+    ids: locator.map(toHex),
+    expectedBytes: Math.min(lacking, count) * HEADER_BYTES,
+  });
 }
 
 /**
  * Whether the peer's last response was full and led to the best header, and it has not been slow or failed since its
  * last blocks.
  */
-function isDelivering({ chain }: SyncState, { reached, addedHeaders, failures }: PeerState): boolean {
-  return failures === 0 && addedHeaders === MAX_HEADERS && reached === chain.bestHeader();
+function isDelivering({ chain }: SyncState, peer: PeerState): boolean {
+  const { shown, addedHeaders, askedHeaders, failures } = peer;
+  return failures === 0 && addedHeaders === askedHeaders.count && shown === chain.bestHeader();
 }
 
 /** Whether a peer should have the body, judging by its status or its announcement of this block. */
@@ -231,7 +284,7 @@ function hasBody({ status, announced }: PeerState, node: HeaderNode): boolean {
 }
 
 function requestBodies(sync: SyncState, damaged: SyncTargets['damaged']): readonly OutgoingRequest[] {
-  const { limits } = sync;
+  const { limits, sizes } = sync;
   const wanted = sync.chain.missingBodies(MAX_BLOCKS * limits.bodyRequests * 2);
   if (wanted.length === 0 && damaged.size === 0) return NONE;
 
@@ -241,13 +294,18 @@ function requestBodies(sync: SyncState, damaged: SyncTargets['damaged']): readon
   const idle = [...sync.peers.values()].filter((peer) => !peer.pending.has('blocks'));
   const out: OutgoingRequest[] = [];
   let open = bodies.length;
+  let openBytes = bodies.reduce((sum, { ids }) => sum + ids.length * sizes.blockBytes(), 0);
 
   while (missing.length > 0 && idle.length > 0 && open < limits.bodyRequests) {
-    const batch = missing.splice(0, MAX_BLOCKS);
+    const batch = missing.splice(0, sizes.blockCount());
+    const expectedBytes = batch.length * sizes.blockBytes();
+    if (open > 0 && !sizes.fits(openBytes + expectedBytes)) break;
+
     const able = idle.filter((peer) => hasBody(peer, batch[0]!));
     if (able.length === 0) continue;
 
     open++;
+    openBytes += expectedBytes;
     const peer = chooseMostReliable(able, sync.rng);
     idle.splice(idle.indexOf(peer), 1);
     const ids = batch.map((node) => node.id);
@@ -255,6 +313,7 @@ function requestBodies(sync: SyncState, damaged: SyncTargets['damaged']): readon
       trackRequest(sync, peer, 'blocks', {
         bytes: encode(BlocksRequest, ids),
         ids: batch.map((node) => node.idHex),
+        expectedBytes,
       }),
     );
   }
@@ -286,13 +345,27 @@ function isBodyUnavailable({ peers, refusals }: SyncState, node: HeaderNode): bo
   );
 }
 
+/** A failed request starts a stall too; see `takeAnswer`. */
+function trackStall(sync: SyncState): void {
+  const { chain, peers, pending } = sync;
+  if (isFarAbove(chain.bestHeader(), chain.tip())) {
+    const isAsking = [...pending.values()].some(({ protocol }) => protocol !== 'status');
+    if (!isAsking) sync.stalledSinceMs ??= sync.monoMs;
+  } else if (sync.stalledSinceMs !== null) {
+    // The best header leaves out the blocks that no peer delivers.
+    if (![...peers.values()].some((peer) => hasShownFarAbove(peer, chain.tip()))) sync.stalledSinceMs = null;
+  }
+}
+
 export function planRequests(
   sync: SyncState,
   monoMs: number,
   { damaged, bodies, snapshot }: SyncTargets,
 ): readonly OutgoingRequest[] {
   const tip = sync.chain.tip();
-  if (tip !== sync.progress.tip) sync.progress = { tip, atMs: monoMs };
+  sync.monoMs = monoMs;
+  if (tip !== sync.progress.tip)
+    Object.assign(sync, { progress: { tip, atMs: monoMs }, stalledSinceMs: null });
 
   sync.refusals.review(monoMs, (node) => isBodyUnavailable(sync, node));
   markSlow(sync, monoMs);
@@ -303,11 +376,17 @@ export function planRequests(
     bodies ? requestBodies(sync, damaged) : NONE,
     snapshot === null ? NONE : requestSnapshotPart(sync, snapshot),
   ];
+  trackStall(sync);
   if (wanted.every((requests) => requests.length === 0)) return NONE;
 
   const requests = wanted.flat();
-  for (const { requestId, protocol } of isBulk(sync) ? requests : NONE) {
-    if (protocol === 'headers' || protocol === 'blocks') sync.slow.sent(requestId, protocol, monoMs);
+  const leastMs = isBulk(sync) ? 0 : REQUEST_TIMEOUT_MS + 1000;
+  for (const { requestId, protocol } of requests) {
+    if (protocol !== 'headers' && protocol !== 'blocks') continue;
+
+    // Headers and blocks share the line, and blocks vary in size.
+    const patienceMs = 4 * sync.sizes.expectMs(sync.pending.get(requestId)!.expectedBytes);
+    sync.slow.sent(requestId, protocol, monoMs, Math.max(leastMs, patienceMs));
   }
   return requests;
 }

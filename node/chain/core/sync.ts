@@ -1,12 +1,13 @@
 /** Headers-first synchronisation: tracks peers' statuses and responses. */
 
-import { equalBytes } from '../../platform/util/bytes.ts';
+import { equalBytes, toHex } from '../../platform/util/bytes.ts';
 import type { Rng } from '../../platform/util/rng.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Status } from '../protocol/wire.ts';
 import type { Chain } from './chain.ts';
 import { type CoreLimits, DEFAULT_LIMITS } from './limits.ts';
 import { createRefusals, REFUSED } from './refusals.ts';
+import { createRequestSizes } from './request-sizes.ts';
 import { createSlowRequests } from './slow-requests.ts';
 import { type Answer, parseAnswer } from './sync-messages.ts';
 import {
@@ -18,11 +19,20 @@ import {
   type SyncState,
   type SyncTargets,
 } from './sync-requests.ts';
+import {
+  claimsFarAbove,
+  deriveSyncStatus,
+  hasShownFarAbove,
+  isFarAbove,
+  NEW_CLAIMANT,
+  type SyncFacts,
+  type SyncStatus,
+} from './sync-status.ts';
 
 export interface Sync {
   peerUp(peer: string): void;
   peerDown(peer: string): void;
-  peerCount(): number;
+  status(facts: Pick<SyncFacts, 'wallMs' | 'isSwitching'> & { needsBlocks: boolean }): SyncStatus;
   pendingRequests(): number;
   /** The most work and highest justified height reported by peers; null: no status yet. */
   bestPeerStatus(): { work: bigint; justifiedHeight: number } | null;
@@ -60,7 +70,7 @@ function findBestStatus(statuses: readonly Status[]): ReturnType<Sync['bestPeerS
 
 function updatePeerStatus(sync: SyncState, peer: PeerState, status: Status): void {
   if (peer.status === status) return;
-  peer.status = status;
+  Object.assign(peer, { status, claim: status, isNew: false });
   sync.comparedVersion = null;
 }
 
@@ -72,6 +82,29 @@ function clearPeerStatus({ peers }: SyncState, name: string): void {
 function recordFailure(sync: SyncState, name: string): void {
   if (sync.peers.has(name)) sync.peers.get(name)!.failures++;
   clearPeerStatus(sync, name);
+}
+
+/** Notes what an answer shows about the line, and about its peer's claim. */
+function judgeAnswer(sync: SyncState, peer: PeerState, answer: Answer): void {
+  const { chain } = sync;
+  const protocol = 'protocol' in answer ? answer.protocol : answer.kind;
+  if (protocol === 'status') {
+    peer.isNew = false;
+    return;
+  }
+
+  if (answer.kind === 'headers' && answer.headers.length > 0) {
+    peer.isForked = toHex(answer.headers[0]!.header.body.parent) !== answer.asked[0];
+  }
+  if (answer.kind === 'failed' && protocol === 'blocks') sync.sizes.shrinkBlocks();
+
+  const hasBlocks = answer.kind === 'blocks' && answer.blocks.length > 0;
+  if (hasBlocks || answer.kind === 'snapshot') sync.stalledSinceMs = null;
+  else if (answer.kind !== 'headers') sync.stalledSinceMs ??= sync.monoMs;
+
+  // Valid headers lift the doubt again, in `reached`.
+  if (hasBlocks) peer.isDoubted &&= !isFarAbove(chain.bestHeader(), chain.tip());
+  else if (protocol !== 'snapshot') peer.isDoubted ||= claimsFarAbove(peer, chain.tip());
 }
 
 /** Ends a pending request, parses its response and updates the peer's record. Null bytes: the request failed. */
@@ -88,6 +121,13 @@ function takeAnswer(sync: SyncState, requestId: number, bytes: Uint8Array | null
   const answer = parseAnswer(request, bytes);
   if (bytes === null) sync.slow.forget(requestId);
   else sync.slow.answered(requestId, monoMs);
+
+  sync.monoMs = monoMs;
+  if (peer !== undefined) judgeAnswer(sync, peer, answer);
+  if (bytes !== null && request.protocol !== 'status') {
+    const blocks = answer.kind === 'blocks' ? answer.blocks.length : 0;
+    sync.sizes.arrive(request.flight, { bytes: bytes.length, blocks }, monoMs);
+  }
 
   if (answer.kind === 'failed') sync.refusals.note(request, 1);
   const isEmpty = answer.kind === 'blocks' && answer.blocks.length === 0;
@@ -112,6 +152,48 @@ function removePeer(sync: SyncState, peer: string): void {
   }
 }
 
+function createPeerState(peer: string): PeerState {
+  return {
+    ...NEW_CLAIMANT,
+    peer,
+    status: null,
+    statusAskedMs: NEVER_MS,
+    pending: new Set(),
+    failures: 0,
+    askedHeaders: { requestId: 0, count: 0 },
+    addedHeaders: 0,
+    isForked: false,
+    announced: null,
+  };
+}
+
+function addPeer(sync: SyncState, peer: string): void {
+  // Waiting behind the others' pruning was no stall of the line, and this peer may have the blocks.
+  const { height } = sync.chain.tip();
+  const wasPruned = [...sync.peers.values()].some(({ claim }) => claim !== null && claim.baseHeight > height);
+  if (wasPruned) sync.stalledSinceMs = null;
+
+  sync.peers.set(peer, createPeerState(peer));
+  sync.statusDueMs = null;
+}
+
+function recordHeaders(sync: SyncState, peer: PeerState, last: HeaderNode, added: number): void {
+  Object.assign(peer, { shown: last, addedHeaders: added });
+  if (hasShownFarAbove(peer, sync.chain.tip())) peer.isDoubted = false;
+}
+
+function readStatus(sync: SyncState, { needsBlocks, ...facts }: Parameters<Sync['status']>[0]): SyncStatus {
+  const { chain, peers, monoMs, stalledSinceMs } = sync;
+  const neededHeight = chain.missingBodies(1)[0]?.height ?? chain.tip().height + 1;
+  return deriveSyncStatus({
+    ...facts,
+    chain,
+    peers: [...peers.values()],
+    neededHeight: needsBlocks ? neededHeight : null,
+    stalledMs: monoMs - (stalledSinceMs ?? monoMs),
+  });
+}
+
 export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_LIMITS): Sync {
   const sync: SyncState = {
     chain,
@@ -122,7 +204,10 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     wantHeaders: new Set(),
     refusals: createRefusals(chain),
     slow: createSlowRequests(),
+    sizes: createRequestSizes(),
     nextRequestId: 1,
+    monoMs: 0,
+    stalledSinceMs: null,
     askedMs: NEVER_MS,
     statusDueMs: null,
     progress: { tip: chain.tip(), atMs: NEVER_MS },
@@ -131,28 +216,16 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
   const { peers, pending, wantHeaders } = sync;
 
   return {
-    peerUp(peer) {
-      peers.set(peer, {
-        peer,
-        status: null,
-        statusAskedMs: NEVER_MS,
-        pending: new Set(),
-        failures: 0,
-        reached: null,
-        addedHeaders: 0,
-        announced: null,
-      });
-      sync.statusDueMs = null;
-    },
+    peerUp: (peer) => addPeer(sync, peer),
     peerDown: (peer) => removePeer(sync, peer),
-    peerCount: () => peers.size,
+    status: (facts) => readStatus(sync, facts),
     pendingRequests: () => pending.size,
     bestPeerStatus: () => findBestStatus(listPeerStatuses(sync)),
     unhelpful: (peer) => clearPeerStatus(sync, peer),
     failed: (peer) => recordFailure(sync, peer),
     reached(peer, node, added) {
       const known = peers.get(peer);
-      if (known !== undefined) Object.assign(known, { reached: node, addedHeaders: added });
+      if (known !== undefined) recordHeaders(sync, known, node, added);
     },
     announced(peer, node) {
       const known = peers.get(peer);

@@ -79,13 +79,12 @@ export interface NodeAccess {
   verify(options: { to: number }): Promise<ChainVerification>;
   /** Descriptions of the unmet readiness conditions; empty if ready. */
   unready(): string[];
+  /** What becomes of the checkpoint of a node behind its peers' pruning; null: none is set. */
+  rejoinNote?(): string | null;
   shutdown(): void;
   /** Absent: this node was not configured for development. */
   readonly dev?: DevControls;
 }
-
-/** A node that is at most this many blocks behind the best known header counts as synced. */
-export const MAX_SYNC_LAG = 2;
 
 export function genesisOf(access: NodeAccess): Genesis {
   return access.core.chain.rules.genesis;

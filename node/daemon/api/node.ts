@@ -4,8 +4,9 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { describeGenesisWait } from '../access/genesis-wait.ts';
 import { declaredLocale } from '../access/locale.ts';
 import type { NodeAccess } from '../access/node-access.ts';
-import { genesisOf, MAX_SYNC_LAG } from '../access/node-access.ts';
+import { genesisOf } from '../access/node-access.ts';
 import { protocolStatusOf } from '../access/protocol-status.ts';
+import { reportSync } from '../access/sync-report.ts';
 import type { Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { summariseWaiting } from './outbox.ts';
 import { memberName, type Queries } from './queries.ts';
@@ -25,7 +26,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
   const { network, core } = access;
   const unready = access.unready();
   const peers = network.peers().length;
-  const behind = Math.max(0, core.chain.bestHeader().height - core.chain.tip().height);
+  const sync = reportSync(access);
   const waiting = access.store.waiting();
   const damaged = access.damage().filter((damage) => !damage.repaired).length;
   const genesisWait = describeGenesisWait(access);
@@ -39,7 +40,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
         ok: peers > 0,
         detail: `${peers} peers, ${network.meshPeers('block').length} in the mesh`,
       },
-      { name: 'sync', ok: behind <= MAX_SYNC_LAG, detail: `${behind} blocks behind the best known header` },
+      { name: 'sync', ok: sync.state === 'in-sync', detail: sync.detail },
       {
         name: 'chain',
         ok: core.chain.safeMode() === null,
@@ -56,6 +57,7 @@ export function healthOf(access: NodeAccess): Result<'node_health'> {
       ...unready.map((detail) => ({ name: 'readiness', ok: false, detail })),
     ],
     clock: access.clockOffset?.() ?? null,
+    sync,
   };
 }
 

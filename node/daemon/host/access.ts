@@ -7,7 +7,7 @@ import { chainClock } from '../../platform/time/clock.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
-import { lacksState, notReadyReasons } from '../api/readiness.ts';
+import { listUnreadyReasons } from '../api/readiness.ts';
 import { withMember } from '../roles/member/member-services.ts';
 import { verifyHeaders } from '../store/light/verify.ts';
 import { readFaults } from '../testnet-support/faults-file.ts';
@@ -16,7 +16,7 @@ import { isLight, type LiveNode } from './assembly.ts';
 export interface Served
   extends Pick<
     NodeAccess,
-    'network' | 'miner' | 'meterKey' | 'oracleKey' | 'regulator' | 'metering' | 'upgrade'
+    'network' | 'miner' | 'meterKey' | 'oracleKey' | 'regulator' | 'metering' | 'upgrade' | 'rejoinNote'
   > {
   account: NodeAccess['signer'];
 }
@@ -65,7 +65,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
   const { core, store } = node.chain;
   const { account, ...rest } = parts;
 
-  return {
+  const access: NodeAccess = {
     ...rest,
     config: withMember(node.assembly.config, node.member.services),
     dataDir: node.assembly.folder.root,
@@ -95,8 +95,9 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     verify: isLight(node.assembly.config)
       ? ({ to }) => verifyHeaders(node.chain, { to, account: node.member.services.member })
       : node.repair.verify,
-    unready: () => (isLight(node.assembly.config) ? lacksState(core) : notReadyReasons(core, parts.network)),
+    unready: () => listUnreadyReasons(access),
     shutdown: node.assembly.options.onShutdown,
     ...(node.assembly.config.dev ? { dev: createDevControls(node, parts.network) } : {}),
   };
+  return access;
 }

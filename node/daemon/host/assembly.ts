@@ -41,7 +41,7 @@ export interface Assembly {
   stack: { name: string; stop: () => unknown }[];
   unwind: () => Promise<void>;
   /** Stops all parts and assembles them again from the data folder, in the same process. */
-  restart: () => void;
+  restart: (reason?: 'checkpoint') => void;
 }
 
 export const isLight = ({ roles }: NodeConfig): boolean => roles.includes('light');

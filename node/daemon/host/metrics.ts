@@ -4,6 +4,8 @@ import { accountName, FUND } from '../../chain/protocol/accounts.ts';
 import { createMetrics, type MetricValues } from '../../platform/metrics/registry.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import type { NodeAccess } from '../access/node-access.ts';
+import { reportSync } from '../access/sync-report.ts';
+import { SYNC_STATES } from '../rpc/schema/node.ts';
 import { NOTICE_CODES, WARNING_CODES, type Warning, type WarningReport } from '../rpc/schema/warnings.ts';
 
 const metrics = createMetrics();
@@ -39,11 +41,14 @@ function collectValues(access: NodeAccess, report: WarningReport | undefined): M
   const { state } = chain.execution(chain.tip());
   const traffic = network.traffic();
   const pool = mempool.stats();
+  const sync = reportSync(access);
 
   return {
     wattmesh_chain_height: chain.tip().height,
     wattmesh_chain_final_height: chain.finalOnDisk().height,
     wattmesh_chain_best_header_height: chain.bestHeader().height,
+    wattmesh_sync_state: Object.fromEntries(SYNC_STATES.map((name) => [name, Number(name === sync.state)])),
+    wattmesh_sync_target_height: sync.targetHeight,
     wattmesh_chain_reorganisations_total: stats.reorganisations,
     wattmesh_chain_deepest_reorganisation: stats.deepestReorganisation,
     wattmesh_chain_market_clock_seconds: core.clockMs() / 1000,

@@ -54,6 +54,7 @@ import { onNotice } from './notices.ts';
 import { openOutbox } from './outbox.ts';
 import { createPeerSide } from './peer-handlers.ts';
 import { startPolicy } from './policy.ts';
+import { startRejoin } from './rejoin.ts';
 import { createRestarts } from './restarts.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
 import { serveRpc } from './serve.ts';
@@ -268,7 +269,7 @@ async function startParts(node: LiveNode, parts: Served): Promise<string> {
   await network.start();
   stack.push({ name: 'network', stop: () => network.stop() });
   stack.push({ name: 'light nodes', stop: () => node.side.stop() });
-  const url = await serve(node, parts);
+  const url = await serve(node, { ...parts, rejoinNote: startRejoin(node, network) });
   if (miner !== null) {
     await miner.start();
     stack.push({ name: 'miner', stop: () => miner.stop() });

@@ -140,7 +140,7 @@ function createLightSide({ config, chain, runtime, network, log, pollMs = POLL_M
     options: {
       topics: [],
       protocols: [],
-      askedProtocols: [...LIGHT_LIMITS, limitsOf('headers'), limitsOf('status'), FILL_PROTOCOL],
+      askedProtocols: [...LIGHT_LIMITS, ...['headers', 'status', 'checkpoint'].map(limitsOf), FILL_PROTOCOL],
       exploreMs: 10 * EXPLORE_MS,
       // A light node gossips only intents, which do not wait for a heartbeat.
       heartbeatMs: 3_000,

@@ -4,7 +4,7 @@ import type { Assembly } from './assembly.ts';
 export interface Restarts {
   /** Returns the RPC URL. */
   start(): Promise<string>;
-  restart(): void;
+  restart: Assembly['restart'];
   stop(): Promise<void>;
 }
 
@@ -15,9 +15,10 @@ export function createRestarts(
   let isStopped = false;
   let latest: Promise<unknown> = Promise.resolve();
 
-  async function startAgain(): Promise<void> {
+  async function startAgain(reason?: 'checkpoint'): Promise<void> {
     const { log, unwind, options } = assembly();
-    log.warn({ event: 'switch' }, 'switched to the better branch: restarting on it');
+    if (reason === 'checkpoint') log.info('checkpoint verified: restarting on it');
+    else log.warn({ event: 'switch' }, 'switched to the better branch: restarting on it');
     await unwind();
 
     try {
@@ -38,8 +39,8 @@ export function createRestarts(
       });
       return started;
     },
-    restart(): void {
-      latest = latest.then(startAgain);
+    restart(reason): void {
+      latest = latest.then(() => startAgain(reason));
     },
     async stop(): Promise<void> {
       isStopped = true;

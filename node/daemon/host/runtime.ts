@@ -268,6 +268,7 @@ async function request(
   try {
     bytes = await send(effect.peer, effect.protocol, effect.bytes, {
       timeoutMs: effect.timeoutMs,
+      followsProgress: true,
       maxResponseBytes: MAX_RESPONSE_BYTES,
     });
   } catch (error) {

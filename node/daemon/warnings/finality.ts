@@ -7,7 +7,7 @@ import { accountName } from '../../chain/protocol/accounts.ts';
 import { decodeSignal } from '../../chain/protocol/miner-signal.ts';
 import type { Params } from '../../chain/protocol/types.ts';
 import { spanText } from '../../platform/util/time.ts';
-import { genesisOf, MAX_SYNC_LAG, type NodeAccess } from '../access/node-access.ts';
+import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
 /** A healthy chain shows a quorum of authors well within this many finality depths, or quorums if those are larger. */
@@ -118,10 +118,11 @@ export function stallWarnings(facts: FinalityFacts): Warning[] {
 }
 
 export function finalityWarnings(access: NodeAccess): Warning[] {
-  const { chain } = access.core;
+  const { chain, sync } = access.core;
   const tip = chain.tip();
-  // A node that is catching up cannot detect a stall yet.
-  if (chain.bestHeader().height - tip.height > MAX_SYNC_LAG) return [];
+  // To a node that is behind, or has yet to hear from its peers, all miners look absent.
+  const { isBehind, state } = sync.status();
+  if (isBehind || state === 'catching-up') return [];
 
   return stallWarnings({
     params: genesisOf(access).params,

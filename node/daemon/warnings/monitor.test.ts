@@ -28,9 +28,11 @@ async function monitorOf(given: Partial<NodeAccess>, prefix: string) {
   const checkpoints = { awaited: () => null };
   const tip = () => ({ height: 0, timestampMs: nowMs() });
   const blocks = { tip, final: tip, bestHeader: tip, miners: () => genesis.miners };
+  const status = () => ({ state: 'in-sync', cause: null, isBehind: false, targetHeight: 0, gap: null });
   const chain = { rules: { genesis }, checkpoints, ...blocks, execution: () => ({ state }) };
-  const core = { chain: { ...chain, doubleSigned: () => new Map() } };
-  const idle = { dataDir: 'no-such-folder', store: { raw: {} }, network: { peers: () => [] } };
+  const core = { chain: { ...chain, doubleSigned: () => new Map() }, sync: { status } };
+  const store = { raw: {}, waiting: () => null };
+  const idle = { dataDir: 'no-such-folder', store, network: { peers: () => [] } };
   const log = { info: vi.fn(), warn: vi.fn(), error: vi.fn() };
   const access = { config: configOf(null), core, nowMs, ...idle, ...given } as NodeAccess;
   const monitor = await startWarningMonitor(access, log as unknown as Logger);

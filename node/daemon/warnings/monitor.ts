@@ -32,6 +32,7 @@ import { checkSigning } from './signing.ts';
 import { homeNotices, type Periods, trackSimulatedPeriods } from './simulated-home.ts';
 import { trackSplit } from './split.ts';
 import { storageWarnings } from './storage.ts';
+import { syncWarnings } from './sync.ts';
 import { upgradeWarnings } from './upgrade.ts';
 
 /** For the log only: a request always gets a fresh report. The many nodes of a paced run check less often. */
@@ -98,6 +99,7 @@ function buildReport(
   const warnings = [
     ...network,
     ...clockWarnings(access.clockOffset?.() ?? null),
+    ...syncWarnings(access),
     ...finalityWarnings(access),
     ...storageWarnings(access.store.raw.skippedCompaction?.() ?? null),
     ...(isProven(state) ? upgradeWarnings(access) : []),

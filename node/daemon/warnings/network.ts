@@ -5,6 +5,7 @@ import { DIAL_RESULTS } from '../../platform/p2p/dial-results.ts';
 import type { NetworkDiagnosis } from '../../platform/p2p/interface.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { NodeAccess } from '../access/node-access.ts';
+import { hasFellowMiners } from '../access/sync-report.ts';
 import type { NetworkHealth } from '../rpc/schema/node.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
@@ -19,11 +20,6 @@ const MAX_SEEDS_NAMED = 3;
 type NetworkAccess = Pick<NodeAccess, 'network' | 'core' | 'config'>;
 
 export const withoutPeerId = (address: string): string => address.replace(/\/p2p\/[^/]*$/, '');
-
-/** A development chain's only miner needs no peers, and neither does the view of a stopped testnet. */
-export function hasFellowMiners({ core, config }: NetworkAccess): boolean {
-  return !config.review && core.chain.miners(core.chain.tip()).some(({ member }) => member !== config.member);
-}
 
 function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): NetworkHealth {
   return {

@@ -219,7 +219,7 @@ export const NodeConfig = z.strictObject({
         .optional()
         .meta({
           description:
-            'HEIGHT:HASH from `wattmesh chain checkpoint` on a node that you trust. A node without blocks starts there, whatever `start` says; any other ignores it.',
+            'HEIGHT:HASH from `wattmesh chain checkpoint` on a node that you trust. A node without blocks starts there, whatever `start` says. Any other continues from there only if its peers have pruned the blocks that it needs.',
         }),
       keepBlocks: z.int().min(64).nullable().default(null).meta({
         description:

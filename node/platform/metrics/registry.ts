@@ -12,6 +12,12 @@ export const METRICS = {
   wattmesh_chain_height: { kind: 'gauge', help: 'Tip height' },
   wattmesh_chain_final_height: { kind: 'gauge', help: 'Finalised height' },
   wattmesh_chain_best_header_height: { kind: 'gauge', help: 'Height of the best known header' },
+  wattmesh_sync_state: {
+    kind: 'gauge',
+    help: '1 for the current sync status: in-sync, catching-up or stuck',
+    label: 'state',
+  },
+  wattmesh_sync_target_height: { kind: 'gauge', help: 'Height of the best chain that the node knows of' },
   wattmesh_chain_reorganisations_total: { kind: 'counter', help: 'Reorganisations since startup' },
   wattmesh_chain_deepest_reorganisation: {
     kind: 'gauge',

@@ -1,6 +1,7 @@
 /** A lasting stream that carries the requests of both peers, matched to their responses by id. */
 import type { Connection, Stream } from '@libp2p/interface';
 import { createFrameReader, encodeFrame, type FrameHead, type FrameReader } from './channel-frames.ts';
+import { startDeadline } from './deadline.ts';
 import { type Fault, faultOf, READ_TIMEOUT_MS } from './frames.ts';
 import type { Log, ProtocolLimits, RequestOptions } from './interface.ts';
 import { POINTS } from './penalties.ts';
@@ -115,7 +116,7 @@ function request(
   state: ChannelState,
   protocol: string,
   bytes: Uint8Array,
-  { timeoutMs, maxResponseBytes }: RequestOptions,
+  options: RequestOptions,
 ): Promise<Uint8Array | Fault> {
   const { asked, queue, reader } = state;
   if (state.closedBy !== null) return Promise.resolve(state.closedBy);
@@ -127,18 +128,22 @@ function request(
 
   return new Promise((resolve) => {
     const finish: Asked['finish'] = (outcome) => {
-      clearTimeout(timer);
+      deadline.cancel();
       asked.delete(id);
       queue.remove(frame);
       resolve(outcome);
     };
-    const timer = setTimeout(() => {
-      finish('timeout');
-      const head = reader.partial()?.head;
-      if (head?.kind === 'response' && head.id === id) abandonFrame(state, head);
-    }, timeoutMs);
+    const deadline = startDeadline(state.connection, options, {
+      // The response may be queued behind that to another request.
+      isAnswering: () => reader.partial()?.head?.kind === 'response',
+      onExpiry() {
+        finish('timeout');
+        const head = reader.partial()?.head;
+        if (head?.kind === 'response' && head.id === id) abandonFrame(state, head);
+      },
+    });
 
-    asked.set(id, { protocol, maxResponseBytes, finish });
+    asked.set(id, { protocol, maxResponseBytes: options.maxResponseBytes, finish });
     queue.add(frame);
   });
 }

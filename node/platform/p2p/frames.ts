@@ -63,10 +63,11 @@ export function asError(error: unknown): Error {
 }
 
 /**
- * Runs a task that honours the abort signal; rejects with a `DeadlineError` after `timeoutMs` or when `stopping` fires.
+ * Runs a task that honours the abort signal; rejects with a `DeadlineError` when the time is up or `stopping` fires.
+ * `limit` is that time in milliseconds, or starts a deadline of its own.
  */
 export async function withDeadline<T>(
-  timeoutMs: number,
+  limit: number | ((onExpiry: () => void) => { cancel(): void }),
   stopping: AbortSignal,
   task: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
@@ -78,13 +79,16 @@ export async function withDeadline<T>(
     controller.abort(error);
   };
   const onStop = (): void => end('stopped');
-  const timer = setTimeout(() => end('timeout'), timeoutMs);
+  const onExpiry = (): void => end('timeout');
+  const timer = typeof limit === 'number' ? setTimeout(onExpiry, limit) : undefined;
+  const deadline = typeof limit === 'number' ? undefined : limit(onExpiry);
   stopping.addEventListener('abort', onStop, { once: true });
   try {
     if (stopping.aborted) throw new DeadlineError('stopped');
     return await Promise.race([task(controller.signal), ended]);
   } finally {
     clearTimeout(timer);
+    deadline?.cancel();
     stopping.removeEventListener('abort', onStop);
   }
 }

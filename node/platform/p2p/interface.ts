@@ -88,6 +88,8 @@ export interface NetworkHandlers {
 export interface RequestOptions {
   /** From sending the request to the last byte of the response. */
   timeoutMs: number;
+  /** Extends `timeoutMs` for as long as the response arrives at 8 kbit/s or more. Default off. */
+  followsProgress?: boolean;
   maxResponseBytes: number;
   /** Addresses to dial if no connection to the peer is open. */
   addresses?: readonly string[];

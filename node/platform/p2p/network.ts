@@ -330,7 +330,7 @@ async function request(
       details: { protocol: limits.name, bytes: bytes.length },
     });
   }
-  const { addresses = [], timeoutMs } = options;
+  const { addresses = [] } = options;
   const ways = { node, links, gate, relays, book, stopping: stopping.signal };
   const connection = await reach(ways, peerId, { ...options, addresses });
   if (connection === null) {
@@ -342,7 +342,7 @@ async function request(
     });
   }
   const maxResponseBytes = Math.min(options.maxResponseBytes, limits.maxResponseBytes);
-  return requests.send(connection, limits.name, bytes, { timeoutMs, maxResponseBytes });
+  return requests.send(connection, limits.name, bytes, { ...options, maxResponseBytes });
 }
 
 function limitsOf({ protocols, askedProtocols }: Settings, protocol: string): ProtocolLimits {

@@ -22,6 +22,14 @@ export function createSendQueue(stream: Stream): SendQueue {
   let stalled: NodeJS.Timeout | null = null;
 
   const giveUp = () => stream.abort(new Error('the peer does not read'));
+  /** A slow line needs longer than one timeout for a large frame, but takes a part of it in each. */
+  const awaitProgress = (): void => {
+    const leftBytes = stream.writeBufferLength;
+    stalled = setTimeout(
+      () => (stream.writeBufferLength < leftBytes ? awaitProgress() : giveUp()),
+      WRITE_TIMEOUT_MS,
+    );
+  };
   const write = (): void => {
     for (const frame of frames) {
       if (stalled !== null) return;
@@ -33,8 +41,7 @@ export function createSendQueue(stream: Stream): SendQueue {
         stream.abort(asError(error));
       }
       frame.onWritten?.();
-      if (stream.writeBufferLength > 0 && stream.status === 'open')
-        stalled = setTimeout(giveUp, WRITE_TIMEOUT_MS);
+      if (stream.writeBufferLength > 0 && stream.status === 'open') awaitProgress();
     }
   };
   const resume = (): void => {

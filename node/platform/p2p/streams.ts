@@ -1,6 +1,7 @@
 import type { Connection, Stream } from '@libp2p/interface';
 import type { ErrorCode } from '../util/error-codes/registry.ts';
 import { WattmeshError } from '../util/errors.ts';
+import { startDeadline } from './deadline.ts';
 import {
   asError,
   type Fault,
@@ -88,10 +89,15 @@ export async function sendRequest(
 ): Promise<Uint8Array> {
   const { protocolId, stopping } = parts;
   let stream: Stream | undefined;
+  let hasBegun = false;
+  const limit = (onExpiry: () => void) =>
+    startDeadline(connection, options, { isAnswering: () => hasBegun, onExpiry });
+
   try {
-    return await withDeadline(options.timeoutMs, stopping, async (signal) => {
+    return await withDeadline(limit, stopping, async (signal) => {
       stream = await connection.newStream(protocolId, { signal });
       const frames = frameStream(stream, options.maxResponseBytes);
+      stream.addEventListener('message', () => (hasBegun = true), { once: true });
       await frames.write(bytes, { signal });
       await stream.close({ signal });
       return (await frames.read({ signal })).slice();

@@ -34,6 +34,8 @@ export interface DeepForks {
   examine(peer: string): void;
   peerDown(peer: string): void;
   onAnswer(requestId: number, bytes: Uint8Array | null): void;
+  /** Whether the peer under examination has proven a better branch. */
+  isDownloading(): boolean;
   /** Continues with a new answer or the next peer. Call it after every event. */
   resume(step: Step): void;
 }
@@ -44,6 +46,7 @@ interface Running {
   /** Null once `answer` is ready. */
   requestId: number | null;
   answer: Uint8Array | null;
+  isBetter?: boolean;
 }
 
 /** The backoff starts at one block spacing and doubles after each failure, at most this many times. */
@@ -85,9 +88,12 @@ export function createDeepForks(chain: Chain, start: (source: Source) => Task<Ou
     onAnswer(requestId, answer) {
       if (running?.requestId === requestId) Object.assign(running, { requestId: null, answer });
     },
+    isDownloading: () => running?.isBetter === true,
     resume(step) {
       for (running ??= startNext(step); running?.requestId === null; running ??= startNext(step)) {
+        const { length } = step.effects;
         const next = running.task.next(running.answer);
+        running.isBetter ||= step.effects.slice(length).some(announcesFork);
         if (next.done) {
           finish(running.peer, next.value, step.now.monoMs);
           running = null;
@@ -100,6 +106,9 @@ export function createDeepForks(chain: Chain, start: (source: Source) => Task<Ou
     },
   };
 }
+
+const announcesFork = (effect: Effect): boolean =>
+  effect.type === 'notify' && effect.notice.type === 'deepFork';
 
 /** `step` is read at each use: the core replaces its fields with every event. */
 function createSource(chain: Chain, peer: string, step: Step): Source {

@@ -18,7 +18,10 @@ import type { SignedHeader } from '../../protocol/types.ts';
 import { endsBelowDeepFork } from '../deep-fork/search.ts';
 import { buildLocator, chooseRequestStart } from '../locator.ts';
 import { PENALTY } from '../penalties.ts';
+import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
+import { claimsFarAbove, isFarAbove } from '../sync-status.ts';
 import { checkFacts, checkOwn, executionOf } from './check.ts';
+import { avoidPeer, listBestPeers } from './full-peers.ts';
 import {
   type FullPeer,
   type LightBlock,
@@ -37,37 +40,53 @@ export function followWaitMs({ genesis }: Pick<ChainRules, 'genesis'>): number {
   return Math.min(3 * genesis.params.spacingMs, 20_000);
 }
 
-const ANSWER_LIMIT_MS = 10_000;
 const FAILURE_BACKOFF_MS = 2000;
 const IDLE_POLL_MS = 500;
+/** A peer that sends just above the floor could hold the node for many minutes, so another one is asked after this. */
+export const FIRST_PATIENCE_MS = 60_000;
+const MAX_PATIENCE_MS = 240_000;
 
 type PendingFollow = Extract<PendingRequest, { kind: 'follow' }>;
 
-/** Queries the next peer in round-robin order, unless a follow request is pending. */
-export function followNext(machine: LightMachine, peers: readonly FullPeer[]): void {
-  const { chain, now } = machine;
-  if ([...machine.asked.values()].some(({ kind }) => kind === 'follow')) return;
+/** Queries the next of the best peers in turn, unless an answer is awaited. Returns when to call it again. */
+export function followNext(machine: LightMachine, peers: readonly FullPeer[]): number {
+  const { monoMs } = machine.now;
+  const open = [...machine.asked.values()].filter((asked) => asked.kind === 'follow');
+  const idle = listBestPeers(machine, peers).filter(({ peer }) => !open.some((asked) => asked.peer === peer));
 
-  const able = peers.filter(({ restUntilMs }) => restUntilMs <= now.monoMs);
-  const after = able.findIndex(({ peer }) => peer > machine.lastPeer);
-  const next = able[Math.max(0, after)];
-  if (next === undefined) return;
-  machine.lastPeer = next.peer;
+  // A request to a silent peer does not keep the node from one that answers.
+  const hasLivePeer = idle.some(({ isSilent }) => !isSilent);
+  const awaited = open.filter(
+    ({ peer, overdueMs }) => overdueMs > monoMs && !(hasLivePeer && machine.peers.get(peer)?.isSilent),
+  );
+  if (awaited.length > 0) return Math.min(...awaited.map(({ overdueMs }) => overdueMs));
 
-  const best = chain.bestHeader();
+  const able = idle.filter(({ restUntilMs }) => restUntilMs <= monoMs);
+  const next = able.find(({ peer }) => peer > machine.lastPeer) ?? able[0];
+  if (next === undefined) return Math.min(...idle.map(({ restUntilMs }) => restUntilMs));
+
+  requestBlocks(machine, next);
+  return monoMs + machine.patienceMs;
+}
+
+function requestBlocks(machine: LightMachine, { peer, reached, told }: FullPeer): void {
+  const { chain, members, now } = machine;
+  machine.lastPeer = peer;
+
   const account = machine.account ?? NO_ACCOUNT;
-  const again = listUnconfirmed(machine, next.peer, account);
+  const again = listUnconfirmed(machine, peer, account);
   const bytes = encode(FollowRequest, {
     account,
-    locator: buildLocator(chain, chooseRequestStart(chain, next.reached)),
-    told: next.told,
-    wantsState: hasState(machine, best) ? 0 : 1,
-    membersRoot: machine.members.root,
+    locator: buildLocator(chain, chooseRequestStart(chain, reached)),
+    told,
+    wantsState: hasState(machine, chain.bestHeader()) ? 0 : 1,
+    membersRoot: members.root,
     again: again.map(({ id }) => id),
   });
 
-  const timeoutMs = followWaitMs(chain.rules) + ANSWER_LIMIT_MS;
-  sendRequest(machine, { kind: 'follow', peer: next.peer, account, again }, { bytes, timeoutMs });
+  const timeoutMs = followWaitMs(chain.rules) + REQUEST_TIMEOUT_MS;
+  const overdueMs = now.monoMs + machine.patienceMs;
+  sendRequest(machine, { kind: 'follow', peer, account, again, members, overdueMs }, { bytes, timeoutMs });
 }
 
 export function hasState({ blocks }: LightMachine, node: HeaderNode): boolean {
@@ -84,40 +103,68 @@ function listUnconfirmed({ blocks }: LightMachine, peer: string, account: number
     .map(({ node }) => node);
 }
 
-/** Applies the proven contents of a response. A peer that sends an invalid proof is banned. */
+/** Applies a response, and judges its peer by it. */
 export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, bytes: Uint8Array | null): void {
-  const peer = machine.peers.get(asked.peer);
-  const { monoMs } = machine.now;
-  if (bytes === null) {
-    if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
-    return;
-  }
-
-  const answer = decode(FollowAnswer, bytes);
-  if (answer === null || answer.facts.length !== answer.headers.length) {
-    if (peer !== undefined) peer.restUntilMs = monoMs + FAILURE_BACKOFF_MS;
-    return penalise(
-      machine,
-      asked.peer,
-      PENALTY.major,
-      violation('PEER_MALFORMED', 'malformed follow response'),
-    );
-  }
-
+  const { chain, now } = machine;
+  const peer = machine.peers.get(asked.peer)!;
   const before = machine.blocks.size;
+
+  const answer = bytes && decode(FollowAnswer, bytes);
+  if (answer !== null && answer.facts.length === answer.headers.length) {
+    applyAnswer(machine, asked, answer);
+    judgeAnswer(machine, asked, { answer, isNew: machine.blocks.size > before });
+  } else {
+    peer.restUntilMs = now.monoMs + FAILURE_BACKOFF_MS;
+    avoidPeer(machine, peer);
+    if (bytes !== null)
+      penalise(machine, peer.peer, PENALTY.major, violation('PEER_MALFORMED', 'malformed follow response'));
+  }
+
+  const isStalled = machine.blocks.size === before && isFarAbove(chain.bestHeader(), chain.tip());
+  machine.stalledSinceMs = isStalled ? (machine.stalledSinceMs ?? now.monoMs) : null;
+}
+
+function judgeAnswer(
+  machine: LightMachine,
+  asked: PendingFollow,
+  { answer, isNew }: { answer: FollowAnswer; isNew: boolean },
+): void {
+  const { chain, now } = machine;
+  const peer = machine.peers.get(asked.peer)!;
+
+  // If the overdue answer still came first, the line is slow and not the peer.
+  const isOverdue = now.monoMs >= asked.overdueMs && answer.headers.length > 0;
+  if (isOverdue && !isNew) return avoidPeer(machine, peer);
+  if (isOverdue) machine.patienceMs = Math.min(2 * machine.patienceMs, MAX_PATIENCE_MS);
+  Object.assign(peer, { failures: 0, avoidUntilMs: 0, isSilent: false, isNew: false, shown: peer.reached });
+
+  // Only its status tells how far ahead a peer is whose answer ends below its tip.
+  const hasMore = isNew && chain.node(toHex(answer.tip)) === undefined;
+  if (hasMore && !claimsFarAbove(peer, chain.bestHeader())) peer.probeAtMs = now.monoMs;
+  peer.isDoubted = !hasMore && claimsFarAbove(peer, chain.bestHeader());
+}
+
+/** Applies the proven contents of a response. A peer that sends an invalid proof is banned. */
+function applyAnswer(machine: LightMachine, asked: PendingFollow, answer: FollowAnswer): void {
+  const peer = machine.peers.get(asked.peer)!;
+  const { monoMs } = machine.now;
+  const before = machine.blocks.size;
+
   // Back off unless the whole response is processed, so that unusable data is not requested again at once.
-  if (peer !== undefined) peer.restUntilMs = monoMs + IDLE_POLL_MS;
+  peer.restUntilMs = monoMs + IDLE_POLL_MS;
   for (const [i, signed] of answer.headers.entries()) {
     if (!importBlock(machine, asked, { signed, facts: answer.facts[i]! })) return;
   }
-  for (const state of answer.state) if (!importState(machine, asked, state)) return;
+
+  // The state leaves out the members that the request named, which another answer may have replaced since.
+  const states = asked.members === machine.members ? answer.state : [];
+  for (const state of states) if (!importState(machine, asked, state)) return;
 
   for (const [i, node] of asked.again.entries()) {
     const recheck = answer.again[i];
     if (recheck?.isKnown === 1 && !crossCheck(machine, asked, { node, own: recheck.own })) return;
   }
 
-  if (peer === undefined) return;
   peer.told = answer.tip;
   const last = answer.headers.at(-1);
   if (last !== undefined) peer.reached = machine.chain.node(toHex(blockId(last.header))) ?? null;

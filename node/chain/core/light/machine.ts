@@ -12,6 +12,7 @@ import type { DeepForks } from '../deep-fork/downloads.ts';
 import type { AbandonedBranch, Effect, Now } from '../events.ts';
 import type { CoreStats } from '../machine.ts';
 import type { Mempool } from '../mempool.ts';
+import type { Claimant } from '../sync-status.ts';
 
 /** The known data of a block. `execution.state` is a placeholder until `hasState`. */
 export interface LightBlock {
@@ -33,7 +34,7 @@ export interface RestoredBlock {
 }
 
 /** A full node that serves this light node. */
-export interface FullPeer {
+export interface FullPeer extends Claimant {
   readonly peer: string;
   /** The tip that it last reported. */
   told: Uint8Array;
@@ -41,9 +42,29 @@ export interface FullPeer {
   reached: HeaderNode | null;
   /** Monotonic time until which it is not queried, after a failure or a response without new data. */
   restUntilMs: number;
+  /** Failed `follow` requests in a row. */
+  failures: number;
+  /** Monotonic time until which other peers are preferred. */
+  avoidUntilMs: number;
+  /** Its last `follow` or status request got no answer. */
+  isSilent: boolean;
+  /** Monotonic time of its next status request. */
+  probeAtMs: number;
 }
 
-export type PendingRequest = { kind: 'follow'; peer: string; account: number; again: HeaderNode[] };
+export type PendingRequest =
+  | {
+      kind: 'follow';
+      peer: string;
+      account: number;
+      again: HeaderNode[];
+      /** The members whose root the request named. */
+      members: KnownMembers;
+      /** Monotonic time from which another peer is asked as well. */
+      overdueMs: number;
+    }
+  | { kind: 'status'; peer: string }
+  | { kind: 'headers'; peer: string; parent: HeaderNode };
 
 export interface LightMachine {
   readonly chain: Chain;
@@ -70,6 +91,10 @@ export interface LightMachine {
   account: number | null;
   /** The peer that was asked last. */
   lastPeer: string;
+  /** How long a `follow` answer may take before another peer is asked as well. */
+  patienceMs: number;
+  /** Monotonic time since which a better chain is known and `follow` has brought nothing; null: it has. */
+  stalledSinceMs: number | null;
   now: Now;
   effects: Effect[];
   nextRequestId: number;
@@ -95,7 +120,7 @@ export function clockMs({ chain }: LightMachine): number {
 /** Sends a request and records it, so that its response can be matched. */
 export function sendRequest(
   machine: LightMachine,
-  asked: PendingRequest,
+  asked: Extract<PendingRequest, { kind: 'follow' }>,
   request: { bytes: Uint8Array; timeoutMs: number },
 ): void {
   const requestId = machine.nextRequestId++;

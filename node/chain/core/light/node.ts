@@ -22,7 +22,8 @@ import { noStats } from '../machine.ts';
 import { createMempool } from '../mempool.ts';
 import type { Core } from '../node.ts';
 import { createReorgedTransactions } from '../reorged-transactions.ts';
-import { followNext, hasState, onFollowAnswer } from './following.ts';
+import { FIRST_PATIENCE_MS, followNext, hasState, onFollowAnswer } from './following.ts';
+import { createFullPeer, onProbeAnswer, probePeers, readSyncStatus } from './full-peers.ts';
 import { clockMs, emit, type LightBlock, type LightMachine, type RestoredBlock } from './machine.ts';
 import { createMemberState, notStoredError } from './proven-state.ts';
 import { rewindToDeepFork } from './rewind.ts';
@@ -65,6 +66,8 @@ const never = (): never => {
   throw notStoredError('block bodies');
 };
 
+const LONGEST_SLEEP_MS = 60_000;
+
 export function createLightCore(options: LightCoreOptions): LightCore {
   const machine = createMachine(options);
 
@@ -75,7 +78,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
     facts: (idHex) => machine.blocks.get(idHex)?.facts ?? undefined,
     account: () => machine.account ?? NO_ACCOUNT,
     heldState: (account) => (machine.held?.account === account ? machine.held.facts : null),
-    sync: { peerCount: () => peers.size },
+    sync: { status: () => readSyncStatus(machine) },
     clockMs: () => clockMs(machine),
     mining: () => false,
     author: () => null,
@@ -100,8 +103,8 @@ export function createLightCore(options: LightCoreOptions): LightCore {
       }
 
       const full = [...peers.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1));
-      followNext(machine, full);
-      emit(machine, { type: 'wake', atMonoMs: nextWakeMs(machine) });
+      const dueMs = Math.min(probePeers(machine), followNext(machine, full), now.monoMs + LONGEST_SLEEP_MS);
+      emit(machine, { type: 'wake', atMonoMs: Math.max(dueMs, now.monoMs) });
       return machine.effects;
     },
   };
@@ -151,6 +154,8 @@ function createMachine(options: LightCoreOptions): LightMachine {
     members,
     account: index < 0 ? null : index,
     lastPeer: '',
+    patienceMs: FIRST_PATIENCE_MS,
+    stalledSinceMs: null,
     now: { wallMs: 0, monoMs: 0 },
     effects: [],
     nextRequestId: 1,
@@ -182,13 +187,12 @@ function createQueryView({ chain, blocks }: LightMachine): Chain {
 
 function handle(machine: LightMachine, event: CoreEvent): void {
   switch (event.type) {
-    case 'peerUp': {
-      const { peer } = event;
-      machine.peers.set(peer, { peer, told: new Uint8Array(32), reached: null, restUntilMs: 0 });
+    case 'peerUp':
+      machine.peers.set(event.peer, createFullPeer(event.peer));
       return;
-    }
     case 'peerDown':
       machine.peers.delete(event.peer);
+      for (const [id, { peer }] of machine.asked) if (peer === event.peer) machine.asked.delete(id);
       machine.deepForks.peerDown(event.peer);
       return;
     case 'answer': {
@@ -196,6 +200,7 @@ function handle(machine: LightMachine, event: CoreEvent): void {
       machine.asked.delete(event.requestId);
       machine.deepForks.onAnswer(event.requestId, event.bytes);
       if (asked?.kind === 'follow') onFollowAnswer(machine, asked, event.bytes);
+      if (asked?.kind === 'status' || asked?.kind === 'headers') onProbeAnswer(machine, asked, event.bytes);
       return;
     }
     case 'persisted':
@@ -332,13 +337,4 @@ function pruneBlocks(machine: LightMachine): void {
   const recent = chain.tip().height - RECENT_BLOCKS;
   const lowest = Math.max(Math.min(chain.final().height, recent), recent - MAX_REORG_DEPTH);
   for (const [idHex, { node }] of blocks) if (node.height < lowest) blocks.delete(idHex);
-}
-
-const LONGEST_SLEEP_MS = 60_000;
-
-function nextWakeMs({ now, peers, asked }: LightMachine): number {
-  let next = now.monoMs + LONGEST_SLEEP_MS;
-  const follows = [...asked.values()].some(({ kind }) => kind === 'follow');
-  if (!follows) for (const { restUntilMs } of peers.values()) next = Math.min(next, restUntilMs);
-  return Math.max(next, now.monoMs);
 }

@@ -9,6 +9,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { Finding, Place } from './checks.ts';
 import { checkClock } from './clock.ts';
 import { checkNetwork } from './network.ts';
+import { checkSync } from './sync.ts';
 
 const TIMEOUT_MS = 10_000;
 
@@ -53,9 +54,9 @@ const findingOf = ({ code, message, remedy }: Warning): Finding => ({
 
 function ofRunningNode({ warnings, notices = [] }: Result<'node_health'>): Finding[] {
   if (warnings === undefined) return [note('the running node is too old to report warnings', 'restart it')];
-  // The clock and the peers have checks of their own.
+  // The clock, the peers and the sync status have checks of their own.
   const findings = [...warnings, ...notices]
-    .filter(({ code }) => code !== 'NO_PEERS')
+    .filter(({ code }) => code !== 'NO_PEERS' && !code.startsWith('SYNC_'))
     .map(findingOf)
     .filter(({ name }) => name !== 'clock');
   if (findings.some(({ name }) => name === 'billing' || name === 'meter')) return findings;
@@ -77,8 +78,8 @@ function ofStoppedNode({ dataDir, env }: Place): Finding[] {
 }
 
 /**
- * `url` is null for a stopped node. Except for a wrong clock, missing peers and a shared miner key, warnings are notes:
- * a node works despite them.
+ * `url` is null for a stopped node. Except for a wrong clock, missing peers, a stuck sync and a shared miner key,
+ * warnings are notes: a node works despite them.
  */
 export async function checkWarnings(place: Place, url: string | null, nowMs: number): Promise<Finding[]> {
   const unmeasured = checkClock(nowMs, null);
@@ -86,7 +87,12 @@ export async function checkWarnings(place: Place, url: string | null, nowMs: num
   try {
     if (url === null) return [unmeasured, ...ofStoppedNode(place)];
     const health = await clientOf({ url, timeoutMs: TIMEOUT_MS }).call('node_health');
-    return [checkClock(nowMs, health), ...checkNetwork(health.network), ...ofRunningNode(health)];
+    return [
+      checkClock(nowMs, health),
+      ...checkNetwork(health.network),
+      ...checkSync(health.sync),
+      ...ofRunningNode(health),
+    ];
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
     return [unmeasured, note(`not checked: ${error.message}`, error.remedy)];

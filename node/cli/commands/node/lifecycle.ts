@@ -169,7 +169,8 @@ export function startCommand(y: Argv): Argv {
         })
         .option('from-checkpoint', {
           type: 'string',
-          describe: 'Bootstrap a new node from the HEIGHT:HASH of "chain checkpoint" (chain.checkpoint)',
+          describe:
+            'Start a new node, or one behind its peers\' pruning, at the HEIGHT:HASH of "chain checkpoint" (chain.checkpoint)',
         })
         .option('from-snapshot', {
           type: 'boolean',

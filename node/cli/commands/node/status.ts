@@ -41,6 +41,13 @@ function describeOutbox({ outbox }: Result<'node_info'>): [string, string][] {
   return [['outbox', `${waiting} waiting for a block since ${timeText(oldestMs)} (${kinds.join(', ')})`]];
 }
 
+/** The sync status is also a reason for not being ready, and is shown once. */
+function checkLines({ checks, sync }: Result<'node_health'>): string[] {
+  return checks
+    .filter(({ name, detail }) => name !== 'readiness' || detail !== sync?.detail)
+    .map(({ ok, name, detail }) => `  ${ok ? 'ok    ' : 'not ok'} ${name}: ${detail}`);
+}
+
 function seedLines({ network }: Result<'node_health'>): string[] {
   return (network?.seeds ?? []).flatMap(({ address, detail, remedy }) => {
     const line = `seed ${address.replace(/\/p2p\/[^/]*$/, '')}: ${detail}`;
@@ -63,6 +70,11 @@ export function statusCommand(y: Argv): Argv {
         client.call('node_health'),
         client.call('chain_getInfo'),
       ]);
+      // A node that is behind cannot tell whether finality has stalled.
+      const isBehind =
+        health.sync !== undefined && health.sync.state !== 'in-sync' && health.sync.cause !== 'no-peers';
+      const isStalled = !chain.finality.reached && !isBehind;
+
       printResult(args.json, { info, health, chain }, () => [
         ...fieldLines([
           ['node', `${info.name} (${info.roles.join(', ') || 'no roles'})`],
@@ -76,7 +88,7 @@ export function statusCommand(y: Argv): Argv {
           ['chain', `${info.chainName} ${info.genesisHash.slice(0, 16)}`],
           ...protocolFields(info),
           ['height', `${chain.height} ${chain.hash.slice(0, 16)}`],
-          ['final', `${chain.finalHeight}${chain.finality.reached ? '' : ' (no quorum: finality stalled)'}`],
+          ['final', `${chain.finalHeight}${isStalled ? ' (no quorum: finality stalled)' : ''}`],
           ['step', `${chain.step} ${chain.phase}`],
           ...describeOutbox(info),
           ...describePrices(info),
@@ -90,7 +102,7 @@ export function statusCommand(y: Argv): Argv {
           ['data', info.dataDir],
           ['ready', health.ready ? 'yes' : 'no'],
         ]),
-        ...health.checks.map((check) => `  ${check.ok ? 'ok    ' : 'not ok'} ${check.name}: ${check.detail}`),
+        ...checkLines(health),
         ...seedLines(health),
         ...warningLines(health),
       ]);

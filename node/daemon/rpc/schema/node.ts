@@ -26,6 +26,24 @@ function networkHealth() {
 }
 export type NetworkHealth = z.infer<ReturnType<typeof networkHealth>>;
 
+export const SYNC_STATES = ['in-sync', 'catching-up', 'stuck'] as const;
+
+function syncReport() {
+  return z.strictObject({
+    state: z.enum(SYNC_STATES),
+    cause: z
+      .enum(['pruned', 'no-progress', 'no-peers', 'safe-mode', 'disk-full'])
+      .nullable()
+      .describe('null unless stuck'),
+    height: uint32(),
+    headerHeight: uint32().describe("the best verified header; a light node's progress"),
+    targetHeight: uint32().describe('the height of the best chain that the node knows of'),
+    detail: text(),
+    remedy: text().nullable(),
+  });
+}
+export type SyncReport = z.infer<ReturnType<typeof syncReport>>;
+
 /** Readiness of each part, as also used by `/readyz`. */
 export function health() {
   return z.strictObject({
@@ -43,6 +61,7 @@ export function health() {
       .optional()
       .describe('null: not measured'),
     network: networkHealth().optional(),
+    sync: syncReport().optional().describe('absent: the node is of release 0.4.0 or older'),
     ...warningFields(),
   });
 }

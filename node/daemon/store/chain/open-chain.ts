@@ -31,6 +31,7 @@ import { loadWithArchive } from './archive/open.ts';
 import type { ScrubParts } from './archive/scrub.ts';
 import { withWindow } from './archive/window.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
+import { finishReplacement } from './checkpoint/replace.ts';
 import { deepForkOperations } from './deep-fork/records.ts';
 import { migrateIndex } from './index/migrate.ts';
 import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
@@ -192,6 +193,7 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
     account !== null &&
     (config.roles.includes('miner') || findMinerIdentity(genesis.miners, { signer: account }) === null);
 
+  await finishReplacement(folder.chain, log);
   const raw = await openStore(folder.chain, log);
   try {
     const chain = await readChain(raw, {

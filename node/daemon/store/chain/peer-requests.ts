@@ -8,7 +8,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 /** Sends one request to one peer. Returns null if there is no response. */
 export type PeerRequest = (protocol: string, bytes: Uint8Array) => Promise<Uint8Array | null>;
 
-const LIMITS = { timeoutMs: 15_000, maxResponseBytes: MAX_ANSWER_BYTES };
+const LIMITS = { timeoutMs: 15_000, followsProgress: true, maxResponseBytes: MAX_ANSWER_BYTES };
 
 export function connectedPeers(network: Pick<Network, 'peers' | 'request'>, log: Logger): PeerRequest[] {
   return network.peers().map(({ peerId }) => async (protocol, bytes) => {

@@ -203,7 +203,10 @@ async function answerFollow(
     ),
   );
   if (blocks.some((block) => block === null)) {
-    log.warn({ height: tip.height }, 'cannot serve a light node: receipts are missing');
+    // The light node reads the base in this node's status, and tells its own operator.
+    const isPruned = nodes[0]!.height <= chain.baseHeight();
+    if (isPruned) log.debug({ from: nodes[0]!.height }, 'a light node asked for pruned blocks');
+    else log.warn({ height: tip.height }, 'cannot serve a light node: receipts are missing');
     return null;
   }
 

@@ -13,6 +13,7 @@ import { createRng } from '../../../platform/util/rng.ts';
 import { loadWithArchive } from '../chain/archive/open.ts';
 import type { Extent } from '../chain/archive/records.ts';
 import { withWindow } from '../chain/archive/window.ts';
+import { finishReplacement } from '../chain/checkpoint/replace.ts';
 import { readAbandoned } from '../chain/deep-fork/records.ts';
 import { migrateIndex } from '../chain/index/migrate.ts';
 import type { OpenChainOptions, ReadOptions } from '../chain/open-chain.ts';
@@ -108,6 +109,7 @@ export async function openLightChain(given: OpenChainOptions): Promise<OpenLight
   const { document, root, beginning } = loadOrigin(folder.genesis, config.dev);
   const { genesis } = document;
 
+  await finishReplacement(folder.headers, log);
   const raw = await openLevelStore(folder.headers, { log });
   try {
     const chain = await readLightChain(raw, {

@@ -94,7 +94,6 @@ function NodeState() {
 function Warnings() {
   const { data, error } = useRpc('chain_getInfo', {});
   if (data === undefined) return null;
-  const behind = data.bestHeaderHeight - data.height;
   return (
     <>
       {error !== null && (
@@ -107,7 +106,6 @@ function Warnings() {
           {messages.app.safeMode} {data.safeMode}
         </p>
       )}
-      {behind > 2 && <p className="notice">{messages.app.catchingUp(count(behind))}</p>}
     </>
   );
 }

@@ -33,6 +33,7 @@ export function NodeWarnings() {
 
   return (
     <>
+      {data?.sync?.state === 'catching-up' && <p className="notice">{sentence(data.sync.detail)}</p>}
       {warnings?.map(({ code, message, remedy }) => (
         <p key={message} className="notice" style={{ overflowWrap: 'anywhere' }}>
           <strong>{messages.app.warning}</strong> {message} (<code>{code}</code>). {sentence(remedy)}

@@ -42,7 +42,6 @@ export const app = {
   warning: 'Warning:',
   simulated: 'Simulated home: these figures include energy that no meter measured.',
   safeMode: 'This node is in safe mode:',
-  catchingUp: (behind: string) => `This node is ${behind} blocks behind.`,
 } as const;
 
 /** Errors that are expected on a new chain, by error code. */

@@ -1,0 +1,119 @@
+/** Whether a node is in sync, catching up or stuck, and why (docs/adr/0056-sync-status.md). */
+import type { HeaderNode } from '../consensus/header-chain.ts';
+import type { Status } from '../protocol/wire.ts';
+import type { Chain } from './chain.ts';
+
+/** A node that is at most this many blocks behind counts as in sync. */
+const MAX_SYNC_LAG = 2;
+/** A node that is behind is stuck after its requests have brought nothing for this long. */
+const STUCK_AFTER_MS = 30_000;
+/** Every node keeps at least this many headers below its oldest block. */
+const HEADERS_BELOW_BASE = 768;
+
+export interface SyncStatus {
+  readonly state: 'in-sync' | 'catching-up' | 'stuck';
+  /** Null unless stuck. */
+  readonly cause: 'pruned' | 'no-progress' | 'no-peers' | 'safe-mode' | null;
+  /** Whether a much better chain is known. A node without peers is stuck, but need not be behind. */
+  readonly isBehind: boolean;
+  readonly targetHeight: number;
+  /** With `pruned`: the first block that the node lacks, and the oldest that a peer has. */
+  readonly gap: { readonly neededHeight: number; readonly offeredHeight: number } | null;
+}
+
+/** What a full peer says of its chain, and what it has proven. */
+export interface Claimant {
+  /** Its last status. */
+  claim: Status | null;
+  /** Its first status is still awaited. */
+  isNew: boolean;
+  /** It did not deliver the better chain that it claimed. Only headers or blocks of such a chain clear this. */
+  isDoubted: boolean;
+  /** The last valid header that it sent. */
+  shown: HeaderNode | null;
+}
+
+export const NEW_CLAIMANT: Readonly<Claimant> = { claim: null, isNew: true, isDoubted: false, shown: null };
+
+export interface SyncFacts {
+  readonly chain: Chain;
+  readonly peers: readonly Claimant[];
+  /** The first block whose data is missing; null while a snapshot replaces the blocks. */
+  readonly neededHeight: number | null;
+  /** For how long requests have brought nothing. */
+  readonly stalledMs: number;
+  readonly wallMs: number;
+  /** A deep fork has proven to be better, and is being downloaded. */
+  readonly isSwitching?: boolean;
+}
+
+export function isFarAbove(header: Pick<HeaderNode, 'height'> | null, own: HeaderNode): boolean {
+  return header !== null && header.height > own.height + MAX_SYNC_LAG;
+}
+
+export function claimsFarAbove({ claim }: Claimant, own: HeaderNode): boolean {
+  return claim !== null && claim.work > own.work && isFarAbove({ height: claim.tipHeight }, own);
+}
+
+export function hasShownFarAbove({ shown }: Claimant, own: HeaderNode): boolean {
+  return shown !== null && shown.work > own.work && isFarAbove(shown, own);
+}
+
+/** Whether the peer may have deleted the headers that would prove its claim, and enough time has passed for that. */
+function isBeyondProof({ chain, wallMs }: SyncFacts, { baseHeight, tipHeight }: Status): boolean {
+  const { height, timestampMs } = chain.tip();
+  const leastMs = ((tipHeight - height) * chain.rules.genesis.params.spacingMs) / 2;
+  return baseHeight - height >= HEADERS_BELOW_BASE && wallMs - timestampMs >= leastMs;
+}
+
+/** The claims of a much better chain that count. Without valid headers they need a majority, which one liar lacks. */
+function listBelievedClaims(facts: SyncFacts): Status[] {
+  const { chain, peers } = facts;
+  const tip = chain.tip();
+  const ahead = peers.filter((peer) => claimsFarAbove(peer, tip));
+  if (isFarAbove(chain.bestHeader(), tip)) return ahead.map(({ claim }) => claim!);
+
+  // Once headers have shown the better chain, a failure to deliver it may be the fault of this node's line.
+  const isShown = ahead.some((peer) => hasShownFarAbove(peer, tip));
+  const standing = ahead.filter((peer) => isShown || !peer.isDoubted || isBeyondProof(facts, peer.claim!));
+  const isMajority = 2 * standing.length > peers.filter(({ claim }) => claim !== null).length;
+
+  const proven = ahead.filter((peer) => !peer.isDoubted && hasShownFarAbove(peer, tip));
+  return (isMajority ? standing : proven).map(({ claim }) => claim!);
+}
+
+/** Null unless a peer has pruned the next block, and no peer may still supply it. */
+function findGap({ peers, neededHeight }: SyncFacts, believed: readonly Status[]): SyncStatus['gap'] {
+  if (neededHeight === null) return null;
+
+  const bases = believed.map(({ baseHeight }) => baseHeight).filter((height) => height >= neededHeight);
+  const maySupply = ({ claim, isNew, isDoubted }: Claimant): boolean =>
+    isNew ||
+    (!isDoubted && claim !== null && claim.baseHeight < neededHeight && claim.tipHeight >= neededHeight);
+  if (bases.length === 0 || peers.some(maySupply)) return null;
+
+  return { neededHeight, offeredHeight: Math.min(...bases) + 1 };
+}
+
+export function deriveSyncStatus(facts: SyncFacts): SyncStatus {
+  const { chain, peers, stalledMs, isSwitching = false } = facts;
+  const believed = listBelievedClaims(facts);
+  const isBehind = isSwitching || believed.length > 0 || isFarAbove(chain.bestHeader(), chain.tip());
+
+  // The median, so that one peer cannot inflate it.
+  const heights = believed.map(({ tipHeight }) => tipHeight).sort((a, b) => a - b);
+  const claimedHeight = heights[Math.floor((heights.length - 1) / 2)] ?? 0;
+  const known = { isBehind, targetHeight: Math.max(chain.bestHeader().height, claimedHeight), gap: null };
+
+  if (chain.safeMode() !== null) return { ...known, state: 'stuck', cause: 'safe-mode' };
+  if (peers.length === 0) return { ...known, state: 'stuck', cause: 'no-peers' };
+  if (!isBehind) {
+    const hasHeard = peers.some(({ isNew }) => !isNew);
+    return { ...known, state: hasHeard ? 'in-sync' : 'catching-up', cause: null };
+  }
+
+  const gap = findGap(facts, believed);
+  if (gap !== null) return { ...known, state: 'stuck', cause: 'pruned', gap };
+  if (stalledMs >= STUCK_AFTER_MS) return { ...known, state: 'stuck', cause: 'no-progress' };
+  return { ...known, state: 'catching-up', cause: null };
+}
