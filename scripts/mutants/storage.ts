@@ -7,9 +7,8 @@ const WRITING: readonly Entry[] = [
   {
     name: 'published-before-persisted',
     file: 'node/chain/core/mining.ts',
-    find: 'if (batch !== null) machine.unpublished.set(batch, announcement);',
-    replace:
-      "if (batch !== null) emit(machine, { type: 'publish', topic: 'block', bytes: encodeOnce(BlockAnnouncement, announcement) });",
+    find: 'machine.unsynced = { batch, block, execution, signedMs: now.wallMs };',
+    replace: 'releaseOwnBlock(machine, { batch, block, execution, signedMs: now.wallMs });',
     why: 'a crash may lose a block that others have seen',
   },
   {

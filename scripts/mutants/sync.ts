@@ -91,9 +91,9 @@ const BOUNDS: readonly Entry[] = [
   {
     name: 'unpublished-kept',
     file: 'node/chain/core/mining.ts',
-    find: 'machine.unpublished.delete(batch);',
+    find: 'machine.unsynced = null;',
     replace: '',
-    why: 'every own block is remembered for ever',
+    why: 'a miner waits for ever for the write of its first block',
   },
 ];
 

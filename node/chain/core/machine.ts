@@ -1,11 +1,12 @@
 /** State shared by the parts of the core while an event is handled. */
+import type { Execution } from '../consensus/apply-block.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { marketClockMs } from '../consensus/header-chain.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import type { BlockAnnouncement } from '../protocol/announcement.ts';
-import type { Transaction } from '../protocol/types.ts';
+import type { Block, Transaction } from '../protocol/types.ts';
 import type { DeepForks } from './deep-fork/downloads.ts';
-import type { Effect, Now, PersistBatch } from './events.ts';
+import type { Effect, Now } from './events.ts';
 import type { CoreLimits } from './limits.ts';
 import type { Admission, Mempool } from './mempool.ts';
 import type { Omissions } from './omissions.ts';
@@ -36,6 +37,15 @@ export interface IncompleteAnnouncement {
   readonly announcement: BlockAnnouncement;
   readonly messageId: string;
   readonly from: string;
+}
+
+export interface UnsyncedBlock {
+  /** The batch that makes it durable. */
+  readonly batch: number;
+  readonly block: Block;
+  readonly execution: Execution;
+  /** Wall time of the signature. */
+  readonly signedMs: number;
 }
 
 /** The latest sign that another node signs with this miner's key. */
@@ -80,8 +90,8 @@ export interface Machine extends Persister {
   readonly incompleteBlocks: Map<string, IncompleteAnnouncement>;
   /** The batch that switches to a deep fork. Once set, the node neither moves its tip nor mines. */
   switchBatch: number | null;
-  /** Own blocks by the batch that makes them durable. */
-  unpublished: Map<number, BlockAnnouncement>;
+  /** The own block that is being written. Nothing else in the core refers to it yet. */
+  unsynced: UnsyncedBlock | null;
   /** Recent own blocks, for counting those that become stale. */
   minedIds: Set<string>;
   /** Time of the first event. */
@@ -123,17 +133,17 @@ export function admit(machine: Machine, transaction: Transaction): Admission {
   return admission;
 }
 
-/** Moves to the best branch and notifies listeners. Returns the batch that persists the change, or null. */
-export function advance(machine: Machine, authored: PersistBatch['authored'] = null): number | null {
+/** Moves to the best branch and notifies listeners. `stored` is a block that is on disk already. */
+export function advance(machine: Machine, stored?: HeaderNode): void {
   const { chain, mempool, stats, minedIds } = machine;
-  if (machine.switchBatch !== null) return null;
+  if (machine.switchBatch !== null) return;
 
   const { connected, disconnected, invalid } = chain.advance(mempool.isKnown);
   for (const { node, violation: broken } of invalid) {
     // Blocks are relayed before execution, so the sender may not have known that this one is invalid.
     emit(machine, { type: 'notify', notice: { type: 'invalid', node, violation: broken } });
   }
-  if (connected.length === 0 && disconnected.length === 0) return null;
+  if (connected.length === 0 && disconnected.length === 0) return;
 
   updatePool(machine, connected, disconnected);
 
@@ -145,7 +155,7 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
     stats.blocksStale += disconnected.filter((node) => minedIds.has(node.idHex)).length;
   }
 
-  const batch = persist(machine, { connected, authored });
+  persist(machine, { connected, stored });
   emit(machine, {
     type: 'notify',
     notice: {
@@ -161,7 +171,6 @@ export function advance(machine: Machine, authored: PersistBatch['authored'] = n
   });
 
   chain.forget();
-  return batch;
 }
 
 /** Re-adds the transactions of disconnected blocks to the mempool, and removes included and expired ones. */

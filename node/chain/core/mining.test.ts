@@ -152,6 +152,10 @@ it('keeps its signature for a parent when the clock is set back during the searc
   const corrected = findJob(core.step(solve(ahead), { wallMs: trueMs, monoMs: 1 }));
   expect(corrected?.body.timestampMs).toBe(trueMs);
 
-  core.step(solve(corrected), { wallMs: trueMs, monoMs: 2 });
+  const { batch } = core
+    .step(solve(corrected), { wallMs: trueMs, monoMs: 2 })
+    .find(({ type }) => type === 'persist');
+  // Nor is the signed block lost if the clock is set back during its write.
+  core.step({ type: 'persisted', batch: batch.batch }, { wallMs: trueMs - 3600 * SECOND, monoMs: 3 });
   expect(core.chain.tip()).toMatchObject({ height: 1, timestampMs: trueMs });
 });

@@ -2,6 +2,7 @@
 
 import { checkSignatures } from '../consensus/apply-block.ts';
 import { earliestTimestampMs, latestTimestampMs } from '../consensus/header.ts';
+import { linkHeader } from '../consensus/header-chain.ts';
 import { checkUpgradeFileBody } from '../market/rules/upgrade.ts';
 import { checkSupported } from '../market/upgrade.ts';
 import type { Violation } from '../market/violation.ts';
@@ -11,14 +12,17 @@ import type { Transaction } from '../protocol/types.ts';
 import { rulesOfState } from '../protocol/versions.ts';
 import type { Chain } from './chain.ts';
 import { MAX_REORG_DEPTH } from './limits.ts';
-import { advance, emit, type Machine, nextClockMs } from './machine.ts';
+import { advance, emit, type Machine, nextClockMs, type UnsyncedBlock } from './machine.ts';
 import { TRANSIENT_VIOLATIONS } from './mempool.ts';
+import { persist } from './persist.ts';
 import { checkSharedKey } from './shared-key.ts';
 
 /** Gives the miner a new job when the tip or the pending transactions changed. */
 export function produce(machine: Machine): void {
   const { producer, mempool, now } = machine;
   if (!machine.mining || producer === null || awaitsInitialSync(machine) || isTooEarly(machine)) return;
+  // The fork choice must know every block that this miner has signed before it signs the next (ADR 14).
+  if (machine.unsynced !== null) return;
 
   const { chain, upgradeFile } = machine;
   const { state } = chain.execution(chain.tip());
@@ -124,14 +128,18 @@ export function setMining(machine: Machine, on: boolean | 'once'): void {
   emit(machine, { type: 'stopMining' });
 }
 
-/** Signs the block whose nonce the miner found, connects it and queues it for publication. */
+/**
+ * Signs the block whose nonce the miner found, and writes it with its guard. It enters the block tree only once it is
+ * durable. Everything that peers and clients see comes from that tree, so a power cut cannot take back a signature that
+ * has left this node.
+ */
 export function onMined(
   machine: Machine,
   found: { jobId: number; timestampMs: number; nonce: Uint8Array },
 ): void {
-  const { chain, stats } = machine;
+  const { chain, now } = machine;
   // After the clock was set back, the block would be refused, and the only signature for its parent would be spent.
-  if (found.timestampMs > latestTimestampMs(machine.now.wallMs, chain.rules.genesis.params.spacingMs)) {
+  if (found.timestampMs > latestTimestampMs(now.wallMs, chain.rules.genesis.params.spacingMs)) {
     if (machine.producer?.job()?.jobId === found.jobId) machine.producer.cancel();
     return;
   }
@@ -139,23 +147,15 @@ export function onMined(
   const sealed = machine.producer?.seal(found);
   if (!sealed) return;
 
+  // A start trusts the stored blocks.
   const { block, job } = sealed;
-  const added = chain.addHeader(block.signedHeader, machine.now.wallMs);
-  if (added.outcome !== 'added') return;
-  chain.addBody(added.node, block);
-  chain.addExecution(added.node, job.execution);
-
-  rememberMined(machine, added.node.idHex);
-  checkSharedKey(machine, added.node);
-  stats.blocksMined++;
+  if (chain.checkChild(job.parent, block.signedHeader, now.wallMs) !== null) return;
   if (machine.minesOnce) setMining(machine, false);
 
-  const { id, height } = added.node;
-  // Build the announcement first: advancing removes the block's transactions from the mempool.
-  const announcement = announce(block, isPropagated(machine));
-  const batch = advance(machine, { parent: job.parent.id, id, height });
-  // Published only once it is on disk: a crash must not make this node sign a second block on the same parent.
-  if (batch !== null) machine.unpublished.set(batch, announcement);
+  const { execution } = job;
+  const node = linkHeader(job.parent, block.signedHeader);
+  const batch = persist(machine, { own: { node, block, receipts: execution.receipts } });
+  machine.unsynced = { batch, block, execution, signedMs: now.wallMs };
 }
 
 /** Peers are assumed to have a transaction after this long; a peer that lacks it requests the block. */
@@ -175,13 +175,40 @@ function rememberMined({ minedIds }: Machine, idHex: string): void {
   if (minedIds.size > MAX_REORG_DEPTH) minedIds.delete(minedIds.values().next().value!);
 }
 
-/** Publishes the own block that waited for this batch, or restarts after a deep switch. */
+/** Releases the own block that waited for this batch, or restarts after a deep switch. */
 export function onPersisted(machine: Machine, batch: number): void {
   if (batch === machine.switchBatch) return emit(machine, { type: 'restart' });
 
-  machine.chain.persisted(batch);
-  const announcement = machine.unpublished.get(batch);
-  if (announcement === undefined) return;
-  machine.unpublished.delete(batch);
-  emit(machine, { type: 'publish', topic: 'block', bytes: encodeOnce(BlockAnnouncement, announcement) });
+  const { chain, unsynced } = machine;
+  chain.persisted(batch);
+  if (unsynced?.batch !== batch) return;
+
+  machine.unsynced = null;
+  releaseOwnBlock(machine, unsynced);
+}
+
+/** Adds a durable own block to the tree, and publishes it. */
+function releaseOwnBlock(machine: Machine, { block, execution, signedMs }: UnsyncedBlock): void {
+  const { chain, stats } = machine;
+  stats.blocksMined++;
+
+  // Finality may have passed the block's parent during a slow sync.
+  const added = chain.addHeader(block.signedHeader, signedMs);
+  if (added.outcome !== 'added') {
+    stats.blocksStale++;
+    return;
+  }
+
+  const { node } = added;
+  chain.addBody(node, block);
+  chain.addExecution(node, execution);
+  rememberMined(machine, node.idHex);
+  checkSharedKey(machine, node);
+
+  // Announce first: advancing removes the block's transactions from the mempool.
+  const bytes = encodeOnce(BlockAnnouncement, announce(block, isPropagated(machine)));
+  emit(machine, { type: 'publish', topic: 'block', bytes });
+
+  advance(machine, node);
+  if (chain.mainChainAt(node.height) !== node) stats.blocksStale++;
 }

@@ -197,7 +197,7 @@ function createMachine(options: CoreOptions): Machine {
     nextBatch: 1,
     storedWitness: null,
     switchBatch: null,
-    unpublished: new Map(),
+    unsynced: null,
     minedIds: new Set(),
     startedMonoMs: null,
     sharedKey: null,
@@ -284,8 +284,7 @@ function onRequest(machine: Machine, event: Extract<CoreEvent, { type: 'request'
 }
 
 function measureCollections(machine: Machine): Record<string, number> {
-  const { chain, mempool, futureBlocks, incompleteBlocks, outbox, unpublished, minedIds, repairs, sync } =
-    machine;
+  const { chain, mempool, futureBlocks, incompleteBlocks, outbox, minedIds, repairs, sync } = machine;
   const pool = mempool.stats();
   const { sideHeaders, bodies, states } = chain.sizes();
   return {
@@ -297,7 +296,6 @@ function measureCollections(machine: Machine): Record<string, number> {
     futureBlocks: futureBlocks.length,
     incompleteBlocks: incompleteBlocks.size,
     outbox: outbox.length,
-    unpublished: unpublished.size,
     minedIds: minedIds.size,
     repairs: repairs.size,
     pendingRequests: sync.pendingRequests(),

@@ -1,7 +1,7 @@
 /** The batches that a full node writes. */
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { type Chain, listSideBranch } from './chain.ts';
-import type { Effect, PersistBatch } from './events.ts';
+import type { Effect, PersistBatch, StoredBlock } from './events.ts';
 import type { Producer } from './producer.ts';
 import type { Snapshots } from './snapshots.ts';
 
@@ -22,27 +22,32 @@ type Snapshot = PersistBatch['snapshots'][number];
 
 interface Content {
   connected?: readonly HeaderNode[];
-  authored?: PersistBatch['authored'];
+  /** One of the connected blocks that needs no second write. */
+  stored?: HeaderNode | undefined;
+  /** A block that this node has just signed on the tip. It is written with its guard, and committed in the tip's place. */
+  own?: StoredBlock;
   /** Executed blocks of a deep fork, and their states at snapshot heights. */
   staged?: Pick<PersistBatch, 'blocks' | 'snapshots'>;
 }
 
 /** Emits a batch that commits the current tip, and returns its number. */
-export function persist(machine: Persister, { connected = [], authored = null, staged }: Content): number {
+export function persist(machine: Persister, { connected = [], stored, own, staged }: Content): number {
   const { chain, snapshots } = machine;
   const { write, drop, restart, baseHeight } = snapshots.plan(chain, connected);
   chain.raiseBase(baseHeight);
   for (const [idHex, { height }] of machine.repairs) if (height <= baseHeight) machine.repairs.delete(idHex);
 
-  const [tip, final] = [chain.tip(), chain.final()];
+  const [tip, final] = [own?.node ?? chain.tip(), chain.final()];
   const batch = machine.nextBatch++;
   chain.persisting(batch);
 
-  const blocks = connected.map((node) => ({
-    node,
-    block: chain.block(node.idHex)!,
-    receipts: chain.execution(node).receipts,
-  }));
+  const blocks = connected
+    .filter((node) => node !== stored)
+    .map((node) => ({
+      node,
+      block: chain.block(node.idHex)!,
+      receipts: chain.execution(node).receipts,
+    }));
   const stateOf = (node: HeaderNode): Snapshot => ({
     height: node.height,
     id: node.id,
@@ -55,7 +60,7 @@ export function persist(machine: Persister, { connected = [], authored = null, s
     type: 'persist',
     batch: {
       batch,
-      blocks: staged?.blocks ?? blocks,
+      blocks: staged?.blocks ?? (own ? [own] : blocks),
       snapshots: [...write.map(stateOf), ...transient],
       dropSnapshots: [...drop, ...transient].map(({ height, id }) => ({ height, id })),
       commit: {
@@ -66,7 +71,7 @@ export function persist(machine: Persister, { connected = [], authored = null, s
         snapshotHeight: restart.height,
         baseHeight,
       },
-      authored,
+      authored: own ? { parent: tip.parent!.id, id: tip.id, height: tip.height } : null,
       forgetAuthored: machine.producer?.forget(final.height, chain.archivedHeight()) ?? [],
       ...recordDeepWitness(machine),
     },

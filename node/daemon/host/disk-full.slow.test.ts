@@ -73,8 +73,6 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
   node.runtime.dispatch({ type: 'setMining', on: true });
   const found = find(path[10]!.node.timestampMs);
   node.runtime.dispatch({ type: 'mined', ...found });
-  const own = node.core.chain.tip();
-  expect([own.height, own.author]).toEqual([11, 0]);
   await until('the node notices', () => store.waiting() !== null, GENEROUS_MS);
   expect(health()).toMatchObject({ live: true, ready: false });
   expect(health().checks).toContainEqual({
@@ -82,15 +80,18 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
     ok: false,
     detail: expect.stringMatching(/^STORE_NO_SPACE: .* has no space left/),
   });
-  expect(() => find(own.timestampMs + 2000)).toThrow('there is a job');
+  expect(() => find(found.timestampMs + 2000)).toThrow('there is a job');
   for (const held of path.slice(10, 20)) hear(held);
   expect(path.slice(10, 20).map((held) => verdicts.get(held.node.idHex))).toEqual(Array(10).fill('ignore'));
-  expect(node.core.chain.tip()).toBe(own);
+  // The own block is not durable, so nobody may see it.
+  expect(node.core.chain.bestHeader().idHex).toBe(path[9]!.node.idHex);
   expect([node.published, node.fatal]).toEqual([[], []]);
 
   setFull(false);
   await until('the node goes on', () => store.waiting() === null, GENEROUS_MS);
   await until('the own block is announced', () => node.published.length === 1, GENEROUS_MS);
+  const own = node.core.chain.tip();
+  expect([own.height, own.author]).toEqual([11, 0]);
   expect(toHex(blockId(node.published[0]!.signedHeader.header))).toBe(own.idHex);
   expect(find(own.timestampMs + 2000).jobId).toBeGreaterThan(found.jobId);
   expect(health().ready).toBe(true);

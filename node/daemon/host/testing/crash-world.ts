@@ -166,6 +166,9 @@ async function mineOwn(recorder: Recorder, on: WorldBlock): Promise<WorldBlock> 
     ...find(on.node.timestampMs + options.rules.genesis.params.spacingMs),
   });
   node.runtime.dispatch({ type: 'setMining', on: false });
+
+  // The block becomes the tip only once it is synced.
+  await finishSyncs(recorder, 0);
   const mined = node.core.chain.tip();
   assert(mined.parent?.idHex === on.node.idHex, 'the own block is the tip');
   const own = {

@@ -235,6 +235,7 @@ export function perform(machine: Machine, effect: Effect): void {
       return setWake(machine, effect.atMonoMs);
     case 'publish':
       shareDecoded(effect.bytes);
+      world.observer.onSend?.(machine, effect.topic, effect.bytes);
       if (effect.topic === 'block') world.observer.onPublish?.(machine, effect.bytes);
       return world.network.publish(index, effect.topic, messageId(machine, effect.topic), effect.bytes);
     case 'verdict':
@@ -353,9 +354,11 @@ function request(machine: Machine, effect: PeerRequest): void {
   };
   if (deferIfDiskFull(machine, effect)) return;
   shareDecoded(effect.bytes);
+  world.observer.onSend?.(machine, effect.protocol, effect.bytes);
   world.scheduler.afterUsual(effect.timeoutMs, () => finish(null));
   world.network.send(index, peer, effect.bytes.length, () => {
     answer(world.machines[peer]!, index, effect, (bytes) => {
+      if (bytes !== null) world.observer.onSend?.(world.machines[peer]!, effect.protocol, bytes);
       world.network.send(peer, index, bytes?.length ?? 0, () => finish(bytes));
     });
   });

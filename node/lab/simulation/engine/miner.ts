@@ -29,8 +29,10 @@ function findBlock(machine: Machine): void {
   const isDue = job !== null && wallMs(machine) >= job.earliestMs;
   if (isDue) seal(machine);
   if (machine.core?.mining()) machine.deliver({ type: 'setMining', on: false });
-  // A found block changes the tip, which reschedules mining; otherwise this node may not build on this parent yet.
+  // A found block changes the tip once it is written, which reschedules mining.
   if (isDue) return;
+
+  // This node may not build on this parent yet.
   const isFar = job !== null && job.earliestMs - wallMs(machine) > SKIPPED_WAIT_MS;
   scheduleMining(machine, isFar ? job.earliestMs : 0);
 }
@@ -53,7 +55,9 @@ function seal(machine: Machine): void {
     nowMs: wallMs(machine),
   });
   const timestampMs = options.adversary?.timestampMs?.(machine, job.earliestMs) ?? honestMs;
-  const nonce = world.work.find({ ...job.body, timestampMs }, rng);
+  const body = { ...job.body, timestampMs };
+  const nonce = world.work.find(body, rng);
+  world.observer.onFound?.(machine, { body, nonce });
   machine.deliver({ type: 'mined', jobId: job.jobId, timestampMs, nonce });
 }
 

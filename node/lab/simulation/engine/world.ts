@@ -4,10 +4,10 @@ import { pino } from 'pino';
 import type { ChainRules } from '../../../chain/consensus/header.ts';
 import type { CoreEvent, Effect, Notice, PersistBatch } from '../../../chain/core/events.ts';
 import type { CoreLimits } from '../../../chain/core/limits.ts';
+import type { MinerKeys } from '../../../chain/core/miner-identity.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import type { GenesisDocument } from '../../../chain/protocol/genesis-file.ts';
-import type { Signer } from '../../../chain/protocol/signing.ts';
-import type { Transaction } from '../../../chain/protocol/types.ts';
+import type { Header, Transaction } from '../../../chain/protocol/types.ts';
 import type { ChainStore } from '../../../daemon/store/chain/chain-store.ts';
 import type { LoadedChain } from '../../../daemon/store/chain/load-chain.ts';
 import type { GenesisAnchor } from '../../../daemon/store/chain/restore.ts';
@@ -24,7 +24,7 @@ import type { WorkPort } from './work.ts';
 
 export interface SimNodeOptions {
   /** Null: a full node that does not mine. */
-  miner: { member: number; signer: Signer } | null;
+  miner: (MinerKeys & { member: number }) | null;
   hashesPerSecond: number;
   /** Makes it a light node, of the member with this account key. */
   light?: { accountKey: Uint8Array | null } | undefined;
@@ -65,6 +65,10 @@ export interface Observer {
   onEvent?(machine: Machine, event: CoreEvent): void;
   onNotice?(machine: Machine, notice: Notice): void;
   onPersisted?(machine: Machine, batch: PersistBatch): void;
+  /** A miner has found a header, which its core signs next. */
+  onFound?(machine: Machine, header: Header): void;
+  /** A node sends gossip, a request or a response. `path` is the topic or protocol. */
+  onSend?(machine: Machine, path: string, bytes: Uint8Array): void;
   /** A node publishes one of its own blocks. */
   onPublish?(machine: Machine, bytes: Uint8Array): void;
   onPenalty?(machine: Machine, peer: number, reason: string): void;

@@ -17,6 +17,7 @@ import { checkDeclaration, findSilentHeight, type History } from './conflict-che
 import type { Coverage } from './coverage.ts';
 import { createLedgerChecker, type LedgerChecker } from './ledger-checker.ts';
 import type { Plan } from './plan.ts';
+import { createSignatureChecker } from './signature-checker.ts';
 
 /** Maximum violations kept; the first ones show the cause. */
 const MAX_VIOLATIONS = 20;
@@ -39,7 +40,7 @@ interface Watch {
   readonly synced: Map<number, PersistBatch['commit'] & { work: bigint | null }>;
   readonly publishedMs: Map<string, number>;
   readonly published: Map<number, { height: number; id: Uint8Array }[]>;
-  /** The parent of every block that any node connected, which outlives the nodes' pruning. */
+  /** The parent of every block that any node published or connected, which outlives the nodes' pruning. */
   readonly parents: Map<string, string>;
   readonly damaged: Set<number>;
   /** Sequence of the commit record that each node started from. */
@@ -82,6 +83,7 @@ export function createCheckers(
     report,
     upgrade && { ...upgrade, holders: upgrade.holders.filter(isHonest) },
   );
+  const signatures = createSignatureChecker(report);
   const honest = (machine: Machine) => watch.isHonest(machine.index);
   return {
     violations,
@@ -95,7 +97,10 @@ export function createCheckers(
     observer: {
       onThrow: (machine, where, error) =>
         report('throws', machine, `${where}: ${(error as Error).stack ?? String(error)}`),
+      onFound: signatures.noteFound,
+      onSend: signatures.checkMessage,
       onEvent: (machine) => {
+        signatures.checkTree(machine);
         // An oversized collection stays oversized, so checking every eighth event only delays detection.
         events++;
         if (events % 8 === 0) checkBounds(watch, machine);
@@ -307,6 +312,8 @@ function checkPublished(watch: Watch, machine: Machine, bytes: Uint8Array, cover
   if (!watch.publishedMs.has(toHex(id))) watch.publishedMs.set(toHex(id), machine.world.scheduler.nowMs());
   const mine = watch.published.get(machine.index) ?? [];
   mine.push({ height, id });
+  // A block that lost its height during its write is published, but no node may ever connect it.
+  watch.parents.set(toHex(id), toHex(parent));
   watch.published.set(machine.index, mine);
 }
 
@@ -376,7 +383,6 @@ function capsOf(world: World): [name: string, cap: number][] {
     // One branch is exempt from the limit, because it may win.
     sideHeaders: limits.sideHeaders + MAX_BRANCH,
     outbox: 2000,
-    unpublished: 64,
     minedIds: 720,
     states: 2000,
     bodies: limits.sideHeaders + 2000,

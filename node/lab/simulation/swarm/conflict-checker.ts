@@ -8,7 +8,7 @@ import { isAgainst, WINDOW } from './finality-checker.ts';
 export interface History {
   /** The blocks that one miner published. */
   readonly published: readonly { height: number; id: Uint8Array }[];
-  /** The parent of every block that any node connected. */
+  /** The parent of every block that any node published or connected. */
   readonly parents: ReadonlyMap<string, string>;
 }
 
