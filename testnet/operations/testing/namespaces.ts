@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 const ENV = { PATH: `${process.env.PATH}:/usr/sbin:/sbin`, NO_COLOR: '1' };
-const PROGRAMS = ['conntrack', 'curl', 'dnsmasq', 'ip', 'miniupnpd', 'nft', 'nsenter', 'setpriv'];
+const PROGRAMS = ['conntrack', 'curl', 'dnsmasq', 'ip', 'miniupnpd', 'nft', 'nsenter', 'setpriv', 'ss', 'tc'];
 const UNSHARE = ['--net', '--mount', '--propagation', 'private'];
 
 /** Both are reserved for documentation. */
@@ -114,7 +114,10 @@ async function setNameServer({ dir }: Lab, machine: Machine, server: string): Pr
 
 /** Gives the machine public addresses, IPv4 or IPv6. */
 async function plugIn(provider: Machine, machine: Machine, addresses: readonly string[]): Promise<void> {
-  await machine.shell(`ip link add wan type veth peer name ${machine.name} netns ${provider.pid}`);
+  // Without segmentation offload, a dropped packet is one segment, as on a real line.
+  await machine.shell(
+    `ip link add wan gso_max_segs 1 type veth peer name ${machine.name} netns ${provider.pid}`,
+  );
   await provider.shell(`ip link set ${machine.name} master internet up`);
 
   for (const address of addresses) {
@@ -139,9 +142,20 @@ async function putBehind(router: Machine, home: Machine): Promise<void> {
     ip route add default via ${LAN.router}`);
 }
 
+/** Packets are dropped where they arrive, because a sender's own firewall would report the loss to its socket. */
+async function dropArriving(host: Machine, matches: readonly string[]): Promise<void> {
+  const rules = matches.map((match) => `iifname "wan" ${match} drop;`).join(' ');
+  await host.shell(`echo '
+    table inet faults; delete table inet faults
+    table inet faults {
+      chain arriving { type filter hook prerouting priority 0; ${rules} }
+    }' | nft -f -`);
+}
+
 /** `names` lists the addresses of each host name. Call `close` also after a failure. */
 export function createInternet(dir: string, names: Record<string, string[]>) {
   const lab: Lab = { dir, children: [] };
+  const hosts: Machine[] = [];
   const ready = (async () => {
     const provider = await createMachine(lab, 'provider');
     await provider.shell(`
@@ -161,6 +175,7 @@ export function createInternet(dir: string, names: Record<string, string[]>) {
       const [provider, host] = [await ready, await createMachine(lab, name)];
       await plugIn(provider, host, addresses);
       await setNameServer(lab, host, addresses[0]!.includes(':') ? `${PUBLIC_V6}:1` : `${PUBLIC_V4}.1`);
+      hosts.push(host);
       return host;
     },
 
@@ -175,13 +190,23 @@ export function createInternet(dir: string, names: Record<string, string[]>) {
     /** The machine falls silent, without closing its connections. */
     unplug: async ({ name }: Machine) => void (await (await ready).shell(`ip link set ${name} nomaster`)),
 
+    /** Silently drops the packets to hosts that match any of these nftables expressions. Replaces the earlier ones. */
+    drop: async (...matches: string[]) =>
+      void (await Promise.all(hosts.map((host) => dropArriving(host, matches)))),
+
+    /** Limits the machine's download, with a queue of two seconds. */
+    async throttle({ name }: Machine, kbitPerSecond: number): Promise<void> {
+      const limit = `tbf rate ${kbitPerSecond}kbit burst 3000 latency 2s`;
+      await (await ready).shell(`tc qdisc replace dev ${name} root ${limit}`);
+    },
+
     close: async () => void (await Promise.all(lab.children.map((child) => stopProgram(child, 'SIGKILL')))),
   };
 }
 
-/** A provider's daily reconnect: the router gets another address and forgets its connections. */
-export async function changeAddress(router: Machine, address: string): Promise<void> {
-  await router.shell(`ip -4 addr flush dev wan; ip addr add ${address}/24 dev wan; conntrack --flush`);
+/** A provider's daily reconnect: the router or host gets another address, and a router forgets its connections. */
+export async function changeAddress(machine: Machine, address: string): Promise<void> {
+  await machine.shell(`ip -4 addr flush dev wan; ip addr add ${address}/24 dev wan; conntrack --flush`);
 }
 
 export async function forwardPort(router: Machine, port: number): Promise<void> {

@@ -12,7 +12,7 @@ import { buildFounding } from '../../../node/daemon/setup/founding/build.ts';
 import { createRequest } from '../../../node/daemon/setup/founding/request.ts';
 import type { ScheduleOptions } from '../../../node/daemon/setup/founding/schedule.ts';
 import { writeCommunity } from '../../../node/daemon/setup/founding/testing/founders.ts';
-import { readRunningFile } from '../../../node/inputs/config/running-file.ts';
+import { readRunningFile, readToken } from '../../../node/inputs/config/running-file.ts';
 import { build } from '../../testing/daemon.ts';
 import { removeNetworkFolder } from '../../testing/network-folder.ts';
 import { createInternet, type Machine, stopProgram } from './namespaces.ts';
@@ -24,8 +24,8 @@ const PATIENCE_MS = 420_000;
 /** On an overloaded machine, a node may time out a request before it has read it. */
 const CURL_OPTIONS = ['--silent', '--show-error', '--fail', '--max-time', '120', '--retry', '3'];
 
-export interface Home {
-  readonly member: string;
+export interface MachineNode {
+  readonly dataDir: string;
   readonly machine: Machine;
   peerId(): string;
   /** Starts the node, after stopping it if it runs. Settings are `NAME=VALUE`. */
@@ -33,6 +33,10 @@ export interface Home {
   stop(signal: NodeJS.Signals): Promise<void>;
   readLog(): string;
   call<Name extends MethodName>(method: Name, params?: object): Promise<Result<Name>>;
+}
+
+export interface Home extends MachineNode {
+  readonly member: string;
 }
 
 export async function waitUntil(
@@ -58,7 +62,7 @@ export async function openLab(context: TestContext, names: Record<string, string
     for (const { message } of task.result?.errors ?? []) console.error(`${task.name}: ${message}`);
 
     const logs = readdirSync(dir, { recursive: true, encoding: 'utf8' }).filter((name) =>
-      /^[\w-]+(?:\/node)?\.log$/.test(name),
+      /^(?:[\w-]+|.+\/node)\.log$/.test(name),
     );
     for (const name of task.result?.state === 'fail' ? logs : []) {
       console.error(`${name}:\n${readFileSync(join(dir, name), 'utf8').split('\n').slice(-4).join('\n')}`);
@@ -107,11 +111,15 @@ export async function foundCommunity(
 
 /** Founder `n` on a machine; not yet started. */
 export function createHome(dir: string, n: number, machine: Machine): Home {
-  const dataDir = join(dir, `home${n}`);
+  return { ...createMachineNode(join(dir, `home${n}`), machine), member: `p-000${n}` };
+}
+
+/** The node of a data folder on a machine; not yet started. */
+export function createMachineNode(dataDir: string, machine: Machine): MachineNode {
   let daemon: ChildProcess | undefined;
 
   return {
-    member: `p-000${n}`,
+    dataDir,
     machine,
     peerId: () => readRunningFile(dataDir)!.peerId,
     async start(...settings) {
@@ -133,7 +141,8 @@ export function createHome(dir: string, n: number, machine: Machine): Home {
     readLog: () => readFileSync(join(dataDir, 'node.log'), 'utf8'),
     async call(method, params = {}) {
       const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
-      const options = [...CURL_OPTIONS, '--header', 'content-type: application/json'];
+      const headers = ['content-type: application/json', `authorization: Bearer ${readToken(dataDir)}`];
+      const options = [...CURL_OPTIONS, ...headers.flatMap((header) => ['--header', header])];
       const { result, error } = JSON.parse(
         await machine.run('curl', ...options, '--data', request, readRunningFile(dataDir)!.url),
       );
