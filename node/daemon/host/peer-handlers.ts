@@ -1,15 +1,8 @@
 /** Peer-facing topics, protocols and handlers, which differ between full and light nodes. */
 
 import type { LightCore } from '../../chain/core/light/node.ts';
-import { encode } from '../../chain/protocol/codec.ts';
 import { LIGHT_PROTOCOLS, type LightProtocol } from '../../chain/protocol/follow-wire.ts';
-import {
-  MAX_ANSWER_BYTES,
-  PROTOCOLS,
-  type Protocol,
-  TOPICS,
-  TransactionBatch,
-} from '../../chain/protocol/wire.ts';
+import { MAX_ANSWER_BYTES, PROTOCOLS, type Protocol, TOPICS } from '../../chain/protocol/wire.ts';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { Network, NetworkHandlers, NetworkOptions } from '../../platform/p2p/interface.ts';
@@ -24,6 +17,7 @@ import { createCheckpointServer } from '../store/chain/checkpoint/bundle.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import { createLightServer, type LightServer } from '../store/light/light-server.ts';
 import { followPacked, PACKED_FOLLOW } from '../store/light/packed-follow.ts';
+import { createFollowedPeers } from './followed-peers.ts';
 import { MAX_RESPONSE_BYTES, type Runtime } from './runtime.ts';
 
 /** Full nodes dial new peers at this interval to recover from partitions; light nodes do so far less often. */
@@ -36,8 +30,8 @@ export interface PeerSide {
   readonly expectFill: ExpectFill;
   /** Topics and protocols of the chain. */
   readonly options: Required<Pick<NetworkOptions, 'topics' | 'protocols' | 'askedProtocols' | 'exploreMs'>> &
-    Pick<NetworkOptions, 'heartbeatMs' | 'extraOfferPeers'>;
-  readonly handlers: Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' | 'onPeerIntroduced' | 'onRequest'>;
+    Pick<NetworkOptions, 'heartbeatMs' | 'extraOfferPeers' | 'fullPeers'>;
+  readonly handlers: Omit<NetworkHandlers, 'onMessage'>;
   /** Sends a request of the core, in the most compact protocol that the peer offers. */
   readonly request: Network['request'];
   /** Call on every new tip. */
@@ -67,15 +61,13 @@ interface SideParts {
   /** Available once the node is assembled. */
   readonly runtime: () => Runtime;
   readonly network: () => Pick<Network, 'request'>;
-  /** Interval at which a light node checks that it has a full node to follow; default 10 s. */
-  readonly pollMs?: number;
 }
 
 export function createPeerSide(parts: SideParts): PeerSide {
   return parts.config.roles.includes('light') ? createLightSide(parts) : createFullSide(parts);
 }
 
-function createFullSide({ chain, log, runtime, network }: SideParts): PeerSide {
+function createFullSide({ config, chain, log, runtime, network }: SideParts): PeerSide {
   const { core, store } = chain;
   const server: LightServer = createLightServer({
     core,
@@ -85,17 +77,29 @@ function createFullSide({ chain, log, runtime, network }: SideParts): PeerSide {
   });
   const answerCheckpoint = createCheckpointServer(core.chain);
 
+  const fellSilent = new Set<string>();
+
   return {
     options: {
       topics: [...TOPICS],
       protocols: [...PROTOCOLS.map(limitsOf), limitsOf('checkpoint'), ...LIGHT_LIMITS, FILL_PROTOCOL],
       askedProtocols: [],
       exploreMs: EXPLORE_MS,
+      fullPeers: { protocol: 'headers', target: config.p2p.targetPeers },
     },
     handlers: {
       onPeerUp: (peer) => runtime().dispatch({ type: 'peerUp', peer }),
-      onPeerDown: (peer) => runtime().dispatch({ type: 'peerDown', peer }),
+      onPeerDown(peer) {
+        fellSilent.delete(peer);
+        runtime().dispatch({ type: 'peerDown', peer });
+      },
+      onPeerSilence: (peer) => void fellSilent.add(peer),
       onPeerIntroduced(peer, protocols) {
+        // The gossip of a replaced connection is lost, so the core starts anew and asks for the peer's status.
+        if (fellSilent.delete(peer)) {
+          runtime().dispatch({ type: 'peerDown', peer });
+          runtime().dispatch({ type: 'peerUp', peer });
+        }
         // A light node serves none of the sync protocols.
         if (!protocols.includes('headers')) runtime().dispatch({ type: 'peerDown', peer });
       },
@@ -113,28 +117,13 @@ function createFullSide({ chain, log, runtime, network }: SideParts): PeerSide {
   };
 }
 
-const POLL_MS = 10_000;
-const EMPTY_BATCH = encode(TransactionBatch, []);
+/** Two full nodes are needed to cross-check the node's own transactions. */
+const LIGHT_FULL_PEERS = 2;
 
-function createLightSide({ config, chain, runtime, network, log, pollMs = POLL_MS }: SideParts): PeerSide {
-  const fullPeers = new Set<string>();
+function createLightSide({ chain, runtime, network }: SideParts): PeerSide {
+  const fullPeers = createFollowedPeers((event) => runtime().dispatch(event));
   const servingFills = new Set<string>();
   const servingPacked = new Set<string>();
-
-  /** Light peers can fill the peer target and stop the dialler; a request forces a connection to the seeds. */
-  const dialSeeds = (): void => {
-    if (fullPeers.size > 0) return;
-
-    for (const seed of config.p2p.seeds) {
-      const [, peerId] = seed.split('/p2p/');
-      if (peerId === undefined) continue;
-      const limits = { addresses: [seed], timeoutMs: POLL_MS, maxResponseBytes: MAX_REQUEST_BYTES };
-      network()
-        .request(peerId, 'submit', EMPTY_BATCH, limits)
-        .catch((error: unknown) => log.debug({ peerId, err: error }, 'a full node cannot be reached'));
-    }
-  };
-  const timer = setInterval(dialSeeds, pollMs);
 
   return {
     options: {
@@ -142,6 +131,7 @@ function createLightSide({ config, chain, runtime, network, log, pollMs = POLL_M
       protocols: [],
       askedProtocols: [...LIGHT_LIMITS, ...['headers', 'status', 'checkpoint'].map(limitsOf), FILL_PROTOCOL],
       exploreMs: 10 * EXPLORE_MS,
+      fullPeers: { protocol: 'follow', target: LIGHT_FULL_PEERS },
       // A light node gossips only intents, which do not wait for a heartbeat.
       heartbeatMs: 3_000,
       // A home keeps links to dozens of trading partners, and each of them has peers of its own.
@@ -150,23 +140,23 @@ function createLightSide({ config, chain, runtime, network, log, pollMs = POLL_M
     handlers: {
       onPeerUp: () => {},
       onPeerDown(peer) {
-        fullPeers.delete(peer);
         servingFills.delete(peer);
         servingPacked.delete(peer);
-        runtime().dispatch({ type: 'peerDown', peer });
+        fullPeers.remove(peer);
       },
+      onPeerSilence: fullPeers.setSilent,
       onPeerIntroduced(peer, protocols) {
         if (!protocols.includes('follow')) return;
 
-        fullPeers.add(peer);
         if (protocols.includes(FILL_PROTOCOL.name)) servingFills.add(peer);
         if (protocols.includes(PACKED_FOLLOW)) servingPacked.add(peer);
-        runtime().dispatch({ type: 'peerUp', peer });
+        fullPeers.add(peer);
       },
       onRequest: async () => null,
     },
     async expectFill(step, account) {
-      const peer = [...servingFills][step % servingFills.size];
+      const serving = [...servingFills].filter(fullPeers.isFollowed);
+      const peer = serving[step % serving.length];
       return peer === undefined ? null : requestFill(network(), { peer, step, account });
     },
     request(peer, protocol, bytes, options) {
@@ -177,6 +167,6 @@ function createLightSide({ config, chain, runtime, network, log, pollMs = POLL_M
       );
     },
     onTip: () => {},
-    stop: () => clearInterval(timer),
+    stop: () => {},
   };
 }

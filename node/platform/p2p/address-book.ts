@@ -11,6 +11,8 @@ const FORGET_AFTER_FAILURES = 6;
 const FIRST_BACKOFF_MS = 1_000;
 const LAST_BACKOFF_MS = 30_000;
 const LAST_SEED_BACKOFF_MS = 8_000;
+/** A larger number would draw the light nodes' spare connections to the few full nodes. */
+const FULL_SHARED_FIRST = 2;
 /** Each such dial costs a handshake. */
 const WRONG_PEER_BACKOFF_MS = 120_000;
 const FOREIGN_BACKOFF_MS = 600_000;
@@ -22,6 +24,11 @@ export interface BookEntry {
   readonly seed: boolean;
   /** Why the peer is not connected, if it is not. */
   readonly lastResult: DialResult;
+  readonly failures: number;
+  /** Null until the peer has identified itself. */
+  readonly isFull: boolean | null;
+  /** The address's earliest position in a list that a peer shared. */
+  readonly place: number;
 }
 
 interface Entry extends BookEntry {
@@ -30,12 +37,15 @@ interface Entry extends BookEntry {
   /** Whether a peer of our chain was reached at this address, or advertised it as its own. */
   known: boolean;
   failures: number;
+  isFull: boolean | null;
+  place: number;
+  dialledMs: number;
   nextDialMs: number;
 }
 
 export interface AddressBook {
   /** Entries whose back-off has passed, fewest failures first, otherwise in random order. */
-  due(): BookEntry[];
+  due(isCutOff?: boolean): BookEntry[];
   /** A peer's entries, seeds first, then by fewest failures. */
   entriesOf(peerId: string): BookEntry[];
   /** Counts the attempt as failed until `settle`, so a peer that drops us at once is not redialled in a tight loop. */
@@ -48,6 +58,8 @@ export interface AddressBook {
   find(address: DialAddress): BookEntry | undefined;
   /** Records the addresses that a connected peer advertised for itself. */
   own(peerId: string, addresses: readonly string[], fromLoopback: boolean): void;
+  /** Records whether the peer is a full node. */
+  classify(peerId: string, isFull: boolean): void;
   /** Records addresses of other peers that a peer shared; returns how many were new. */
   learn(addresses: readonly string[], fromLoopback: boolean, fromPeerId?: string): number;
   /** Marks the address as good, because the peer has stayed connected. */
@@ -55,6 +67,7 @@ export interface AddressBook {
   /** Marks the peer as belonging to another chain. */
   foreign(peerId: string): void;
   remove(entry: BookEntry): void;
+  /** Begins with up to two full nodes. */
   share(limit: number, exceptPeerId: string, toLoopback: boolean): string[];
   /** Makes every address due at once, except those of other chains. */
   retryAll(): void;
@@ -90,8 +103,8 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
   return {
     ...exchangeAddresses(entries, options),
     find: ({ text }) => entries.get(text),
-    due: () => {
-      const ready = shuffled(entries, random).filter((e) => e.nextDialMs <= now());
+    due(isCutOff = false) {
+      const ready = shuffled(entries, random).filter((e) => findDueMs(e, isCutOff) <= now());
       return ready.sort((a, b) => a.failures - b.failures);
     },
     entriesOf: (id) => ofPeer(id).sort((a, b) => Number(b.seed) - Number(a.seed) || a.failures - b.failures),
@@ -120,8 +133,12 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
     settle(peerId) {
       for (const entry of ofPeer(peerId)) Object.assign(entry, { failures: 0, lastResult: 'closed' });
     },
+    classify(peerId, isFull) {
+      for (const entry of ofPeer(peerId)) entry.isFull = isFull;
+    },
     foreign(peerId) {
       for (const entry of ofPeer(peerId)) {
+        entry.isFull = false;
         entry.known = false;
         entry.lastResult = 'other-chain';
         entry.nextDialMs = now() + FOREIGN_BACKOFF_MS;
@@ -158,16 +175,24 @@ function exchangeAddresses(
         .filter((text) => !entries.has(text))
         .map((text) => parseAdvertisedAddress(text, fromLoopback, fromMember))
         .filter((a) => a !== null);
-      return valid.filter((address) => add(entries, options, address, { known: false, seed: false })).length;
+      const added = valid.filter((address) => add(entries, options, address, { known: false, seed: false }));
+
+      for (const [place, text] of addresses.entries()) {
+        const entry = entries.get(text);
+        if (entry !== undefined) entry.place = Math.min(entry.place, place);
+      }
+      return added.length;
     },
     share(limit, toPeerId, toLoopback) {
       const toMember = isMember(toPeerId);
       // Peers forget an address that keeps failing, and would learn it as new with every answer.
-      return shuffled(entries, random)
+      const usable = shuffled(entries, random)
         .filter((e) => e.known && e.failures < FORGET_AFTER_FAILURES && e.peerId !== toPeerId)
-        .filter((e) => parseAdvertisedAddress(e.address.text, toLoopback, toMember) !== null)
-        .slice(0, limit)
-        .map((e) => e.address.text);
+        .filter((e) => parseAdvertisedAddress(e.address.text, toLoopback, toMember) !== null);
+
+      const full = usable.filter((e) => e.isFull === true).sort((a, b) => a.failures - b.failures);
+      const listed = new Set([...full.slice(0, FULL_SHARED_FIRST), ...usable]);
+      return [...listed].slice(0, limit).map((e) => e.address.text);
     },
   };
 }
@@ -198,15 +223,25 @@ function add(
     ...as,
     lastResult: 'untried',
     failures: 0,
+    isFull: null,
+    place: MAX_ENTRIES,
+    dialledMs: options.now(),
     nextDialMs: options.now(),
   });
   return true;
+}
+
+/** A node that is cut off from all full nodes retries those that it knows as often as its seeds. */
+function findDueMs({ isFull, lastResult, dialledMs, nextDialMs }: Entry, isCutOff: boolean): number {
+  const isUrgent = isCutOff && isFull === true && lastResult !== 'wrong-peer-id';
+  return isUrgent ? Math.min(nextDialMs, dialledMs + LAST_SEED_BACKOFF_MS) : nextDialMs;
 }
 
 function backOff(entry: Entry, nowMs: number, random: number): void {
   const cap = entry.seed ? LAST_SEED_BACKOFF_MS : LAST_BACKOFF_MS;
   const pause = Math.min(cap, FIRST_BACKOFF_MS * 2 ** entry.failures);
   entry.failures++;
+  entry.dialledMs = nowMs;
   entry.nextDialMs = nowMs + pause * (0.5 + random);
 }
 
@@ -219,7 +254,9 @@ function createFlush(entries: Entries, port: AddressBookPort, log: Log): () => v
   let saved = '';
   return () => {
     const known = [...entries.values()].filter((e) => e.known && e.address.peerId !== null);
-    const best = known.sort((a, b) => a.failures - b.failures).slice(0, MAX_SAVED);
+    const best = known
+      .sort((a, b) => a.failures - b.failures || Number(b.isFull) - Number(a.isFull))
+      .slice(0, MAX_SAVED);
     const list = best.map((e) => e.address.text).sort();
     if (list.join() === saved) return;
     try {

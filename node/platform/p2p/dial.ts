@@ -24,13 +24,18 @@ const lookUpAdvertisedName: LookupFunction = (host, options, done) => {
   });
 };
 
-/** A name from a peer is checked as the socket resolves it, so that it cannot change between check and use. */
+/**
+ * A name from a peer is checked as the socket resolves it, so that it cannot change between check and use. With
+ * `force`, libp2p neither returns an open connection to the peer nor joins a dial in progress.
+ */
 export function dialEntry(
   node: Node,
   { address, seed }: BookEntry,
   signal: AbortSignal,
+  force = false,
 ): Promise<Connection> {
-  if (seed || !address.isName || address.loopback) return node.dial(multiaddr(address.text), { signal });
+  if (seed || !address.isName || address.loopback)
+    return node.dial(multiaddr(address.text), { signal, force });
 
   // `node.dial` would not hand `lookup` on to the socket.
   const options = { signal, maxOutboundStreams: 1, lookup: lookUpAdvertisedName };

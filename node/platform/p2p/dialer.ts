@@ -1,49 +1,49 @@
-import type { AddressBook, BookEntry } from './address-book.ts';
+import type { Connection } from '@libp2p/interface';
+import type { BookEntry } from './address-book.ts';
 import { decodeAddresses } from './address-frame.ts';
-import type { Admission } from './admission.ts';
 import { dialEntry } from './dial.ts';
+import {
+  type Census,
+  countMissingFull,
+  countPeers,
+  listCandidates,
+  type PlanParts,
+  planDials,
+} from './dial-plan.ts';
 import { classifyDialError } from './dial-results.ts';
 import { withDeadline } from './frames.ts';
-import type { Gate } from './gate.ts';
-import type { Links } from './links.ts';
-import type { Node } from './node.ts';
 import { POINTS } from './penalties.ts';
 import type { RelayClient } from './relay.ts';
-import type { Settings } from './settings.ts';
 import { PEERS_PROTOCOL } from './settings.ts';
 
-const MAX_DIALS = 8;
 const DIAL_TIMEOUT_MS = 20_000;
 const DISCOVERY_TIMEOUT_MS = 15_000;
 const FAST_DISCOVERY_MS = 1_500;
 const SLOW_DISCOVERY_MS = 60_000;
+/** The pause between trials of unknown peers grows by this much each time, because no full node may be running. */
+const TRIAL_STEP_MS = 500;
+const SLOW_TRIAL_MS = 30_000;
 /** The address book is saved after this many redial intervals, and when the node stops. */
 const FLUSH_PASSES = 10;
 
-/** Keeps `targetPeers` connected for as long as it runs. */
+/** Keeps `targetPeers` connected, with enough full nodes among them, for as long as it runs. */
 export interface Dialer {
   start(): void;
-  /** Schedules an early pass, after a peer connected or disconnected or links were restored. */
+  /** Schedules an early pass, after a peer connected, disconnected or fell silent, or links were restored. */
   wake(): void;
   stop(): Promise<void>;
 }
 
-export interface DialerParts {
-  settings: Settings;
-  node: Node;
-  gate: Gate;
-  admission: Admission;
+export interface DialerParts extends Omit<PlanParts, 'pending'> {
   relays: RelayClient | null;
-  links: Links;
-  book: AddressBook;
   stopping: AbortSignal;
   /** Asks a peer for addresses. */
   ask(peerId: string, timeoutMs: number): Promise<Uint8Array>;
 }
 
 interface DialerState extends DialerParts {
-  /** The dials in progress. */
-  readonly pending: Set<BookEntry>;
+  /** `replacing` cancels a dial whose peer has a silent connection. */
+  readonly pending: Map<BookEntry, { startedMs: number; replacing: AbortController | null }>;
 }
 
 /**
@@ -51,55 +51,64 @@ interface DialerState extends DialerParts {
  * an extra peer periodically; otherwise two halves that each have enough peers would never reconnect after a partition.
  */
 export function createDialer(given: DialerParts): Dialer {
-  const parts: DialerState = { ...given, pending: new Set() };
+  const parts: DialerState = { ...given, pending: new Map() };
   const { settings, links, book, stopping, pending } = parts;
   const discovery = createDiscovery(parts);
-  const running = new Set<Promise<void>>();
+  const runTrial = paceTrials(parts);
+  const running = new Set<Promise<unknown>>();
   let nextExploreMs = settings.now() + jitter(settings.exploreMs);
   let timer: NodeJS.Timeout | null = null;
   let timerAtMs = 0;
   let nextFlushMs = 0;
 
-  const run = (task: Promise<void>): void => {
+  const run = (task: Promise<unknown>): void => {
     const tracked = task
       .catch((error: unknown) => settings.log('error', 'redial loop', { error }))
       .finally(() => running.delete(tracked));
     running.add(tracked);
   };
-  const tick = (): void => {
+  /** Returns whether the node has the peers that it needs. */
+  const tick = (): boolean => {
     links.inspect();
     parts.relays?.maintain();
     const now = settings.now();
-    const peers = countDirectMembers(parts);
-    const missing = settings.targetPeers - peers - pending.size;
-    const slots = Math.max(0, Math.min(missing, MAX_DIALS - pending.size));
-    // Listing candidates is expensive, and most passes have no free slot.
-    for (const entry of slots === 0 ? [] : candidates(parts).slice(0, slots)) run(dial(parts, entry));
-    if (discovery.isDue()) run(discovery.ask(peers < settings.targetPeers));
+    const census = countPeers(parts);
+    const isAtTarget = census.peers + pending.size >= settings.targetPeers;
+    const needsPeers = census.peers < settings.targetPeers || census.fullPeers === 0;
+
+    const { dials, trial } = planDials(parts, census);
+    for (const entry of dials) run(dial(parts, entry));
+    run(runTrial(census, trial));
+    if (discovery.isDue()) run(discovery.ask(needsPeers));
+
     if (now >= nextExploreMs) {
       nextExploreMs = now + jitter(settings.exploreMs);
-      if (missing <= 0) run(explore(parts, peers));
+      if (isAtTarget) run(explore(parts, census));
     }
     if (now >= nextFlushMs) {
       nextFlushMs = now + FLUSH_PASSES * settings.redialMs;
       book.flush();
     }
+    return !needsPeers && census.silent.size === 0;
   };
   const schedule = (delayMs: number): void => {
     if (timer !== null) clearTimeout(timer);
     timer = null;
     if (stopping.aborted) return;
     timerAtMs = performance.now() + delayMs;
-    timer = setTimeout(() => {
-      tick();
-      schedule(jitter(choosePauseMs(parts)));
-    }, delayMs);
+    timer = setTimeout(() => schedule(jitter(choosePauseMs(parts, tick()))), delayMs);
   };
 
   return {
     start: () => schedule(jitter(50)),
     wake() {
-      if (links.upPeers().length < settings.targetPeers) discovery.restart();
+      for (const [{ peerId }, { replacing }] of pending) {
+        if (links.isUp(peerId ?? '') && !links.isSilent(peerId ?? '')) replacing?.abort();
+      }
+
+      const peers = links.upPeers();
+      if (peers.length < settings.targetPeers || !peers.some(links.isFull)) discovery.restart();
+
       const delayMs = jitter(100);
       // Only reschedule to an earlier time: a stream of events must not postpone the loop indefinitely.
       if (timer !== null && performance.now() + delayMs < timerAtMs) schedule(delayMs);
@@ -133,16 +142,17 @@ function createDiscovery(parts: DialerParts) {
       nextMs = settings.now() + jitter(needsPeers ? pauseMs : SLOW_DISCOVERY_MS);
       pauseMs = Math.min(2 * pauseMs, SLOW_DISCOVERY_MS);
 
-      const learnt = await requestAddresses(parts);
+      const peers = links.upPeers().filter((peerId) => !links.isSilent(peerId));
+      const peerId = peers[Math.floor(Math.random() * peers.length)];
+      const learnt = peerId === undefined ? 0 : await requestAddresses(parts, peerId);
       if (learnt > 0 && needsPeers) restart(jitter(FAST_DISCOVERY_MS));
     },
   };
 }
 
 /** The loop slows down with enough peers, unless it also watches memberships or relay reservations. */
-function choosePauseMs({ settings, links, relays }: DialerParts): number {
-  const isIdle =
-    settings.membership === null && relays === null && links.upPeers().length >= settings.targetPeers;
+function choosePauseMs({ settings, relays }: DialerParts, hasPeers: boolean): number {
+  const isIdle = hasPeers && settings.membership === null && relays === null;
   return isIdle ? 8 * settings.redialMs : settings.redialMs;
 }
 
@@ -150,50 +160,56 @@ function jitter(ms: number): number {
   return ms * (0.5 + Math.random());
 }
 
-/** A peer behind a circuit is still dialled: it may be the reachable node that replaces the relay. */
-function listDirectPeers(node: Node): Set<string> {
-  const direct = node.getConnections().filter((connection) => connection.direct);
-  return new Set(direct.map(({ remotePeer }) => remotePeer.toString()));
+/** Tries unknown peers one by one until a full node is among them. A light one is asked for addresses and let go. */
+function paceTrials(parts: DialerState) {
+  const { settings, links } = parts;
+  let pauseMs = 0;
+  let nextMs = 0;
+
+  return async (census: Census, entry: BookEntry | undefined): Promise<void> => {
+    if (census.fullPeers > 0 && links.upPeers().some(links.isFull)) pauseMs = 0;
+    if (entry === undefined || settings.now() < nextMs) return;
+    pauseMs = Math.min(pauseMs + TRIAL_STEP_MS, SLOW_TRIAL_MS);
+    nextMs = settings.now() + jitter(pauseMs);
+
+    const connection = await dial(parts, entry);
+    if (connection === null) return;
+    await withDeadline(DIAL_TIMEOUT_MS, parts.stopping, () => links.whenIntroduced(connection)).catch(
+      (error: unknown) =>
+        settings.log('debug', 'peer did not identify', { address: entry.address.text, error }),
+    );
+
+    const peerId = connection.remotePeer.toString();
+    if (links.isFull(peerId) !== false) return;
+    await requestAddresses(parts, peerId);
+    if (countPeers(parts).peers > settings.targetPeers) connection.abort(new Error('not a full node'));
+  };
 }
 
-/** Relayed links fail with their relay and non-members carry no gossip, so neither counts towards the target. */
-function countDirectMembers({ node, admission }: DialerParts): number {
-  const counted = node.getConnections().filter((c) => c.direct && admission.standing(c) === 'member');
-  return new Set(counted.map(({ remotePeer }) => remotePeer.toString())).size;
-}
-
-function candidates(parts: DialerState): BookEntry[] {
-  const { node, gate, book } = parts;
-  const taken = listDirectPeers(node);
-  for (const pending of node.getDialQueue())
-    if (pending.peerId !== undefined) taken.add(pending.peerId.toString());
-  for (const { peerId } of parts.pending) if (peerId !== null) taken.add(peerId);
-  const endpoints = new Set([...parts.pending].map(({ address }) => address.endpoint));
-
-  const due = book.due();
-  // An isolated node dials its seeds first, so that unresponsive addresses cannot starve them.
-  if (taken.size === 0) due.sort((a, b) => Number(b.seed) - Number(a.seed));
-  return due.filter(({ peerId, address }) => {
-    if (endpoints.has(address.endpoint)) return false;
-    if (peerId !== null && (taken.has(peerId) || gate.denies(peerId, 'outbound'))) return false;
-
-    if (peerId !== null) taken.add(peerId);
-    endpoints.add(address.endpoint);
-    return true;
-  });
-}
-
-async function dial(parts: DialerState, entry: BookEntry): Promise<void> {
-  const { node, book, settings, stopping } = parts;
+/** Resolves to null if the dial fails. */
+async function dial(parts: DialerState, entry: BookEntry): Promise<Connection | null> {
+  const { node, book, links, settings, stopping, pending } = parts;
   const address = entry.address.text;
+  // The new connection races the silent one, and is given up as soon as that one answers.
+  const replacing = links.isSilent(entry.peerId ?? '') ? new AbortController() : null;
+  const force = replacing !== null || [...pending.keys()].some(({ peerId }) => peerId === entry.peerId);
+
   book.attempt(entry);
-  parts.pending.add(entry);
+  pending.set(entry, { startedMs: settings.now(), replacing });
   try {
     const connection = await withDeadline(DIAL_TIMEOUT_MS, stopping, (signal) =>
-      dialEntry(node, entry, signal),
+      dialEntry(
+        node,
+        entry,
+        replacing === null ? signal : AbortSignal.any([signal, replacing.signal]),
+        force,
+      ),
     );
     book.reached(entry, connection.remotePeer.toString());
+    return connection;
   } catch (error) {
+    if (replacing?.signal.aborted) return null;
+
     // A seed without a peer id may turn out to be this node itself.
     if (error instanceof Error && error.message === 'Can not dial self') book.remove(entry);
 
@@ -203,17 +219,15 @@ async function dial(parts: DialerState, entry: BookEntry): Promise<void> {
     if (result === 'wrong-peer-id' && settings.membership !== null && (entry.seed || entry.address.isName))
       book.unpin(entry);
     settings.log('debug', 'dial failed', { address, error });
+    return null;
   } finally {
-    parts.pending.delete(entry);
+    pending.delete(entry);
   }
 }
 
 /** Returns how many addresses were new. */
-async function requestAddresses(parts: DialerParts): Promise<number> {
+async function requestAddresses(parts: DialerParts, peerId: string): Promise<number> {
   const { links, book, settings } = parts;
-  const peers = links.upPeers();
-  const peerId = peers[Math.floor(Math.random() * peers.length)];
-  if (peerId === undefined) return 0;
   let answer: Uint8Array;
   try {
     answer = await parts.ask(peerId, DISCOVERY_TIMEOUT_MS);
@@ -233,9 +247,14 @@ async function requestAddresses(parts: DialerParts): Promise<number> {
 }
 
 /** Dials an extra peer. At twice the target, dials a seed, or first closes an outbound link that is in no gossip mesh. */
-async function explore(parts: DialerState, peers: number): Promise<void> {
+async function explore(parts: DialerState, census: Census): Promise<void> {
   const { settings, links } = parts;
-  const entries = candidates(parts);
+  const { peers } = census;
+  const entries = listCandidates(parts, census);
+  // While full nodes are missing, peers that are known to be light come last.
+  if (countMissingFull(settings, census) > 0)
+    entries.sort((a, b) => Number(a.isFull === false) - Number(b.isFull === false));
+
   const [entry] = entries;
   if (entry === undefined) return;
 
@@ -247,9 +266,12 @@ async function explore(parts: DialerState, peers: number): Promise<void> {
       if (seed === entry) return;
     }
 
+    const isNeeded = (peerId: string): boolean =>
+      settings.fullPeers !== null && links.isFull(peerId) === true && countMissingFull(settings, census) >= 0;
     const idle = links
       .infos()
-      .filter((peer) => peer.direction === 'outbound' && peer.meshTopics.length === 0);
+      .filter((peer) => peer.direction === 'outbound' && peer.meshTopics.length === 0)
+      .filter((peer) => !isNeeded(peer.peerId));
     const victim = idle[Math.floor(Math.random() * idle.length)];
     if (victim === undefined) return;
     links.cut(victim.peerId, 'making room for another peer');

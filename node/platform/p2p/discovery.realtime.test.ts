@@ -38,7 +38,7 @@ describe('requests for addresses', () => {
       settings: { targetPeers: 8, redialMs: 100, exploreMs: 30_000, now: () => performance.now(), log() {} },
       node: { getConnections: () => [], getDialQueue: () => [] },
       gate: { denies: () => true },
-      links: { inspect() {}, upPeers: () => ['member'], isLoopback: () => false },
+      links: { inspect() {}, upPeers: () => ['member'], isLoopback: () => false, isSilent: () => false },
       book: createBook(),
       stopping: new AbortController().signal,
       async ask() {

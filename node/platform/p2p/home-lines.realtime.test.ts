@@ -25,6 +25,10 @@ async function startRouter(hub: TestNode) {
 
   return {
     address: `/ip4/127.0.0.1/tcp/${server.address().port}`,
+    /** The open connections carry nothing more, and nobody is told. */
+    freeze() {
+      for (const socket of pairs.flat()) socket.unpipe().pause();
+    },
     changeAddress() {
       for (const [inside, outside] of pairs) {
         outside.unpipe().resume();
@@ -39,11 +43,7 @@ test.each([
   ['an open', () => null],
   ['a members-only', (name: string) => testMembership(name, { hub: 'current', home: 'current' })],
 ])('on %s chain, a new connection takes over from a dead one', async (_kind, membership) => {
-  const hub = await cluster.node({ membership: membership('hub') });
-  const router = await startRouter(hub);
-  const passive = { listen: null, targetPeers: 1, exploreMs: 1e9 };
-  const home = await cluster.node({ ...passive, seeds: [router.address], membership: membership('home') });
-  await until('meshed', () => [hub, home].every(({ network }) => network.meshPeers('tx').length === 1));
+  const { hub, router, home } = await connectThroughRouter(membership);
   const { address } = hub.network.peers()[0]!;
 
   router.changeAddress();
@@ -56,6 +56,40 @@ test.each([
   expect(hub.network.peers()[0]!.address).not.toBe(address);
   // Neither side had to give up the new connection.
   expect([hub.downs.length, home.downs.length]).toEqual([0, 1]);
+});
+
+async function connectThroughRouter(membership = (_name: string) => null) {
+  const hub = await cluster.node({ membership: membership('hub') });
+  const router = await startRouter(hub);
+  const passive = { listen: null, targetPeers: 1, exploreMs: 1e9 };
+  const home = await cluster.node({ ...passive, seeds: [router.address], membership: membership('home') });
+  await until('meshed', () => [hub, home].every(({ network }) => network.meshPeers('tx').length === 1));
+  return { hub, router, home };
+}
+
+test.each([
+  ['an open', () => null],
+  ['a members-only', (name: string) => testMembership(name, { hub: 'current', home: 'current' })],
+])('on %s chain, a silent connection is replaced after one timeout', async (_kind, membership) => {
+  const { hub, router, home } = await connectThroughRouter(membership);
+  const ask = (timeoutMs) =>
+    home.network.request(hub.network.peerId, 'echo', bytesOf('x'), { timeoutMs, maxResponseBytes: 1 });
+  const { address } = hub.network.peers()[0]!;
+
+  router.freeze();
+  await expect(ask(100)).rejects.toMatchObject({ code: 'P2P_REQUEST_TIMEOUT' });
+  await until('replaced', () => hub.network.peers()[0]?.address !== address);
+
+  expect(await ask(60_000)).toEqual(bytesOf('x'));
+  let round = 0;
+  await expect
+    .poll(async () => {
+      await hub.network.publish('tx', bytesOf(`news ${round++}`));
+      return home.received.length;
+    })
+    .toBeGreaterThan(0);
+  // The link was never given up, as it is after a minute of silence.
+  expect([hub.downs, home.downs]).toEqual([[], []]);
 });
 
 test('homes outside the mesh of their only hub get every transaction and block', async () => {

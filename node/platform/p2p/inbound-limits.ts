@@ -6,6 +6,10 @@ import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface';
 import type { Log } from './interface.ts';
 
 const MAX_HANDSHAKES = 64;
+/** Enough for a building behind one NAT, whose other homes get in on their next try. */
+const MAX_HANDSHAKES_PER_HOST = 32;
+/** When slots run out, a handshake of this age gives way to a new one. */
+const STALE_HANDSHAKE_MS = 10_000;
 const MAX_DIALS_PER_HOST_AND_SECOND = 32;
 const WARN_EVERY_MS = 600_000;
 const LOOPBACK = /^\/(?:ip4\/127\.|ip6\/::1\/)/;
@@ -16,8 +20,35 @@ export interface InboundOptions {
   log: Log;
 }
 
+type Handshakes = Map<MultiaddrConnection, { host: string | undefined; startedMs: number }>;
+
+/** One IPv6 line has a whole /64 network of addresses. */
+function identifyHost({ remoteAddr }: MultiaddrConnection): string | undefined {
+  const [first] = remoteAddr.getComponents();
+  if (first?.name !== 'ip6' || first.value!.startsWith('::ffff:')) return first?.value;
+
+  // The first byte is the protocol's code.
+  return Buffer.from(remoteAddr.bytes.subarray(1, 9)).toString('hex').replace(/.{4}/g, '$&:').concat(':/64');
+}
+
+/** Whether the host may start a handshake. Ends a stale one if that is in the way. */
+function makeRoom(handshakes: Handshakes, host: string | undefined): boolean {
+  for (const [socket] of handshakes) if (socket.status !== 'open') handshakes.delete(socket);
+
+  const own = [...handshakes].filter(([, handshake]) => handshake.host === host);
+  const isHostFull = own.length >= MAX_HANDSHAKES_PER_HOST;
+  if (!isHostFull && handshakes.size < MAX_HANDSHAKES) return true;
+
+  const [oldest, { startedMs }] = (isHostFull ? own : [...handshakes])[0]!;
+  if (performance.now() - startedMs < STALE_HANDSHAKE_MS) return false;
+
+  handshakes.delete(oldest);
+  oldest.abort(new Error('the handshake takes too long'));
+  return true;
+}
+
 export function limitInbound({ maxConnections, connections, log }: InboundOptions): ConnectionGater {
-  const handshakes = new Set<MultiaddrConnection>();
+  const handshakes: Handshakes = new Map();
   const dialsByHost = new Map<string | undefined, number>();
   const warnedMs = new Map<string, number>();
   let countedSinceMs = 0;
@@ -51,13 +82,12 @@ export function limitInbound({ maxConnections, connections, log }: InboundOption
       // All nodes of a testnet dial at once, from one host.
       if (LOOPBACK.test(socket.remoteAddr.toString())) return false;
 
-      for (const other of handshakes) if (other.status !== 'open') handshakes.delete(other);
-      const host = socket.remoteAddr.getComponents()[0]?.value;
-      if (handshakes.size >= MAX_HANDSHAKES || countDial(host) > MAX_DIALS_PER_HOST_AND_SECOND) {
+      const host = identifyHost(socket);
+      if (countDial(host) > MAX_DIALS_PER_HOST_AND_SECOND || !makeRoom(handshakes, host)) {
         return refuse('refusing peers for a moment: too many connect at once', { host });
       }
 
-      handshakes.add(socket);
+      handshakes.set(socket, { host, startedMs: performance.now() });
       return false;
     },
     // Peers that dial at the same time all pass the first check, because a handshake is no connection yet.

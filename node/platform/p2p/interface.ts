@@ -81,6 +81,8 @@ export interface NetworkHandlers {
   /** The peer is known to be on our chain; precedes every message and request from that peer. */
   onPeerUp(peerId: string): void;
   onPeerDown(peerId: string): void;
+  /** Optional. A connected peer has stopped answering pings, or answers again. */
+  onPeerSilence?(peerId: string, isSilent: boolean): void;
   /** Optional. Reports the protocols that a connected peer serves, by short name, once it has identified itself. */
   onPeerIntroduced?(peerId: string, protocols: readonly string[]): void;
 }
@@ -213,6 +215,8 @@ export interface NetworkOptions {
   maxMessageBytes: number;
   /** Connections the redial loop aims for; default 8. */
   targetPeers?: number;
+  /** Full nodes serve `protocol`, and `target` of the peers should be such. Default null: every peer counts as one. */
+  fullPeers?: { protocol: string; target: number } | null;
   /** Default 64. */
   maxConnections?: number;
   addressBook: AddressBookPort;

@@ -6,6 +6,7 @@ import type { Admission } from './admission.ts';
 import type { Gate } from './gate.ts';
 import { GUEST_PROTOCOL_ID } from './genesis-protocol.ts';
 import type { Ban, PeerInfo } from './interface.ts';
+import type { Liveness } from './liveness.ts';
 import type { Names } from './names.ts';
 import type { Node } from './node.ts';
 import type { Penalties } from './penalties.ts';
@@ -33,6 +34,7 @@ interface Link {
   /** Resolves when the peer has identified itself or is gone. */
   readonly introduced: { promise: Promise<void>; resolve(): void };
   isSettled: boolean;
+  isSilent: boolean;
   isTemporary: boolean;
   requestedAtMs: number;
 }
@@ -45,6 +47,12 @@ export interface Links {
   upPeers(): string[];
   connection(peerId: string): Connection | null;
   serves(peerId: string, protocol: string): boolean;
+  /** Whether the peer is a full node; null until it has identified itself. */
+  isFull(peerId: string): boolean | null;
+  /** Whether all connections to the peer are silent. */
+  isSilent(peerId: string): boolean;
+  /** Tells the host if the peer has fallen silent or answers again. */
+  reviewSilence(peerId: string): void;
   /** Resolves when the connection's peer has identified itself or is gone. */
   whenIntroduced(connection: Connection): Promise<void>;
   /** Marks a link that was dialled for a request, to be closed once it is idle. */
@@ -69,15 +77,17 @@ export interface LinkParts {
   admission: Admission;
   book: AddressBook;
   penalties: Penalties;
+  liveness: Liveness;
   /** The host's callbacks, which never throw. */
   onUp(peerId: string): void;
   onDown(peerId: string): void;
+  onSilence(change: { peerId: string; isSilent: boolean }): void;
   onIntroduced(introduction: { peerId: string; protocols: readonly string[] }): void;
 }
 
 /** Subscribes to the node's events; `node` must not have been started yet. */
 export function createLinks(parts: LinkParts): Links {
-  const { settings, node, gate, admission, penalties } = parts;
+  const { settings, node, gate, admission, penalties, liveness } = parts;
   const { log, now } = settings;
   const links = new Map<string, Link>();
 
@@ -105,13 +115,19 @@ export function createLinks(parts: LinkParts): Links {
   };
   const upPeers = (): string[] => [...links].filter(([, link]) => link.up).map(([peerId]) => peerId);
 
-  followEvents(parts, { links, linkOf, admit, cut });
+  const reviewSilence = (peerId: string): void =>
+    updateSilence(parts, peerId, links.get(peerId), open(peerId));
+
+  followEvents(parts, { links, linkOf, admit, cut, reviewSilence });
   return {
     admit,
     cut,
     upPeers,
     isUp: (peerId) => links.get(peerId)?.up === true,
-    connection: (peerId) => open(peerId)[0] ?? null,
+    connection: (peerId) => open(peerId).find((c) => !liveness.isSilent(c)) ?? open(peerId)[0] ?? null,
+    isFull: (peerId) => isFullNode(settings, links.get(peerId)?.protocols ?? []),
+    isSilent: (peerId) => links.get(peerId)?.isSilent === true,
+    reviewSilence,
     serves: (peerId, protocol) => links.get(peerId)?.protocols.includes(protocol) === true,
     whenIntroduced: async ({ remotePeer }) => links.get(remotePeer.toString())?.introduced.promise,
     markTemporary: (peerId) => update(peerId, { isTemporary: true }),
@@ -147,9 +163,25 @@ function createLink(nowMs: number): Link {
     protocols: [],
     introduced: Promise.withResolvers<void>(),
     isSettled: false,
+    isSilent: false,
     isTemporary: false,
     requestedAtMs: nowMs,
   };
+}
+
+function isFullNode({ fullPeers }: Settings, protocols: readonly string[]): boolean | null {
+  if (fullPeers === null) return true;
+  return protocols.length === 0 ? null : protocols.includes(fullPeers.protocol);
+}
+
+function updateSilence(parts: LinkParts, peerId: string, link: Link | undefined, open: Connection[]): void {
+  const isSilent = open.every(parts.liveness.isSilent);
+  if (link?.up !== true || open.length === 0 || link.isSilent === isSilent) return;
+
+  // Dials of a replacement count as failures until the link has settled again.
+  Object.assign(link, { isSilent, isSettled: false });
+  parts.settings.log('debug', isSilent ? 'peer silent' : 'peer answers again', { peerId });
+  parts.onSilence({ peerId, isSilent });
 }
 
 function carriesCircuit({ streams }: Connection): boolean {
@@ -213,7 +245,7 @@ function inspectLink(parts: LinkParts, peerId: string, link: Link, cut: Links['c
   const stream = node.services.gossip.streamsOutbound.get(peerId);
   if (stream?.rawStream.status === 'open') {
     link.gossipMissingSinceMs = null;
-    if (link.isSettled || now() - link.connectedAtMs <= SETTLED_AFTER_MS) return;
+    if (link.isSettled || link.isSilent || now() - link.connectedAtMs <= SETTLED_AFTER_MS) return;
     link.isSettled = true;
     book.settle(peerId);
     return;
@@ -239,6 +271,7 @@ interface LinkState {
   linkOf(peerId: string): Link;
   admit(peerId: string): boolean;
   cut(peerId: string, reason: string): void;
+  reviewSilence(peerId: string): void;
 }
 
 function followEvents(parts: LinkParts, state: LinkState): void {
@@ -268,6 +301,8 @@ function followEvents(parts: LinkParts, state: LinkState): void {
     link.protocols = result.protocols.flatMap((id) => names.name(id) ?? []);
     link.introduced.resolve();
     book.own(peerId, result.listenAddrs.map(String), overLoopback(result.connection));
+    book.classify(peerId, isFullNode(settings, link.protocols) === true);
+    state.reviewSilence(peerId);
     if (state.admit(peerId)) parts.onIntroduced({ peerId, protocols: link.protocols });
   };
 
@@ -283,6 +318,7 @@ function followEvents(parts: LinkParts, state: LinkState): void {
     if (link === undefined) return;
 
     link.connections = link.connections.filter((other) => other !== detail);
+    state.reviewSilence(detail.remotePeer.toString());
     // Deferred until the router has seen its streams end.
     if (link.connections.length > 0) setImmediate(() => moveGossip(parts, link));
   });

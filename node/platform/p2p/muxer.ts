@@ -76,6 +76,9 @@ function batchWindowUpdate({ streams }: Muxer, frame: OutgoingData): OutgoingDat
   return isWithheld ? null : header;
 }
 
+/** The bytes that each muxer has written, whether or not they have left the machine. */
+export const sentByMuxer = new WeakMap<Muxer, { sentBytes: number }>();
+
 /** Compatible with any other yamux. */
 export function createMuxerFactory(): StreamMuxerFactory {
   // `watchLiveness` pings only the silent connections.
@@ -85,12 +88,15 @@ export function createMuxerFactory(): StreamMuxerFactory {
     protocol: factory.protocol,
     createStreamMuxer(connection) {
       const join = joinFrames(connection);
+      const counter = { sentBytes: 0 };
       const write = (frame: OutgoingData): boolean => {
         const due = batchWindowUpdate(muxer, frame);
+        counter.sentBytes += due?.byteLength ?? 0;
         return due === null || join(due, muxer.status !== 'open');
       };
 
       const muxer: Muxer = factory.createStreamMuxer(new StreamLayer(connection, write));
+      sentByMuxer.set(muxer, counter);
       return muxer;
     },
   };

@@ -18,9 +18,9 @@ import type {
   ProtocolLimits,
   RequestOptions,
 } from './interface.ts';
-import type { Links } from './links.ts';
+import type { LinkParts, Links } from './links.ts';
 import { createLinks } from './links.ts';
-import { watchLiveness } from './liveness.ts';
+import { type Liveness, watchLiveness } from './liveness.ts';
 import { createMessages, type Messages } from './messages.ts';
 import type { Names } from './names.ts';
 import { createNames } from './names.ts';
@@ -46,6 +46,7 @@ interface Parts {
   relays: RelayClient | null;
   portMapping: PortMapping | null;
   links: Links;
+  liveness: Liveness;
   requests: Requests;
   book: AddressBook;
   stopping: AbortController;
@@ -117,6 +118,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   const book = createAddressBook({ ...settings, selfId: peerId, port, random: Math.random, isMember });
   const host = guarded(handlers, settings, () => dialer.wake());
   const relays = relay?.createClient({ settings, node, book, admission, stopping: stopping.signal }) ?? null;
+  const liveness = watchLiveness(node, ({ remotePeer }) => links.reviewSilence(remotePeer.toString()));
   const links: Links = createLinks({
     settings,
     names,
@@ -125,9 +127,8 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
     admission,
     book,
     penalties,
-    onUp: host.onPeerUp,
-    onDown: host.onPeerDown,
-    onIntroduced: host.onPeerIntroduced,
+    liveness,
+    ...host,
   });
   const requests = await createRequests({
     settings,
@@ -147,6 +148,7 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
     relays,
     portMapping: await loadPortMapping(settings),
     links,
+    liveness,
     requests,
     book,
     stopping,
@@ -159,7 +161,6 @@ export async function createNetwork(options: NetworkOptions, handlers: NetworkHa
   });
   const messages = createMessages({ settings, names, node, links, onMessage: host.onMessage });
   await answerProtocols(parts);
-  watchLiveness(node);
 
   return exposeNetwork(parts, {
     dialer,
@@ -239,9 +240,8 @@ function lifeCycle(
   };
 }
 
-interface HostCallbacks extends Pick<NetworkHandlers, 'onPeerUp' | 'onPeerDown' | 'onMessage'> {
-  onPeerIntroduced(introduction: { peerId: string; protocols: readonly string[] }): void;
-}
+type HostCallbacks = Pick<NetworkHandlers, 'onMessage'> &
+  Pick<LinkParts, 'onUp' | 'onDown' | 'onSilence' | 'onIntroduced'>;
 
 /** Catches and logs errors from the host's handlers, which libp2p would otherwise swallow. */
 function guarded(handlers: NetworkHandlers, settings: Settings, wake: () => void): HostCallbacks {
@@ -256,15 +256,19 @@ function guarded(handlers: NetworkHandlers, settings: Settings, wake: () => void
     };
   return {
     onMessage: guard('onMessage', (message) => handlers.onMessage(message)),
-    onPeerUp: guard('onPeerUp', (peerId: string) => {
+    onUp: guard('onPeerUp', (peerId: string) => {
       wake();
       handlers.onPeerUp(peerId);
     }),
-    onPeerDown: guard('onPeerDown', (peerId: string) => {
+    onDown: guard('onPeerDown', (peerId: string) => {
       wake();
       handlers.onPeerDown(peerId);
     }),
-    onPeerIntroduced: guard('onPeerIntroduced', (given: { peerId: string; protocols: readonly string[] }) =>
+    onSilence: guard('onPeerSilence', (given: { peerId: string; isSilent: boolean }) => {
+      wake();
+      handlers.onPeerSilence?.(given.peerId, given.isSilent);
+    }),
+    onIntroduced: guard('onPeerIntroduced', (given: { peerId: string; protocols: readonly string[] }) =>
       handlers.onPeerIntroduced?.(given.peerId, given.protocols),
     ),
   };
@@ -342,7 +346,8 @@ async function request(
     });
   }
   const maxResponseBytes = Math.min(options.maxResponseBytes, limits.maxResponseBytes);
-  return requests.send(connection, limits.name, bytes, { ...options, maxResponseBytes });
+  const answer = requests.send(connection, limits.name, bytes, { ...options, maxResponseBytes });
+  return parts.liveness.watchRequest(connection, answer);
 }
 
 function limitsOf({ protocols, askedProtocols }: Settings, protocol: string): ProtocolLimits {

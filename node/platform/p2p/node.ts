@@ -15,7 +15,7 @@ import type { GossipRouter } from './internals/gossip-router.ts';
 import { createMuxerFactory } from './muxer.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
-import type { Settings } from './settings.ts';
+import { MAX_DIALS, type Settings } from './settings.ts';
 import type { Wire } from './wire.ts';
 
 /** Components that libp2p hands only to services. */
@@ -93,8 +93,10 @@ export async function createNode(
       maxConnections: Number.MAX_SAFE_INTEGER,
       inboundConnectionThreshold: Number.MAX_SAFE_INTEGER,
       maxIncomingPendingConnections: Number.MAX_SAFE_INTEGER,
-      maxParallelDials: 8,
+      // Leaves room for requests while all of the dialler's addresses are silent.
+      maxParallelDials: 2 * MAX_DIALS,
       dialTimeout: TIMEOUT_MS,
+      // This also bounds the handshake, so it is long. Callers try a peer's next address without waiting for it.
       addressDialTimeout: TIMEOUT_MS,
       inboundUpgradeTimeout: TIMEOUT_MS,
       outboundStreamProtocolNegotiationTimeout: TIMEOUT_MS,

@@ -20,15 +20,41 @@ interface ReachParts {
   stopping: AbortSignal;
 }
 
-type Route = (signal: AbortSignal) => Promise<Connection>;
+/** `force`: an earlier route is still being dialled, and libp2p must not wait for it. */
+type Route = (signal: AbortSignal, force: boolean) => Promise<Connection>;
 
-/** Throws the last route's error if all fail. */
-async function dialInTurn([route, ...rest]: readonly Route[], signal: AbortSignal): Promise<Connection> {
+/** A negotiation allows ten seconds for a dial, and an intent carries up to four addresses. */
+const HEAD_START_MS = 2_500;
+
+/**
+ * Starts each route when the one before has failed or had its head start, as in RFC 8305, and cancels the others when
+ * one connects. A time limit per address would instead fail slow handshakes. Throws if all fail.
+ */
+async function dialStaggered(routes: readonly Route[], signal: AbortSignal): Promise<Connection> {
+  const finished = new AbortController();
+  const either = AbortSignal.any([signal, finished.signal]);
+  const attempts: Promise<Connection>[] = [];
+  let isOverlapping = false;
+  let timer: NodeJS.Timeout | undefined;
+
   try {
-    return await route!(signal);
-  } catch (error) {
-    if (rest.length === 0 || signal.aborted) throw error;
-    return dialInTurn(rest, signal);
+    for (const route of routes) {
+      either.throwIfAborted();
+      attempts.push(route(either, isOverlapping));
+
+      const outcome = await Promise.race([
+        Promise.any(attempts).catch(() => 'failed' as const),
+        new Promise<'late'>((resolve) => {
+          timer = setTimeout(resolve, HEAD_START_MS, 'late');
+        }),
+      ]);
+      clearTimeout(timer);
+      if (typeof outcome !== 'string') return outcome;
+      isOverlapping = outcome === 'late';
+    }
+    return await Promise.any(attempts);
+  } finally {
+    finished.abort();
   }
 }
 
@@ -54,17 +80,17 @@ export async function reach(
           .flatMap((text) => relayOf(text, peerId) ?? [])
           .sort((a, b) => Number(links.isUp(b)) - Number(links.isUp(a)))
           .map((relayId) => () => relays.dial(relayId, peerId));
-  if (targets.length > 0) routes.push((signal) => node.dial(targets, { signal }));
+  for (const target of targets) routes.push((signal, force) => node.dial([target], { signal, force }));
   // A name is dialled only if the address book has accepted it: from the seeds, or from a member.
   for (const entry of book.entriesOf(peerId)) {
-    if (entry.address.isName) routes.push((signal) => dialEntry(node, entry, signal));
+    if (entry.address.isName) routes.push((signal, force) => dialEntry(node, entry, signal, force));
   }
   if (routes.length === 0) return null;
 
   given.dial?.onStart();
   try {
     const opened = await withDeadline((given.dial ?? given).timeoutMs, stopping, async (signal) => {
-      const connection = await dialInTurn(routes, signal);
+      const connection = await dialStaggered(routes, signal);
       links.markTemporary(peerId);
       await links.whenIntroduced(connection);
       return links.isUp(peerId) ? links.connection(peerId) : null;

@@ -14,6 +14,9 @@ export const CHANNEL_PROTOCOL = 'channel';
 /** Open requests per protocol and connection. */
 export const MAX_OPEN_REQUESTS = { inbound: 16, outbound: 64 } as const;
 
+/** Dials that the dialler has in progress at once. */
+export const MAX_DIALS = 8;
+
 export const DEFAULT_MAX_CONNECTIONS = 64;
 
 /** Errors: `P2P_BAD_OPTIONS`. */
@@ -28,6 +31,7 @@ export function settingsOf(options: NetworkOptions): Settings {
     usesChannels: true,
     askedProtocols: [],
     targetPeers: 8,
+    fullPeers: null,
     maxConnections: DEFAULT_MAX_CONNECTIONS,
     agent: 'wattmesh',
     banMs: 600_000,

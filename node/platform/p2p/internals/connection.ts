@@ -1,6 +1,6 @@
 /** libp2p's own ping opens a stream each time, and a connection does not tell when it last received anything. */
 import type { Connection, MessageStream, StreamMessageEvent } from '@libp2p/interface';
-import type { Muxer } from '../muxer.ts';
+import { type Muxer, sentByMuxer } from '../muxer.ts';
 import { findLayerOn } from '../stream-layer.ts';
 
 interface PrivateFields {
@@ -11,6 +11,10 @@ interface PrivateFields {
 /** Resolves to the round-trip time of a yamux ping, in milliseconds. */
 export function pingMuxer(connection: Connection): Promise<number> {
   return (connection as Connection & PrivateFields).muxer.ping();
+}
+
+export function countMuxerBytes(connection: Connection): number {
+  return sentByMuxer.get((connection as Connection & PrivateFields).muxer)!.sentBytes;
 }
 
 /** Reports the encrypted bytes as they arrive, after any injected fault. Returns a function that ends the reports. */
