@@ -25,10 +25,10 @@ jobs:
       matrix:
         stage: ${{ fromJSON(inputs.stages) }}
     # As root on Debian, .ci/run installs the programs that its tests use. --init reaps the nodes that tests orphan.
-    # Two stages create network namespaces.
+    # These stages create network namespaces.
     container:
       image: node:20-bookworm
-      options: --init ${{ (matrix.stage == 'routers' || matrix.stage == 'chaos') && '--privileged' || '' }}
+      options: --init ${{ contains(fromJSON('["routers", "lines", "chaos"]'), matrix.stage) && '--privileged' || '' }}
     steps:
       - uses: actions/checkout@v5
         with:

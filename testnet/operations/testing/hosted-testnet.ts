@@ -62,6 +62,8 @@ export async function openHostedTestnet(context: TestContext, size: { miners: nu
   };
 }
 
+export type HostedTestnet = Awaited<ReturnType<typeof openHostedTestnet>>;
+
 /** Expressions for `internet.drop` that match all packets from and to the node. */
 export const matchHost = ({ address }: HostedNode): string[] => [
   `ip saddr ${address}`,
@@ -85,4 +87,15 @@ export async function waitForOneTip(nodes: readonly MachineNode[]): Promise<void
     },
     500,
   );
+}
+
+/** Starts the nodes, and waits until each is connected to all others and has three blocks. */
+export async function startMesh(nodes: readonly HostedNode[], ...settings: string[]): Promise<void> {
+  await Promise.all(nodes.map((node) => node.start(...settings)));
+
+  for (const node of nodes) {
+    const hasAll = async () => (await node.call('net_peers')).length === nodes.length - 1;
+    await waitUntil(`${node.name} has all peers`, hasAll, 1_000);
+    await waitForHeight(node, 3);
+  }
 }
