@@ -24,6 +24,8 @@ import { type Relayed, relay } from './repeats.ts';
 import { answer, answerDue, nextSubmissionMs, onSaved, onSubmit, saveChanges } from './submissions.ts';
 
 const LIMITS: OutboxLimits = { waiting: DEFAULT_LIMITS.mempoolCount, settled: 4096 };
+/** Offers count down from here. The core's requests count up from 1, and those of its deep forks down from -1. */
+const FIRST_REQUEST_ID = -(2 ** 48);
 
 export function withOutbox<C extends Core>(core: C, options: OutboxOptions): C {
   const machine = createMachine(core, options);
@@ -77,7 +79,7 @@ function createMachine(core: Core, options: OutboxOptions): OutboxMachine {
     reviewed: null,
     stableHeight: -1,
     peers: new Map(),
-    nextRequestId: -1,
+    nextRequestId: FIRST_REQUEST_ID,
     now: { wallMs: 0, monoMs: 0 },
     effects: [],
     coreWakeMs: Number.POSITIVE_INFINITY,
@@ -100,7 +102,7 @@ function handle(machine: OutboxMachine, event: CoreEvent, relayed: Relayed): voi
     case 'blockLoaded':
       return onBlockLoaded(machine, event.transactions);
     case 'answer':
-      if (event.requestId < 0) return onOfferAnswer(machine, event.requestId, event.bytes);
+      if (event.requestId <= FIRST_REQUEST_ID) return onOfferAnswer(machine, event.requestId, event.bytes);
       break;
     case 'peerUp':
       onPeerUp(machine, event.peer);

@@ -154,6 +154,7 @@ function drawVersion5(seed: bigint, options: DrawOptions): Plan {
     clocks: drawClocks(random, nodes, spacingMs, everything || random.chance(0.5)),
     adversaries,
     tinyLimits: !everything && random.chance(0.15),
+    hasOutbox: true,
     realWork,
     realKeys,
     eager: !everything && nodes <= 12 && random.chance(0.15),

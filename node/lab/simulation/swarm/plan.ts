@@ -125,6 +125,8 @@ export const Plan = z.strictObject({
   reorgDepth: z.int().min(1).max(720).optional(),
   /** The core is a quorum, and must finalise again. */
   expectsFinality: z.boolean().optional(),
+  /** Full nodes have the daemon's outbox. Default: only light nodes do. */
+  hasOutbox: z.boolean().optional(),
   realWork: z.boolean(),
   realKeys: z.boolean(),
   eager: z.boolean(),
