@@ -8,8 +8,9 @@ import type { Pending } from './sync-messages.ts';
 
 /** Score at which a peer has refused a body: one response without it, or two failed requests. */
 export const REFUSED = 2;
-/** Retry an unavailable body after this delay. */
-const WITHHELD_MS = 60_000;
+/** All peers are asked again after a delay that doubles. It starts short, since the line may have lost the answers. */
+const FIRST_RETRY_MS = 15_000;
+const LONGEST_RETRY_MS = 60_000;
 const MAX_REFUSALS = 256;
 
 export interface Refusals {
@@ -23,21 +24,33 @@ export interface Refusals {
 /** Refusal scores for one body, by peer. */
 interface Refusal {
   readonly byPeer: Map<string, number>;
-  /** When the body became unavailable from all peers; null: not yet. */
-  sinceMs: number | null;
+  isWithheld: boolean;
+  /** When the scores are forgotten; null until the body is unavailable from all peers. */
+  retryAtMs: number | null;
+  delayMs: number;
+}
+
+function createRefusal(): Refusal {
+  return { byPeer: new Map(), isWithheld: false, retryAtMs: null, delayMs: FIRST_RETRY_MS };
+}
+
+function prepareRetry(refusal: Refusal): void {
+  refusal.byPeer.clear();
+  refusal.retryAtMs = null;
+  refusal.delayMs = Math.min(2 * refusal.delayMs, LONGEST_RETRY_MS);
 }
 
 export function createRefusals(chain: Chain): Refusals {
   const refusals = new Map<string, Refusal>();
   const forgive = (idHex: string): void => {
-    if (refusals.get(idHex)?.sinceMs !== null) chain.setWithheld(idHex, false);
+    if (refusals.get(idHex)?.isWithheld) chain.setWithheld(idHex, false);
     refusals.delete(idHex);
   };
 
   return {
     note({ peer, protocol, ids: [idHex] }, score) {
       if (protocol !== 'blocks' || idHex === undefined) return;
-      const refusal = refusals.get(idHex) ?? { byPeer: new Map(), sinceMs: null };
+      const refusal = refusals.get(idHex) ?? createRefusal();
       refusal.byPeer.set(peer, (refusal.byPeer.get(peer) ?? 0) + score);
       refusals.set(idHex, refusal);
       if (refusals.size > MAX_REFUSALS) forgive(refusals.keys().next().value!);
@@ -46,17 +59,18 @@ export function createRefusals(chain: Chain): Refusals {
     review(monoMs, isBodyUnavailable) {
       for (const [idHex, refusal] of refusals) {
         const node = chain.node(idHex);
-        const hasCome = node === undefined || chain.block(idHex) !== undefined;
-        if (hasCome || (refusal.sinceMs !== null && monoMs >= refusal.sinceMs + WITHHELD_MS)) {
+        if (node === undefined || chain.block(idHex) !== undefined) {
           forgive(idHex);
           continue;
         }
 
+        if (refusal.retryAtMs !== null && monoMs >= refusal.retryAtMs) prepareRetry(refusal);
         const isLost = isBodyUnavailable(node);
-        if (isLost === (refusal.sinceMs !== null)) continue;
+        if (isLost) refusal.retryAtMs ??= monoMs + refusal.delayMs;
+
         // A newly connected peer may have it.
-        refusal.sinceMs = isLost ? monoMs : null;
-        chain.setWithheld(idHex, isLost);
+        if (isLost !== refusal.isWithheld) chain.setWithheld(idHex, isLost);
+        refusal.isWithheld = isLost;
       }
     },
   };

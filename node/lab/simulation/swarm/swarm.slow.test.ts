@@ -126,7 +126,7 @@ describe('the swarm', () => {
     expect(await runPlan(plan)).toEqual(first);
     expect((await runPlan({ ...plan, seed: '3' })).traceHash).not.toBe(first.traceHash);
     // A new hash means that blocks or the event order changed. That may be intended, but must not depend on Node.
-    expect(first.traceHash).toBe('a65e33f558c4d1fb');
+    expect(first.traceHash).toBe('4dc9f17f007a7ae0');
   });
 
   it('names the seed when code outside a node throws', async () => {
