@@ -1,14 +1,15 @@
 /** A miner and a home come back after an absence: over a slow line, and after their peers have pruned the blocks. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { startTestnet } from '../kit/index.ts';
-import { build, wattmesh } from '../testing/daemon.ts';
+import { build, startDaemon, wattmesh } from '../testing/daemon.ts';
 
 const [PEER, MINER, HOME] = ['n01', 'n04', 'n05'];
 const AWAY = [MINER, HOME];
 const PRUNING = { chain: { keepBlocks: 64, billing: false } };
 const WAIT = { timeout: 120_000, interval: 250 };
+const FIRST_STEP = { id: 'p-0004', fromStep: 0, toStep: 0 };
 let net: Awaited<ReturnType<typeof startTestnet>>;
 
 beforeAll(async () => {
@@ -29,6 +30,19 @@ const untilSync = (name, expected) =>
     return health;
   }, WAIT);
 
+/** Follows the maintenance guide: a copy of the home's folder, with the old database in its place. */
+async function readOldStatement() {
+  await net.stop(HOME);
+  const copy = join(net.dir, 'copy');
+  cpSync(folder(HOME), copy, { recursive: true });
+  rmSync(join(copy, 'headers'), { recursive: true });
+  const old = readdirSync(copy).find((name) => name.startsWith('headers.until-'));
+  renameSync(join(copy, old), join(copy, 'headers'));
+
+  const daemon = await startDaemon(copy, { settings: ['review=true', 'mining.enabled=false'] });
+  return daemon.call('prosumer_getStatement', FIRST_STEP).finally(() => daemon.stop());
+}
+
 it('catches up on a line of 56 kbit/s', async () => {
   await net.advance({ blocks: 5 });
   for (const name of AWAY) await net.stop(name);
@@ -42,7 +56,8 @@ it('catches up on a line of 56 kbit/s', async () => {
 });
 
 it('says that its peers have pruned the blocks, and continues from a checkpoint', async () => {
-  await net.advance({ steps: 1 });
+  await net.advance({ steps: 2 });
+  const { lines } = await call(HOME, 'prosumer_getStatement', FIRST_STEP);
   await net.partition([[HOME]]);
   const order = { side: 'buy', energyWh: 100, limitMicroEurPerKwh: 100_000 };
   const { id } = await call(HOME, 'market_submitOrder', order);
@@ -88,4 +103,7 @@ it('says that its peers have pruned the blocks, and continues from a checkpoint'
   const next = await call(HOME, 'market_submitOrder', order);
   while ((await call(HOME, 'tx_get', { id: next.id })).status === 'pending') await net.advance({ blocks: 1 });
   expect((await call(MINER, 'tx_get', { id: next.id })).blockHeight).toBeGreaterThan(height);
+
+  expect(lines).not.toEqual([]);
+  expect((await readOldStatement()).lines).toEqual(lines);
 });

@@ -61,7 +61,8 @@ export function hasShownFarAbove({ shown }: Claimant, own: HeaderNode): boolean 
 
 /** Whether the peer may have deleted the headers that would prove its claim, and enough time has passed for that. */
 function isBeyondProof({ chain, wallMs }: SyncFacts, { baseHeight, tipHeight }: Status): boolean {
-  const { height, timestampMs } = chain.tip();
+  // A miner that returns moves its tip alone, but not its final block.
+  const { height, timestampMs } = chain.final();
   const leastMs = ((tipHeight - height) * chain.rules.genesis.params.spacingMs) / 2;
   return baseHeight - height >= HEADERS_BELOW_BASE && wallMs - timestampMs >= leastMs;
 }
@@ -83,14 +84,17 @@ function listBelievedClaims(facts: SyncFacts): Status[] {
 }
 
 /** Null unless a peer has pruned the next block, and no peer may still supply it. */
-function findGap({ peers, neededHeight }: SyncFacts, believed: readonly Status[]): SyncStatus['gap'] {
+function findGap(facts: SyncFacts, believed: readonly Status[]): SyncStatus['gap'] {
+  const { peers, neededHeight, stalledMs } = facts;
   if (neededHeight === null) return null;
 
   const bases = believed.map(({ baseHeight }) => baseHeight).filter((height) => height >= neededHeight);
   const maySupply = ({ claim, isNew, isDoubted }: Claimant): boolean =>
     isNew ||
     (!isDoubted && claim !== null && claim.baseHeight < neededHeight && claim.tipHeight >= neededHeight);
-  if (bases.length === 0 || peers.some(maySupply)) return null;
+
+  // A peer that claims the block on a weaker chain is never asked for it, so its claim counts only for a while.
+  if (bases.length === 0 || (stalledMs < STUCK_AFTER_MS && peers.some(maySupply))) return null;
 
   return { neededHeight, offeredHeight: Math.min(...bases) + 1 };
 }

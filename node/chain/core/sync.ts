@@ -180,6 +180,9 @@ function addPeer(sync: SyncState, peer: string): void {
 function recordHeaders(sync: SyncState, peer: PeerState, last: HeaderNode, added: number): void {
   Object.assign(peer, { shown: last, addedHeaders: added });
   if (hasShownFarAbove(peer, sync.chain.tip())) peer.isDoubted = false;
+
+  // Before a snapshot, headers are the only progress.
+  if (added === peer.askedHeaders.count && added > 0) sync.stalledSinceMs = null;
 }
 
 function readStatus(sync: SyncState, { needsBlocks, ...facts }: Parameters<Sync['status']>[0]): SyncStatus {

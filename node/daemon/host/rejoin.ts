@@ -30,7 +30,7 @@ const findGap = ({ node }: Rejoin) => node.chain.core.sync.status().gap;
 export function startRejoin(node: LiveNode, network: Network): () => string | null {
   const { config, log, stack } = node.assembly;
   const { checkpoint } = config.chain;
-  if (checkpoint === undefined) return () => null;
+  if (checkpoint === undefined || config.review) return () => null;
 
   const stopping = new AbortController();
   const note = 'wait: it downloads its checkpoint, and then continues from there';

@@ -113,6 +113,16 @@ describe.each([
     }
   });
 
+  it('is told of pruning beside a peer that claims the missing blocks on a weaker chain', async () => {
+    const weaker = lying(lagging, { tipHeight: HEIGHT, work: 1n });
+    const { line, status, reach } = await start(open, [lagging]);
+    await reach(15);
+
+    line.connect('weaker', weaker);
+    line.connect('pruned', pruned);
+    expect(await line.run(2 * MINUTE_MS, () => status().cause === 'pruned')).toBe(true);
+  });
+
   const LIES = [
     ['a longer chain', lying(archive, { tipHeight: 1_000_000 })],
     ['a longer, pruned chain', lying(archive, { tipHeight: 1_000_000, baseHeight: 900_000 })],
@@ -181,6 +191,17 @@ it('keeps waiting for a snapshot while the headers take more than a minute', asy
 
   expect(await reach(HEIGHT)).toBe(true);
   expect(node.core.chain.baseHeight()).toBe(576);
+});
+
+it('is not stuck after one failed request while the headers before a snapshot arrive', async () => {
+  let requests = 0;
+  const failsOnce = async (protocol, bytes) =>
+    protocol === 'headers' && ++requests === 2 ? null : archive(protocol, bytes);
+  const open = (store) => openFull(store, null, { fromSnapshot: true });
+  const { line, status, height } = await start(open, [failsOnce], { kbitPerSecond: 16 });
+
+  await line.run(10 * MINUTE_MS, () => status().state === 'stuck' || height() === HEIGHT);
+  expect([status().state, height()]).toEqual(['in-sync', HEIGHT]);
 });
 
 describe("a light node's peers", () => {

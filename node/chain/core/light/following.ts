@@ -19,9 +19,9 @@ import { endsBelowDeepFork } from '../deep-fork/search.ts';
 import { buildLocator, chooseRequestStart } from '../locator.ts';
 import { PENALTY } from '../penalties.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
-import { claimsFarAbove, isFarAbove } from '../sync-status.ts';
+import { claimsFarAbove } from '../sync-status.ts';
 import { checkFacts, checkOwn, executionOf } from './check.ts';
-import { avoidPeer, listBestPeers } from './full-peers.ts';
+import { avoidPeer, listBestPeers, readSyncStatus } from './full-peers.ts';
 import {
   type FullPeer,
   type LightBlock,
@@ -105,7 +105,7 @@ function listUnconfirmed({ blocks }: LightMachine, peer: string, account: number
 
 /** Applies a response, and judges its peer by it. */
 export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, bytes: Uint8Array | null): void {
-  const { chain, now } = machine;
+  const { now } = machine;
   const peer = machine.peers.get(asked.peer)!;
   const before = machine.blocks.size;
 
@@ -120,7 +120,7 @@ export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, byte
       penalise(machine, peer.peer, PENALTY.major, violation('PEER_MALFORMED', 'malformed follow response'));
   }
 
-  const isStalled = machine.blocks.size === before && isFarAbove(chain.bestHeader(), chain.tip());
+  const isStalled = machine.blocks.size === before && readSyncStatus(machine).isBehind;
   machine.stalledSinceMs = isStalled ? (machine.stalledSinceMs ?? now.monoMs) : null;
 }
 

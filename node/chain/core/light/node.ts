@@ -188,6 +188,8 @@ function createQueryView({ chain, blocks }: LightMachine): Chain {
 function handle(machine: LightMachine, event: CoreEvent): void {
   switch (event.type) {
     case 'peerUp':
+      // Waiting behind the others' pruning was no stall of the line, and this peer may have the blocks.
+      if (readSyncStatus(machine).gap !== null) machine.stalledSinceMs = null;
       machine.peers.set(event.peer, createFullPeer(event.peer));
       return;
     case 'peerDown':
