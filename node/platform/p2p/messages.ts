@@ -108,10 +108,26 @@ async function publish(
     return { recipients: recipients.length, duplicate: false };
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : '';
-    if (reason === 'PublishError.NoPeersSubscribedToTopic') return { recipients: 0, duplicate: false };
     if (reason === 'PublishError.Duplicate') return { recipients: 0, duplicate: true };
-    throw cause;
+    if (reason !== 'PublishError.NoPeersSubscribedToTopic') throw cause;
+
+    sendWithoutSubscription(parts, topic, bytes);
+    return { recipients: 0, duplicate: false };
   }
+}
+
+/**
+ * A peer tells its subscriptions to only one of two nodes that share a peer key. The other's blocks must still reach
+ * it, or the first would never notice that its miner key is shared.
+ */
+function sendWithoutSubscription(
+  { names, node, links }: MessageParts,
+  topic: string,
+  data: Uint8Array,
+): void {
+  const rpc = { subscriptions: [], messages: [{ topic: names.id(topic), data }] };
+  for (const peerId of links.upPeers()) if (links.isFull(peerId)) node.services.gossip.sendRpc(peerId, rpc);
+  flushWrites();
 }
 
 function notRunning(): WattmeshError {
