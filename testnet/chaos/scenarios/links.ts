@@ -11,7 +11,11 @@ const ONE_TIP_MS = 10_000;
 const ONE_TIP_LIMIT_MS = 120_000;
 
 /** Ends the faults and waits for a common tip. Times include ending the faults; the target applies to the slowest. */
-export async function healToOneTip(context: ChaosContext, endFaults: () => Promise<void>): Promise<void> {
+export async function healToOneTip(
+  context: ChaosContext,
+  endFaults: () => Promise<void>,
+  limitMs = ONE_TIP_MS,
+): Promise<void> {
   const startMs = performance.now();
   await endFaults();
   const endedMs = performance.now() - startMs;
@@ -22,7 +26,7 @@ export async function healToOneTip(context: ChaosContext, endFaults: () => Promi
 
   const slowest = quantile(times, 1);
   context.log(`converged after ${(slowest / 1000).toFixed(1)} s`);
-  context.bar({ name: 'one tip after heal', valueMs: slowest, limitMs: ONE_TIP_MS });
+  context.bar({ name: 'one tip after heal', valueMs: slowest, limitMs });
 }
 
 /** Block times are random: in a short split, a side may mine nothing, which would leave no fork to resolve. */

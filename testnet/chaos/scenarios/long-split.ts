@@ -1,40 +1,23 @@
 /** A partition that outlasts the reorganisation depth, which is shortened for it. */
 
-import { readFileSync } from 'node:fs';
 import { readSummaries } from '../../../node/daemon/store/chain/deep-fork/summary.ts';
 import { nodeFolder } from '../../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../../node/inputs/config/data-folder.ts';
-import { writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
-import type { ScenarioNet } from '../../kit/interface.ts';
 import { heightEverywhere } from '../../network/conditions.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
+import { restartWith } from './steps.ts';
 
 const REORG_DEPTH = 8;
 const LIMIT_MS = 240_000;
 
 const folderOf = ({ testnet }: ChaosContext, name: string) => dataFolder(nodeFolder(testnet.dir, name));
 
-async function restartWithShortDepth(net: ScenarioNet, context: ChaosContext, name: string): Promise<void> {
-  const path = folderOf(context, name).config;
-  const original = readFileSync(path, 'utf8');
-  const config = JSON.parse(original) as { chain?: object };
-
-  await net.stop(name);
-  context.restartAfterwards(name);
-
-  writeFileAtomic(path, JSON.stringify({ ...config, chain: { ...config.chain, reorgDepth: REORG_DEPTH } }));
-  try {
-    await net.start(name);
-  } finally {
-    writeFileAtomic(path, original);
-  }
-}
-
 /** Six and four miners apart for twice the reorganisation depth, then healed. */
 export const longSplit: Scenario = {
   name: 'long-split',
   async run(net, context) {
-    for (const name of context.names) await restartWithShortDepth(net, context, name);
+    for (const name of context.names)
+      await restartWith(net, context, name, { chain: { reorgDepth: REORG_DEPTH } });
     await context.waitOneTip({ limitMs: LIMIT_MS });
 
     const four = draw(context.rng, context.miners, 4);

@@ -7,6 +7,7 @@ import type { Scenario as OwnScenario } from '../../kit/interface.ts';
 import type { Scenario } from '../scenario.ts';
 import { byzantinePeer } from './byzantine.ts';
 import { corruptAndHeal, killMinority, killNineOfTen, rollingRestart } from './kills.ts';
+import { badLines, longAbsence } from './lines.ts';
 import { hashrateShock, pauseMiner, splitInHalves } from './links.ts';
 import { longSplit } from './long-split.ts';
 import { storm } from './storm.ts';
@@ -17,6 +18,8 @@ export const SCENARIOS: readonly Scenario[] = [
   rollingRestart,
   splitInHalves,
   longSplit,
+  badLines,
+  longAbsence,
   pauseMiner,
   corruptAndHeal,
   hashrateShock,
