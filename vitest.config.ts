@@ -33,8 +33,6 @@ const OPERATIONS = ['testnet/operations/walk-through.long.test.ts'];
 const ROUTERS = ['testnet/operations/behind-routers.long.test.ts'];
 /** Faults injected from outside, into nodes in network namespaces. */
 const LINES = withSuffix('.lines.long');
-/** Take minutes each, or build an earlier release. */
-const NIGHTLY = withSuffix('.nightly.long');
 const UPGRADE = ['testnet/compatibility/upgrade.long.test.ts'];
 /** These sign with the release fixtures' keys, which only one process on a machine may hold. */
 const COMPATIBILITY = ['testnet/compatibility/*.{e2e,long}.test.ts'];
@@ -115,14 +113,14 @@ const PROJECTS = [
   {
     name: 'processes',
     include: PROCESSES,
-    exclude: [configDefaults.exclude, COMPATIBILITY, MAIN_JOB, OPERATIONS, ROUTERS, LINES, NIGHTLY].flat(),
+    exclude: [configDefaults.exclude, COMPATIBILITY, MAIN_JOB, OPERATIONS, ROUTERS, LINES].flat(),
     ...PATIENT,
     // They mostly wait for market steps.
     maxWorkers: 4,
     sequence: { groupOrder: 2 },
   },
   { name: 'real-time', include: REAL_TIME, ...PATIENT, maxWorkers: 4, sequence: { groupOrder: 2 } },
-  { name: 'compatibility', include: COMPATIBILITY, exclude: [UPGRADE, NIGHTLY].flat(), ...serial(3) },
+  { name: 'compatibility', include: COMPATIBILITY, exclude: UPGRADE, ...serial(3) },
   {
     name: 'testnets',
     include: TESTNETS,
@@ -136,7 +134,6 @@ const PROJECTS = [
   { name: 'upgrade', include: UPGRADE, ...serial(8) },
   { name: 'routers', include: ROUTERS, ...serial(9), testTimeout: 1_500_000 },
   { name: 'lines', include: LINES, ...serial(10), maxWorkers: 2 },
-  { name: 'nightly', include: NIGHTLY, ...serial(11), testTimeout: 1_500_000 },
   { name: 'chaos', include: CHAOS },
 ];
 

@@ -24,6 +24,5 @@ it.skipIf(!canUseNamespaces())(
 
     await Promise.all(victims.map(({ machine }, i) => changeAddress(machine, `${PUBLIC_V4}.${200 + i}`)));
     console.log(`in sync ${await timeRecovery(reference, victims)} s after a new address`);
-    for (const n of net.nodes)
   },
 );

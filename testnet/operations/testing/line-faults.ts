@@ -40,8 +40,11 @@ export async function holdBlackHole(
   await internet.drop();
 }
 
+/** How often the node has given up a peer. */
+export const countLostPeers = (node: HostedNode): number => node.readLog().split('"peer down"').length - 1;
+
 /** The dialling ends of the node's connections to peers, as `ADDRESS:PORT`. */
-async function listConnections({ machine }: HostedNode): Promise<string[]> {
+export async function listConnections({ machine }: HostedNode): Promise<string[]> {
   const table = await machine.run('ss', '-Htn', 'state', 'established', '( sport = 4001 or dport = 4001 )');
   return (table.match(/[\d.]+:\d+/g) ?? []).filter((end) => !end.endsWith(':4001')).sort();
 }
