@@ -211,7 +211,7 @@ function nodesOf(plan: Plan, community: SimCommunity, twins: readonly number[]):
       clock: plan.clocks[clock] ?? { offsetMs: 0, driftPpm: 0 },
       adversary: kind === undefined ? undefined : createAdversary(kind),
       archives: archivesHeaders(plan),
-      hasOutbox: plan.hasOutbox,
+      hasOutbox: plan.hasOutbox ?? false,
       keepBlocks: member === PRUNING_NODE && BigInt(plan.seed) % 2n === 1n ? KEPT_BLOCKS : null,
     };
   };
