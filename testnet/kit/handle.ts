@@ -18,6 +18,7 @@ import type { ScenarioNet, TestnetNode } from './interface.ts';
 
 const Goal = z.union([
   z.strictObject({ steps: z.int().min(0) }),
+  z.strictObject({ toStep: z.int().min(0) }).transform(({ toStep }) => ({ settledStep: toStep })),
   z.strictObject({ blocks: z.int().min(0) }),
   z.strictObject({ seconds: z.number().min(0) }),
 ]);

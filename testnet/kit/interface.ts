@@ -87,10 +87,13 @@ export interface ScenarioNet {
   readonly nodes: readonly { readonly name: string; readonly url: string }[];
   node(name: string): TestnetNode;
   /**
-   * Runs until that many more steps are settled, or the highest tip has grown by that many blocks, and the nodes that can
-   * reach this tip hold it. `seconds` only lets chain time pass. Rejects with TESTNET_STALLED if the goal cannot be reached.
+   * Runs until that many more steps are settled, or `toStep` is, or the highest tip has grown by that many blocks (exactly,
+   * with one miner), and the nodes that can reach this tip hold it. `seconds` only lets chain time pass. Resolves with the
+   * highest tip and its last settled step, or -1. Rejects with TESTNET_STALLED if the goal cannot be reached.
    */
-  advance(goal: { steps: number } | { blocks: number } | { seconds: number }): Promise<void>;
+  advance(
+    goal: { steps: number } | { toStep: number } | { blocks: number } | { seconds: number },
+  ): Promise<{ height: number; settledStep: number }>;
   /** Each group against the others and the rest. With `oneWay`, the first group still receives, but is not heard. */
   partition(groups: readonly (readonly string[])[], options?: { oneWay?: boolean }): Promise<void>;
   /** Delays what the node sends, in real time. */

@@ -36,9 +36,13 @@ export interface Pacer {
   attach(child: ChildProcess): void;
   /** 0 stops the clock. */
   setMaxRate(rate: number): void;
+  /** Miners build no block above this height; undefined: no limit. It reaches them with the next pace. */
+  setLastHeight(height: number | undefined): void;
   /** Stops the clock, and resolves once every process has stopped it too. */
   stand(): Promise<void>;
   nowMs(): number;
+  /** The latest chain time that any process has read, once the clock stands. */
+  latestMs(): number;
   /** Chain time per real time since the clock began to run. */
   meanRate(): number;
   stop(): Promise<void>;
@@ -98,6 +102,9 @@ interface State {
   readonly followers: Set<Follower>;
   pace: Pace;
   maxRate: number;
+  lastHeight: number | undefined;
+  /** The latest chain time in a report. */
+  reportedMs: number;
   /** A standing pace has reached all processes. `waiting` are called when it has. */
   isStanding: boolean;
   readonly waiting: (() => void)[];
@@ -110,13 +117,15 @@ async function runRounds(state: State): Promise<void> {
   const chooseRate = createPaceControl(options.fullNodes, options.spacingMs);
 
   while (!state.isStopped) {
-    const { pace } = state;
+    const { pace, lastHeight } = state;
     const sentMs = readMachineMs();
     const listening = [...followers].filter(({ onReport }) => onReport === null);
     const responses = await Promise.all(
-      listening.map((one) => sendPace(one, { pace, steps: options.steps }, options)),
+      listening.map((one) => sendPace(one, { pace, steps: options.steps, lastHeight }, options)),
     );
     const responseMs = readMachineMs() - sentMs;
+    const reports = responses.filter((report) => report !== null);
+    state.reportedMs = Math.max(state.reportedMs, ...reports.map(({ chainMs = 0 }) => chainMs));
 
     if (pace.rate === 0 && !state.isStanding)
       await delay(Math.max(0, Math.ceil(pace.realMs - readMachineMs())));
@@ -131,7 +140,6 @@ async function runRounds(state: State): Promise<void> {
       setTimeout(resolve, isSteady ? Math.max(0, ROUND_MS * scaleRound(pace.rate) - responseMs) : 0);
     });
 
-    const reports = responses.filter((report) => report !== null);
     const rate = chooseRate({ responseMs, reports, maxRate: state.maxRate, hasFaults: options.hasFaults() });
     state.pace = continuePace(pace, rate, { realMs: readMachineMs(), systemMs: Date.now() });
     state.isStanding &&= state.pace.rate === 0;
@@ -148,6 +156,8 @@ export function startPacer(options: PacerOptions): Pacer {
     followers,
     pace: { realMs: readMachineMs(), chainMs: startMs, rate: 0, untilMs: startMs },
     maxRate: 0,
+    lastHeight: undefined,
+    reportedMs: startMs,
     isStanding: true,
     waiting: [],
     endRound: () => {},
@@ -171,7 +181,7 @@ export function startPacer(options: PacerOptions): Pacer {
         if (followers.has(follower)) return takeReport(follower, report);
 
         followers.add(follower);
-        void sendPace(follower, { pace: state.pace, steps }, options);
+        void sendPace(follower, { pace: state.pace, steps, lastHeight: state.lastHeight }, options);
       });
 
       child.once('disconnect', () => {
@@ -180,12 +190,16 @@ export function startPacer(options: PacerOptions): Pacer {
       });
     },
     setMaxRate,
+    setLastHeight(height) {
+      state.lastHeight = height;
+    },
     async stand() {
       setMaxRate(0);
       if (!state.isStanding && !state.isStopped)
         await new Promise<void>((resolve) => state.waiting.push(resolve));
     },
     nowMs,
+    latestMs: () => Math.max(nowMs(), state.reportedMs),
     meanRate: () => (releasedMs === null ? 0 : (nowMs() - startMs) / (readMachineMs() - releasedMs)),
     stop() {
       state.isStopped = true;

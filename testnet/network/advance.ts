@@ -17,6 +17,13 @@ import { listSides } from './sides.ts';
 type ChainGoal = { steps: number } | { blocks: number } | { settledStep: number };
 export type Goal = ChainGoal | { seconds: number };
 
+/** The highest tip that a running full node holds. */
+export interface Position {
+  height: number;
+  /** The last settled step; -1: none. */
+  settledStep: number;
+}
+
 /** Synchronising needs the chain's timers, and a tie needs a block; at this rate neither overshoots the goal by much. */
 export const CATCH_UP_RATE = 2;
 /** Real ms: how long the clock stands for the last block to arrive, and how long the nodes may take in all. */
@@ -25,6 +32,8 @@ const CATCH_UP_LIMIT_MS = 120_000;
 /** In block spacings without a higher tip: when the miners are counted, and when the wait fails even if some mine. */
 const SUSPECT_SPACINGS = 5;
 const STALLED_SPACINGS = 300;
+/** Real ms without any chain time passing. A silent process holds the clock for a twelfth of that. */
+const CLOCK_LIMIT_MS = 120_000;
 /** Each poll asks every full node. */
 const POLL_MS_PER_NODE = 10;
 const REAL_TIME_POLL_MS = 500;
@@ -41,39 +50,75 @@ function stalled({ testnet }: NetworkParts, cause: string): WattmeshError {
 const listFull = ({ testnet }: NetworkParts): NodeAddress[] =>
   listRunning(testnet).filter(({ isLight }) => !isLight);
 
+/** The running full nodes that answer, the highest first. */
+export function askFullTips(parts: NetworkParts): Promise<Tip[]> {
+  return raceSignal(askTips(listFull(parts)), parts.start.signal);
+}
+
 /** The full node with the highest tip. Throws TESTNET_STALLED. */
 export async function findLeader(parts: NetworkParts): Promise<Tip> {
-  const full = listFull(parts);
-  const [leader] = await raceSignal(askTips(full), parts.start.signal);
+  const [leader] = await askFullTips(parts);
   if (leader === undefined)
-    throw stalled(parts, `no full node ${full.length === 0 ? 'is running' : 'answers'}`);
+    throw stalled(parts, `no full node ${listFull(parts).length === 0 ? 'is running' : 'answers'}`);
   return leader;
 }
 
-async function isAnybodyMining(parts: NetworkParts): Promise<boolean> {
+/** A node that does not answer may be mining. */
+async function countMiners(parts: NetworkParts): Promise<number> {
   const infos = await mapNodes(listFull(parts), (node) =>
     callOf(node)('mining_getInfo', {}).catch(ignoreSilence),
   );
-  return infos.some((info) => info?.enabled !== false);
+  return infos.filter((info) => info?.enabled !== false).length;
 }
 
-type IsReached = (leader: Tip) => Promise<boolean> | boolean;
+async function locateTip(genesis: Genesis, tip: Tip): Promise<Position> {
+  let settledStep = Math.max(-1, stepAt(genesis, tip.info.marketClockMs));
+  while (!(await hasSettled(genesis, tip, settledStep))) settledStep--;
+  return { height: tip.info.height, settledStep };
+}
 
-async function defineGoal(genesis: Genesis, from: Tip, goal: ChainGoal): Promise<IsReached> {
-  if ('settledStep' in goal) return (leader) => hasSettled(genesis, leader, goal.settledStep);
-  if ('blocks' in goal) return ({ info }) => info.height >= from.info.height + goal.blocks;
+interface Target {
+  isReached(leader: Tip): Promise<boolean> | boolean;
+  /** No block is mined above it. */
+  lastHeight?: number | undefined;
+}
 
-  let lastSettled = Math.max(-1, stepAt(genesis, from.info.marketClockMs));
-  while (!(await hasSettled(genesis, from, lastSettled))) lastSettled--;
-  return (leader) => hasSettled(genesis, leader, lastSettled + goal.steps);
+async function defineTarget(parts: NetworkParts, genesis: Genesis, goal: ChainGoal): Promise<Target> {
+  const from = await findLeader(parts);
+
+  if ('blocks' in goal) {
+    const height = from.info.height + goal.blocks;
+
+    // Several miners may tie at that height, and only a further block decides between them.
+    const isExact = (await countMiners(parts)) === 1;
+    return { isReached: ({ info }) => info.height >= height, lastHeight: isExact ? height : undefined };
+  }
+
+  const step = 'steps' in goal ? (await locateTip(genesis, from)).settledStep + goal.steps : goal.settledStep;
+  return { isReached: (leader) => hasSettled(genesis, leader, step) };
+}
+
+/** The other limits count chain time. The returned function throws TESTNET_STALLED once that has stood for too long. */
+function guardClock(parts: NetworkParts): () => void {
+  let last = { chainMs: parts.clock.nowMs(), realMs: performance.now() };
+
+  return () => {
+    const now = { chainMs: parts.clock.nowMs(), realMs: performance.now() };
+    if (now.chainMs > last.chainMs) last = now;
+    if (now.realMs - last.realMs > CLOCK_LIMIT_MS) {
+      throw stalled(parts, `its clock has stood for ${CLOCK_LIMIT_MS / 1000} s; was the system's set back?`);
+    }
+  };
 }
 
 function choosePollMs(parts: NetworkParts): number {
   return parts.clock.pacer ? POLL_MS_PER_NODE * Math.max(1, listFull(parts).length) : REAL_TIME_POLL_MS;
 }
 
-async function runUntil(parts: NetworkParts, { params }: Genesis, isReached: IsReached): Promise<void> {
+async function runUntil(parts: NetworkParts, { params }: Genesis, target: Target): Promise<void> {
   const { clock } = parts;
+  const { isReached, lastHeight } = target;
+  const checkClock = guardClock(parts);
   let last = { height: -1, atMs: 0 };
 
   const reached = async () => {
@@ -86,7 +131,7 @@ async function runUntil(parts: NetworkParts, { params }: Genesis, isReached: IsR
     if (height !== last.height) last = { height, atMs: clock.nowMs() };
 
     const idleMs = clock.nowMs() - last.atMs;
-    if (idleMs > SUSPECT_SPACINGS * params.spacingMs && !(await isAnybodyMining(parts))) {
+    if (idleMs > SUSPECT_SPACINGS * params.spacingMs && (await countMiners(parts)) === 0) {
       throw stalled(parts, 'no running node is mining');
     }
     if (idleMs > STALLED_SPACINGS * params.spacingMs) {
@@ -96,14 +141,15 @@ async function runUntil(parts: NetworkParts, { params }: Genesis, isReached: IsR
       );
     }
 
-    clock.run();
+    checkClock();
+    clock.run(undefined, lastHeight);
     return false;
   };
 
   await waitUntil(reached, { signal: parts.start.signal, pollMs: choosePollMs(parts), givesUp });
 }
 
-async function awaitFollowers(parts: NetworkParts): Promise<void> {
+async function awaitFollowers(parts: NetworkParts, lastHeight: number | undefined): Promise<void> {
   const { clock, testnet } = parts;
   await clock.stand();
   const startMs = performance.now();
@@ -123,7 +169,7 @@ async function awaitFollowers(parts: NetworkParts): Promise<void> {
     pollMs: choosePollMs(parts),
     givesUp() {
       const waitedMs = performance.now() - startMs;
-      if (waitedMs > ARRIVAL_MS) clock.run(CATCH_UP_RATE);
+      if (waitedMs > ARRIVAL_MS) clock.run(CATCH_UP_RATE, lastHeight);
       return waitedMs > CATCH_UP_LIMIT_MS;
     },
   });
@@ -136,29 +182,39 @@ async function awaitFollowers(parts: NetworkParts): Promise<void> {
     .flat()
     .some(({ name }) => name === 'slow' || name === 'throttle');
   if (clock.pacer && !isSlowed && (await findLeader(parts)).info.height > goalHeight)
-    await awaitFollowers(parts);
+    await awaitFollowers(parts, lastHeight);
+}
+
+/** Time passes also while no full node runs. The position is then that of the genesis. */
+async function passTime(parts: NetworkParts, genesis: Genesis, seconds: number): Promise<Position> {
+  const { clock } = parts;
+  const untilMs = clock.nowMs() + 1000 * seconds;
+  const checkClock = guardClock(parts);
+
+  clock.run();
+  for (; clock.nowMs() < untilMs; checkClock()) await sleep(parts, POLL_MS_PER_NODE);
+  await clock.stand();
+
+  const [leader] = await askFullTips(parts);
+  return leader === undefined ? { height: 0, settledStep: -1 } : locateTip(genesis, leader);
 }
 
 /** Leaves a paced clock standing. Throws TESTNET_STALLED. */
-export async function advance(parts: NetworkParts, goal: Goal): Promise<void> {
-  const { clock } = parts;
+export async function advance(parts: NetworkParts, goal: Goal): Promise<Position> {
+  const genesis = buildGenesis(parts.testnet.manifest);
   try {
-    if ('seconds' in goal) {
-      const untilMs = clock.nowMs() + 1000 * goal.seconds;
-      clock.run();
-      while (clock.nowMs() < untilMs) await sleep(parts, POLL_MS_PER_NODE);
-      return;
-    }
-
-    const genesis = buildGenesis(parts.testnet.manifest);
-    const isReached = await defineGoal(genesis, await findLeader(parts), goal);
+    if ('seconds' in goal) return await passTime(parts, genesis, goal.seconds);
+    const target = await defineTarget(parts, genesis, goal);
 
     // The nodes may agree on another branch than the one that reached the goal.
-    do {
-      await runUntil(parts, genesis, isReached);
-      await awaitFollowers(parts);
-    } while (!(await isReached(await findLeader(parts))));
+    for (;;) {
+      await runUntil(parts, genesis, target);
+      await awaitFollowers(parts, target.lastHeight);
+
+      const leader = await findLeader(parts);
+      if (await target.isReached(leader)) return await locateTip(genesis, leader);
+    }
   } finally {
-    await clock.stand();
+    await parts.clock.stand();
   }
 }

@@ -18,8 +18,8 @@ export interface Pacing {
 export interface TestnetClock {
   readonly pacer: Pacer | undefined;
   nowMs(): number;
-  /** Default: as fast as the nodes keep up. */
-  run(maxRate?: number): void;
+  /** By default as fast as the nodes keep up. Until the next call, no block is mined above `lastHeight`. */
+  run(maxRate?: number, lastHeight?: number): void;
   stand(): Promise<void>;
 }
 
@@ -39,7 +39,14 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
   return {
     pacer,
     nowMs: pacer.nowMs,
-    run: (maxRate = speed) => pacer.setMaxRate(Math.min(speed, maxRate)),
-    stand: pacer.stand,
+    run(maxRate = speed, lastHeight = undefined) {
+      pacer.setLastHeight(lastHeight);
+      pacer.setMaxRate(Math.min(speed, maxRate));
+    },
+    stand() {
+      // A miner that lags could still find a block after the clock has stopped.
+      pacer.setLastHeight(0);
+      return pacer.stand();
+    },
   };
 }

@@ -12,6 +12,7 @@ import type { Logger } from '../../platform/log/logger.ts';
 import type { Miner } from '../../platform/miner/miner.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
+import { isHeightHeld } from '../../platform/time/launcher-link.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
 import { stateAfter } from '../store/chain/rebuild-state.ts';
@@ -68,6 +69,8 @@ interface RuntimeState {
   isStopped: boolean;
   /** The core's latest job, for a miner that had to pause. */
   job: Extract<Effect, { type: 'mine' }> | null;
+  /** That job waits for a testnet's launcher to allow its height. */
+  isJobHeld: boolean;
   /** Block requests deferred until there is disk space. */
   readonly deferredRequests: Extract<Effect, { type: 'request' }>[];
 }
@@ -82,9 +85,14 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     writes: Promise.resolve(),
     isStopped: false,
     job: null,
+    isJobHeld: false,
     deferredRequests: [],
   };
   parts.store.onWaiting((cause) => onWaiting(runtime, cause));
+  const ignorePaces = chainClock.onPace(() => {
+    const { job, isJobHeld } = runtime;
+    if (job !== null && isHeightHeld(job.body.height) !== isJobHeld) mine(runtime, job);
+  });
 
   return {
     dispatch: (event) => dispatch(runtime, event),
@@ -101,6 +109,7 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     async stop() {
       runtime.isStopped = true;
       runtime.cancelWake?.();
+      ignorePaces();
       for (const resolve of runtime.requests.values()) resolve(null);
       parts.store.giveUp();
       await runtime.writes;
@@ -241,6 +250,8 @@ function mine(runtime: RuntimeState, effect: Extract<Effect, { type: 'mine' }>):
   const { store, miner } = runtime.parts;
   const { jobId, body, earliestMs } = effect;
   runtime.job = effect;
+  runtime.isJobHeld = isHeightHeld(body.height);
+  if (runtime.isJobHeld) return miner?.cancel();
   if (store.waiting() !== null) return;
 
   const { chain } = runtime.parts.core;

@@ -9,6 +9,8 @@ export interface PaceMessage {
   readonly pace: Pace;
   /** Agents and meters stop after this many steps. */
   readonly steps: number | undefined;
+  /** Miners build no block above this height. */
+  readonly lastHeight?: number | undefined;
 }
 
 /** The response to each `PaceMessage`: what happened since the one before. Times are real. */
@@ -19,14 +21,22 @@ export interface PaceReport {
   readonly negotiationsMs: number[];
   /** The longest chain time from a meter's reading until it was stored. */
   meterDelayMs?: number;
+  /** This process's chain time, which is ahead of the launcher's if a slower pace arrived late. */
+  chainMs?: number;
 }
 
 let report: PaceReport | null = null;
 let steps: number | undefined;
+let lastHeight: number | undefined;
 
 /** The number of steps of the paced run that this process belongs to; undefined outside one. */
 export function pacedSteps(): number | undefined {
   return steps;
+}
+
+/** Whether the launcher wants no block of this height yet. The answer changes only with a new pace. */
+export function isHeightHeld(height: number): boolean {
+  return lastHeight !== undefined && height > lastHeight;
 }
 
 export function reportTip(hash: string): void {
@@ -43,11 +53,13 @@ export function reportMeterDelay(chainMs: number): void {
 
 function continueAtRealSpeed(): void {
   report = null;
+  lastHeight = undefined;
   const chainMs = chainClock.wallMs();
   chainClock.follow({ realMs: readMachineMs(), chainMs, rate: 1, untilMs: Number.POSITIVE_INFINITY });
 }
 
 function sendReport(): void {
+  if (report !== null) report.chainMs = chainClock.wallMs();
   process.send!(report ?? { tips: [], negotiationsMs: [] }, (error: Error | null) => {
     if (error !== null) continueAtRealSpeed();
   });
@@ -59,7 +71,7 @@ export async function followLauncher(): Promise<void> {
   if (process.env[PACED_VARIABLE] === undefined || process.send === undefined) return;
 
   process.on('message', (message: PaceMessage) => {
-    steps = message.steps;
+    ({ steps, lastHeight } = message);
     chainClock.follow(message.pace);
     sendReport();
   });
