@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { METHODS } from '../node/daemon/rpc/schema/methods.ts';
 import { referencePages, stalePages } from './docs/main.ts';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -56,6 +57,17 @@ describe('the generated reference', () => {
     for (const command of ['init', 'chain verify', 'market order', 'export csv', 'testnet kill']) {
       expect(cli, command).toMatch(new RegExp(`^#+ wattmesh ${command}$`, 'm'));
     }
+  });
+
+  it('shows the fields of every RPC parameter, and a valid example of each decree', () => {
+    const page = pages.get('docs/reference/rpc.md')!;
+    expect(page.match(/^\| `\w+` \| (any|object|object\[\]) \|.*|^ +\w+\??: any\b.*/gm)).toBeNull();
+
+    const schema = METHODS.regulator_propose.params();
+    const examples = page.match(/^\{"action":.*/gm)!.map((line) => schema.parse(JSON.parse(line)));
+    expect(examples.map(({ action }) => action.kind)).toEqual(
+      schema.shape.action.options.map(({ shape }) => shape.kind.value),
+    );
   });
 
   it('describes every setting', () => {

@@ -4,11 +4,30 @@ import { RPC_CODES } from '../../node/daemon/rpc/errors.ts';
 import { DEFAULT_LIMITS } from '../../node/daemon/rpc/limits.ts';
 import { type OpenRpcMethod, openRpcDocument } from '../../node/daemon/rpc/open-rpc.ts';
 import { TOPICS } from '../../node/daemon/rpc/schema/rpc.ts';
+import { DECREES } from './decrees.ts';
 import { cell, code, fenced, page, table } from './markdown.ts';
 import { rangeText, type Schema, typeName } from './schema.ts';
 
 export function openRpcFile(): string {
   return `${JSON.stringify(openRpcDocument(), null, 2)}\n`;
+}
+
+/** A table cell has no room for the fields of an object. */
+const hasFields = (schema: Schema): boolean => typeName(schema).includes('\n');
+
+function describeFields({ params }: OpenRpcMethod): string[] {
+  return params.flatMap(({ name, schema }) =>
+    hasFields(schema) ? [`Fields of ${code(name)}:`, fenced('text', typeName(schema))] : [],
+  );
+}
+
+/** Each kind of decree with its own fields and example. */
+function describeDecrees({ params: [action] }: OpenRpcMethod): string[] {
+  return (action!.schema as Schema).oneOf!.flatMap((variant) => {
+    const kind = variant.properties!.kind!.const as keyof typeof DECREES;
+    const example = JSON.stringify({ action: { kind, ...DECREES[kind] } });
+    return [`#### Decree: ${kind}`, fenced('text', typeName(variant)), fenced('json', example)];
+  });
 }
 
 function parametersOf({ params }: OpenRpcMethod): string {
@@ -18,7 +37,7 @@ function parametersOf({ params }: OpenRpcMethod): string {
     const given = one.default === undefined ? 'optional' : `default ${code(JSON.stringify(one.default))}`;
     return [
       code(name),
-      cell(typeName(one)),
+      hasFields(one) ? `${one.type ?? 'object'}, see below` : cell(typeName(one)),
       rangeText(one),
       required === true ? 'required' : given,
       cell(one.description ?? ''),
@@ -35,14 +54,17 @@ function exampleOf({ name, examples }: OpenRpcMethod): string {
 
 function methodSection(method: OpenRpcMethod): string {
   const only = method['x-web-socket-only'] ? ', WebSocket only' : '';
+  const isDecree = method.name === 'regulator_propose';
   return [
     `### ${method.name}`,
     `${method.summary}. Access: ${method['x-access']}${only}.`,
     parametersOf(method),
+    ...(isDecree ? [] : describeFields(method)),
     'Result:',
     fenced('text', typeName(method.result.schema as Schema)),
     'Example request:',
     fenced('json', exampleOf(method)),
+    ...(isDecree ? describeDecrees(method) : []),
   ].join('\n\n');
 }
 

@@ -8,6 +8,7 @@ export interface Schema {
   required?: string[];
   items?: Schema;
   anyOf?: Schema[];
+  oneOf?: Schema[];
   enum?: unknown[];
   const?: unknown;
   pattern?: string;
@@ -39,7 +40,8 @@ function scalarName(schema: Schema): string {
 /** Renders objects on several lines and all other types on one. */
 export function typeName(schema: Schema, indent = ''): string {
   if (schema.$ref !== undefined) return 'json';
-  if (schema.anyOf !== undefined) return schema.anyOf.map((one) => typeName(one, indent)).join(' | ');
+  const variants = schema.anyOf ?? schema.oneOf;
+  if (variants !== undefined) return variants.map((one) => typeName(one, indent)).join(' | ');
   if (schema.type === 'array') {
     const inner = typeName(schema.items ?? {}, indent);
     return inner.includes(' | ') && !inner.startsWith('{') ? `(${inner})[]` : `${inner}[]`;
@@ -48,7 +50,7 @@ export function typeName(schema: Schema, indent = ''): string {
   const entries = Object.entries(schema.properties ?? {});
   if (entries.length === 0) return 'object';
   const lines = entries.map(([name, one]) => {
-    const optional = schema.required?.includes(name) === false ? '?' : '';
+    const optional = schema.required?.includes(name) ? '' : '?';
     const note = one.description === undefined ? '' : `  // ${one.description}`;
     return `${indent}  ${name}${optional}: ${typeName(one, `${indent}  `)}${note}`;
   });

@@ -6,6 +6,7 @@ import { invalidParams, toRpcError } from './errors.ts';
 import { minJsonBytes } from './json-size.ts';
 import type { RpcLimits } from './limits.ts';
 import type { Log } from './log.ts';
+import { explainInvalidParams } from './param-errors.ts';
 import type { RateLimits } from './rate-limits.ts';
 import { ACCESS_LEVELS, type Access } from './schema/method.ts';
 import {
@@ -230,17 +231,10 @@ function checkAccess(name: string, definition: AnyMethod, context: CallContext):
 
 function checkParams(definition: AnyMethod, given: unknown): unknown {
   const schema = definition.params();
-  const parsed = schema.safeParse(Array.isArray(given) ? named(definition, schema, given) : (given ?? {}));
+  const params = Array.isArray(given) ? named(definition, schema, given) : (given ?? {});
+  const parsed = schema.safeParse(params);
   if (parsed.success) return parsed.data;
-
-  const issues = parsed.error.issues.slice(0, 10).map((issue) => ({
-    path: issue.path.join('.'),
-    message: issue.message,
-  }));
-  const [first] = issues;
-  throw invalidParams(`invalid params: ${first!.path === '' ? '' : `${first!.path}: `}${first!.message}`, {
-    issues,
-  });
+  throw explainInvalidParams(params, parsed.error);
 }
 
 /** Names positional parameters in the order of the schema's keys; null omits one. */
