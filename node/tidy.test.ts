@@ -65,7 +65,7 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/run':
     'analytics community config crypto files market reports rpc studies testnet-support testnet/checks testnet/launcher testnet/network testnet/setup',
   'testnet/kit':
-    'community config feeds library reports roles rpc testnet-support testnet/checks testnet/launcher testnet/network testnet/run testnet/setup',
+    'community config feeds files library market reports roles rpc testnet-support testnet/checks testnet/launcher testnet/network testnet/run testnet/setup',
   'testnet/byzantine': 'consensus crypto market p2p rpc testnet/setup',
   'testnet/chaos':
     'community config files reports rpc store testnet-support testnet/byzantine testnet/checks testnet/kit testnet/launcher testnet/network testnet/setup',

@@ -1,6 +1,6 @@
 /**
  * Bundles the programs into dist/: the command line, the daemon, the threads of the miner, of a user's strategy, of price
- * weights and of a study's homes, the library and the dashboard.
+ * weights, of a study's homes and of the test kit, the library and the dashboard.
  *
  * Usage: node scripts/build.mjs [--force] [--package]
  *
@@ -21,13 +21,18 @@ import {
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
+  BANNER,
   CACHED_PLUGINS,
   CLI_BOOT,
+  COMMONJS,
+  COMMONJS_BANNER,
+  COMMONJS_ON_DEMAND,
   LIBRARY,
   LIBRARY_ENTRIES,
   LIBRARY_ON_DEMAND,
   TESTNET,
   TESTNET_ON_DEMAND,
+  toAscii,
 } from './bundle-plugins.mjs';
 import { licencesText, packageOf } from './licences.mjs';
 import { sharedShapes } from './shared-shapes.mjs';
@@ -49,6 +54,7 @@ const PROGRAMS = {
   'price-worker': 'node/daemon/roles/member/price-worker.ts',
   'exogenous-worker': 'node/lab/studies/market/exogenous-worker.ts',
   'compare-worker': 'node/lab/studies/compare/worker.ts',
+  'testnet-owner': 'testnet/kit/owner-thread.ts',
   'holiday-program': 'node/inputs/tariffs/holiday-program.ts',
 };
 const BUILD_SCRIPTS = ['build', 'bundle-plugins', 'licences', 'shared-shapes'].map(
@@ -63,15 +69,6 @@ const PART = /^part-.*\.mjs(\.map)?$/;
 const KEEP_PARTS_MS = 24 * 3_600_000;
 /** Compiled code: found in node_modules at run time, and partly optional. */
 const NATIVE = ['classic-level', 'sodium-native', '@chainsafe/hashtree', '@chainsafe/hashtree-*', 'esbuild'];
-/** Bundled CommonJS packages call `require` and know their folder. */
-const BANNER = [
-  "import { createRequire as wattmeshCreateRequire } from 'node:module';",
-  "import { dirname as wattmeshDirname } from 'node:path';",
-  "import { fileURLToPath as wattmeshFileURLToPath } from 'node:url';",
-  'const require = wattmeshCreateRequire(import.meta.url);',
-  'const wattmeshBundleFile = wattmeshFileURLToPath(import.meta.url);',
-  'const wattmeshBundleDir = wattmeshDirname(wattmeshBundleFile);',
-].join('\n');
 
 /** Paths from the repository root, with forward slashes. */
 function listSources() {
@@ -160,13 +157,6 @@ const cachedOptions = {
   plugins: [...CACHED_PLUGINS, sharedShapes],
 };
 
-/** esbuild leaves other characters in regular expressions. A single one doubles the memory that V8 needs for the file. */
-function toAscii(code) {
-  return code.replace(/\\\\|\\?([\u0080-\uffff])/g, (match, other) =>
-    other === undefined ? match : `\\u${other.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
-}
-
 /**
  * The files of a program, and the sources in them. Each by itself: parts that several programs share would be many, and
  * each file costs time at the start.
@@ -195,6 +185,13 @@ async function bundle(name, entry, options) {
     read: Object.keys(result.metafile.inputs),
   };
 }
+
+const bundleCommonJs = () =>
+  bundle('commonjs-main', 'testnet/kit/commonjs.ts', {
+    ...cachedOptions,
+    banner: COMMONJS_BANNER,
+    footer: {},
+  });
 
 /** The dashboard: a web app of its own, whose files the daemon serves. */
 async function bundleDashboard(sources) {
@@ -270,7 +267,8 @@ function listBundles(sources, complete) {
   const programs = (entries, options) =>
     Object.entries(entries).map(([name, entry]) => {
       // The daemon logs fatal errors with source locations.
-      const hasMap = complete || !['cli-main', 'compare-worker', 'holiday-program'].includes(name);
+      const hasMap =
+        complete || !['cli-main', 'compare-worker', 'holiday-program', 'testnet-owner'].includes(name);
       return { name, hasMap, build: () => bundle(name, entry, { ...options, sourcemap: hasMap }) };
     });
   return [
@@ -280,6 +278,7 @@ function listBundles(sources, complete) {
     ...programs(complete ? { 'library-main': LIBRARY_ENTRIES['library-main'] } : {}, {
       entryPoints: LIBRARY_ENTRIES,
     }),
+    ...(complete ? [{ name: 'commonjs-main', build: bundleCommonJs }] : []),
     { name: 'dashboard', build: () => bundleDashboard(sources) },
     { name: 'report-viewer', build: bundleReportViewer },
     { name: 'assets', build: copyAssets },
@@ -383,6 +382,7 @@ export async function ensureBuilt(options = {}) {
     'cli.mjs': CLI_BOOT,
     'library.mjs': 'library-main' in records ? LIBRARY : LIBRARY_ON_DEMAND,
     'testnet.mjs': 'library-main' in records ? TESTNET : TESTNET_ON_DEMAND,
+    'commonjs.cjs': 'commonjs-main' in records ? COMMONJS : COMMONJS_ON_DEMAND,
     [LICENCES]: licencesText(bundles.flatMap(({ packages }) => packages.map((folder) => join(ROOT, folder)))),
   };
   for (const [name, text] of Object.entries(generated)) writeAtomic(join(DIST, name), text);

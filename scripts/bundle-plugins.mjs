@@ -1,4 +1,4 @@
-/** esbuild plug-ins for the programs whose compiled code is cached, and the entry files that the build writes. */
+/** esbuild plug-ins for the programs whose compiled code is cached, and the text that the build adds to the bundles. */
 
 const importFile = {
   name: 'import-file',
@@ -11,11 +11,31 @@ const importFile = {
 
 export const CACHED_PLUGINS = [importFile];
 
+/** Bundled CommonJS packages call `require` and know their folder. */
+export const BANNER = [
+  "import { createRequire as wattmeshCreateRequire } from 'node:module';",
+  "import { dirname as wattmeshDirname } from 'node:path';",
+  "import { fileURLToPath as wattmeshFileURLToPath } from 'node:url';",
+  'const require = wattmeshCreateRequire(import.meta.url);',
+  'const wattmeshBundleFile = wattmeshFileURLToPath(import.meta.url);',
+  'const wattmeshBundleDir = wattmeshDirname(wattmeshBundleFile);',
+].join('\n');
+export const COMMONJS_BANNER = {
+  js: "'use strict';const wattmeshBundleUrl = require('node:url').pathToFileURL(__filename).href;",
+};
+
+/** esbuild leaves other characters in regular expressions. A single one doubles the memory that V8 needs for the file. */
+export function toAscii(code) {
+  return code.replace(/\\\\|\\?([\u0080-\uffff])/g, (match, other) =>
+    other === undefined ? match : `\\u${other.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}
+
 /** The command line as a program of its own, for processes that start others without a checkout around them. */
 export const CLI_BOOT = `import { main } from './wattmesh.mjs';
 await main(process.argv.slice(2));
 `;
-/** Built together, so that they share one WattmeshError. */
+/** Built together, so that they share one WattmeshError. Node.js takes them also for `require`, by `module-sync`. */
 export const LIBRARY_ENTRIES = {
   'library-main': 'node/library/index.ts',
   'testnet-main': 'testnet/kit/index.ts',
@@ -32,3 +52,7 @@ export const { WattmeshError, createClient, plan, simulate, verifyProof } = requ
 export const TESTNET_ON_DEMAND = `import './library.mjs';
 export const startTestnet = async (options) => (await import('./testnet-main.mjs')).startTestnet(options);
 `;
+export const COMMONJS = "module.exports = require('./commonjs-main.cjs');\n";
+export const COMMONJS_ON_DEMAND = `const build = require.resolve('../scripts/build.mjs');
+require('node:child_process').execFileSync(process.execPath, [build, '--package']);
+${COMMONJS}`;

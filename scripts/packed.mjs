@@ -10,9 +10,11 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -120,7 +122,39 @@ function tryTestKit(folder) {
 
   const strict = ['--strict', '--noEmit', '--skipLibCheck', '--module', 'nodenext'];
   run(folder, join(ROOT, 'node_modules/.bin/tsc'), ...strict, 'trade.test.mts');
-  run(folder, join(ROOT, 'node_modules/.bin/vitest'), 'run');
+  run(folder, join(ROOT, 'node_modules/.bin/vitest'), 'run', 'trade.test.mts');
+}
+
+/** Runs the guide's exact bill under Jest with its defaults, Vitest and node:test, each with its timers and date faked. */
+function tryRunners(folder) {
+  const guide = readFileSync(join(ROOT, 'docs/guides/test-kit.md'), 'utf8');
+  const [, bill] = /## An exact bill[\s\S]*?```js\n([\s\S]*?)```/.exec(guide);
+  const withRunner = (lines) => bill.replace("import { test } from 'node:test';", lines);
+  const now = '{ now: Date.UTC(2025, 7, 15) }';
+
+  // Beside the project, so that the package is installed without it.
+  const runners = `${folder}-runners`;
+  cpSync(join(ROOT, 'scripts/runners'), runners, { recursive: true });
+  run(runners, 'npm', 'ci', '--ignore-scripts');
+  const commonJs = withRunner(`jest.useFakeTimers(${now});`).replace(
+    /^import (.+) from (.+);/gm,
+    'const $1 = require($2);',
+  );
+  writeFileSync(join(folder, 'jest.test.js'), commonJs);
+  run(folder, join(runners, 'node_modules/.bin/jest'), 'jest.test.js');
+
+  writeFileSync(
+    join(folder, 'vitest.test.mjs'),
+    withRunner(`import { test, vi } from 'vitest'; vi.useFakeTimers(${now});`),
+  );
+  run(folder, join(ROOT, 'node_modules/.bin/vitest'), 'run', 'vitest.test.mjs');
+
+  writeFileSync(
+    join(folder, 'node.test.mjs'),
+    withRunner(`import { mock, test } from 'node:test'; mock.timers.enable(${now});`),
+  );
+  run(folder, process.execPath, '--test', 'node.test.mjs');
+  say("the guide's bill is exact under Jest, Vitest and node:test");
 }
 
 function installLocally(folder, source) {
@@ -141,7 +175,9 @@ const ROUTES = {
       run(ROOT, 'npm', 'pack', '--json', '--pack-destination', folder),
     );
     say(`${filename}: ${entryCount} files, ${(size / 1e6).toFixed(1)} MB`);
-    return installLocally(folder, join(folder, filename));
+    const command = installLocally(folder, join(folder, filename));
+    tryRunners(folder);
+    return command;
   },
   git: (folder) => installLocally(folder, snapshot(folder)),
   global(folder) {

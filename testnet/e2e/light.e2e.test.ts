@@ -137,7 +137,8 @@ describe('light nodes in one process', () => {
       };
 
       // rpc.discover reads only the schema, and is slow in a process of low priority. The shutdown comes last.
-      const apart = ['rpc.discover', 'node_shutdown'];
+      // The kit's tests sign a contract on a light node.
+      const apart = ['rpc.discover', 'node_shutdown', 'dev_signContract'];
       const names = METHOD_NAMES.filter((name) => findMethod(name)!.light && !apart.includes(name));
       const failures: string[] = [];
       for (const name of [...names, 'node_shutdown']) {

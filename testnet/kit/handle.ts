@@ -1,27 +1,33 @@
 /** The public interface of a network's owner: it checks the arguments, and hides the internal types. */
+import { setMaxListeners } from 'node:events';
 import * as z from 'zod';
-import { accountName } from '../../node/chain/protocol/accounts.ts';
 import { MAX_KBIT_PER_SECOND } from '../../node/daemon/rpc/schema/dev.ts';
 import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
+import { createClient } from '../../node/library/client.ts';
 import { combineStatuses } from '../../node/outputs/reports/chain/check.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import { adminCall } from '../launcher/control.ts';
-import { requireNode } from '../launcher/locate.ts';
+import { listHomes } from '../launcher/locate.ts';
+import type { Testnet } from '../launcher/state.ts';
 import { advance } from '../network/advance.ts';
 import { MAX_FLIPS } from '../network/corrupt.ts';
 import { MAX_DELAY_MS, MAX_SKEW_MS } from '../network/faults.ts';
 import type { Network } from '../network/network.ts';
 import { listAddresses } from '../network/parts.ts';
 import type { ScenarioNet, TestnetNode } from './interface.ts';
+import { findNode, type NamedNode } from './names.ts';
 
-const Goal = z.union([
-  z.strictObject({ steps: z.int().min(0) }),
-  z.strictObject({ toStep: z.int().min(0) }).transform(({ toStep }) => ({ settledStep: toStep })),
-  z.strictObject({ blocks: z.int().min(0) }),
-  z.strictObject({ seconds: z.number().min(0) }),
-]);
+const Goal = z.union(
+  [
+    z.strictObject({ steps: z.int().min(0) }),
+    z.strictObject({ toStep: z.int().min(0) }).transform(({ toStep }) => ({ settledStep: toStep })),
+    z.strictObject({ blocks: z.int().min(0) }),
+    z.strictObject({ seconds: z.number().min(0) }),
+  ],
+  'expected one of steps, toStep, blocks and seconds, with a number from 0 up',
+);
 const Groups = z.array(z.array(z.string()));
 const Direction = z.strictObject({ oneWay: z.boolean().default(false) });
 const Delay = z.int().min(0).max(MAX_DELAY_MS).default(0);
@@ -40,9 +46,9 @@ export function parseArgument<T>(schema: z.ZodType<T>, value: unknown, example: 
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
 
-  const { path, message } = parsed.error.issues[0]!;
+  const problems = parsed.error.issues.map(({ path, message }) => [...path, message].join(': '));
   throw usageError(
-    `invalid argument of ${example.split('(')[0]}(): ${[...path, message].join(': ')}`,
+    `invalid argument of ${example.split('(')[0]}(): ${problems.join('; ')}`,
     `for example: net.${example}`,
   );
 }
@@ -54,9 +60,19 @@ function inject<T>(network: Network, act: () => Promise<T>): Promise<T> {
   });
 }
 
-function openNode(network: Network, given: string): TestnetNode {
+export function listNamedNodes(testnet: Testnet): NamedNode[] {
+  const { community, nodes } = testnet.manifest;
+  const addresses = listAddresses(testnet);
+
+  return listHomes(testnet).map((home, i) => ({
+    ...home,
+    url: addresses[i]!.url,
+    title: community?.file.members[nodes[i]!.member ?? -1]?.name ?? null,
+  }));
+}
+
+function openNode(network: Network, { node: name, url, member }: NamedNode): TestnetNode {
   const { testnet, faults, start } = network;
-  const { name, member } = requireNode(testnet, given);
 
   const call = async (method: string, params: unknown): Promise<unknown> => {
     // Stopping a miner is a fault like the others: it is reported, and undone with them.
@@ -71,12 +87,32 @@ function openNode(network: Network, given: string): TestnetNode {
 
   return {
     name,
-    url: listAddresses(testnet).find((address) => address.name === name)!.url,
-    member: member === null ? null : accountName(member),
+    url,
+    member,
     get token() {
       return readToken(nodeFolder(testnet.dir, name)) ?? undefined;
     },
     call: call as TestnetNode['call'],
+    async subscribe(topic, onEvent, options) {
+      start.signal.throwIfAborted();
+      const client = createClient(url);
+      setMaxListeners(0, start.signal);
+      start.signal.addEventListener('abort', client.close);
+
+      // Closing works also after the node has died, but a few events may still arrive.
+      let isActive = true;
+      const unsubscribe = async (): Promise<void> => {
+        isActive = false;
+        client.close();
+      };
+
+      const listener: typeof onEvent = (event) => isActive && onEvent(event);
+      const { closed } = await client.subscribe(topic, listener, options).catch(async (error: unknown) => {
+        await unsubscribe();
+        throw error;
+      });
+      return { closed, unsubscribe };
+    },
   };
 }
 
@@ -84,54 +120,59 @@ function openNode(network: Network, given: string): TestnetNode {
 export function createHandle(network: Network, seed: bigint): ScenarioNet {
   const { testnet, faults } = network;
   const watch = network.watch();
-  const findNode = (name: string): string => requireNode(testnet, name).name;
-  const findProcess = (name: string): string => (name === METERS ? name : findNode(name));
+  const nodes = listNamedNodes(testnet);
+  const findName = (name: string): string => findNode(nodes, name).node;
+  const findNames = (lists: string[][]): string[][] => lists.map((names) => names.map(findName));
+  const findProcess = (name: string): string => (name === METERS ? name : findName(name));
   const run = async (act: () => Promise<unknown>): Promise<void> => void (await inject(network, act));
   const damaged: string[] = [];
 
   return {
     dir: testnet.dir,
     nodes: listAddresses(testnet).map(({ name, url }) => ({ name, url })),
-    node: (name) => openNode(network, name),
+    node: (name) => openNode(network, findNode(nodes, name)),
     advance: (goal) =>
       network.takeTurn(() => advance(network, parseArgument(Goal, goal, 'advance({ steps: 2 })'))),
     partition: (groups, options = {}) =>
       run(async () => {
         const example = "partition([['n01', 'n02']], { oneWay: false })";
         const direction = parseArgument(Direction, options, example);
-        const { silent } = await faults.partition(parseArgument(Groups, groups, example), direction);
+        const { silent } = await faults.partition(
+          findNames(parseArgument(Groups, groups, example)),
+          direction,
+        );
         await faults.insist(silent);
       }),
     connect: (links) =>
       run(async () => {
         const pairs = parseArgument(Links, links, "connect([['n01', 'n02'], ['n02', 'n03']])");
-        await faults.insist((await faults.connect(pairs)).silent);
+        await faults.insist((await faults.connect(findNames(pairs))).silent);
       }),
-    blackHole: (name) => run(() => faults.blackHole(findNode(name))),
+    blackHole: (name) => run(() => faults.blackHole(findName(name))),
     throttle: (name, options) =>
       run(() => {
         const { kbitPerSecond } = parseArgument(Width, options, "throttle('n04', { kbitPerSecond: 96 })");
-        return faults.throttle(findNode(name), kbitPerSecond);
+        return faults.throttle(findName(name), kbitPerSecond);
       }),
     heal: () => run(async () => faults.insist((await faults.heal()).silent)),
     slow: (name, options) =>
       run(() =>
-        faults.slow(findNode(name), parseArgument(Slowness, options, "slow('n01', { delayMs: 300 })")),
+        faults.slow(findName(name), parseArgument(Slowness, options, "slow('n01', { delayMs: 300 })")),
       ),
     skew: (name, offsetMs) =>
-      run(() => faults.skew(findNode(name), parseArgument(Offset, offsetMs, "skew('n01', 14_000)"))),
+      run(() => faults.skew(findName(name), parseArgument(Offset, offsetMs, "skew('n01', 14_000)"))),
     kill: (name) => run(() => faults.kill(findProcess(name))),
-    stop: (name) => run(() => faults.stop(findNode(name))),
+    stop: (name) => run(() => faults.stop(findName(name))),
     corrupt: (name, options = {}) =>
       run(async () => {
         const { bytes } = parseArgument(Damage, options, "corrupt('n01', { bytes: 4 })");
-        await faults.corrupt(findNode(name), { seed: seed + BigInt(damaged.length), count: bytes });
-        damaged.push(findNode(name));
+        await faults.corrupt(findName(name), { seed: seed + BigInt(damaged.length), count: bytes });
+        damaged.push(findName(name));
       }),
     start: (name) =>
       run(() => faults.start(findProcess(name), { resync: damaged.includes(findProcess(name)) })),
-    pause: (name) => run(() => faults.pause(findNode(name))),
-    resume: (name) => run(() => faults.resume(findNode(name))),
+    pause: (name) => run(() => faults.pause(findName(name))),
+    resume: (name) => run(() => faults.resume(findName(name))),
     async check() {
       const { checks } = await network.takeTurn(watch.judge);
 

@@ -1,5 +1,6 @@
 /** The public API of `wattmesh/testnet`: docs/guides/test-kit.md. */
 import type { Testnet, TestnetOptions } from './interface.ts';
+import { startRemote } from './remote.ts';
 
 export type {
   Scenario,
@@ -11,7 +12,6 @@ export type {
 } from './interface.ts';
 
 /** Starts real nodes, and resolves when all are connected and hold a block. Its clock then stands. Prints nothing. */
-export async function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
-  const { launchKit } = await import('./launch.ts');
-  return launchKit(options);
+export function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
+  return startRemote(options);
 }

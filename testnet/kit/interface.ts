@@ -6,8 +6,8 @@ import type { Signal } from '../../node/library/simulate-options.ts';
 export interface TestnetOptions {
   /** Default: demo. */
   preset?: string | undefined;
-  /** Path of a community file. */
-  community?: string | undefined;
+  /** Path of a community file, or its content. Paths in that content are relative to the working directory. */
+  community?: string | object | undefined;
   /** Path of a configuration file of the Prosumers project. */
   config?: string | undefined;
   /** Default: 42. */
@@ -41,7 +41,7 @@ export interface TestnetOptions {
   steps?: number | undefined;
   /** By node: settings that override those of its `node.json`, such as `{ n03: { chain: { keepBlocks: 64 } } }`. */
   nodeSettings?: Readonly<Record<string, object>> | undefined;
-  /** A new or empty folder, which is kept. Default: a temporary one, which `close` deletes. */
+  /** A new or empty folder, which is kept. Default: a temporary one, which `close` deletes unless a wait or check failed. */
   dir?: string | undefined;
   /** Default: free ports. */
   portBase?: number | undefined;
@@ -67,6 +67,8 @@ export interface TestnetNode {
   readonly token: string | undefined;
   /** Sends the token. */
   readonly call: Client['call'];
+  /** A subscription ends with the network, and without `resume` also with the node. */
+  readonly subscribe: Client['subscribe'];
 }
 
 export interface TestnetCheck {
@@ -79,7 +81,7 @@ export interface TestnetCheck {
   detail: string;
 }
 
-/** A running network. A node is named by its name, member id or peer id. Errors are of the class `WattmeshError`. */
+/** A running network. A node is named by its name, member id, peer id or member's name. Errors are `WattmeshError`s. */
 export interface ScenarioNet {
   /** The testnet's folder, with each node's log. */
   readonly dir: string;
@@ -119,13 +121,31 @@ export interface ScenarioNet {
   /** Sets the node's clock ahead, or behind if negative; 0 resets it. */
   skew(name: string, offsetMs: number): Promise<void>;
   /** Advances until a new block is final, and judges everything since the start. It removes no fault. */
-  check(): Promise<{ status: 'passed' | 'failed' | 'inconclusive'; checks: TestnetCheck[] }>;
+  check(): Promise<{
+    status: 'passed' | 'failed' | 'inconclusive';
+    checks: TestnetCheck[];
+    /** From `startTestnet`, unless the status is `passed`: the folder with the logs, which `close` then keeps. */
+    logs?: string;
+  }>;
 }
 
 /** `Symbol.asyncDispose`, written so that it compiles where that symbol has no type. */
 type DisposeKey = SymbolConstructor extends { asyncDispose: infer Key extends symbol } ? Key : never;
 
 export interface Testnet extends ScenarioNet, Record<DisposeKey, () => Promise<void>> {
+  /** The home's meter counts this energy in each step, from the next that has not begun. An omitted direction is 0. */
+  setMeter(name: string, energy: { importWh?: number; exportWh?: number }): Promise<{ step: number }>;
+  /** The oracles report this wholesale price, from the next step that they have not reported. */
+  setPrice(price: { microEurPerKwh: number }): Promise<{ step: number }>;
+  /** Both members' nodes sign a bilateral contract. Rejects with the code of a rule that it would break. */
+  contract(terms: {
+    seller: string;
+    buyer: string;
+    energyWh: number;
+    priceMicroEurPerKwh: number;
+    /** Default: the next that has not begun. */
+    step?: number;
+  }): Promise<{ id: string; step: number }>;
   /** Copies the testnet and its chain time into a new folder, for `from`. All nodes restart, and keep their outboxes. */
   save(dir: string): Promise<void>;
   /** Stops every process. */

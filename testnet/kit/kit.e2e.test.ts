@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runningMeters } from '../launcher/meters.ts';
@@ -17,7 +17,11 @@ afterAll(remove);
 
 async function start(options) {
   const net = await startTestnet(options);
-  onTestFinished(net.close);
+  onTestFinished(async () => {
+    // Some of these tests provoke a failure, which keeps the folder.
+    await net.close();
+    rmSync(net.dir, { recursive: true, force: true });
+  });
   return net;
 }
 

@@ -8,16 +8,18 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { DAY_MS } from '../../node/platform/util/time.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { copyTestnet } from '../launcher/copy.ts';
-import { requireNode } from '../launcher/locate.ts';
 import { startBase } from '../launcher/start-base.ts';
 import { findTestnet, readClock, writeClock } from '../launcher/state.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
 import { advance } from '../network/advance.ts';
 import { type Network, ownNetwork } from '../network/network.ts';
 import { overrideSettings } from '../setup/node-settings.ts';
-import { createHandle, parseArgument } from './handle.ts';
+import { createHandle, listNamedNodes, parseArgument } from './handle.ts';
 import type { Testnet, TestnetOptions } from './interface.ts';
+import { nameLogs, watchFailures } from './logs.ts';
+import { findNode, type NamedNode } from './names.ts';
 import { checkTestnetOptions, loadDescription } from './options.ts';
+import { createWorld } from './world.ts';
 
 /** Chain time never passes real time. This leaves room for 50,000 steps of the demo. */
 const BACKDATE_MS = 7 * DAY_MS;
@@ -30,7 +32,7 @@ async function applySettings(opened: Opened, { nodeSettings = {} }: TestnetOptio
   const { testnet, ports } = opened;
   try {
     for (const [name, settings] of Object.entries(nodeSettings)) {
-      overrideSettings(testnet.dir, requireNode(testnet, name).name, settings);
+      overrideSettings(testnet.dir, findNode(listNamedNodes(testnet), name).node, settings);
     }
     return opened;
   } catch (error) {
@@ -42,9 +44,9 @@ async function applySettings(opened: Opened, { nodeSettings = {} }: TestnetOptio
 async function openNetwork(
   options: TestnetOptions,
   dir: string,
+  signal: AbortSignal,
 ): Promise<{ network: Network; opened: Opened }> {
   const { from, portBase, realTime, speed = Number.POSITIVE_INFINITY } = options;
-  const { signal = new AbortController().signal } = options;
   const start = { ...startBase(signal), bound: true, isPrivate: true, onProgress: () => {} };
 
   if (from === undefined) {
@@ -96,16 +98,20 @@ async function save(network: Network, target: string): Promise<void> {
   }
 }
 
-export async function launchKit(options: TestnetOptions): Promise<Testnet> {
+/** `signal` stands in for the caller's, which cannot enter this thread. */
+export async function launchKit(
+  options: TestnetOptions,
+  signal: AbortSignal,
+): Promise<{ net: Omit<Testnet, symbol>; nodes: NamedNode[] }> {
   checkTestnetOptions(options);
-  options.signal?.throwIfAborted();
 
   const dir = options.dir ?? mkdtempSync(join(tmpdir(), 'wattmesh-testnet-'));
+  let isKept = options.dir !== undefined;
   const removeFolder = (): void => {
-    if (options.dir === undefined) rmSync(dir, { recursive: true, force: true });
+    if (!isKept) rmSync(dir, { recursive: true, force: true });
   };
 
-  const { network, opened } = await openNetwork(options, dir).catch((error: unknown) => {
+  const { network, opened } = await openNetwork(options, dir, signal).catch((error: unknown) => {
     removeFolder();
     throw error;
   });
@@ -116,19 +122,27 @@ export async function launchKit(options: TestnetOptions): Promise<Testnet> {
   } catch (error) {
     // The folder stays, because the error points to its logs.
     await network.close();
-    throw error;
+    throw nameLogs(error, network.testnet.dir);
   }
 
-  const close = async (): Promise<void> => {
-    await network.close();
-    removeFolder();
+  const handle = createHandle(network, BigInt(network.testnet.manifest.seed));
+  const waits = {
+    ...handle,
+    save: (target: string) =>
+      network.takeTurn(() => save(network, parseArgument(z.string().min(1), target, "save('./saved')"))),
   };
 
-  return {
-    ...createHandle(network, BigInt(network.testnet.manifest.seed)),
-    save: (target) =>
-      network.takeTurn(() => save(network, parseArgument(z.string().min(1), target, "save('./saved')"))),
-    close,
-    [Symbol.asyncDispose]: close,
+  const net = {
+    ...handle,
+    ...createWorld(network, handle),
+    ...watchFailures(waits, handle.dir, () => {
+      isKept = true;
+    }),
+    async close() {
+      // It ends the waits in progress, as after a test's timeout, and their failure keeps the folder.
+      await network.close();
+      removeFolder();
+    },
   };
+  return { net, nodes: listNamedNodes(network.testnet) };
 }

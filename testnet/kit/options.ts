@@ -14,7 +14,7 @@ const text = z.string().min(1);
 const Options = z
   .strictObject({
     preset: text,
-    community: text,
+    community: z.union([text, z.looseObject({})], 'expected the path of a community file, or its content'),
     config: text,
     seed: z.union([z.int().min(0), z.string().regex(/^\d{1,18}$/)]),
     miners: z.int().min(1),
@@ -74,14 +74,14 @@ export async function loadDescription(
   options: TestnetOptions,
   signal: AbortSignal,
 ): Promise<TestnetDescription> {
-  const { community: path, policy, seed } = options;
+  const { community: given, policy, seed } = options;
   const choice: PolicyChoice = policy === undefined ? {} : policyChoiceOf(policy);
   if (choice.policyFile !== undefined) loadPolicyFile(choice.policyFile, '0').close();
 
   const community =
-    path === undefined
+    given === undefined
       ? null
-      : (await import('../../node/inputs/community/file/variants.ts')).loadVariant(path, undefined, options);
+      : (await import('../../node/inputs/community/file/load.ts')).openCommunity(given, options).today;
 
   const description: TestnetDescription = {
     ...options,

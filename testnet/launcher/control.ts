@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
+import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
 import { portsOf } from '../../node/inputs/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
@@ -151,8 +152,13 @@ async function startDownMeters(testnet: Testnet, options: StartOptions): Promise
 
   const meters = await startMeters(testnet, options);
   // All meters can connect only while every node's broker runs.
-  const canConnect = runningNodes(dir, manifest).size === manifest.nodes.length;
-  if (meters !== null && canConnect && !options.bound) await waitForMeters(dir, meters, options);
+  const canConnect =
+    runningNodes(dir, manifest).size === manifest.nodes.length &&
+    listStopped(dir, manifest.nodes).length === 0;
+
+  // A paced clock would run on without meters that are still starting, and their readings would be missing.
+  const mustWait = !options.bound || options.pacer !== undefined;
+  if (meters !== null && canConnect && mustWait) await waitForMeters(dir, meters, options);
   return processFolder(dir, METERS);
 }
 

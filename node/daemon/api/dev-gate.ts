@@ -68,6 +68,10 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     () => controls(queries.access),
     async (input) => (await import('./dev/dev.ts')).devHandlers(input),
   );
+  const contracts = lazy(
+    () => controls(queries.access),
+    async () => (await import('./dev/contracts.ts')).contractHandlers(queries.access),
+  );
   const lab = lazy(
     () => labFolder(queries.access),
     async (folder) => (await import('./dev/lab.ts')).faultHandlers(folder),
@@ -85,6 +89,8 @@ export function gatedDevHandlers(queries: Queries): GatedHandlers {
     dev_getLinks: async (...call) => (await dev()).dev_getLinks(...call),
     dev_setLinks: async (...call) => (await dev()).dev_setLinks(...call),
     dev_setClockSkew: async (...call) => (await dev()).dev_setClockSkew(...call),
+    dev_draftContract: async (...call) => (await contracts()).dev_draftContract(...call),
+    dev_signContract: async (...call) => (await contracts()).dev_signContract(...call),
     lab_getNodes: async (...call) => (await survey()).lab_getNodes(...call),
     lab_act: async (...call) => (await lab()).lab_act(...call),
     lab_getTestnet: async (...call) => (await records()).lab_getTestnet(...call),

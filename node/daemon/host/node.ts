@@ -27,7 +27,6 @@ import { openSealedOrders } from '../roles/member/sealed-orders.ts';
 import { withStrategyFile } from '../roles/member/strategy-file.ts';
 import { createHouseholdFile, type HouseholdFile } from '../roles/metering/household-file.ts';
 import { calendarNow, type Metering, startMetering } from '../roles/metering/metering.ts';
-import { openObservations } from '../roles/oracle/source.ts';
 import { requireRealTime } from '../roles/real-home.ts';
 import { lockAccountKey } from '../setup/keys/account-key.ts';
 import { readNodeKeys } from '../setup/keys/keys-file.ts';
@@ -42,6 +41,7 @@ import { openInstalledUpgrade } from '../store/upgrade/installed.ts';
 import { recordDecisions } from '../testnet-support/decisions.ts';
 import { watchDisturbances } from '../testnet-support/disturbances.ts';
 import { type Journal, openJournal } from '../testnet-support/journal.ts';
+import { openStatedObservations } from '../testnet-support/stated-prices.ts';
 import { clearStopMark } from '../testnet-support/stop-marks.ts';
 import { startReporter } from './abandoned.ts';
 import { createAccess, type Served } from './access.ts';
@@ -312,7 +312,7 @@ async function takeAccount(
 function openFeeds({ config, folder, log, stack }: Assembly, { document }: OpenChain) {
   const stopping = new AbortController();
   stack.push({ name: 'feeds', stop: () => stopping.abort() });
-  return openObservations({
+  return openStatedObservations({
     config,
     genesis: document.genesis,
     dataDir: folder.root,

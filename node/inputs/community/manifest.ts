@@ -17,6 +17,7 @@ import { equipHomes, hasDevices } from './preset-devices.ts';
 import { LAST_HOUR, MAX_WARM_UP_DAYS, type RunStart } from './run-start.ts';
 import { drawSeedLoad } from './seed-load.ts';
 import { fitQuotas, Quotas } from './size.ts';
+import { Stated } from './stated.ts';
 
 /** A sole miner competes with nobody, so it gets the least mean power that `drawHashPowers` allows. */
 const SOLE_HASH_POWER = 0.4;
@@ -81,6 +82,8 @@ export const Manifest = z.strictObject({
   miners: z.int().min(1).optional(),
   /** False: the homes report readings, but place no orders or contracts of their own. */
   agents: z.boolean().optional(),
+  /** Absent: no test has set a reading or a price. */
+  stated: Stated.optional(),
   /** Absent: the members fit the preset's quotas. */
   quotas: Quotas.optional(),
   /** Determines keys, homes, weather and hash powers. */

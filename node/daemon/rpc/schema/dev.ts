@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { DAY_MS } from '../../../platform/util/time.ts';
-import { text, uint } from './common.ts';
+import { accountParam, hexBytes, int32, MAX_TRANSACTION_BYTES, text, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 
 const MAX_RULES = 16;
@@ -52,6 +52,14 @@ function skew() {
   return z.strictObject({ skewMs: z.int().min(-DAY_MS).max(DAY_MS) });
 }
 
+function contract() {
+  return z.strictObject({
+    transaction: hexBytes()
+      .max(2 * MAX_TRANSACTION_BYTES)
+      .describe('SSZ bytes with the signatures so far'),
+  });
+}
+
 const SAMPLE = {
   rules: [
     {
@@ -90,5 +98,33 @@ export const devMethods = {
     params: skew,
     result: skew,
     example: () => ({ params: { skewMs: 14_000 }, result: { skewMs: 14_000 } }),
+  }),
+  dev_draftContract: method({
+    summary:
+      'Development only: check a bilateral contract against the pending trades, and return it unsigned',
+    access: 'admin',
+    light: false,
+    params: () =>
+      z.strictObject({
+        seller: accountParam(),
+        buyer: accountParam(),
+        step: uint32(),
+        energyWh: uint32().min(1),
+        priceMicroEurPerKwh: int32(),
+      }),
+    result: contract,
+    example: () => ({
+      params: { seller: 'p-0000', buyer: 'p-0001', step: 4, energyWh: 400, priceMicroEurPerKwh: 180_000 },
+      result: { transaction: '0800' },
+    }),
+  }),
+  dev_signContract: method({
+    summary:
+      'Development only: sign a drafted contract, first as its seller and then as its buyer, for tx_submit',
+    access: 'admin',
+    light: true,
+    params: contract,
+    result: contract,
+    example: () => ({ params: { transaction: '0800' }, result: { transaction: '0800' } }),
   }),
 };

@@ -22,7 +22,7 @@ export function checkNext(core: Core, body: TransactionBody): Violation | null {
 }
 
 /** The next block's context, on a copy of the tip's state. */
-export function nextBlock(core: Core): BlockContext {
+export function nextBlock(core: Core, clockMs = core.clockMs()): BlockContext {
   const { chain } = core;
   const { genesis, genesisRoot } = chain.rules;
   const tip = chain.tip();
@@ -32,7 +32,7 @@ export function nextBlock(core: Core): BlockContext {
     genesis,
     genesisRoot,
     state,
-    clockMs: core.clockMs(),
+    clockMs,
     height: tip.height + 1,
     author: 0,
   });

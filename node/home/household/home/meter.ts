@@ -105,6 +105,15 @@ function slotFlows(
 type Slot = ReturnType<typeof slotFlows>;
 type Totals = Record<Exclude<keyof Slot, 'taken'> | 'stored', number>;
 
+/** The average power that replaces a home's own in the slot that begins at an instant; undefined: none. */
+export type StatedPower = (utcMs: number) => { importW: number; exportW: number } | undefined;
+
+/** The home consumes what it imports and generates what it exports, and its battery rests. */
+function stateSlot({ importW, exportW }: NonNullable<ReturnType<StatedPower>>): Slot {
+  const [load, pv] = [importW * SLOT_MS, exportW * SLOT_MS];
+  return { load, pv, curtailed: 0, import: load, export: pv, taken: 0, loss: 0 };
+}
+
 function addSlot(total: Totals, slot: Slot): void {
   total.load += slot.load;
   total.pv += slot.pv;
@@ -197,6 +206,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
   options: HouseholdOptions<Attributes>,
   world: HouseholdWorld<Attributes>,
   startMs: number,
+  statedAt?: StatedPower,
 ): HomeMeter {
   const hourAt = createPower(options, world);
   const devices = options.model?.flexible ?? [];
@@ -214,11 +224,16 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
   const charging = createCharging(devices, homeCalendar(options, world), untilMs, owed);
 
   const enter = (): void => {
-    if (slotMs === untilMs) return;
-    const energy = integratePower(hourAt, untilMs, untilMs + SLOT_MS);
-    energy.load += charging.wattsAt(untilMs) * SLOT_MS;
-    slot = slotFlows(energy, total.stored, limits, untilMs);
-    slotMs = untilMs;
+    if (slotMs !== untilMs) {
+      const energy = integratePower(hourAt, untilMs, untilMs + SLOT_MS);
+      energy.load += charging.wattsAt(untilMs) * SLOT_MS;
+      slot = slotFlows(energy, total.stored, limits, untilMs);
+      slotMs = untilMs;
+    }
+
+    // A power may be stated after the meter was read at the slot's very start.
+    const stated = statedAt?.(untilMs);
+    if (stated !== undefined) slot = stateSlot(stated);
   };
   return {
     readAt(utcMs) {

@@ -180,8 +180,8 @@ export interface OpenCommunity {
 }
 
 /** Throws as `loadCommunity`. */
-export function openCommunity(path: string, run: RunOptions = {}): OpenCommunity {
-  const written = readCommunityFile(path);
+export function openCommunity(given: string | object, run: RunOptions = {}): OpenCommunity {
+  const written = readCommunityFile(given);
   const notices = new Set(written.warnings);
   const today = assumeLocation(attachDownloads(written, (notice) => void notices.add(notice)));
   const read = createMeasurementReader(today, true);
@@ -219,7 +219,7 @@ export function openCommunity(path: string, run: RunOptions = {}): OpenCommunity
       habits: labelHabits(today.file, file.members),
       prices: file.prices && {
         ...priceOptionsOf(file.prices),
-        file: resolve(dirname(path), file.prices.file),
+        file: resolve(dirname(written.path), file.prices.file),
       },
       warnings: [...warnings],
     };

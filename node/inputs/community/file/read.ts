@@ -59,18 +59,24 @@ function parseJson(text: string, path: string) {
   }
 }
 
+function prefixKey(keyPath: KeyPath, problem: string): string {
+  const key = keyPath.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
+  return key === '' ? problem : `${key.slice(1)}: ${problem}`;
+}
+
 function parseFile(path: string): CheckedFile<unknown> {
   const { value, lines } = parseJson(readText(path), path);
-  const fail: CommunitySource['fail'] = (keyPath, problem, remedy) => {
-    const key = keyPath.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
-    return invalid(
-      path,
-      lineOf(lines, keyPath),
-      key === '' ? problem : `${key.slice(1)}: ${problem}`,
-      remedy,
-    );
-  };
+  const fail: CommunitySource['fail'] = (keyPath, problem, remedy) =>
+    invalid(path, lineOf(lines, keyPath), prefixKey(keyPath, problem), remedy);
   return { path, file: value, fail };
+}
+
+/** Content that a program passes in place of a file. The files that it names are relative to the working directory. */
+function adoptContent(file: object): CheckedFile<unknown> {
+  const path = 'community';
+  const fail: CommunitySource['fail'] = (keyPath, problem, remedy) =>
+    new WattmeshError({ code: 'CONFIG_INVALID', message: prefixKey([path, ...keyPath], problem), remedy });
+  return { path, file, fail };
 }
 
 function checkFile<T>(
@@ -142,9 +148,10 @@ function expandMembers(parsed: CheckedFile<unknown>): Omit<CommunitySource, 'fil
   };
 }
 
-/** Throws CONFIG_INVALID. */
-export function readCommunityFile(path: string): CommunitySource {
-  const source = expandMembers(parseFile(path));
+/** Takes the file's path or its content. Throws CONFIG_INVALID. */
+export function readCommunityFile(given: string | object): CommunitySource {
+  const source = expandMembers(typeof given === 'string' ? parseFile(given) : adoptContent(given));
+  const { path } = source;
   const { readings, ...file } = checkFile(source, () => WrittenFile).file;
 
   const labels = labelMembers(file.members);

@@ -69,7 +69,7 @@ function isEarlierKey(key: string, dir: string, stateFolder: string): boolean {
 /** Prepares the nodes' homes on their chain's calendar: a restart resumes at the current calendar time. */
 function prepareNodes(
   dir: string,
-  { key: homes, homes: meters, feeder, anchor, speed, stepMs }: NodeHomes,
+  { key: homes, homes: meters, feeder, anchor, speed, stepMs, refresh }: NodeHomes,
   args: SimulateMetersArguments,
   ports: SimulateMetersPorts,
 ) {
@@ -97,7 +97,7 @@ function prepareNodes(
     const simulatedMs = Math.max(0, clock.simulatedMs(nowMs));
     saveMetersState(folder, { homes, originMs, wallMs: nowMs, simulatedMs }, meters);
   };
-  return { meters, feeder, clock, intervalMs, firstMs, untilMs, save };
+  return { meters, feeder, clock, intervalMs, firstMs, untilMs, save, refresh };
 }
 
 interface Prepared {
@@ -108,6 +108,7 @@ interface Prepared {
   readonly firstMs: number;
   readonly untilMs: number;
   readonly save: (nextMs: number) => void;
+  readonly refresh?: NodeHomes['refresh'];
   readonly noteSteps?: (untilMs: number) => void;
 }
 

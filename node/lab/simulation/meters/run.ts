@@ -69,6 +69,8 @@ interface Fleet {
   readonly firstMs: number;
   readonly untilMs: number;
   save(nextMs: number): void;
+  /** Adopts the readings that a test has set; absent outside a testnet. */
+  readonly refresh?: (() => void) | undefined;
   /** Records the homes' flows for the steps that end by `untilMs`; absent if not needed. */
   noteSteps?(untilMs: number): void;
   /** Whether any home received a new command since the last call. */
@@ -110,6 +112,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       fleet.save(nextMs);
       savedMs = ports.nowMs();
     }
+    fleet.refresh?.();
     fleet.noteSteps?.(nextMs);
     const homes = meters.map(({ meter, port }) => {
       const reading = meter.readAt(nextMs);

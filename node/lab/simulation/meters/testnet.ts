@@ -1,7 +1,7 @@
 /** The homes of nodes: each meter with the broker of its own node, its key, and the calendar of the chain. */
 
 import { genesisRoot } from '../../../chain/consensus/genesis.ts';
-import { stepsPerDay } from '../../../chain/market/windows.ts';
+import { calendarStepAt, stepsPerDay } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localClock, localeOf } from '../../../chain/protocol/locale.ts';
 import type { Signer } from '../../../chain/protocol/signing.ts';
@@ -13,11 +13,12 @@ import { readGenesis } from '../../../daemon/store/chain/open-chain.ts';
 import { cloudyPvW } from '../../../home/forecast/cloudy-pv.ts';
 import { expectedLoadW } from '../../../home/forecast/load-profile.ts';
 import { clearSkyPvW } from '../../../home/forecast/solar.ts';
-import { createHomeMeter } from '../../../home/household/home/meter.ts';
+import { createHomeMeter, type StatedPower } from '../../../home/household/home/meter.ts';
 import { brokerPassword } from '../../../home/metering/credentials.ts';
 import { nodeFolder } from '../../../inputs/community/folder.ts';
 import { readManifest } from '../../../inputs/community/manifest-file.ts';
 import { readOwnHome } from '../../../inputs/community/own-home.ts';
+import { findStatedEnergy, followStated, type Stated } from '../../../inputs/community/stated.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readJsonFile } from '../../../inputs/config/json-file.ts';
 import type { MeteringConfig } from '../../../inputs/config/metering-config.ts';
@@ -28,6 +29,7 @@ import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { listenerUrl } from '../../../platform/util/hosts.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import type { SimulatedMeter } from './homes.ts';
 
@@ -57,9 +59,21 @@ export interface NodeHomes {
   readonly speed: number;
   /** Length of a step in the calendar. */
   readonly stepMs: number;
+  /** Adopts the readings that a test has set since the last call. */
+  readonly refresh?: (() => void) | undefined;
 }
 
-function openHome(root: string, genesis: Genesis): NodeHome | null {
+/** Spreads the energy that a test has set evenly over each step. A step's length divides an hour, so no Wh is lost. */
+function followPower(genesis: Genesis, member: number, getStated: () => Stated | undefined): StatedPower {
+  const stepsPerHour = HOUR_MS / genesis.params.stepNominalMs;
+
+  return (utcMs) => {
+    const energy = findStatedEnergy(getStated(), member, calendarStepAt(genesis, utcMs));
+    return energy && { importW: energy.importWh * stepsPerHour, exportW: energy.exportWh * stepsPerHour };
+  };
+}
+
+function openHome(root: string, genesis: Genesis, getStated?: () => Stated | undefined): NodeHome | null {
   const folder = dataFolder(root);
   const config = readJsonFile(folder.config, NodeConfig);
   if (forbidsSimulation(config, genesis)) {
@@ -100,6 +114,7 @@ function openHome(root: string, genesis: Genesis): NodeHome | null {
       temperatureAt: createClimate(community).temperatureAt,
     },
     genesis.params.calendarStartMs,
+    getStated && followPower(genesis, index, getStated),
   );
   const meterId = accountName(index);
   const signer = signerFromSeed(fromHex(keys.meter)!);
@@ -176,9 +191,15 @@ export function testnetHomes(dir: string): NodeHomes {
   const roots = simulated.map(({ name }) => nodeFolder(dir, name));
   // A simulated feeder cannot include the energy of a real meter and would flag every step.
   const hasFeeder = simulated.length === manifest.nodes.length;
+
+  const readStated = followStated(dir);
+  let { stated } = manifest;
   return {
     key: deriveKey(genesis),
-    homes: roots.flatMap((root) => openHome(root, genesis) ?? []),
+    homes: roots.flatMap((root) => openHome(root, genesis, () => stated) ?? []),
+    refresh() {
+      stated = readStated();
+    },
     feeder: hasFeeder ? (roots.flatMap((root) => openFeeder(root) ?? [])[0] ?? null) : null,
     ...calendarOf(genesis),
   };

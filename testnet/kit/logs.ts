@@ -1,0 +1,43 @@
+/** Notes when a test will need its network's logs, and makes its failures name them. */
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import type { Testnet } from './interface.ts';
+
+type Waits = Pick<Testnet, 'advance' | 'check' | 'save' | 'start'>;
+
+/** These say all about a mistake of the caller. */
+const MISTAKES: readonly string[] = ['USAGE', 'NODE_UNKNOWN', 'NODE_RUNNING', 'TESTNET_EXISTS'];
+
+/** A runner prints only an error's message. */
+export function nameLogs(error: unknown, dir: string): unknown {
+  if (!(error instanceof WattmeshError)) return error;
+
+  const { code, message, remedy, details } = error;
+  return new WattmeshError({
+    code,
+    message: `${message}; the logs are in ${dir}`,
+    remedy,
+    details: { ...details, logs: dir },
+  });
+}
+
+/** Calls `onFailure` for a rejected wait, and for a verdict that has not passed. */
+export function watchFailures(waits: Waits, dir: string, onFailure: () => void): Waits {
+  const fail = (error: unknown): never => {
+    if (error instanceof WattmeshError && MISTAKES.includes(error.code)) throw error;
+    onFailure();
+    throw nameLogs(error, dir);
+  };
+
+  return {
+    advance: (goal) => waits.advance(goal).catch(fail),
+    save: (target) => waits.save(target).catch(fail),
+    start: (name) => waits.start(name).catch(fail),
+    async check() {
+      const verdict = await waits.check().catch(fail);
+      if (verdict.status === 'passed') return verdict;
+
+      onFailure();
+      return { ...verdict, logs: dir };
+    },
+  };
+}

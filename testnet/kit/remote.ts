@@ -1,0 +1,175 @@
+/** The test's side of the thread that owns its network. It uses no timer and no clock, which a test may have mocked. */
+import { dirname, join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { readToken } from '../../node/inputs/config/running-file.ts';
+import { nodeScriptPath } from '../../node/platform/files/node-script.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
+import type { Testnet, TestnetNode, TestnetOptions } from './interface.ts';
+import { type Launched, type NetMethod, type Operation, type Reply, rebuildError } from './messages.ts';
+import { findNode, type NamedNode } from './names.ts';
+
+/** How many arguments each method takes. A runner's hook passes its own, as in `afterAll(net.heal)`. */
+const ARGUMENTS: Record<Exclude<NetMethod, 'close'>, number> = {
+  advance: 1,
+  setMeter: 2,
+  setPrice: 1,
+  contract: 1,
+  partition: 2,
+  slow: 2,
+  connect: 1,
+  blackHole: 1,
+  throttle: 2,
+  heal: 0,
+  kill: 1,
+  stop: 1,
+  corrupt: 2,
+  start: 1,
+  pause: 1,
+  resume: 1,
+  skew: 2,
+  check: 0,
+  save: 1,
+};
+
+/** A sandbox on Node.js 20 may lack the symbol. */
+const DISPOSE: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.for('nodejs.asyncDispose');
+
+interface Owner {
+  ask<T>(operation: Operation, ...args: unknown[]): Promise<T>;
+  /** The listener of each subscription, by its number. */
+  readonly listeners: ((event: never) => void)[];
+  end(): Promise<void>;
+}
+
+function closedError(cause: Error | undefined): WattmeshError {
+  return new WattmeshError({
+    code: 'TESTNET_CLOSED',
+    message: cause === undefined ? 'the testnet is closed' : `the testnet has crashed: ${cause.message}`,
+    remedy: 'await every call before close(), or start another testnet',
+    cause,
+  });
+}
+
+function startOwner(signal: AbortSignal | undefined): Owner {
+  // The runner's flags, such as loaders and --test, are not meant for this thread. Its environment may be a copy.
+  const script = join(dirname(nodeScriptPath()), 'testnet-owner.mjs');
+  const worker = new Worker(script, { execArgv: [], env: { ...process.env } });
+
+  const pending = new Map<number, { resolve(result: never): void; reject(error: unknown): void }>();
+  const listeners: Owner['listeners'] = [];
+  let nextId = 0;
+  let hasEnded = false;
+  let crash: Error | undefined;
+
+  const ask: Owner['ask'] = (operation, ...args) =>
+    new Promise((resolve, reject) => {
+      if (hasEnded) throw closedError(crash);
+      try {
+        worker.postMessage({ id: nextId, operation, args });
+      } catch (error) {
+        throw usageError(
+          `invalid argument: ${(error as Error).message}`,
+          'pass plain data, without functions',
+        );
+      }
+      pending.set(nextId++, { resolve, reject });
+    });
+
+  worker.on('message', (text: string) => {
+    const reply = JSON.parse(text) as Reply;
+    if ('subscription' in reply) return listeners[reply.subscription]!(reply.event as never);
+
+    const { resolve, reject } = pending.get(reply.id)!;
+    pending.delete(reply.id);
+    if (!('failure' in reply)) resolve(reply.result as never);
+    else reject(reply.failure === 'aborted' ? signal!.reason : rebuildError(reply.failure));
+  });
+
+  const abort = (): void => worker.postMessage('abort');
+  signal?.addEventListener('abort', abort);
+
+  worker.on('error', (error) => {
+    crash = error;
+  });
+  worker.on('exit', () => {
+    hasEnded = true;
+    signal?.removeEventListener('abort', abort);
+    for (const { reject } of pending.values()) reject(closedError(crash));
+  });
+
+  return { ask, listeners, end: async () => void (await worker.terminate()) };
+}
+
+function openNode(
+  { ask, listeners }: Owner,
+  dir: string,
+  { node: name, url, member }: NamedNode,
+): TestnetNode {
+  return {
+    name,
+    url,
+    member,
+    get token() {
+      return readToken(nodeFolder(dir, name)) ?? undefined;
+    },
+    call: (method, ...[params]) => ask('call', name, method, params),
+    async subscribe(topic, onEvent, options) {
+      if (typeof onEvent !== 'function') {
+        throw usageError('subscribe() needs a listener', "for example: subscribe('newBlock', console.log)");
+      }
+
+      const number = listeners.push(onEvent) - 1;
+      await ask('subscribe', number, name, topic, options);
+
+      // The end of the network is an ordinary end of its subscriptions.
+      const ignoreClosed = (error: WattmeshError): void => {
+        if (error.code !== 'TESTNET_CLOSED') throw error;
+      };
+      return {
+        unsubscribe: () => ask<void>('unsubscribe', number).catch(ignoreClosed),
+        closed: ask<void>('awaitEnd', number).catch(ignoreClosed),
+      };
+    },
+  };
+}
+
+/** A signal cannot be sent to a thread. Any other value is, so that the owner refuses it. */
+function detachSignal(options: TestnetOptions): { sent: unknown; signal?: AbortSignal } {
+  const signal: unknown = options?.signal;
+  return signal instanceof AbortSignal
+    ? { sent: { ...options, signal: undefined }, signal }
+    : { sent: options };
+}
+
+export async function startRemote(options: TestnetOptions): Promise<Testnet> {
+  const { sent, signal } = detachSignal(options);
+  signal?.throwIfAborted();
+
+  const owner = startOwner(signal);
+  const { dir, nodes } = await owner.ask<Launched>('launch', sent).catch(async (error: unknown) => {
+    await owner.end();
+    throw error;
+  });
+
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => {
+    closing ??= owner.ask<void>('close').finally(owner.end);
+    return closing;
+  };
+
+  const methods = Object.entries(ARGUMENTS).map(([name, count]) => [
+    name,
+    (...args: unknown[]) => owner.ask(name as NetMethod, ...args.slice(0, count)),
+  ]);
+
+  return {
+    ...(Object.fromEntries(methods) as Pick<Testnet, keyof typeof ARGUMENTS>),
+    dir,
+    nodes: nodes.map(({ node, url }) => ({ name: node, url })),
+    node: (name) => openNode(owner, dir, findNode(nodes, name)),
+    close,
+    [DISPOSE]: close,
+  };
+}
