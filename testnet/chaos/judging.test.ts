@@ -61,7 +61,7 @@ describe('transaction checks', () => {
     judgeObservation(
       {
         ...CALM,
-        couldFork: scenario.partitions,
+        forkedHeights: scenario.partitions ? [7] : [6, 8],
         hadRestarts: scenario.asked === 'anybody',
         accounts: { ...ACCOUNTS, ...given },
         questions: [{ transaction, outcome }],

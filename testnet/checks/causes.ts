@@ -1,4 +1,7 @@
-/** Finds the observed cause for which a node's transaction of a step may be missing. */
+/**
+ * Finds the observed cause for which a node's transaction of a step may be missing. A cause excuses only within its time,
+ * for the nodes that it can reach, and if it is large enough to explain the loss.
+ */
 import { deliveryStartMs, orderWindow, readingWindow } from '../../node/chain/market/windows.ts';
 import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
@@ -7,20 +10,44 @@ import { METERS } from '../../node/inputs/community/folder.ts';
 import { listOracles, type ManifestNode } from '../../node/inputs/community/manifest.ts';
 import {
   BLOCK_GAP,
+  countCauses,
   type Expired,
   isBarred,
   isInBlockGap,
   type Sent,
 } from '../../node/outputs/reports/chain/lost.ts';
 import type { Evidence } from './evidence.ts';
+import { listActivities } from './records.ts';
 
-/** Null: nothing was observed that explains it. */
-export type Explain = (transaction: Sent) => string | null;
+/** No sound node is refused with these, so they are no excuse. */
+export const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKNOWN_ACCOUNT', 'TX_VERSION'];
+
+/** From the block that opens its window to the miner, a reading crosses slow links at most this often. */
+const CROSSINGS = 8;
+/** Agents and oracles act close to their deadlines, and miners race, so a delay of this size can cost them. */
+const LEAST_DELAY_MS = 100;
+/** In finality depths: the time in which a light node replaces a full peer that has closed its connection. */
+const REDIAL_DEPTHS = 2;
+
+export interface Span {
+  fromMs: number;
+  untilMs: number;
+}
+
+export interface Excuse {
+  text: string;
+  /** An injected fault or the chain itself left nothing to observe. Otherwise the transaction was only hindered. */
+  isTotal: boolean;
+}
+
+/** `sender` names the node that sent it, where the parties do not. */
+type Loss = Sent & { sender?: string };
+type NodeDisturbance = Disturbance & { node: ManifestNode };
 
 /** The evidence, with what every check of the market derives from it. */
 export interface MarketEvidence extends Evidence {
   genesis: Genesis;
-  explain: Explain;
+  disturbances: NodeDisturbance[];
 }
 
 export function describeDisturbance(name: string, { cause }: Disturbance): string {
@@ -44,7 +71,7 @@ export function findOwner(account: string, nodes: readonly ManifestNode[]): Mani
   );
 }
 
-const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
+export const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
 
 function findExpired(missing: readonly Expired[], { kind, step, parties = [] }: Sent): Expired | undefined {
   return missing.find(
@@ -53,74 +80,145 @@ function findExpired(missing: readonly Expired[], { kind, step, parties = [] }: 
   );
 }
 
-/** A sanction, a disturbance or a gap between blocks; null if none of them explains why it is not in the chain. */
-export function findHarmlessCause(
-  { genesis, data, missing, explain }: MarketEvidence,
-  sent: Sent,
-): string | null {
-  if (isBarred(sent, data.sanctions ?? [])) return 'a sanction barred it';
-
-  const isInGap = isInBlockGap(genesis, data.blocks, findExpired(missing, sent) ?? sent);
-  return explain(sent) ?? (isInGap ? BLOCK_GAP : null);
-}
-
-export function createExplain(
-  { manifest, nodes, stopped, lines, data, missing }: Evidence,
-  genesis: Genesis,
-): Explain {
-  const recorded = nodes.flatMap(({ node, activity }) =>
-    (activity?.disturbances ?? []).map((disturbance) => ({ node, ...disturbance })),
+/** A stopped node whose journal is unknown counts as down since its last block. */
+export function listDisturbances(evidence: Evidence): NodeDisturbance[] {
+  const { manifest, stopped, absent, data } = evidence;
+  const recorded = listActivities(evidence).flatMap(({ node, activity }) =>
+    activity.disturbances.map((disturbance) => ({ node, ...disturbance })),
   );
 
-  // A stopped node cannot be asked since when; its last block shows that it still ran.
-  const absences = manifest.nodes
-    .filter(({ name }) => stopped.includes(name))
+  const unknown = manifest.nodes
+    .filter(({ name }) => stopped.includes(name) && !absent.some(({ node }) => node.name === name))
     .map((node) => {
       const last = data.blocks.findLast(({ author }) => findOwner(author, [node]) !== undefined);
       return { node, cause: 'down' as const, fromMs: last?.timestampMs ?? 0, untilMs: null };
     });
-  const disturbances = [...recorded, ...absences];
-  const lastMeteredStep = lines.at(-1)?.step ?? -1;
+  return [...recorded, ...unknown];
+}
 
-  return ({ kind, step, parties = [] }) => {
-    const isReading = kind === 'reading';
-    // An oracle's observation carries the oracle's number where others carry a member's.
-    const owners =
-      kind === 'observation'
-        ? manifest.nodes.filter(({ oracle }) => oracle !== null)
-        : parties.flatMap((account) => findOwner(account, manifest.nodes) ?? []);
+export function listDuring(disturbances: readonly NodeDisturbance[], span: Span): NodeDisturbance[] {
+  return disturbances.filter(
+    ({ fromMs, untilMs }) => fromMs < span.untilMs && (untilMs ?? Infinity) >= span.fromMs,
+  );
+}
 
-    // The meters record a step before they publish its last reading.
-    if (isReading && stopped.includes(METERS) && step >= lastMeteredStep) return 'the meters were stopped';
+/** Whether it can part full nodes for long enough to fork the chain. */
+export function canFork({ node, cause, sizeMs = Infinity }: NodeDisturbance): boolean {
+  return !isLight(node) && cause !== 'meter' && sizeMs >= LEAST_DELAY_MS;
+}
 
-    // Earlier faults of a stopped node are in its journal, which cannot be read.
-    const absent = owners.find(({ name }) => stopped.includes(name));
-    if (absent !== undefined) return `${absent.name} was stopped`;
-    if (disturbances.length === 0) return null;
+/** From the first time at which it could be sent. The market clock lags, so a window is open until a block closes it. */
+function findSpan({ genesis, data }: MarketEvidence, { kind, step }: Sent): Span {
+  const window = (kind === 'reading' ? readingWindow : orderWindow)(genesis, step);
+  const closing = data.blocks.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
+  const fromMs = kind === 'reading' ? deliveryStartMs(genesis, step) : window.fromMs;
+  return { fromMs, untilMs: closing?.timestampMs ?? Infinity };
+}
 
-    // The market clock lags, so a window is open until a block closes it.
-    const window = (isReading ? readingWindow : orderWindow)(genesis, step);
-    const fromMs = isReading ? deliveryStartMs(genesis, step) : window.fromMs;
-    const closing = data.blocks.find(({ marketClockMs }) => marketClockMs >= window.untilMs);
-    const during = disturbances.filter(
-      (each) =>
-        (isReading || each.cause !== 'meter') &&
-        each.fromMs <= (closing?.timestampMs ?? Number.POSITIVE_INFINITY) &&
-        (each.untilMs ?? Number.POSITIVE_INFINITY) >= fromMs,
-    );
+interface Case {
+  loss: Loss;
+  span: Span;
+  owners: ManifestNode[];
+  /** Links were cut, so that any full node may have been the only way to the miners. */
+  hasDetours: boolean;
+}
 
-    // A miner that is catching up may mine a window without a transaction, but it keeps nobody from sending one.
-    const wasSent = findExpired(missing, { kind, step, parties }) !== undefined;
-    const catchingUp = during.find(
-      ({ node, cause }) => cause !== 'meter' && node.roles.includes('miner') && !stopped.includes(node.name),
-    );
+function isLargeEnough({ genesis, data }: MarketEvidence, { loss }: Case, { sizeMs }: Disturbance): boolean {
+  if (sizeMs === undefined) return true;
+  if (loss.kind !== 'reading') return sizeMs >= LEAST_DELAY_MS;
+  return sizeMs > 0 && isInBlockGap(genesis, data.blocks, loss, CROSSINGS * sizeMs);
+}
 
-    // A full node's links or clock can fork the chain for everybody, and a light node depends on the full node it follows.
-    const cause =
-      during.find(({ node }) => owners.some(({ name }) => name === node.name)) ??
-      during.find((each) => !isLight(each.node) && (each.cause === 'links' || each.cause === 'clock')) ??
-      during.find((each) => each.cause !== 'meter' && !isLight(each.node) && owners.some(isLight)) ??
-      (wasSent ? catchingUp : undefined);
-    return cause === undefined ? null : describeDisturbance(cause.node.name, cause);
-  };
+/** Whether the fault of a node that did not send the transaction can have kept it from the chain. */
+function reachesOthers(
+  evidence: MarketEvidence,
+  given: Case,
+  { node, cause, fromMs, untilMs }: NodeDisturbance,
+): boolean {
+  const { loss, span, owners, hasDetours } = given;
+  if (isLight(node) || cause === 'meter') return false;
+
+  // A miner's links or clock can fork the chain for everybody.
+  const isMiner = node.roles.includes('miner');
+  if (hasDetours || (isMiner && (cause === 'links' || cause === 'clock'))) return true;
+
+  // A light node depends on the full node that it follows, until it finds another.
+  if (evidence.stopped.includes(node.name) && untilMs === null && cause === 'down') {
+    const { finalityDepth, spacingMs } = evidence.genesis.params;
+    return owners.some(isLight) && span.fromMs <= fromMs + REDIAL_DEPTHS * finalityDepth * spacingMs;
+  }
+  if (owners.some(isLight)) return true;
+
+  // A miner that is catching up may mine a window without a transaction, but it keeps nobody from sending one.
+  const wasSent = loss.sender !== undefined || findExpired(evidence.missing, loss) !== undefined;
+  return wasSent && isMiner && !evidence.stopped.includes(node.name);
+}
+
+function weigh(evidence: MarketEvidence, given: Case, disturbance: NodeDisturbance): Excuse | null {
+  const { node, cause, sizeMs, untilMs } = disturbance;
+  const { stopped, interrupted = [] } = evidence;
+  const isOwn = given.owners.some(({ name }) => name === node.name);
+
+  if (cause === 'meter' && given.loss.kind !== 'reading') return null;
+  if (!isOwn && !reachesOthers(evidence, given, disturbance)) return null;
+  if (!isLargeEnough(evidence, given, disturbance)) return null;
+
+  // A node cannot tell a pause, or meters that were killed, from a machine that lags.
+  const process = { stalled: node.name, meter: METERS }[cause as string];
+  const isInjected = process === undefined || [...stopped, ...interrupted].includes(process);
+  const cutsOff =
+    isOwn || given.hasDetours || (node.roles.includes('miner') && (cause === 'links' || cause === 'clock'));
+
+  const isAbsent =
+    stopped.includes(node.name) && untilMs === null && (cause === 'down' || cause === 'stalled');
+  const text = isAbsent ? `${node.name} was stopped` : describeDisturbance(node.name, disturbance);
+  return { text, isTotal: isInjected && cutsOff && sizeMs === undefined };
+}
+
+/** The weightiest disturbance that explains the loss; null if none was observed. */
+export function findDisturbance(evidence: MarketEvidence, loss: Loss): Excuse | null {
+  const { manifest, stopped, lines, disturbances } = evidence;
+  const { kind, step, parties = [], sender } = loss;
+
+  // The meters record a step before they publish its last reading.
+  if (kind === 'reading' && stopped.includes(METERS) && step >= (lines.at(-1)?.step ?? -1))
+    return { text: 'the meters were stopped', isTotal: true };
+  if (disturbances.length === 0) return null;
+
+  // An oracle's observation carries the oracle's number where others carry a member's.
+  const senders =
+    kind === 'observation' && sender === undefined
+      ? manifest.nodes.filter(({ oracle }) => oracle !== null)
+      : parties.flatMap((account) => findOwner(account, manifest.nodes) ?? []);
+  const owners = [...senders, ...manifest.nodes.filter(({ name }) => name === sender)];
+
+  const span = findSpan(evidence, loss);
+  const during = listDuring(disturbances, span);
+  const given = { loss, span, owners, hasDetours: during.some(({ isBypassed }) => isBypassed) };
+
+  const isOwn = ({ node }: NodeDisturbance): number => Number(owners.some(({ name }) => name === node.name));
+  const excuses = during
+    .sort((a, b) => isOwn(b) - isOwn(a))
+    .flatMap((each) => weigh(evidence, given, each) ?? []);
+  return excuses.find(({ isTotal }) => isTotal) ?? excuses[0] ?? null;
+}
+
+/** A sanction, a disturbance or a gap between blocks; null if none of them explains why it is not in the chain. */
+export function findExcuse(evidence: MarketEvidence, loss: Loss): Excuse | null {
+  const { genesis, data, missing } = evidence;
+  if (isBarred(loss, data.sanctions ?? [])) return { text: 'a sanction barred it', isTotal: true };
+
+  const excuse = findDisturbance(evidence, loss);
+  const isInGap = isInBlockGap(genesis, data.blocks, findExpired(missing, loss) ?? loss);
+  return isInGap && !excuse?.isTotal ? { text: BLOCK_GAP, isTotal: true } : excuse;
+}
+
+/** Says so if most of the evidence is excused. What an injected fault made impossible is no evidence. */
+export function describeExcess(observed: number, excuses: readonly Excuse[]): string | false {
+  const hindered = excuses.flatMap(({ text, isTotal }) => (isTotal ? [] : text));
+  const total = observed + hindered.length;
+  return (
+    hindered.length > observed &&
+    `${hindered.length} of ${total} are missing and only excused: ${countCauses(hindered)}`
+  );
 }

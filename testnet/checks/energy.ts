@@ -8,7 +8,7 @@ import { groupByStep } from '../../node/outputs/reports/chain/steps.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import type { MarketEvidence } from './causes.ts';
+import { findDisturbance, type MarketEvidence } from './causes.ts';
 import { combineFlows, listSimulatedHomes, type NodeRecord } from './records.ts';
 
 /**
@@ -17,19 +17,20 @@ import { combineFlows, listSimulatedHomes, type NodeRecord } from './records.ts'
  */
 const ROUNDING_WH = 4;
 
-interface Home extends NodeRecord {
+interface Home extends Pick<NodeRecord, 'node' | 'deliveries'> {
   member: string;
   /** Its settled steps that have a reading, in order. */
   read: Settlement[];
 }
 
-function listHomes({ nodes, data }: MarketEvidence): Home[] {
+/** The meters keep their counters, so those of a stopped home are compared too. */
+function listHomes({ nodes, absent, data }: MarketEvidence): Home[] {
   const byMember = new Map<string, Settlement[]>();
   for (const line of data.settlements) {
     if (!line.substituted) getOrInsert(byMember, line.member, () => []).push(line);
   }
 
-  return nodes.flatMap((record) =>
+  return [...nodes, ...absent.map(({ node }) => ({ node, deliveries: [] }))].flatMap((record) =>
     [...listSimulatedHomes([record])].map((member) => ({
       ...record,
       member,
@@ -39,8 +40,8 @@ function listHomes({ nodes, data }: MarketEvidence): Home[] {
 }
 
 /** A disturbed node may close a step on an earlier reading, which moves energy into the next step. */
-function isCalm({ explain }: MarketEvidence, member: string, step: number): boolean {
-  return step < 0 || explain({ kind: 'reading', step, parties: [member] }) === null;
+function isCalm(evidence: MarketEvidence, member: string, step: number): boolean {
+  return step < 0 || findDisturbance(evidence, { kind: 'reading', step, parties: [member] }) === null;
 }
 
 function describeGaps({ data, problems }: MarketEvidence): Findings {

@@ -3,8 +3,9 @@ import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { type ChainData, collectFrom, type NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { type Expired, findMissing } from '../../node/outputs/reports/chain/lost.ts';
+import { askOutboxes, type Inclusions, type Outboxes, searchBlocks } from './outboxes.ts';
 import { createPatientCalls, ignoreSilence, type Patience } from './patient-call.ts';
-import { askRecords, listExpired, type RunRecords } from './records.ts';
+import { askRecords, listActivities, listExpired, type RunRecords } from './records.ts';
 import { type Verification, verifyNodes } from './verify.ts';
 
 export interface Subject {
@@ -14,6 +15,10 @@ export interface Subject {
   steps: number;
   /** The nodes, and `meters`, that a command has stopped or paused. */
   stopped: readonly string[];
+  /** The processes that the owner itself paused or killed at some time, which tells that from a machine that lagged. */
+  interrupted?: readonly string[];
+  /** Final heights are compared from this chain time on. */
+  sinceMs?: number;
   /** The market is read at least up to this block, on which the nodes have agreed; default: the final one. */
   height?: number | undefined;
 }
@@ -24,6 +29,13 @@ export interface Evidence extends Subject, RunRecords {
   data: ChainData;
   /** Expired transactions that are in no block. */
   missing: Expired[];
+  outboxes: Outboxes;
+  inclusions: Inclusions;
+}
+
+interface Access extends Patience {
+  /** Outboxes are read only with their node's token. */
+  readToken?: ((name: string) => string | null) | undefined;
 }
 
 const NO_DATA: ChainData = {
@@ -41,24 +53,42 @@ const NO_DATA: ChainData = {
 
 async function readChain(
   source: { url: string; call: RpcCall },
-  { manifest, fromStep, steps, nodes, verification, height = 0 }: Omit<Evidence, 'data' | 'missing'>,
-): Promise<Pick<Evidence, 'data' | 'missing'>> {
-  const data = await collectFrom(source, { height: Math.max(height, verification.height), steps });
+  known: Omit<Evidence, 'data' | 'missing' | 'inclusions'>,
+): Promise<Pick<Evidence, 'data' | 'missing' | 'inclusions'>> {
+  const { manifest, fromStep, steps, nodes, verification, outboxes, height = 0 } = known;
+  const writes = listActivities(known).flatMap(({ activity }) => activity.history?.writes ?? []);
+  const search = searchBlocks(source.call, [
+    ...writes.map((write) => ({ ...write, ...write.held })),
+    ...outboxes.read.flatMap(({ entries }) => entries),
+  ]);
+
+  const data = await collectFrom(
+    { ...source, call: search.call },
+    { height: Math.max(height, verification.height), steps },
+  );
   const expired = listExpired(nodes).filter(({ step }) => step >= fromStep);
   const hasPolicyFile = manifest.policyFile !== undefined;
-  return { data, missing: await findMissing(source.call, expired, { ...data, hasPolicyFile }) };
+  return {
+    data,
+    missing: await findMissing(source.call, expired, { ...data, hasPolicyFile }),
+    inclusions: search.list(),
+  };
 }
 
 export async function gatherEvidence(
   subject: Subject,
   addresses: readonly NodeAddress[],
-  patience: Patience,
+  patience: Access,
 ): Promise<Evidence> {
   const running = addresses.filter(({ name }) => !subject.stopped.includes(name));
 
   // Read first: the verification slows a running chain, which would show in its stale blocks and delays.
   const records = await askRecords(subject, running, createPatientCalls(patience));
-  const known = { ...subject, ...records, verification: await verifyNodes(running, patience) };
+  const outboxes = await askOutboxes(running, subject.fromStep, {
+    ...patience,
+    callAt: createPatientCalls(patience),
+  });
+  const known = { ...subject, ...records, outboxes, verification: await verifyNodes(running, patience) };
 
   const callAt = createPatientCalls(patience);
   for (const [i, { verified, isLight }] of known.verification.nodes.entries()) {
@@ -69,5 +99,5 @@ export async function gatherEvidence(
     if (chain?.data.complete) return { ...known, ...chain };
   }
 
-  return { ...known, data: NO_DATA, missing: [] };
+  return { ...known, data: NO_DATA, missing: [], inclusions: { mined: [], displaced: [] } };
 }

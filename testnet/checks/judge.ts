@@ -2,12 +2,14 @@
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { lostCheck } from '../../node/outputs/reports/chain/lost.ts';
-import { createExplain, type MarketEvidence } from './causes.ts';
+import { findDisturbance, listDisturbances, type MarketEvidence } from './causes.ts';
 import { checkBalances, checkFeeder, checkTotals } from './energy.ts';
 import type { Evidence } from './evidence.ts';
+import { checkGossip } from './gossip.ts';
+import { checkFinalHeights, checkWrites } from './history.ts';
 import { checkOrders } from './orders.ts';
 import { checkReadings } from './readings.ts';
-import { recordsCheck } from './records.ts';
+import { listActivities, recordsCheck } from './records.ts';
 import { judgeVerification } from './verify.ts';
 
 /** Limits the evidence to the steps that the chain has settled or closed as empty, and adds the causes. */
@@ -18,11 +20,21 @@ export function prepareEvidence(evidence: Evidence): MarketEvidence {
   const steps = Math.min(evidence.steps, closed);
   const missing = evidence.missing.filter(({ step }) => step < steps);
 
-  return { ...evidence, steps, missing, genesis, explain: createExplain(evidence, genesis) };
+  return { ...evidence, steps, missing, genesis, disturbances: listDisturbances(evidence) };
+}
+
+/** A client may send too late, so its transactions are left to `checkWrites`. */
+function checkExpired(evidence: MarketEvidence): Check {
+  const { genesis, data, missing } = evidence;
+  const writes = listActivities(evidence).flatMap(({ activity }) => activity.history?.writes ?? []);
+  const ids = new Set(writes.map(({ id }) => id));
+
+  const expired = missing.filter(({ id }) => !ids.has(id));
+  return lostCheck(genesis, data.blocks, expired, (each) => findDisturbance(evidence, each)?.text ?? null);
 }
 
 export function judgeEvidence(evidence: MarketEvidence): Check[] {
-  const { verification, stopped, genesis, data, missing, explain } = evidence;
+  const { verification, stopped, data } = evidence;
   return [
     ...judgeVerification(verification, stopped),
     recordsCheck(evidence, data),
@@ -31,6 +43,9 @@ export function judgeEvidence(evidence: MarketEvidence): Check[] {
     checkTotals(evidence),
     checkFeeder(evidence),
     checkBalances(evidence),
-    lostCheck(genesis, data.blocks, missing, explain),
+    checkExpired(evidence),
+    checkWrites(evidence),
+    checkFinalHeights(evidence),
+    checkGossip(evidence),
   ];
 }

@@ -6,16 +6,13 @@ import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { findHarmlessCause, type MarketEvidence } from './causes.ts';
-import type { NodeRecord } from './records.ts';
+import { DEFECTS, describeExcess, type Excuse, findExcuse, type MarketEvidence } from './causes.ts';
+import { type Activity, listActivities } from './records.ts';
 
 const NAME = 'what the agents decided to order reached a block';
 
-/** No sound agent causes these, so they are no excuse. */
-const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKNOWN_ACCOUNT', 'TX_VERSION'];
-
 interface Decision extends DecidedTrade {
-  record: NodeRecord;
+  record: Activity;
   member: string;
 }
 
@@ -30,30 +27,26 @@ function indexMined({ orders, trades }: ChainData): Set<string> {
 }
 
 /** The code with which a node refused or dropped it. Whether an expiry was a loss is another check's question. */
-function findRefusal(
-  { nodes, missing }: MarketEvidence,
-  { record, member, kind, step }: Decision,
-): string | null {
+function findRefusal(evidence: MarketEvidence, { record, member, kind, step }: Decision): string | null {
   const kinds = kind === 'order' ? ['order', 'sealedOrder', 'reveal'] : [kind];
   const matches = (other: { kind: string; step: number }): boolean =>
     other.step === step && kinds.includes(other.kind);
 
-  const hasExpired = missing.some((each) => matches(each) && each.parties?.includes(member));
-  const refusals = nodes.flatMap(
-    (each) =>
-      each.activity?.refused.filter(({ parties }) => parties?.includes(member) ?? each === record) ?? [],
+  const hasExpired = evidence.missing.some((each) => matches(each) && each.parties?.includes(member));
+  const refusals = listActivities(evidence).flatMap(({ node, activity }) =>
+    activity.refused.filter(({ parties }) => parties?.includes(member) ?? node.name === record.node.name),
   );
 
   return refusals.find(matches)?.code ?? (hasExpired ? 'TX_EXPIRED' : null);
 }
 
 export function checkOrders(evidence: MarketEvidence): Check {
-  const { manifest, nodes, data, problems, steps } = evidence;
+  const { manifest, data, problems, steps } = evidence;
   if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
 
-  const homes = nodes.filter(({ node, activity }) => node.member !== null && activity !== null);
+  const homes = listActivities(evidence).filter(({ node }) => node.member !== null);
   const decided = homes.flatMap((record) =>
-    record.activity!.decided.flatMap((each) =>
+    record.activity.decided.flatMap((each) =>
       each.step < steps ? { ...each, record, member: accountName(record.node.member!) } : [],
     ),
   );
@@ -64,14 +57,15 @@ export function checkOrders(evidence: MarketEvidence): Check {
   );
   const reached = decided.length - absent.length;
 
-  const causes: string[] = [];
+  const causes: Excuse[] = [];
   const failures: { node: string; text: string }[] = [];
   for (const decision of absent) {
     const parties = [decision.member, decision.partner ?? []].flat();
     const refusal = findRefusal(evidence, decision);
     // A market in which everything is refused is broken, whatever the reason.
     const isExcuse = refusal !== null && !DEFECTS.includes(refusal) && reached > 0;
-    const cause = findHarmlessCause(evidence, { ...decision, parties }) ?? (isExcuse ? refusal : null);
+    const cause =
+      findExcuse(evidence, { ...decision, parties }) ?? (isExcuse ? { text: refusal, isTotal: true } : null);
 
     const text = `${decision.kind} of step ${decision.step} (${refusal ?? 'no reason was recorded'})`;
     if (cause === null) failures.push({ node: decision.record.node.name, text });
@@ -79,13 +73,14 @@ export function checkOrders(evidence: MarketEvidence): Check {
   }
 
   for (const { node, activity } of homes) {
-    const failed = activity!.refused.find(({ code }) => code === 'AGENT_FAILED');
+    const failed = activity.refused.find(({ code }) => code === 'AGENT_FAILED');
     if (failed !== undefined)
       failures.unshift({ node: node.name, text: `agent failed in step ${failed.step}` });
   }
 
   const counts = `${reached} of ${decided.length} orders and contracts`;
-  const summary = causes.length === 0 ? counts : `${counts}; the others: ${countCauses(causes)}`;
+  const summary =
+    causes.length === 0 ? counts : `${counts}; the others: ${countCauses(causes.map(({ text }) => text))}`;
   const idle = manifest.agents === false ? 'the homes have no agents' : 'no agent recorded an order';
 
   return concludeCheck(NAME, {
@@ -97,7 +92,7 @@ export function checkOrders(evidence: MarketEvidence): Check {
         failures.map(({ node, text }) => `${node}'s ${text}`),
         3,
       )}`,
-    unread: problems[0],
+    unread: problems[0] ?? describeExcess(reached, causes),
     skip: decided.length === 0 ? idle : summary,
     nodes: failures.map(({ node }) => node),
   });

@@ -11,6 +11,8 @@ export interface Patience {
   restartLimitMs?: number | undefined;
 }
 
+export type CallAt = (url: string, token?: string) => RpcCall;
+
 /** Nodes that are asked at once. */
 const PARALLEL_NODES = 16;
 const RETRY_MS = 1000;
@@ -43,7 +45,7 @@ export function ignoreSilence(error: unknown): null {
 export function createPatientCalls(
   { signal, restartLimitMs = 2 * RETRY_MS }: Patience,
   timeoutMs = ANSWER_LIMIT_MS,
-): (url: string) => RpcCall {
+): CallAt {
   let untilMs: number | undefined;
 
   const retry = async <T>(call: () => Promise<T>): Promise<T> => {
@@ -59,9 +61,9 @@ export function createPatientCalls(
       }
     }
   };
-  return (url) =>
+  return (url, token) =>
     (method, ...rest) =>
-      retry(() => callOf({ url, timeoutMs })(method, ...rest));
+      retry(() => callOf({ url, timeoutMs, token: token ?? null })(method, ...rest));
 }
 
 /** Asks several nodes at once. Neighbours share a process and thus one core, so they are taken from far apart. */

@@ -5,15 +5,15 @@ import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { findHarmlessCause, findOwner, type MarketEvidence } from './causes.ts';
-import { listSimulatedHomes } from './records.ts';
+import { describeExcess, type Excuse, findExcuse, findOwner, type MarketEvidence } from './causes.ts';
+import { listActivities, listSimulatedHomes } from './records.ts';
 
 const NAME = 'every undisturbed home reported every step';
 
 type Line = Pick<Settlement, 'member' | 'step' | 'substituted'>;
 
-function findCause(evidence: MarketEvidence, member: string, step: number): string | null {
-  return findHarmlessCause(evidence, { kind: 'reading', step, parties: [member] });
+function findCause(evidence: MarketEvidence, member: string, step: number): Excuse | null {
+  return findExcuse(evidence, { kind: 'reading', step, parties: [member] });
 }
 
 /** A step without any order or reading is closed without settlements, and lacks the reading of every home. */
@@ -28,23 +28,51 @@ function listEmptyLines({ data, fromStep, steps }: MarketEvidence, homes: Readon
   return lines;
 }
 
+/**
+ * A fault that only hinders cannot excuse a home for good. This finds one with most of its readings excused in that way,
+ * and none since.
+ */
+function findUnprovenHome(
+  { manifest }: MarketEvidence,
+  lines: readonly Line[],
+  estimated: readonly (Line & { cause: Excuse | null })[],
+): string | false {
+  for (const member of new Set(estimated.map((line) => line.member))) {
+    const read = lines.filter((line) => line.member === member && !line.substituted);
+    const hindered = estimated.filter((line) => line.member === member && line.cause?.isTotal === false);
+    const hasRecovered = read.some(({ step }) => hindered.every((line) => line.step < step));
+
+    const excess =
+      hindered.length > 1 &&
+      !hasRecovered &&
+      describeExcess(
+        read.length,
+        hindered.map(({ cause }) => cause!),
+      );
+    if (excess) return `of the readings of ${findOwner(member, manifest.nodes)!.name}, ${excess}`;
+  }
+
+  return false;
+}
+
 export function checkReadings(evidence: MarketEvidence): Check {
-  const { manifest, nodes, data, fromStep, problems } = evidence;
+  const { manifest, data, fromStep, problems } = evidence;
   if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
 
   // Without a node's activity, a fault cannot be told from a disturbance.
-  const homes = listSimulatedHomes(nodes.filter(({ activity }) => activity !== null));
+  const homes = listSimulatedHomes(listActivities(evidence));
   const lines = [...data.settlements, ...listEmptyLines(evidence, homes)].filter(
     ({ member, step }) => homes.has(member) && step >= fromStep,
   );
   const estimated = lines
     .filter(({ substituted }) => substituted)
-    .map(({ member, step }) => ({ member, step, cause: findCause(evidence, member, step) }));
+    .map((line) => ({ ...line, cause: findCause(evidence, line.member, line.step) }));
 
   const silent = estimated.flatMap(({ member, step, cause }) =>
     cause === null ? { node: findOwner(member, manifest.nodes)!.name, step } : [],
   );
-  const causes = countCauses(estimated.flatMap(({ cause }) => cause ?? []));
+  const excuses = estimated.flatMap(({ cause }) => cause ?? []);
+  const causes = countCauses(excuses.map(({ text }) => text));
   const reported = lines.length - estimated.length;
   const summary = `${reported} readings of ${homes.size} homes${causes && `; estimated: ${causes}`}`;
 
@@ -54,7 +82,8 @@ export function checkReadings(evidence: MarketEvidence): Check {
     failure:
       silent.length > 0 &&
       `no reading, and no observed cause: ${listNames(silent.map(({ node, step }) => `${node} in step ${step}`))}`,
-    unread: problems[0],
+    unread:
+      problems[0] ?? (findUnprovenHome(evidence, lines, estimated) || describeExcess(reported, excuses)),
     skip: lines.length === 0 ? 'no simulated home has a record of a settled step' : summary,
     nodes: silent.map(({ node }) => node),
   });
@@ -66,7 +95,7 @@ export function describeReadings(evidence: MarketEvidence): string {
   const total = `Readings: ${settlements.length} in ${new Set(settlements.map(({ step }) => step)).size} steps`;
 
   const causes = settlements.flatMap(({ member, step, substituted }) =>
-    substituted ? (findCause(evidence, member, step) ?? 'cause unknown') : [],
+    substituted ? (findCause(evidence, member, step)?.text ?? 'cause unknown') : [],
   );
   return causes.length === 0
     ? `${total}, none estimated`

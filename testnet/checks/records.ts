@@ -34,9 +34,16 @@ export interface NodeRecord extends Omit<Result<'lab_getRecord'>, 'model' | 'hou
   activity: Result<'lab_getActivity'> | null;
 }
 
+export interface Activity {
+  node: ManifestNode;
+  activity: NonNullable<NodeRecord['activity']>;
+}
+
 export interface RunRecords {
   manifest: Manifest;
   nodes: NodeRecord[];
+  /** Of the stopped nodes whose journal could be read. */
+  absent: Activity[];
   /** The simulated meters' counters. */
   lines: HomesLine[];
   /** What could not be read, and why. */
@@ -112,7 +119,7 @@ export function combineFlows({ manifest, nodes, lines }: RunRecords): FlowsOf {
   };
 }
 
-function askActivity(call: RpcCall, range: StepRange): Promise<NodeRecord['activity']> {
+function askActivity(call: RpcCall, range: StepRange & { node?: string }): Promise<NodeRecord['activity']> {
   return call('lab_getActivity', range).then(
     (activity) => (activity.isFull ? null : activity),
     (error: unknown) => {
@@ -120,6 +127,21 @@ function askActivity(call: RpcCall, range: StepRange): Promise<NodeRecord['activ
       throw error;
     },
   );
+}
+
+/** A stop must not erase what a node did before it. A removed node has no journal, and earlier releases serve none. */
+async function askAbsent(call: RpcCall, node: ManifestNode, range: StepRange): Promise<Activity[]> {
+  const activity = await askActivity(call, { ...range, node: node.name }).catch((error: unknown) => {
+    if (error instanceof WattmeshError && ['NODE_UNKNOWN', 'RPC_INVALID_PARAMS'].includes(error.code))
+      return null;
+    throw error;
+  });
+  return activity === null ? [] : [{ node, activity }];
+}
+
+/** Of running and stopped nodes alike. */
+export function listActivities({ nodes, absent }: Pick<RunRecords, 'nodes' | 'absent'>): Activity[] {
+  return [...nodes.flatMap(({ node, activity }) => (activity === null ? [] : { node, activity })), ...absent];
 }
 
 /** Of the nodes that answer. */
@@ -133,7 +155,7 @@ export async function askDisturbances(
   return (await raceSignal(asked, signal)).flatMap((activity) => activity?.disturbances ?? []);
 }
 
-/** Asks these nodes for their records, and the first full one that answers for the meters' counters. */
+/** Asks these nodes for their records, and the first full one that answers for the meters' counters and the others' journals. */
 export async function askRecords(
   { manifest, fromStep, steps }: StepRange & { manifest: Manifest },
   addresses: readonly NodeAddress[],
@@ -161,9 +183,15 @@ export async function askRecords(
   await addHistory(nodes, reach).catch(noteFailure("the warm-up's history"));
 
   const full = nodes.find(({ node }) => !node.roles.includes('light'));
-  const lines =
-    full && (await askHomeLines(reach(full.node.name), nodes.length, steps).catch(noteFailure('meters')));
-  return { manifest, nodes, lines: lines ?? [], problems };
+  if (full === undefined) return { manifest, nodes, absent: [], lines: [], problems };
+
+  const call = reach(full.node.name);
+  const lines = await askHomeLines(call, nodes.length, steps).catch(noteFailure('meters'));
+  const absent = await mapNodes(
+    manifest.nodes.filter(({ name }) => !urls.has(name)),
+    (node) => askAbsent(call, node, { fromStep, steps }).catch(noteFailure(node.name)),
+  );
+  return { manifest, nodes, absent: absent.flat(), lines, problems };
 }
 
 /** The members whose homes the testnet simulates. */

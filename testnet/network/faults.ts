@@ -3,6 +3,7 @@
 import { rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import {
+  BYPASSED,
   type Faults,
   faultsPath,
   RULE_NAMES,
@@ -21,7 +22,7 @@ import { requireNode } from '../launcher/locate.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
 import { type ProcessRecord, signalProcess } from '../launcher/processes.ts';
 import { livingSupervisor, readNodeProcess, runningNodes, type Testnet } from '../launcher/state.ts';
-import { listSides, readPeerId } from './sides.ts';
+import { listConnected, listSides, readPeerId } from './sides.ts';
 
 export const MAX_DELAY_MS = 60_000;
 export const MAX_SKEW_MS = 86_400_000;
@@ -32,11 +33,19 @@ function writeFaults(dir: string, faults: Faults): void {
   else writeFileAtomic(faultsPath(dir), `${JSON.stringify(faults, null, 2)}\n`);
 }
 
-/** Sends a running node its active faults. */
-export async function imposeFaults(testnet: Testnet, name: string): Promise<void> {
+/** Sends a running node its active faults. A cut that does not part it from a miner says so, because it excuses no loss. */
+export async function imposeFaults(
+  testnet: Testnet,
+  name: string,
+  connected = listConnected(testnet),
+): Promise<void> {
   const { links, skewsMs } = readFaults(testnet.dir);
+  const rules = (links[name] ?? []).map((rule) =>
+    rule.drop && connected.includes(name) ? { ...rule, name: `${rule.name}${BYPASSED}` } : rule,
+  );
+
   const call = adminCall(testnet, name);
-  await call('dev_setLinks', { rules: links[name] ?? [] });
+  await call('dev_setLinks', { rules });
   await call('dev_setClockSkew', { skewMs: skewsMs[name] ?? 0 });
 }
 
@@ -44,8 +53,9 @@ export async function imposeFaults(testnet: Testnet, name: string): Promise<void
 async function imposeEverywhere(testnet: Testnet): Promise<string[]> {
   const names = [...runningNodes(testnet.dir, testnet.manifest).keys()];
   const paused = listStopped(testnet.dir, testnet.manifest.nodes);
+  const connected = listConnected(testnet);
   const outcomes = await Promise.allSettled(
-    names.map((name) => paused.includes(name) || imposeFaults(testnet, name)),
+    names.map((name) => paused.includes(name) || imposeFaults(testnet, name, connected)),
   );
 
   return names.filter((name, i) => {

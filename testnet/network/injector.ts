@@ -2,7 +2,12 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Faults, faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
-import { clearStopMark, listStopped, markStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import {
+  clearStopMark,
+  listStopped,
+  markCorrupted,
+  markStopped,
+} from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { adminCall, killNode, notRunning, sharersOf, startDownNode } from '../launcher/control.ts';
@@ -183,6 +188,7 @@ function createProcessFaults(
     async corrupt(node, options) {
       if (hasProcess(testnet, node)) await stopNode(state, node);
       const flips = corruptFiles(testnet, node, options);
+      markCorrupted(processFolder(testnet.dir, node));
 
       const places = flips.map(({ file, offset }) => `${file}@${offset}`).join(' ');
       report({ fault: 'corrupt', text: `corrupt ${node}: ${places}`, node });

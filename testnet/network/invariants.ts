@@ -27,8 +27,8 @@ export interface Observation {
   /** Null: no node's chain could be read whole. */
   accounts: Accounts | null;
   questions: Question[];
-  /** A fault could fork the chain to any depth. */
-  couldFork: boolean;
+  /** The heights of reverted blocks at whose time a fault could fork the chain to any depth. */
+  forkedHeights: number[];
   /** An owner's node may have missed what became of its transaction. */
   hadRestarts: boolean;
 }
@@ -89,13 +89,16 @@ export function listViolations(checks: readonly Check[]): Violation[] {
 type Invariant = [name: string, violations: readonly Violation[], findings: Findings];
 
 function listTransactionInvariants(observation: Observation, nodes: readonly ManifestNode[]): Invariant[] {
-  const { accounts, questions, couldFork, finalBeforeFault } = observation;
+  const { accounts, questions, forkedHeights, finalBeforeFault } = observation;
   const { final = 0, confirmed = 0, transactions = 0 } = accounts ?? {};
   const unread = accounts === null && UNREAD;
   const count = (outcome: Outcome): number => questions.filter((each) => each.outcome === outcome).length;
 
   const [finalName, confirmedName] = ['no final transaction is lost', 'no confirmed transaction is lost'];
   const reverted = accounts?.confirmedLost.length ?? 0;
+  const unexplained = accounts?.confirmedLost.filter(
+    ({ heights }) => !heights.some((height) => forkedHeights.includes(height)),
+  );
   const before =
     finalBeforeFault === null ? '' : `, ${finalBeforeFault} of them final before the first fault`;
 
@@ -113,7 +116,7 @@ function listTransactionInvariants(observation: Observation, nodes: readonly Man
     ],
     [
       confirmedName,
-      couldFork ? [] : listLost(confirmedName, accounts?.confirmedLost),
+      listLost(confirmedName, unexplained),
       {
         observed: reverted > 0 ? 0 : confirmed,
         evidence: `${confirmed} are in the chain`,

@@ -194,7 +194,10 @@ function onView(state: State, node: string, { tip, finalHeight, blocks }: ChainV
   }
 
   memory.tip = tip;
-  // A restarted node may report a lower final height; keep the highest reported.
+  if (finalHeight < memory.finalHeight && !state.damaged.has(node)) {
+    const detail = `${node} fell from final block ${memory.finalHeight} to ${finalHeight}`;
+    broken(state, 'a node let go of a final block', [node], memory.finalHeight, detail);
+  }
   memory.finalHeight = Math.max(memory.finalHeight, finalHeight);
 }
 

@@ -1,6 +1,8 @@
 /** What the modules of a testnet's owner share. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { readToken } from '../../node/inputs/config/running-file.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
@@ -20,6 +22,10 @@ export function listAddresses({ manifest }: Testnet): NodeAddress[] {
     url: `http://127.0.0.1:${rpcPort}`,
     isLight: roles.includes('light'),
   }));
+}
+
+export function readNodeToken({ dir }: Testnet, name: string): string | null {
+  return readToken(nodeFolder(dir, name));
 }
 
 /** The nodes whose process runs and is not paused. */

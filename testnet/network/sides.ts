@@ -1,5 +1,6 @@
 /** Which nodes of a testnet can follow one chain under its stored faults. */
 import { readFileSync } from 'node:fs';
+import { TOLERATED_SKEW_MS } from '../../node/daemon/testnet-support/disturbances.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
@@ -12,9 +13,6 @@ import { ANY_PEER, isCutting } from '../../node/platform/p2p/link-rules.ts';
 import { fromHex } from '../../node/platform/util/bytes.ts';
 import { requireNode } from '../launcher/locate.ts';
 import type { Testnet } from '../launcher/state.ts';
-
-/** Nodes defer blocks that are further ahead of their clock. */
-const TOLERATED_SKEW_MS = 10_000;
 
 interface Vertex {
   name: string;
@@ -84,4 +82,11 @@ export function listSides(testnet: Testnet): string[][] {
   }
 
   return [...sides, ...findComponents(stranded)].map((side) => side.map(({ name }) => name));
+}
+
+/** The nodes whose links, cut or not, still lead to every miner that runs. */
+export function listConnected(testnet: Testnet): string[] {
+  const miners = testnet.manifest.nodes.filter(({ roles }) => roles.includes('miner'));
+  const mining = listSides(testnet).filter((side) => miners.some(({ name }) => side.includes(name)));
+  return mining.length === 1 ? mining[0]! : [];
 }

@@ -3,11 +3,12 @@
 import { openSteps, stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
-import { processFolder } from '../../node/inputs/community/folder.ts';
+import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { canFork, listDuring, type MarketEvidence } from '../checks/causes.ts';
 import { gatherEvidence } from '../checks/evidence.ts';
 import { checkFinality } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
@@ -23,7 +24,7 @@ import { judgeObservation, listViolations, type Observation, type Question } fro
 import { createLedger, type Ledger, type Violation } from './ledger.ts';
 import { type Observer, startObserver, waitUntil } from './observer.ts';
 import { outcomeOf } from './outcomes.ts';
-import { listAddresses, listRunning, type NetworkParts } from './parts.ts';
+import { listAddresses, listRunning, type NetworkParts, readNodeToken } from './parts.ts';
 import { awaitFinality } from './recovery.ts';
 import { listSides } from './sides.ts';
 
@@ -70,6 +71,10 @@ interface State extends NetworkParts, Pick<Observation, 'exits' | 'splits' | 'fi
   observer: Observer;
   beganMs: number;
   faults: Set<string | null>;
+  /** See `Subject`. */
+  interrupted: Set<string>;
+  /** What earlier verdicts held against single nodes. */
+  failures: Map<string, Check>;
 }
 
 export function readLastLines({ dir }: Testnet, name: string): string[] {
@@ -159,7 +164,9 @@ async function tradeAgain(state: State): Promise<number | undefined> {
   }
 }
 
-async function observeRecovery(state: State): Promise<Observation & { height: number | undefined }> {
+type Recovery = Omit<Observation, 'forkedHeights'> & { height: number | undefined; couldFork: boolean };
+
+async function observeRecovery(state: State): Promise<Recovery> {
   const { testnet, clock, genesis, ledger, faults } = state;
   const { signal } = state.start;
 
@@ -210,21 +217,55 @@ async function observeRecovery(state: State): Promise<Observation & { height: nu
   };
 }
 
+/** An attacker may fork the chain at any height, and nodes of earlier releases do not record when they were disturbed. */
+function listForkedHeights(
+  { faults }: State,
+  { accounts, couldFork }: Recovery,
+  evidence: MarketEvidence,
+): number[] {
+  const { genesis, nodes, data, disturbances } = evidence;
+  const heights = couldFork ? (accounts?.confirmedLost.flatMap((lost) => lost.heights) ?? []) : [];
+  if (faults.has('attack') || !data.complete || nodes.some(({ activity }) => activity === null))
+    return heights;
+
+  const times = new Map(data.blocks.map(({ height, timestampMs }) => [height, timestampMs]));
+  return heights.filter((height) => {
+    const fromMs = times.get(Math.min(height - 1, data.blocks.length)) ?? 0;
+    const untilMs = times.get(height + genesis.params.confirmationDepth) ?? Infinity;
+    return listDuring(disturbances, { fromMs, untilMs }).some(canFork);
+  });
+}
+
+/** A node that is stopped after a verdict takes some of its evidence with it, but not its failure. */
+function keepFailures({ failures }: State, checks: readonly Check[], stopped: readonly string[]): Check[] {
+  return checks.map((check) => {
+    if (check.status === 'failed') failures.set(check.name, check);
+
+    const earlier = failures.get(check.name);
+    return earlier?.nodes?.some((name) => stopped.includes(name)) ? earlier : check;
+  });
+}
+
 async function judge(state: State): Promise<Verdict> {
   const { testnet, genesis, clock, start } = state;
   const { dir, manifest } = testnet;
-  const { height, ...observation } = await observeRecovery(state);
-  const watched = judgeObservation(observation, manifest.nodes);
+  const recovery = await observeRecovery(state);
 
   const subject = {
     manifest,
-    height,
+    height: recovery.height,
+    sinceMs: state.beganMs,
     fromStep: Math.max(0, stepAt(genesis, state.beganMs) - EARLIER_STEPS),
     steps: Math.max(0, stepAt(genesis, clock.nowMs())),
     stopped: listStopped(dir, manifest.nodes),
+    interrupted: [...state.interrupted],
   };
-  const checks = judgeEvidence(prepareEvidence(await gatherEvidence(subject, listAddresses(testnet), start)));
+  const access = { ...start, readToken: (name: string) => readNodeToken(testnet, name) };
+  const evidence = prepareEvidence(await gatherEvidence(subject, listAddresses(testnet), access));
+  const checks = keepFailures(state, judgeEvidence(evidence), subject.stopped);
 
+  const observation = { ...recovery, forkedHeights: listForkedHeights(state, recovery, evidence) };
+  const watched = judgeObservation(observation, manifest.nodes);
   return {
     observation,
     checks: [...watched.checks, ...checks],
@@ -238,7 +279,14 @@ export function startWatch(parts: NetworkParts): Watch {
   const ledger = createLedger(genesis.params.confirmationDepth);
   const names = testnet.manifest.nodes.map(({ name }) => name);
   const observer = startObserver(names, () => listRunning(testnet), ledger);
-  const seen = { exits: [], splits: [], finalBeforeFault: null, faults: new Set<string | null>() };
+  const seen = {
+    exits: [],
+    splits: [],
+    finalBeforeFault: null,
+    faults: new Set<string | null>(),
+    interrupted: new Set<string>(),
+    failures: new Map(),
+  };
   const state: State = { ...parts, ...seen, genesis, ledger, observer, beganMs: clock.nowMs() };
 
   const countFinal = async (): Promise<number> => {
@@ -256,6 +304,7 @@ export function startWatch(parts: NetworkParts): Watch {
     onFault({ fault, node }) {
       state.faults.add(fault);
       if (fault !== null) state.finalBeforeFault ??= ledger.countFinal().transactions;
+      if (fault === 'pause' || node === METERS) state.interrupted.add(node!);
       if (fault === 'corrupt') ledger.onDamage(node!);
       if (fault === 'exit') state.exits.push(describeExit(testnet, node!));
     },

@@ -5,7 +5,7 @@ import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { type ProofAudit, proofCheck } from '../../node/outputs/reports/chain/kpis-proofs.ts';
 import { meanBlockMsOf } from '../../node/outputs/reports/chain/summary.ts';
 import { settlementCheck } from '../../node/outputs/reports/chain/verdict.ts';
-import { describeDisturbance } from '../checks/causes.ts';
+import { describeDisturbance, isLight, type MarketEvidence } from '../checks/causes.ts';
 import type { Evidence } from '../checks/evidence.ts';
 import { checkFinality, type FinalityEvidence } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
@@ -29,16 +29,38 @@ export function measureMining({ nodes, data }: Evidence): StaleFigures {
   };
 }
 
-/** The stale rate follows from the delay only among miners that hear each other throughout. */
-function findStaleExemption({ manifest, nodes }: Evidence): string | undefined {
-  if (manifest.nodes.filter(({ roles }) => roles.includes('miner')).length === 1)
-    return 'a single miner has no rival';
+/** A miner that is cut off may lower its difficulty, and block times are random. */
+const STALE_PER_SPACING = 2;
 
-  const causes = nodes.flatMap(({ node, activity }) => {
-    const disturbance = activity?.disturbances.find(({ cause }) => cause !== 'meter');
-    return disturbance && !node.roles.includes('light') ? describeDisturbance(node.name, disturbance) : [];
-  });
-  return causes[0];
+/**
+ * The stale rate follows from the delay only among miners that hear each other. A disturbance exempts the run only if it
+ * lasted long enough for the stale blocks that are too many.
+ */
+function checkStaleRate(evidence: MarketEvidence, maxRate: number | null): Check {
+  const { manifest, genesis, nodes, disturbances } = evidence;
+  const figures = measureMining(evidence);
+  if (manifest.nodes.filter(({ roles }) => roles.includes('miner')).length === 1)
+    return staleCheck(figures, maxRate, 'a single miner has no rival');
+
+  const causes = disturbances.filter(({ node, cause }) => cause !== 'meter' && !isLight(node));
+  const endMs = Math.max(0, ...nodes.map(({ tips }) => tips.at(-1)?.atMs ?? 0));
+  const disturbedMs = causes.reduce(
+    (sum, { fromMs, untilMs }) => sum + Math.max(0, (untilMs ?? endMs) - fromMs),
+    0,
+  );
+  const excused = Math.min(
+    figures.stale,
+    Math.ceil((STALE_PER_SPACING * disturbedMs) / genesis.params.spacingMs),
+  );
+
+  const [first] = causes;
+  const isExplained =
+    excused === figures.stale || staleCheck({ ...figures, stale: figures.stale - excused }, null).ok;
+  return staleCheck(
+    figures,
+    maxRate,
+    first && isExplained ? describeDisturbance(first.node.name, first) : undefined,
+  );
 }
 
 export function judgeRun(evidence: RunEvidence): Check[] {
@@ -52,10 +74,6 @@ export function judgeRun(evidence: RunEvidence): Check[] {
     settlementCheck(data, steps),
     startCheck({ genesis: market.genesis, steps }, nodes, data, wasLaunched),
     proofCheck(audit),
-    staleCheck(
-      measureMining(evidence),
-      maxStaleBps === undefined ? null : maxStaleBps / BPS_ONE,
-      findStaleExemption(evidence),
-    ),
+    checkStaleRate(market, maxStaleBps === undefined ? null : maxStaleBps / BPS_ONE),
   ];
 }

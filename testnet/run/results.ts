@@ -1,7 +1,6 @@
 /** Checks a finished testnet run and writes its result files. It reads everything over RPC. */
 
 import { localeOf } from '../../node/chain/protocol/locale.ts';
-import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
 import { memberNames } from '../../node/inputs/community/file/plan.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
@@ -40,7 +39,13 @@ import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import type { FinalityEvidence } from '../checks/finality.ts';
 import { prepareEvidence } from '../checks/judge.ts';
-import { createPatientCalls, ignoreSilence, listSome, mapNodes } from '../checks/patient-call.ts';
+import {
+  type CallAt,
+  createPatientCalls,
+  ignoreSilence,
+  listSome,
+  mapNodes,
+} from '../checks/patient-call.ts';
 import { describeReadings } from '../checks/readings.ts';
 import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';
@@ -59,10 +64,10 @@ export interface FinishedRun
   localCopies?: { prices: string | undefined };
   /** See `Subject`. */
   listStopped(): string[];
+  /** Without it, the nodes' outboxes are not read. */
+  readToken?: (name: string) => string | null;
   startOptions: { signal: AbortSignal };
 }
-
-type CallAt = (url: string) => RpcCall;
 
 /** A node that replays its chain under another policy executes it twice. */
 const REPLAY_LIMIT_MS = 600_000;
@@ -156,7 +161,7 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   const absent = addresses.filter(({ name }) => !finality.nodes.some((node) => node.name === name));
   const stopped = [...new Set([...absent.map(({ name }) => name), ...run.listStopped()])];
 
-  const patience = { signal: run.startOptions.signal, restartLimitMs };
+  const patience = { signal: run.startOptions.signal, restartLimitMs, readToken: run.readToken };
   const evidence = await gatherEvidence({ manifest, fromStep: 0, steps, stopped }, addresses, patience);
   const books = await readBooks(run, evidence, createPatientCalls(patience, REPLAY_LIMIT_MS));
   const checks = [finished, ...judgeRun({ ...evidence, finality, audit: books.audit, wasLaunched })];

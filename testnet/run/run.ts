@@ -13,7 +13,7 @@ import type { Testnet } from '../launcher/state.ts';
 import { dashboardLine, openTestnet, type UpOptions } from '../launcher/up.ts';
 import { readCounters, usageSince } from '../launcher/usage.ts';
 import { ownNetwork, reloadTestnet } from '../network/network.ts';
-import { listAddresses, listRunning } from '../network/parts.ts';
+import { listAddresses, listRunning, readNodeToken } from '../network/parts.ts';
 import { estimateWallMs } from '../setup/resources.ts';
 import { awaitRecovery, judge } from './results.ts';
 import { type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
@@ -113,7 +113,11 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     const watch: Watch = { testnet, addresses, preset, steps, startOptions, output, measureEffect };
     const finished = await raceSignal(watchUntilFinal(watch), startOptions.signal);
 
-    const run = { ...watch, listStopped: () => listStopped(testnet.dir, addresses) };
+    const run = {
+      ...watch,
+      listStopped: () => listStopped(testnet.dir, addresses),
+      readToken: (name: string) => readNodeToken(testnet, name),
+    };
     const finality = await awaitRecovery(run, clock);
     const clockRate = clock.pacer?.meanRate() ?? 1;
     await clock.stand();

@@ -11,6 +11,7 @@ import type { createHistory } from '../store/chain/history.ts';
 import type { OpenChain } from '../store/chain/open-chain.ts';
 import type { Repair } from '../store/chain/repair.ts';
 import type { DisturbanceWatch } from '../testnet-support/disturbances.ts';
+import type { HistoryWatch } from '../testnet-support/history.ts';
 import type { Journal } from '../testnet-support/journal.ts';
 import type { PeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
@@ -52,7 +53,7 @@ export interface LiveNode {
   member: LiveMember;
   history: ReturnType<typeof createHistory>;
   /** Null outside a testnet. */
-  journal: (Journal & Omit<DisturbanceWatch, 'stop'>) | null;
+  journal: (Journal & Omit<DisturbanceWatch, 'stop'> & { history: HistoryWatch }) | null;
   repair: Repair;
   /** For callbacks only: the runtime is created after the network and miner that call it. */
   readonly runtime: () => Runtime;

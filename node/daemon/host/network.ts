@@ -68,6 +68,7 @@ function createHandlers(node: LiveNode, onIntent: NetworkHandlers['onMessage']):
     },
     onMessage(message) {
       const { topic, messageId, from, bytes } = message;
+      node.journal?.history.onGossip(topic, bytes);
       if (!TOPICS.includes(topic as Topic)) onIntent(message);
       else node.runtime().dispatch({ type: 'gossip', topic: topic as Topic, messageId, from, bytes });
     },

@@ -40,9 +40,10 @@ import { loadAccepted } from '../store/recovery/files.ts';
 import { openInstalledUpgrade } from '../store/upgrade/installed.ts';
 import { recordDecisions } from '../testnet-support/decisions.ts';
 import { watchDisturbances } from '../testnet-support/disturbances.ts';
+import { watchHistory } from '../testnet-support/history.ts';
 import { type Journal, openJournal } from '../testnet-support/journal.ts';
 import { openStatedObservations } from '../testnet-support/stated-prices.ts';
-import { clearStopMark } from '../testnet-support/stop-marks.ts';
+import { clearStopMark, wasCorrupted } from '../testnet-support/stop-marks.ts';
 import { startReporter } from './abandoned.ts';
 import { createAccess, type Served } from './access.ts';
 import { type Assembly, isLight, type LiveNode, type StartOptions, wallMs } from './assembly.ts';
@@ -169,8 +170,12 @@ function startJournal(
   clearStopMark(folder.root);
   const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log);
   const { stop, ...faults } = watchDisturbances(journal, core, metering);
-  stack.push({ name: 'journal', stop });
-  return { ...journal, ...faults };
+  const history = watchHistory(journal, core, {
+    isLight: isLight(config),
+    isCorrupted: wasCorrupted(folder.root),
+  });
+  stack.push({ name: 'journal', stop }, { name: 'history', stop: history.stop });
+  return { ...journal, ...faults, history };
 }
 
 function openHousehold({ folder }: Assembly, journal: Journal | null): HouseholdFile {
@@ -373,7 +378,13 @@ async function serve(node: LiveNode, parts: Served): Promise<string> {
   const oracleKey = signerFromHex(node.assembly.keys.oracle)?.publicKey;
   const access = createAccess(node, { ...parts, upgrade, oracleKey }, startedMs);
 
-  const served = await serveRpc({ access, folder, log, pagesDir: options.pagesDir ?? null });
+  const served = await serveRpc({
+    access,
+    folder,
+    log,
+    history: node.journal?.history,
+    pagesDir: options.pagesDir ?? null,
+  });
   stack.push({ name: 'rpc', stop: served.stop });
   const genesisWait = describeGenesisWait(access);
   if (genesisWait !== null) {

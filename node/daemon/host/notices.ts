@@ -75,6 +75,7 @@ export function onNotice(node: LiveNode, notice: Notice): void {
     return;
   }
 
+  node.journal?.onTip();
   const tip = core.chain.tip();
   const paced = chainClock.pace() && { chainMs: chainClock.wallMs() };
   if (!isLight(node.assembly.config)) {

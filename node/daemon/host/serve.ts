@@ -24,6 +24,7 @@ import { calendarNow } from '../roles/metering/metering.ts';
 import type { HomeDocument } from '../rpc/home/document.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import { createRpcServer } from '../rpc/server.ts';
+import type { HistoryWatch } from '../testnet-support/history.ts';
 import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
 
 export interface Served {
@@ -38,6 +39,8 @@ interface ServeOptions {
   folder: ReturnType<typeof dataFolder>;
   log: Logger;
   pagesDir: string | null;
+  /** Only a testnet's node has one. */
+  history?: HistoryWatch | undefined;
 }
 
 /** Null unless `homePage` is set. Throws HOME_PAGE_LISTEN_FAILED. */
@@ -98,7 +101,8 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
 
   const hostWarnings: Warning[] = [];
   const monitor = await startWarningMonitor(access, log, hostWarnings);
-  const handlers = withWarnings(createHandlers(access), monitor);
+  const unrecorded = withWarnings(createHandlers(access), monitor);
+  const handlers = given.history?.recordAnswers(unrecorded) ?? unrecorded;
   const document = createHomeDocument(access, () => monitor.report().warnings);
 
   const server = createRpcServer({

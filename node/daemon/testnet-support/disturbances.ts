@@ -1,12 +1,14 @@
 /** Records what disturbed a testnet's node, so that a check names only causes that were observed. */
 
+import { marketClockMs } from '../../chain/consensus/header-chain.ts';
 import type { Core } from '../../chain/core/node.ts';
-import { deliveryStartMs } from '../../chain/market/windows.ts';
+import { deliveryStartMs, stepAt } from '../../chain/market/windows.ts';
 import { isCutting, type LinkRule } from '../../platform/p2p/link-rules.ts';
 import { chainClock, repeatEvery } from '../../platform/time/clock.ts';
 import { reportMeterDelay } from '../../platform/time/launcher-link.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import type { Disturbance } from '../rpc/schema/lab-activity.ts';
+import { BYPASSED } from './faults-file.ts';
 import type { Journal, JournalEntry } from './journal.ts';
 
 const HEARTBEAT_MS = 2000;
@@ -17,16 +19,48 @@ const MAX_METER_SILENCE_MS = 7000;
 /** Any real network has this much, so it excuses nothing. */
 const ORDINARY_DELAY_MS = 20;
 const ORDINARY_SKEW_MS = 500;
+/** Requests time out after this delay, which makes it a cut. */
+const CUTTING_DELAY_MS = 5000;
+/** Nodes defer blocks that are further ahead of their clock. */
+export const TOLERATED_SKEW_MS = 10_000;
+/** A narrow line delays a message by the time that it needs for a block and the messages before it. */
+const BURST_KBIT = 256;
 
 export interface DisturbanceWatch {
   setLinks(rules: readonly LinkRule[]): void;
   setSkew(skewMs: number): void;
+  onTip(): void;
   stop(): void;
 }
 
-function isDisturbing(rule: LinkRule): boolean {
-  const isNarrow = rule.kbitPerSecond !== null || rule.downloadKbitPerSecond !== undefined;
-  return isCutting(rule) || isNarrow || rule.delayMs + rule.jitterMs > ORDINARY_DELAY_MS;
+type Fault = Omit<Disturbance, 'fromMs' | 'untilMs'>;
+
+/** Faults of different sizes are different disturbances, so that a large one does not take on the time of a small one. */
+const nameFault = ({ cause, sizeMs, isBypassed }: Fault): string =>
+  `${cause} ${isBypassed ? 'bypassed' : (sizeMs ?? 'any')}`;
+
+const isBypassed = ({ name }: LinkRule): boolean => name.endsWith(BYPASSED);
+
+/** In real time. */
+function measureDelayMs({ delayMs, jitterMs, kbitPerSecond, downloadKbitPerSecond }: LinkRule): number {
+  const width = Math.min(kbitPerSecond ?? Infinity, downloadKbitPerSecond ?? Infinity);
+  return delayMs + jitterMs + (1000 * BURST_KBIT) / width;
+}
+
+/** `rate` is that of the chain's clock: delays are real, so a fast clock makes them longer. */
+function listFaults(rules: readonly LinkRule[], skewMs: number, rate: number): Fault[] {
+  const cuts = rules.filter(isCutting);
+  const delayMs = Math.max(0, ...rules.map(measureDelayMs));
+  const offsetMs = Math.abs(skewMs);
+  const faults: Fault[] = [];
+
+  if (cuts.some(isBypassed)) faults.push({ cause: 'links', sizeMs: 0, isBypassed: true });
+  if (!cuts.every(isBypassed) || delayMs >= CUTTING_DELAY_MS) faults.push({ cause: 'links' });
+  else if (delayMs > ORDINARY_DELAY_MS) faults.push({ cause: 'links', sizeMs: Math.ceil(delayMs * rate) });
+
+  if (offsetMs > TOLERATED_SKEW_MS) faults.push({ cause: 'clock' });
+  else if (offsetMs > ORDINARY_SKEW_MS) faults.push({ cause: 'clock', sizeMs: Math.ceil(offsetMs) });
+  return faults;
 }
 
 function watchMeter(journal: Journal, { chain }: Core, { store, meterId }: Metering): () => void {
@@ -48,45 +82,73 @@ function watchMeter(journal: Journal, { chain }: Core, { store, meterId }: Meter
   });
 }
 
+/** A killed node records nothing, so its downtime starts at its last sign of life: the block that closed a step's windows. */
+function watchSteps(journal: Journal, { chain }: Core): () => void {
+  let notedStep: number | undefined;
+
+  return () => {
+    const tip = chain.tip();
+    const step = stepAt(chain.rules.genesis, marketClockMs(tip.parent ?? tip));
+    if (step !== notedStep) journal.note({ event: 'alive', atMs: chainClock.wallMs() });
+    notedStep = step;
+  };
+}
+
 /** Reconnecting and catching up take no fixed time, so a node has recovered once a block from after its fault is final. */
 export function watchDisturbances(journal: Journal, core: Core, metering: Metering | null): DisturbanceWatch {
-  const faults = new Set<string>();
+  const set = { rules: [] as readonly LinkRule[], skewMs: 0, rate: 1 };
+  let lasting: string[] = [];
   let beatMs = chainClock.wallMs();
-  let notedMs = beatMs;
-  let lastFaultMs: number | null = journal.startedMs;
+  let endedMs: number | null = journal.startedMs;
+
+  const noteFaults = (): void => {
+    const fromMs = chainClock.wallMs();
+    // The highest rate since the rules were set, rounded up so that it seldom changes.
+    while (set.rate < (chainClock.pace()?.rate ?? 1)) set.rate *= 2;
+
+    const faults = listFaults(set.rules, set.skewMs, set.rate);
+    const begun = faults.filter((fault) => !lasting.includes(nameFault(fault)));
+    for (const fault of begun) journal.note({ event: 'disturbed', ...fault, fromMs, untilMs: null });
+
+    if (faults.length - begun.length < lasting.length) endedMs = fromMs;
+    lasting = faults.map(nameFault);
+  };
 
   const stopBeats = repeatEvery(HEARTBEAT_MS, () => {
     const atMs = chainClock.wallMs();
-    const hasStalled = atMs - beatMs > MAX_SILENCE_MS;
-    if (hasStalled) journal.note({ event: 'disturbed', cause: 'stalled', fromMs: beatMs, untilMs: null });
-    if (hasStalled || faults.size > 0) lastFaultMs = atMs;
+    if (atMs - beatMs > MAX_SILENCE_MS) {
+      journal.note({ event: 'disturbed', cause: 'stalled', fromMs: beatMs, untilMs: null });
+      endedMs = atMs;
+    }
     beatMs = atMs;
+    noteFaults();
 
     const final = core.chain.final();
-    const hasRecovered = lastFaultMs !== null && final.height > 0 && final.timestampMs > lastFaultMs;
-    if (hasRecovered) lastFaultMs = null;
-
-    // A killed node records nothing, so its last sign of life marks the start of its downtime.
-    if (hasRecovered || atMs - notedMs >= core.chain.rules.genesis.params.stepMs) {
-      journal.note({ event: hasRecovered ? 'recovered' : 'alive', atMs });
-      notedMs = atMs;
-    }
+    if (endedMs === null || final.height === 0 || final.timestampMs <= endedMs) return;
+    journal.note({ event: 'recovered', atMs, ...(lasting.length > 0 && { lasting }) });
+    endedMs = null;
   });
   const stopMeter = metering && watchMeter(journal, core, metering);
 
-  const setFault = (cause: 'links' | 'clock', isSet: boolean): void => {
-    if (isSet === faults.has(cause)) return;
-
-    lastFaultMs = chainClock.wallMs();
-    if (!isSet) return void faults.delete(cause);
-
-    faults.add(cause);
-    journal.note({ event: 'disturbed', cause, fromMs: lastFaultMs, untilMs: null });
-  };
+  const listRoutes = (): string => set.rules.flatMap(({ addresses = [] }) => addresses).join();
 
   return {
-    setLinks: (rules) => setFault('links', rules.some(isDisturbing)),
-    setSkew: (skewMs) => setFault('clock', Math.abs(skewMs) > ORDINARY_SKEW_MS),
+    setLinks(rules) {
+      const before = listRoutes();
+      Object.assign(set, { rules, rate: rules.length === 0 ? 1 : set.rate });
+
+      // Until the links of a new topology are dialled, the node may be cut off.
+      if (listRoutes() !== before && listRoutes() !== '') {
+        endedMs = chainClock.wallMs();
+        journal.note({ event: 'disturbed', cause: 'links', fromMs: endedMs, untilMs: null });
+      }
+      noteFaults();
+    },
+    setSkew(skewMs) {
+      set.skewMs = skewMs;
+      noteFaults();
+    },
+    onTip: watchSteps(journal, core),
     stop() {
       stopBeats();
       stopMeter?.();
@@ -94,26 +156,31 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
   };
 }
 
-/** Those of one cause that overlap are merged. */
+/** Those of one cause and size that overlap are merged. */
 export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[] {
   const all: Disturbance[] = [];
   const latest = new Map<string, Disturbance>();
-  const add = ({ cause, fromMs, untilMs }: Disturbance): void => {
-    const last = latest.get(cause);
-    if (last !== undefined && (last.untilMs === null || last.untilMs >= fromMs)) {
-      last.untilMs = untilMs;
+  const add = (disturbance: Disturbance): void => {
+    const last = latest.get(nameFault(disturbance));
+    if (last !== undefined && (last.untilMs === null || last.untilMs >= disturbance.fromMs)) {
+      last.untilMs = disturbance.untilMs;
       return;
     }
 
-    all.push({ cause, fromMs, untilMs });
-    latest.set(cause, all.at(-1)!);
+    all.push(disturbance);
+    latest.set(nameFault(disturbance), disturbance);
   };
 
   let aliveMs: number | null = null;
   for (const entry of entries) {
-    if (entry.event === 'disturbed') add(entry);
+    if (entry.event === 'disturbed') {
+      const { event: _, ...disturbance } = entry;
+      add(disturbance);
+    }
     if (entry.event === 'started' && aliveMs !== null) add({ cause: 'down', fromMs: aliveMs, untilMs: null });
-    if (entry.event === 'recovered') for (const open of latest.values()) open.untilMs ??= entry.atMs;
+    if (entry.event === 'recovered') {
+      for (const [name, open] of latest) if (!entry.lasting?.includes(name)) open.untilMs ??= entry.atMs;
+    }
     if ('atMs' in entry) aliveMs = entry.atMs;
   }
 

@@ -7,6 +7,9 @@ import * as z from 'zod';
 export const RULE_NAMES = ['partition', 'topology', 'slow', 'throttle', 'black-hole'] as const;
 export type RuleName = (typeof RULE_NAMES)[number];
 
+/** Ends the name under which a node is sent a cut, if its other links still lead to every miner. */
+export const BYPASSED = '-bypassed';
+
 const Rule = z.object({
   name: z.string(),
   peers: z.array(z.string()),

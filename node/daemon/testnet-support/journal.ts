@@ -9,12 +9,22 @@ import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { HomeDelivery } from '../roles/metering/household-file.ts';
-import type { DecidedTrade, Disturbance } from '../rpc/schema/lab-activity.ts';
+import type {
+  AcknowledgedWrite,
+  DecidedTrade,
+  Disturbance,
+  HeardGossip,
+} from '../rpc/schema/lab-activity.ts';
 
 /** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
 export type JournalEntry =
   | { event: 'started'; atMs: number }
-  | { event: 'alive' | 'recovered'; atMs: number }
+  | { event: 'alive'; atMs: number }
+  /** From all disturbances but the lasting ones. */
+  | { event: 'recovered'; atMs: number; lasting?: string[] }
+  | { event: 'final'; atMs: number; height: number; isCorrupted?: boolean }
+  | { event: 'acknowledged'; write: AcknowledgedWrite }
+  | { event: 'heard'; gossip: HeardGossip }
   | ({ event: 'disturbed' } & Disturbance)
   | { event: 'decided'; trade: DecidedTrade }
   | { event: 'refused'; refusal: { kind: TransactionKind; step: number; code: string; parties?: string[] } }
@@ -82,7 +92,10 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
   return {
     started: timed,
     alive: timed,
-    recovered: timed,
+    recovered: timed.extend({ lasting: z.array(z.string()).optional() }),
+    final: timed.extend({ height: z.int() }),
+    acknowledged: z.object({ write: ofStep }),
+    heard: z.object({ gossip: z.object({ untilMs: z.number() }) }),
     disturbed: z.object({ cause: z.string(), fromMs: z.number(), untilMs: z.number().nullable() }),
     decided: z.object({ trade: ofStep }),
     refused: z.object({ refusal: ofStep }),

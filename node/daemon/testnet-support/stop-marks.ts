@@ -1,9 +1,19 @@
-/** A file in a process's folder says that a command stopped or paused it, which tells that from a crash. */
+/** Files in a process's folder say that a command stopped, paused or corrupted it, which tells that from a defect. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { METERS, processFolder } from '../../inputs/community/folder.ts';
 
 const MARK = 'stopped';
+const CORRUPTED = 'corrupted';
+
+/** The mark stays, because a node may meet the damage at any later start. */
+export function markCorrupted(folder: string): void {
+  writeFileSync(join(folder, CORRUPTED), '');
+}
+
+export function wasCorrupted(folder: string): boolean {
+  return existsSync(join(folder, CORRUPTED));
+}
 
 export function markStopped(folder: string): void {
   writeFileSync(join(folder, MARK), '');

@@ -11,7 +11,7 @@ import { startTestnet } from '../../kit/index.ts';
 import { startBase } from '../../launcher/start-base.ts';
 import { findTestnet } from '../../launcher/state.ts';
 import { ownNetwork } from '../../network/network.ts';
-import { listAddresses } from '../../network/parts.ts';
+import { listAddresses, readNodeToken } from '../../network/parts.ts';
 import { gatherEvidence } from '../evidence.ts';
 
 const STEPS = 4;
@@ -26,7 +26,10 @@ try {
   const { observation } = await watch.judge();
 
   const subject = { manifest: testnet.manifest, fromStep: 0, steps: STEPS, stopped: [] };
-  const evidence = await gatherEvidence(subject, listAddresses(testnet), start);
+  const evidence = await gatherEvidence(subject, listAddresses(testnet), {
+    ...start,
+    readToken: (name) => readNodeToken(testnet, name),
+  });
   const audit = await auditProofs(callOf(evidence.data), evidence.data, null);
 
   const recording = { ...evidence, audit, observation, finality: observation.finality, wasLaunched: true };

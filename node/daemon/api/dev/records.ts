@@ -1,16 +1,18 @@
 /** Handlers of the `lab_*` methods that a report reads. Names, own tariffs and measured series need the token. */
 
 import { resolve } from 'node:path';
-import { stepAt } from '../../../chain/market/windows.ts';
+import { deliveryStartMs, stepAt } from '../../../chain/market/windows.ts';
 import { copyForPublic, copyForTestnet } from '../../../inputs/community/file/testnet-copy.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
 import { parseHomeLines, readHomesText, type StepRange } from '../../../inputs/community/home-flows.ts';
 import { readHomeModel } from '../../../inputs/community/model-file.ts';
+import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { readDescription } from '../../testnet-support/description.ts';
 import { listDisturbances } from '../../testnet-support/disturbances.ts';
+import { listRollbacks } from '../../testnet-support/history.ts';
 import {
   countBlocks,
   createJournalReader,
@@ -18,6 +20,7 @@ import {
   MAX_TIPS,
 } from '../../testnet-support/journal.ts';
 import { listStopped } from '../../testnet-support/stop-marks.ts';
+import { readProcessState } from '../../testnet-support/survey.ts';
 
 type HomeModel = NonNullable<ReturnType<typeof readHomeModel>>;
 
@@ -27,6 +30,9 @@ type RecordHandlers = Pick<
 >;
 
 const METERS_LIMIT_MS = 60_000;
+/** Keep a response within its size limit. An outbox keeps no more settled entries either. */
+const MAX_WRITES = 4096;
+const MAX_GOSSIP_PERIODS = 1000;
 
 function withholdPrivate(model: HomeModel): {
   model: HomeModel;
@@ -86,11 +92,48 @@ function readRecord(
   };
 }
 
-function readActivity(
+function readHistory(
   { core }: NodeAccess,
+  entries: JournalContent['entries'],
+  fromStep: number,
+): Result<'lab_getActivity'>['history'] {
+  const fromMs = fromStep === 0 ? 0 : deliveryStartMs(core.chain.rules.genesis, fromStep);
+  const writes = entries.flatMap((entry) => (entry.event === 'acknowledged' ? entry.write : []));
+  const gossip = entries.flatMap((entry) => (entry.event === 'heard' ? entry.gossip : []));
+
+  return {
+    ...listRollbacks(entries),
+    writes: writes.filter(({ step }) => step >= fromStep).slice(-MAX_WRITES),
+    gossip: gossip.filter(({ untilMs }) => untilMs >= fromMs).slice(-MAX_GOSSIP_PERIODS),
+  };
+}
+
+/** It ends with the disturbance that the node will record on its return. Throws NODE_UNKNOWN. */
+async function readStoppedJournal(access: NodeAccess, name: string): Promise<JournalContent> {
+  const { dataDir, config } = access;
+  if (config.lab === null || !describeTestnet(access, false).stopped?.includes(name)) {
+    throw new WattmeshError({
+      code: 'NODE_UNKNOWN',
+      message: `this node's testnet has no stopped node "${name}" on this machine`,
+      remedy: 'ask that node itself; lab_getTestnet lists the stopped ones',
+    });
+  }
+
+  const folder = processFolder(resolve(dataDir, config.lab), name);
+  const content = await createJournalReader(folder)();
+  const pid = readRunningFile(folder)?.pid;
+  const cause = pid !== undefined && readProcessState(pid) === 'paused' ? 'stalled' : 'down';
+
+  const fromMs = content.entries.findLast((entry) => 'atMs' in entry)?.atMs ?? 0;
+  return { ...content, entries: [...content.entries, { event: 'disturbed', cause, fromMs, untilMs: null }] };
+}
+
+function readActivity(
+  access: NodeAccess,
   { entries, isFull }: JournalContent,
   range: StepRange,
 ): Result<'lab_getActivity'> {
+  const { core } = access;
   // A sealed order stays secret until its step has cleared.
   const endStep = Math.min(range.steps, stepAt(core.chain.rules.genesis, core.clockMs()));
   const isServed = ({ step }: { step: number }): boolean => step >= range.fromStep && step < endStep;
@@ -99,6 +142,7 @@ function readActivity(
     decided: entries.flatMap((entry) => (entry.event === 'decided' ? entry.trade : [])).filter(isServed),
     refused: entries.flatMap((entry) => (entry.event === 'refused' ? entry.refusal : [])).filter(isServed),
     disturbances: listDisturbances(entries),
+    ...(range.steps > 0 && { history: readHistory(access, entries, range.fromStep) }),
     isFull,
   };
 }
@@ -149,7 +193,12 @@ export function recordHandlers(access: NodeAccess): RecordHandlers {
         results: reported.map(({ result }) => ({ ...result })),
       };
     },
-    lab_getActivity: async (range) => readActivity(access, await readJournal(), range),
+    lab_getActivity: async ({ node, ...range }) =>
+      readActivity(
+        access,
+        await (node === undefined ? readJournal() : readStoppedJournal(access, node)),
+        range,
+      ),
     lab_getHomes: async (range) => ({ lines: parseHomeLines(await fetchHomesText(access, range)) }),
   };
 }

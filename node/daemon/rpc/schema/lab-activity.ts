@@ -1,6 +1,6 @@
 /** `lab_getActivity`: what a testnet's node decided, and what disturbed it. */
 import * as z from 'zod';
-import { accountName, ms, text, uint32 } from './common.ts';
+import { accountName, hash, ms, text, uint32 } from './common.ts';
 import { method } from './method.ts';
 
 function disturbance() {
@@ -10,6 +10,8 @@ function disturbance() {
       .describe('stalled: paused, or the machine lagged; meter: readings were late'),
     fromMs: ms().describe("on the chain's clock"),
     untilMs: ms().nullable().describe('null: the node has not recovered yet'),
+    sizeMs: ms().optional().describe('chain time by which it delays a message; absent: any time'),
+    isBypassed: z.boolean().optional().describe('links are cut, but others lead to every miner'),
   });
 }
 export type Disturbance = z.infer<ReturnType<typeof disturbance>>;
@@ -24,12 +26,62 @@ function decision() {
 }
 export type DecidedTrade = z.infer<ReturnType<typeof decision>>;
 
+function write() {
+  return z.strictObject({
+    id: hash(),
+    method: text(40),
+    step: uint32(),
+    acceptedMs: ms(),
+    held: z
+      .strictObject({ kind: text(40), account: accountName(), sequence: uint32(), closesAtMs: ms() })
+      .nullable()
+      .describe('null: the outbox did not hold it when the node answered'),
+  });
+}
+export type AcknowledgedWrite = z.infer<ReturnType<typeof write>>;
+
+function rollback() {
+  return z.strictObject({
+    atMs: ms(),
+    fromHeight: uint32(),
+    toHeight: uint32(),
+    isCorrupted: z.boolean().describe('a command had damaged the chain database'),
+  });
+}
+export type Rollback = z.infer<ReturnType<typeof rollback>>;
+
+function gossip() {
+  return z.strictObject({
+    fromMs: ms(),
+    untilMs: ms(),
+    authors: z.array(uint32()).describe('account numbers of the miners whose blocks arrived'),
+    senders: z.array(uint32()).describe('account numbers of the members whose transactions arrived'),
+  });
+}
+export type HeardGossip = z.infer<ReturnType<typeof gossip>>;
+
+function history() {
+  return z.strictObject({
+    writes: z.array(write()).describe('the latest that the node acknowledged over RPC'),
+    reports: uint32().describe('the number of final heights that it recorded'),
+    rollbacks: z.array(rollback()).describe('the times at which its final height fell'),
+    gossip: z.array(gossip()).describe('what reached it by gossip, in periods of one step'),
+  });
+}
+
 export const labActivityMethods = {
   lab_getActivity: method({
     summary: "Testnet only: get the orders and contracts of this node's agent, and what disturbed the node",
     access: 'read',
     light: true,
-    params: () => z.strictObject({ steps: uint32(), fromStep: uint32().default(0) }),
+    params: () =>
+      z.strictObject({
+        steps: uint32(),
+        fromStep: uint32().default(0),
+        node: text(64)
+          .optional()
+          .describe('a stopped node of the same local testnet, whose journal is read instead'),
+      }),
     result: () =>
       z.strictObject({
         decided: z.array(decision()).describe('only of steps that have been delivered'),
@@ -44,6 +96,7 @@ export const labActivityMethods = {
           )
           .describe('transactions that this node refused or dropped; without parties, its own'),
         disturbances: z.array(disturbance()).describe('of all steps'),
+        history: history().optional().describe('absent if `steps` is 0'),
         isFull: z.boolean().describe('the journal has reached 32 MiB, and records nothing more'),
       }),
     example: () => ({

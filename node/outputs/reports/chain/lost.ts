@@ -75,12 +75,18 @@ function openMs(
 
 export const BLOCK_GAP = 'by chance, no block was mined in time';
 
-export function isInBlockGap(genesis: Genesis, blocks: readonly BlockSeen[], sent: Sent): boolean {
-  return openMs(genesis, blocks, sent) < LEAST_MS;
+/** `delayMs`: the time that slow links took from it. */
+export function isInBlockGap(
+  genesis: Genesis,
+  blocks: readonly BlockSeen[],
+  sent: Sent,
+  delayMs = 0,
+): boolean {
+  return openMs(genesis, blocks, sent) - delayMs < LEAST_MS;
 }
 
 /** A policy's expired transactions are issued again, and a policy file has a check of its own. */
-function isReissued(kind: TransactionKind, hasPolicyFile: boolean): boolean {
+export function isReissued(kind: TransactionKind, hasPolicyFile: boolean): boolean {
   return kind === 'announce' || (hasPolicyFile && ['suspend', 'expel', 'post'].includes(kind));
 }
 

@@ -1,0 +1,100 @@
+/** Reads the nodes' outboxes, and finds their entries and the acknowledged writes in the chain. */
+import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
+import { MAX_LIMIT } from '../../node/daemon/rpc/schema/common.ts';
+import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
+import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { type CallAt, mapNodes } from './patient-call.ts';
+
+type Row = Result<'tx_getOutbox'>['items'][number];
+type Slot = Pick<Row, 'kind' | 'step' | 'account' | 'sequence'>;
+export type OutboxRow = Omit<Row, 'number' | 'blockHash' | 'blockHeight' | 'reason'> & {
+  code: string | null;
+};
+
+export interface Outbox {
+  node: string;
+  /** The node's tip when the reading began. */
+  height: number;
+  /** It has forgotten the settled entries that it accepted before this time. */
+  keptFromMs: number;
+  entries: OutboxRow[];
+}
+
+export interface Outboxes {
+  /** None of a node that is stopped, runs an earlier release, or whose token is unknown. */
+  read: Outbox[];
+  problems: string[];
+}
+
+/** A node forgets no entry before it has this many. */
+const KEPT_ENTRIES = 4096;
+
+async function askOutbox(call: RpcCall, node: string, fromStep: number): Promise<Outbox> {
+  const pages = [await call('tx_getOutbox', { limit: MAX_LIMIT })];
+  for (let after = pages[0]!.nextAfter; after !== null; after = pages.at(-1)!.nextAfter) {
+    pages.push(await call('tx_getOutbox', { limit: MAX_LIMIT, after }));
+  }
+
+  const rows = pages.flatMap(({ items }) => items);
+  const entries = rows.flatMap(({ number, blockHash, blockHeight, reason, ...row }) =>
+    row.step < fromStep ? [] : { ...row, code: reason?.code ?? null },
+  );
+  const keptFromMs = rows.length < KEPT_ENTRIES ? 0 : rows.find(({ settled }) => settled)?.acceptedMs;
+  return { node, height: pages[0]!.asOf.height, keptFromMs: keptFromMs ?? 0, entries };
+}
+
+export async function askOutboxes(
+  addresses: readonly NodeAddress[],
+  fromStep: number,
+  { callAt, readToken }: { callAt: CallAt; readToken?: ((name: string) => string | null) | undefined },
+): Promise<Outboxes> {
+  const problems: string[] = [];
+  const read = await mapNodes(addresses, async ({ name, url }) => {
+    const token = readToken?.(name) ?? null;
+    try {
+      return token === null ? [] : [await askOutbox(callAt(url, token), name, fromStep)];
+    } catch (error) {
+      if (!(error instanceof WattmeshError)) throw error;
+      if (error.code !== 'RPC_METHOD_NOT_FOUND') problems.push(`the outbox of ${name}: ${error.message}`);
+      return [];
+    }
+  });
+  return { read: read.flat(), problems };
+}
+
+/** Of the transactions that were looked for: those in a block, and those whose slot another one took. */
+export interface Inclusions {
+  mined: string[];
+  displaced: string[];
+}
+
+const nameSlot = ({ kind, step, account, sequence }: Slot): string =>
+  `${kind} ${step} ${account} ${sequence}`;
+
+/** Searches the blocks that pass through `call`, so that the chain is not read twice. */
+export function searchBlocks(
+  call: RpcCall,
+  wanted: readonly ({ id: string } & Partial<Slot>)[],
+): { call: RpcCall; list(): Inclusions } {
+  const open = new Map(wanted.map((each) => [each.id, nameSlot(each as Slot)]));
+  const freeSlots = new Set(open.values());
+  const mined: string[] = [];
+
+  const searching = async (method: string, params: unknown): Promise<unknown> => {
+    const answer = await (call as (method: string, params: unknown) => Promise<unknown>)(method, params);
+    if (method !== 'chain_getBlock') return answer;
+
+    for (const transaction of (answer as Result<'chain_getBlock'>).transactions) {
+      if (typeof transaction === 'string') continue;
+      if (open.delete(transaction.id)) mined.push(transaction.id);
+      freeSlots.delete(nameSlot(transaction));
+    }
+    return answer;
+  };
+
+  return {
+    call: searching as RpcCall,
+    list: () => ({ mined, displaced: [...open].flatMap(([id, slot]) => (freeSlots.has(slot) ? [] : id)) }),
+  };
+}
