@@ -24,6 +24,8 @@ export const DEFECTS = ['AGENT_FAILED', 'TX_MALFORMED', 'TX_SIGNATURE', 'TX_UNKN
 
 /** From the block that opens its window to the miner, a reading crosses slow links at most this often. */
 const CROSSINGS = 8;
+/** After a stall, a node needs as long again for the work that has piled up. */
+const STALL_FACTOR = 2;
 /** Agents and oracles act close to their deadlines, and miners race, so a delay of this size can cost them. */
 const LEAST_DELAY_MS = 100;
 /** In finality depths: the time in which a light node replaces a full peer that has closed its connection. */
@@ -115,18 +117,45 @@ function findSpan({ genesis, data }: MarketEvidence, { kind, step }: Sent): Span
   return { fromMs, untilMs: closing?.timestampMs ?? Infinity };
 }
 
+/** The meters record a step before they publish its last reading. */
+function wereMetersStopped({ stopped, lines }: MarketEvidence, step: number): boolean {
+  return stopped.includes(METERS) && step >= (lines.at(-1)?.step ?? -1);
+}
+
+/** A disturbed node may close a step on an earlier reading, which moves energy into the next step. Links change no reading. */
+export function isReadOnTime(evidence: MarketEvidence, member: string, step: number): boolean {
+  if (step < 0) return true;
+  if (wereMetersStopped(evidence, step)) return false;
+
+  const owner = findOwner(member, evidence.manifest.nodes);
+  const own = evidence.disturbances.filter(
+    ({ node, cause }) => node.name === owner?.name && cause !== 'links',
+  );
+  return own.length === 0 || listDuring(own, findSpan(evidence, { kind: 'reading', step })).length === 0;
+}
+
 interface Case {
   loss: Loss;
   span: Span;
   owners: ManifestNode[];
   /** Links were cut, so that any full node may have been the only way to the miners. */
   hasDetours: boolean;
+  /** The short stalls of its owners and of the full nodes, added up. */
+  stalledMs: number;
 }
 
-function isLargeEnough({ genesis, data }: MarketEvidence, { loss }: Case, { sizeMs }: Disturbance): boolean {
+function isLargeEnough({ genesis, data }: MarketEvidence, given: Case, disturbance: Disturbance): boolean {
+  const { cause, fromMs, untilMs, sizeMs } = disturbance;
+  const { loss } = given;
+
+  // Any measurement from within the step can close it.
+  if (cause === 'meter')
+    return loss.kind === 'reading' && (untilMs ?? Infinity) - fromMs >= genesis.params.stepMs;
   if (sizeMs === undefined) return true;
   if (loss.kind !== 'reading') return sizeMs >= LEAST_DELAY_MS;
-  return sizeMs > 0 && isInBlockGap(genesis, data.blocks, loss, CROSSINGS * sizeMs);
+
+  const delayMs = cause === 'stalled' ? STALL_FACTOR * given.stalledMs : CROSSINGS * sizeMs;
+  return delayMs > 0 && isInBlockGap(genesis, data.blocks, loss, delayMs);
 }
 
 /** Whether the fault of a node that did not send the transaction can have kept it from the chain. */
@@ -159,7 +188,6 @@ function weigh(evidence: MarketEvidence, given: Case, disturbance: NodeDisturban
   const { stopped, interrupted = [] } = evidence;
   const isOwn = given.owners.some(({ name }) => name === node.name);
 
-  if (cause === 'meter' && given.loss.kind !== 'reading') return null;
   if (!isOwn && !reachesOthers(evidence, given, disturbance)) return null;
   if (!isLargeEnough(evidence, given, disturbance)) return null;
 
@@ -177,11 +205,10 @@ function weigh(evidence: MarketEvidence, given: Case, disturbance: NodeDisturban
 
 /** The weightiest disturbance that explains the loss; null if none was observed. */
 export function findDisturbance(evidence: MarketEvidence, loss: Loss): Excuse | null {
-  const { manifest, stopped, lines, disturbances } = evidence;
+  const { manifest, disturbances } = evidence;
   const { kind, step, parties = [], sender } = loss;
 
-  // The meters record a step before they publish its last reading.
-  if (kind === 'reading' && stopped.includes(METERS) && step >= (lines.at(-1)?.step ?? -1))
+  if (kind === 'reading' && wereMetersStopped(evidence, step))
     return { text: 'the meters were stopped', isTotal: true };
   if (disturbances.length === 0) return null;
 
@@ -194,9 +221,12 @@ export function findDisturbance(evidence: MarketEvidence, loss: Loss): Excuse | 
 
   const span = findSpan(evidence, loss);
   const during = listDuring(disturbances, span);
-  const given = { loss, span, owners, hasDetours: during.some(({ isBypassed }) => isBypassed) };
-
   const isOwn = ({ node }: NodeDisturbance): number => Number(owners.some(({ name }) => name === node.name));
+  const stalledMs = during
+    .filter((each) => each.cause === 'stalled' && (isOwn(each) || !isLight(each.node)))
+    .reduce((sum, { sizeMs = 0 }) => sum + sizeMs, 0);
+  const given = { loss, span, owners, stalledMs, hasDetours: during.some(({ isBypassed }) => isBypassed) };
+
   const excuses = during
     .sort((a, b) => isOwn(b) - isOwn(a))
     .flatMap((each) => weigh(evidence, given, each) ?? []);

@@ -3,12 +3,11 @@ import { accountName, NETWORK_OPERATOR } from '../../node/chain/protocol/account
 import { isMinerOnly } from '../../node/inputs/community/manifest.ts';
 import { type Check, concludeCheck, type Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
-import { isInBlockGap } from '../../node/outputs/reports/chain/lost.ts';
 import { groupByStep } from '../../node/outputs/reports/chain/steps.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { findDisturbance, type MarketEvidence } from './causes.ts';
+import { findExcuse, isReadOnTime, type MarketEvidence } from './causes.ts';
 import { combineFlows, listSimulatedHomes, type NodeRecord } from './records.ts';
 
 /**
@@ -39,11 +38,6 @@ function listHomes({ nodes, absent, data }: MarketEvidence): Home[] {
   );
 }
 
-/** A disturbed node may close a step on an earlier reading, which moves energy into the next step. */
-function isCalm(evidence: MarketEvidence, member: string, step: number): boolean {
-  return step < 0 || findDisturbance(evidence, { kind: 'reading', step, parties: [member] }) === null;
-}
-
 function describeGaps({ data, problems }: MarketEvidence): Findings {
   return {
     unread: data.complete ? problems[0] : NO_CHAIN,
@@ -71,7 +65,7 @@ export function checkTotals(evidence: MarketEvidence): Check {
       return { node: node.name, step, readings: i + 1, isEqual, text };
     });
 
-    return totals.findLast(({ step, isEqual }) => isEqual || isCalm(evidence, member, step)) ?? [];
+    return totals.findLast(({ step, isEqual }) => isEqual || isReadOnTime(evidence, member, step)) ?? [];
   });
 
   const wrong = compared.filter(({ isEqual }) => !isEqual);
@@ -100,7 +94,8 @@ export function checkBalances(evidence: MarketEvidence): Check {
       if (flows?.chargedWh === undefined) return [];
 
       const gapWh = Math.abs(flows.loadWh + flows.chargedWh - flows.pvWh - (importWh - exportWh));
-      const counts = gapWh <= ROUNDING_WH || [step - 1, step].every((each) => isCalm(evidence, member, each));
+      const counts =
+        gapWh <= ROUNDING_WH || [step - 1, step].every((each) => isReadOnTime(evidence, member, each));
       return counts ? gapWh : [];
     });
     return {
@@ -130,7 +125,7 @@ export function checkBalances(evidence: MarketEvidence): Check {
  */
 export function checkFeeder(evidence: MarketEvidence): Check {
   const name = "the feeder's meter agrees with the members' in most steps";
-  const { manifest, genesis, nodes, data, fromStep } = evidence;
+  const { manifest, nodes, data, fromStep } = evidence;
   const hasOperator = manifest.nodes.some(({ roles }) => roles.includes('network-operator'));
   if (!hasOperator || nodes.some(({ deliveries }) => deliveries.length > 0)) {
     return concludeCheck(name, { skip: 'no meter reads the feeder of this testnet' });
@@ -146,9 +141,9 @@ export function checkFeeder(evidence: MarketEvidence): Check {
     step < 0 || byStep.get(step)?.filter(({ substituted }) => !substituted).length === homes;
   const isSound = (step: number): boolean =>
     step < 0 ||
-    (!isInBlockGap(genesis, data.blocks, { kind: 'reading', step }) &&
-      isCalm(evidence, accountName(NETWORK_OPERATOR), step) &&
-      byStep.get(step)!.every(({ member }) => isCalm(evidence, member, step)));
+    (findExcuse(evidence, { kind: 'reading', step, parties: [accountName(NETWORK_OPERATOR)] }) === null &&
+      isReadOnTime(evidence, accountName(NETWORK_OPERATOR), step) &&
+      byStep.get(step)!.every(({ member }) => isReadOnTime(evidence, member, step)));
 
   const whole = [...byStep].flatMap(([step, lines]) =>
     step >= fromStep && lines.length === homes && isRead(step) && isRead(step - 1) ? step : [],

@@ -14,6 +14,8 @@ import type { Journal, JournalEntry } from './journal.ts';
 const HEARTBEAT_MS = 2000;
 /** This silence makes a heartbeat 3 s late. */
 const MAX_SILENCE_MS = 5000;
+/** After this silence, the peers may have given a node up. */
+const CUTTING_SILENCE_MS = 10_000;
 /** Readings are due every 2 s. From 5 s of delay, the meters skip some and a step may close on an older one. */
 const MAX_METER_SILENCE_MS = 7000;
 /** Any real network has this much, so it excuses nothing. */
@@ -117,7 +119,8 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
   const stopBeats = repeatEvery(HEARTBEAT_MS, () => {
     const atMs = chainClock.wallMs();
     if (atMs - beatMs > MAX_SILENCE_MS) {
-      journal.note({ event: 'disturbed', cause: 'stalled', fromMs: beatMs, untilMs: null });
+      const size = atMs - beatMs < CUTTING_SILENCE_MS && { sizeMs: atMs - beatMs - HEARTBEAT_MS };
+      journal.note({ event: 'disturbed', cause: 'stalled', ...size, fromMs: beatMs, untilMs: null });
       endedMs = atMs;
     }
     beatMs = atMs;
@@ -161,14 +164,17 @@ export function listDisturbances(entries: readonly JournalEntry[]): Disturbance[
   const all: Disturbance[] = [];
   const latest = new Map<string, Disturbance>();
   const add = (disturbance: Disturbance): void => {
-    const last = latest.get(nameFault(disturbance));
+    // Short stalls stay apart, because their sizes add up.
+    const isShortStall = disturbance.cause === 'stalled' && disturbance.sizeMs !== undefined;
+    const name = isShortStall ? `stall ${disturbance.fromMs}` : nameFault(disturbance);
+    const last = latest.get(name);
     if (last !== undefined && (last.untilMs === null || last.untilMs >= disturbance.fromMs)) {
       last.untilMs = disturbance.untilMs;
       return;
     }
 
     all.push(disturbance);
-    latest.set(nameFault(disturbance), disturbance);
+    latest.set(name, disturbance);
   };
 
   let aliveMs: number | null = null;
