@@ -243,12 +243,12 @@ export function findExcuse(evidence: MarketEvidence, loss: Loss): Excuse | null 
   return isInGap && !excuse?.isTotal ? { text: BLOCK_GAP, isTotal: true } : excuse;
 }
 
-/** Says so if most of the evidence is excused. What an injected fault made impossible is no evidence. */
+/** Says so if most of the evidence, and more than one loss, is excused. What an injected fault made impossible is no evidence. */
 export function describeExcess(observed: number, excuses: readonly Excuse[]): string | false {
   const hindered = excuses.flatMap(({ text, isTotal }) => (isTotal ? [] : text));
   const total = observed + hindered.length;
   return (
-    hindered.length > observed &&
+    hindered.length > Math.max(1, observed) &&
     `${hindered.length} of ${total} are missing and only excused: ${countCauses(hindered)}`
   );
 }

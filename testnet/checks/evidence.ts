@@ -17,6 +17,8 @@ export interface Subject {
   stopped: readonly string[];
   /** The processes that the owner itself paused or killed at some time, which tells that from a machine that lagged. */
   interrupted?: readonly string[];
+  /** An attacker had a miner's key. */
+  wasAttacked?: boolean;
   /** Final heights are compared from this chain time on. */
   sinceMs?: number;
   /** The market is read at least up to this block, on which the nodes have agreed; default: the final one. */

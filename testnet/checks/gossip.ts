@@ -92,6 +92,8 @@ function listMissed(
 export function checkGossip(evidence: MarketEvidence): Check {
   const { manifest, data, problems } = evidence;
   if (!data.complete) return concludeCheck(NAME, { unread: NO_CHAIN });
+  if (evidence.wasAttacked)
+    return concludeCheck(NAME, { skip: "an attacker could withhold blocks in a miner's name" });
 
   const listeners = listActivities(evidence).flatMap(({ node, activity: { history } }) =>
     history?.gossip.length ? { name: node.name, periods: history.gossip } : [],

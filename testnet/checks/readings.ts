@@ -43,7 +43,6 @@ function findUnprovenHome(
     const hasRecovered = read.some(({ step }) => hindered.every((line) => line.step < step));
 
     const excess =
-      hindered.length > 1 &&
       !hasRecovered &&
       describeExcess(
         read.length,

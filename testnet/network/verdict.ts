@@ -218,14 +218,10 @@ async function observeRecovery(state: State): Promise<Recovery> {
 }
 
 /** An attacker may fork the chain at any height, and nodes of earlier releases do not record when they were disturbed. */
-function listForkedHeights(
-  { faults }: State,
-  { accounts, couldFork }: Recovery,
-  evidence: MarketEvidence,
-): number[] {
+function listForkedHeights({ accounts, couldFork }: Recovery, evidence: MarketEvidence): number[] {
   const { genesis, nodes, data, disturbances } = evidence;
   const heights = couldFork ? (accounts?.confirmedLost.flatMap((lost) => lost.heights) ?? []) : [];
-  if (faults.has('attack') || !data.complete || nodes.some(({ activity }) => activity === null))
+  if (evidence.wasAttacked || !data.complete || nodes.some(({ activity }) => activity === null))
     return heights;
 
   const times = new Map(data.blocks.map(({ height, timestampMs }) => [height, timestampMs]));
@@ -258,13 +254,14 @@ async function judge(state: State): Promise<Verdict> {
     fromStep: Math.max(0, stepAt(genesis, state.beganMs) - EARLIER_STEPS),
     steps: Math.max(0, stepAt(genesis, clock.nowMs())),
     stopped: listStopped(dir, manifest.nodes),
+    wasAttacked: state.faults.has('attack'),
     interrupted: [...state.interrupted],
   };
   const access = { ...start, readToken: (name: string) => readNodeToken(testnet, name) };
   const evidence = prepareEvidence(await gatherEvidence(subject, listAddresses(testnet), access));
   const checks = keepFailures(state, judgeEvidence(evidence), subject.stopped);
 
-  const observation = { ...recovery, forkedHeights: listForkedHeights(state, recovery, evidence) };
+  const observation = { ...recovery, forkedHeights: listForkedHeights(recovery, evidence) };
   const watched = judgeObservation(observation, manifest.nodes);
   return {
     observation,
