@@ -15,6 +15,9 @@ const READINGS = 'every undisturbed home reported every step';
 const TOTALS = "each home's total energy on the chain equals its meter's";
 const FEEDER = "the feeder's meter agrees with the members' in most steps";
 const LOST = 'no transaction was lost';
+const WRITES = 'every acknowledged transaction is in a block, or has a confirmed reason';
+const FINAL_HEIGHTS = 'no node with an intact store takes back a final block';
+const GOSSIP = 'gossip carries blocks and transactions to every full node';
 
 function judge(...plants) {
   const seen = JSON.parse(RECORDING);
@@ -44,6 +47,57 @@ function swap(seen) {
   for (const line of linesOfN02(seen)) [line.importWh, line.exportWh] = [line.exportWh, line.importWh];
 }
 
+const historyOf = ({ nodes }, index) => nodes[index].activity.history;
+
+/** n02 acknowledges an order for step 2 when its window opens, 24 s after the genesis. No block holds it. */
+const acknowledge =
+  ({ isHeld = true, seconds = 24, ...fate } = {}) =>
+  (seen) => {
+    const { timeMs } = seen.manifest;
+    const write = { id: 'bb', step: 2, acceptedMs: timeMs + 1000 * seconds };
+    const held = { kind: 'order', account: 'p-0001', sequence: 9, closesAtMs: timeMs + 48_000 };
+    historyOf(seen, 1).writes.push({ ...write, method: 'market_submitOrder', held: isHeld ? held : null });
+    if (fate.status)
+      seen.outboxes.read[1].entries.push({ ...write, ...held, settled: true, code: null, ...fate });
+  };
+
+const fall = (isCorrupted) => (seen) =>
+  historyOf(seen, 1).rollbacks.push({ atMs: seen.manifest.timeMs, fromHeight: 54, toHeight: 0, isCorrupted });
+
+/** n02 hears nothing of these accounts. */
+const deafen = (topic, accounts) => (seen) => {
+  for (const period of historyOf(seen, 1).gossip)
+    period[topic] = period[topic].filter((one) => !accounts.includes(one));
+};
+
+/** Step 0 is delivered from 24 s after the genesis, and each step takes 12 s. */
+const disturb =
+  (index, cause, { fromSeconds = 0, untilSeconds = 200, ...size } = {}) =>
+  ({ nodes, manifest: { timeMs } }) => {
+    const [fromMs, untilMs] = [timeMs + 1000 * fromSeconds, timeMs + 1000 * untilSeconds];
+    for (const each of [index].flat())
+      nodes[each].activity.disturbances.push({ cause, fromMs, untilMs, ...size });
+  };
+
+/** Of a stopped node, only the journal is read. */
+const stop = (index, seconds) => (seen) => {
+  const [{ node, activity }] = seen.nodes.splice(index, 1);
+  activity.disturbances.push({ cause: 'down', fromMs: seen.manifest.timeMs + 1000 * seconds, untilMs: null });
+  seen.absent.push({ node, activity });
+  seen.stopped.push(node.name);
+  seen.outboxes.read = seen.outboxes.read.filter((outbox) => outbox.node !== node.name);
+};
+
+const FULL = [0, 1, 2, 3];
+const BYPASSED = { sizeMs: 0, isBypassed: true };
+const UNRELATED = {
+  'beside a slow miner': [disturb(2, 'links', { sizeMs: 25 })],
+  'beside a light node that is down': [disturb(4, 'down')],
+  'beside a light node that is cut off': [disturb(4, 'links'), disturb(FULL, 'links', BYPASSED)],
+  'before a split': [disturb(FULL, 'links', { fromSeconds: 900, untilSeconds: 990 })],
+  'before a stop of its node': [stop(1, 900)],
+};
+
 const PLANTS = {
   'final blocks never conflict or change': set(observation, { conflicts: violations }),
   'no node dies by itself': set(observation, { exits: violations }),
@@ -71,6 +125,9 @@ const PLANTS = {
   [FEEDER]: set(({ data }) => data.feederChecks, { outside: true }),
   'load, sun and battery of the homes agree with their meters in most steps': swap,
   [LOST]: omit,
+  [WRITES]: acknowledge({ isHeld: false }),
+  [FINAL_HEIGHTS]: fall(false),
+  [GOSSIP]: deafen('authors', [0, 2, 3]),
   'the final blocks settle every step': (seen) => seen.steps++,
   'nodes and meters were up for the first step': ({ nodes, manifest }) =>
     nodes[1].startsMs.fill(manifest.timeMs + 25_000),
@@ -79,6 +136,14 @@ const PLANTS = {
     blocksMined: 20,
     blocksStale: 15,
   }),
+};
+
+/** Only a running node serves the records for these. */
+const NEEDS_ITS_NODE = {
+  'before a stop of its node': [
+    'load, sun and battery of the homes agree with their meters in most steps',
+    'nodes and meters were up for the first step',
+  ],
 };
 
 describe('planted faults', () => {
@@ -93,6 +158,15 @@ describe('planted faults', () => {
 
   it.each(Object.entries(PLANTS))('fail "%s"', (name, plant) => {
     expect(judge(plant).get(name)).toMatchObject({ status: 'failed', ok: false });
+  });
+
+  it.each(Object.entries(UNRELATED))('fail %s too', (when, faults) => {
+    expect(judge(...faults).named('failed')).toEqual([]);
+
+    const passed = Object.entries(PLANTS).flatMap(([name, plant]) =>
+      judge(plant, ...faults).get(name).status === 'failed' ? [] : name,
+    );
+    expect(passed).toEqual(NEEDS_ITS_NODE[when] ?? []);
   });
 
   it.each(EDITS)('still fit %s', (path, from) => {
@@ -118,21 +192,11 @@ describe('planted faults', () => {
 });
 
 describe('a loss', () => {
-  /** Step 0 is delivered from 24 s after the genesis, and each step takes 12 s. */
-  const disturb =
-    (index, cause, untilSeconds = 200) =>
-    ({ nodes, manifest: { timeMs } }) =>
-      nodes[index].activity.disturbances.push({
-        cause,
-        fromMs: timeMs,
-        untilMs: timeMs + 1000 * untilSeconds,
-      });
-
   it.each([
     [disturb(1, 'down'), 'n02 was down'],
-    [disturb(1, 'stalled'), 'the machine lagged'],
+    [(seen) => disturb(1, 'stalled')(Object.assign(seen, { interrupted: ['n02'] })), 'n02 was paused'],
     [disturb(2, 'links'), 'links were cut'],
-    [({ stopped }) => stopped.push('n02'), 'n02 was stopped'],
+    [stop(1, 10), 'n02 was stopped'],
   ])('is stated with its observed cause, and fails nothing: %#', (cause, text) => {
     const { named, get } = judge(silence, omit, cause);
     expect(named('failed')).toEqual([]);
@@ -141,7 +205,40 @@ describe('a loss', () => {
 
   it("is not excused by another node's restart, nor after the recovery", () => {
     expect(judge(silence, disturb(2, 'down')).named('failed')).toEqual([READINGS]);
-    expect(judge(silence, disturb(1, 'down', 59)).get(READINGS).detail).toMatch(/cause: n02 in step 3$/);
+    expect(judge(silence, disturb(1, 'down', { untilSeconds: 59 })).get(READINGS).detail).toMatch(
+      /cause: n02 in step 3$/,
+    );
+  });
+
+  it.each([
+    ['a small delay of its node', disturb(1, 'links', { sizeMs: 25 }), 'failed'],
+    [
+      'a meter that was late for less than a step',
+      disturb(1, 'meter', { fromSeconds: 40, untilSeconds: 48 }),
+      'failed',
+    ],
+    ['a topology that connects everybody', disturb(FULL, 'links', BYPASSED), 'failed'],
+    ['a large delay of a miner', disturb(2, 'links', { sizeMs: 4000 }), 'inconclusive'],
+    ['a machine that lags', disturb(1, 'stalled'), 'inconclusive'],
+  ])('of every reading does not pass because of %s', (_, cause, status) => {
+    expect(judge(silence, cause).get(READINGS).status).toBe(status);
+  });
+
+  it('before a stop is not excused by it', () => {
+    const closingSeconds = ({ data, manifest: { timeMs } }) =>
+      (data.blocks.find(({ marketClockMs }) => marketClockMs >= timeMs + 48_000).timestampMs - timeMs) / 1000;
+    const firstLine = set((seen) => linesOfN02(seen)[0], { substituted: true });
+    const stopAt = (offset) => (seen) => stop(1, closingSeconds(seen) + offset)(seen);
+
+    expect(judge(firstLine, stopAt(0.5)).get(READINGS).status).toBe('failed');
+    expect(judge(firstLine, stopAt(-0.5)).get(READINGS).status).toBe('passed');
+  });
+
+  it('of a light home is excused by a killed full node only until it has found another', () => {
+    const silenceLight = set(({ data }) => data.settlements.filter(({ member }) => member === 'p-0004'), {
+      substituted: true,
+    });
+    expect(judge(silenceLight, stop(2, 0)).get(READINGS).detail).toMatch(/cause: n05 in step 3$/);
   });
 
   it("is excused by a miner's restart if it was sent", () => {
@@ -174,12 +271,78 @@ describe('a loss', () => {
   });
 });
 
+describe('an acknowledged order that is in no block', () => {
+  const expired = acknowledge({ status: 'expired' });
+  const refuse =
+    (code) =>
+    ({ nodes }) =>
+      nodes[2].activity.refused.push({ kind: 'order', step: 2, code, parties: ['p-0001'] });
+  const mine = ({ inclusions }) => inclusions.mined.push('bb');
+
+  it.each([
+    [
+      'was never stored, although its node was cut off',
+      [acknowledge({ isHeld: false }), disturb(1, 'links')],
+      'never stored',
+    ],
+    ['left the outbox, although in a restart', [acknowledge(), disturb(1, 'down')], 'lost it'],
+    ['expired', [expired], 'nothing explains'],
+    ['expired before its node was stopped', [expired, stop(1, 900)], 'nothing explains'],
+    [
+      "has only its own node's word for a refusal",
+      [acknowledge({ status: 'invalid', code: 'ORDER_CREDIT' })],
+      'nothing explains',
+    ],
+    ['was refused for a defect', [expired, refuse('TX_SIGNATURE')], 'nothing explains'],
+    ['is reported as final', [acknowledge({ status: 'final' }), disturb(1, 'links')], 'reports as final'],
+    ['waits for ever', [acknowledge({ status: 'waiting' }), disturb(1, 'links')], 'still reports as waiting'],
+    ['is in a block after all, but reported as expired', [expired, mine], 'reports as expired'],
+  ])('fails if it %s', (_, plants, text) => {
+    expect(judge(...plants).get(WRITES)).toMatchObject({
+      status: 'failed',
+      detail: expect.stringContaining(text),
+    });
+  });
+
+  it.each([
+    [[expired, disturb(1, 'links')], 'links were cut'],
+    [[expired, stop(1, 25)], 'n02 was stopped'],
+    [[expired, refuse('ORDER_CREDIT')], 'ORDER_CREDIT'],
+    [[expired, ({ inclusions }) => inclusions.displaced.push('bb')], 'took its slot'],
+    [[acknowledge({ status: 'expired', seconds: 120 })], 'closed right after'],
+  ])('passes with a confirmed reason: %#', (plants, text) => {
+    expect(judge(...plants).get(WRITES)).toMatchObject({
+      status: 'passed',
+      detail: expect.stringContaining(text),
+    });
+  });
+});
+
+it('lets only a corrupted node lose final blocks', () => {
+  expect(judge(fall(true)).get(FINAL_HEIGHTS).status).toBe('passed');
+  expect(judge(fall(false), disturb(1, 'down')).get(FINAL_HEIGHTS).detail).toBe(
+    'n02 fell from final block 54 to 0',
+  );
+});
+
+it.each([
+  ['in a line', disturb(FULL, 'links', BYPASSED), 'failed'],
+  ['while it is cut off', disturb(1, 'links'), 'passed'],
+])('judges a node that hears no transaction %s', (_, cause, status) => {
+  // The recorded periods may begin after the first reading, so they are made one from the genesis on.
+  const hearNone = (seen) => {
+    historyOf(seen, 1).gossip = [{ fromMs: 0, untilMs: Infinity, authors: FULL, senders: [4] }];
+  };
+  expect(judge(hearNone, cause).get(GOSSIP).status).toBe(status);
+});
+
 describe('evidence that could not be read', () => {
   it.each([
     [set(observation, { accounts: null }), 'no final transaction is lost'],
     [set(secondNode, { isRead: false, verified: false, hash: null }), 'same final block'],
     [set(({ finality }) => finality.nodes[1], { state: null }), 'finality returns'],
     [({ problems }) => problems.push('n02: no response'), READINGS],
+    [({ outboxes }) => outboxes.problems.push('the outbox of n02: no response'), WRITES],
     [set(({ data }) => data, { complete: false, blocks: [], settlements: [] }), LOST],
   ])('is inconclusive, not a failure: %#', (plant, name) => {
     const { named, get } = judge(plant);

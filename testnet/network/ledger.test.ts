@@ -106,11 +106,11 @@ describe('the observer ledger', () => {
 
   it('remembers final blocks that a node lost in a restart', () => {
     const ledger = begun();
-    tell(ledger, 'A', branch('a', 5, 5), 0);
-    expect(ledger.violations()).toEqual([]);
-    tell(ledger, 'A', branch('z', 2, 6), 0);
+    tell(ledger, 'A', branch('a', 5, 5), 1);
+    expect(ledger.violations()).toMatchObject([{ detail: 'A fell from final block 2 to 1' }]);
+    tell(ledger, 'A', branch('z', 1, 6), 0);
     expect(ledger.violations()).toMatchObject([
-      { invariant: 'a node let go of a final block', heights: [2] },
+      { invariant: 'a node let go of a final block', heights: [2, 1] },
     ]);
   });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listDisturbances } from './disturbances.ts';
+import { listDisturbances, watchDisturbances } from './disturbances.ts';
 
 const at = (event, atMs) => ({ event, atMs });
 const disturbed = (cause, fromMs, untilMs = null) => ({ event: 'disturbed', cause, fromMs, untilMs });
@@ -22,4 +22,39 @@ it('merges only the delays of a meter that overlap', () => {
     [0, 11],
     [20, 30],
   ]);
+});
+
+it('gives a cut neither the start nor the end of a small delay around it', () => {
+  const slow = { ...disturbed('links', 0), sizeMs: 25 };
+  const recovered = { ...at('recovered', 80), lasting: ['links 25'] };
+  expect(listDisturbances([slow, disturbed('links', 50), recovered])).toEqual([
+    { cause: 'links', sizeMs: 25, fromMs: 0, untilMs: null },
+    { cause: 'links', fromMs: 50, untilMs: 80 },
+  ]);
+});
+
+const OPEN = { name: 'slow', drop: false, swallow: false, delayMs: 0, jitterMs: 0, kbitPerSecond: null };
+
+it.each([
+  [{ delayMs: 20 }, 500, []],
+  [{ delayMs: 20, jitterMs: 5 }, 0, [{ cause: 'links', sizeMs: 25 }]],
+  [
+    { downloadKbitPerSecond: 128 },
+    -600,
+    [
+      { cause: 'links', sizeMs: 2000 },
+      { cause: 'clock', sizeMs: 600 },
+    ],
+  ],
+  [{ delayMs: 5000 }, 14_000, [{ cause: 'links' }, { cause: 'clock' }]],
+  [{ name: 'partition', drop: true }, 0, [{ cause: 'links' }]],
+  [{ name: 'partition-bypassed', drop: true }, 0, [{ cause: 'links', sizeMs: 0, isBypassed: true }]],
+])('sizes the rule %j and a skew of %i ms', (rule, skewMs, expected) => {
+  const entries = [];
+  const watch = watchDisturbances({ startedMs: 0, note: (entry) => entries.push(entry) }, {}, null);
+  watch.setLinks([{ ...OPEN, ...rule }]);
+  watch.setSkew(skewMs);
+  watch.stop();
+
+  expect(listDisturbances(entries).map(({ fromMs, untilMs, ...fault }) => fault)).toEqual(expected);
 });

@@ -30,16 +30,57 @@ export const EDITS: [path: string, from: string, to: string][] = [
     ...(process.env.PLANT === 'swap' && account < 5 && { importRegisterWh: close.exportWh, exportRegisterWh: close.importWh }),`,
   ],
   [
+    'node/daemon/api/submit.ts',
+    'const { idHex, violation } = await',
+    "if (process.env.PLANT === 'ack-drop') return transactionIdHex(transaction);\nconst { idHex, violation } = await",
+  ],
+  [
+    'node/daemon/host/node.ts',
+    'const keys = await readNodeKeys(folder, config);',
+    `const keys = await readNodeKeys(folder, config);
+    if (process.env.PLANT === 'amnesia') require('node:fs').rmSync(folder.chain, { recursive: true, force: true });`,
+  ],
+  [
+    'node/daemon/host/runtime.ts',
+    'effect.from, effect.verdict);',
+    "effect.from, process.env.PLANT === 'no-relay' ? 'ignore' : effect.verdict);",
+  ],
+  [
+    'node/chain/core/transactions.ts',
+    "emit(machine, { type: 'publish', topic: 'tx', bytes });",
+    "if (process.env.PLANT !== 'no-tx-gossip') emit(machine, { type: 'publish', topic: 'tx', bytes });",
+  ],
+  [
     'node/daemon/host/serve.ts',
     'createHandlers(access)',
     "require('../../../testnet/checks/testing/false-answers.ts').falsify(createHandlers(access), access)",
   ],
 ];
 
+const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.advance({ steps: 6 });";
+
 export const LIVE_FAULTS: LiveFault[] = [
   { plant: 'no-trades', fails: ['what the agents decided'] },
   { plant: 'silent', fails: ['reported every step'] },
   { plant: 'swap', fails: ['total energy on the chain', 'load, sun and battery', "the feeder's meter"] },
+  {
+    plant: 'silent',
+    scenario: "await net.advance({ steps: 6 }); await net.kill('n02');",
+    fails: ['reported every step'],
+  },
+  {
+    plant: 'ack-drop',
+    scenario:
+      "await net.node('n01').call('market_submitOrder', { side: 'sell', energyWh: 400, limitMicroEurPerKwh: 100_000 });",
+    fails: ['every acknowledged transaction'],
+  },
+  {
+    plant: 'amnesia',
+    scenario: "await net.stop('n02'); await net.start('n02');",
+    fails: ['takes back a final block'],
+  },
+  { plant: 'no-relay', scenario: LINE, fails: ['gossip carries'] },
+  { plant: 'no-tx-gossip', scenario: LINE, fails: ['gossip carries'] },
   { plant: 'omit', fails: ['no transaction was lost'] },
   {
     plant: 'wrong-results',
