@@ -138,8 +138,9 @@ const PLANTS = {
   }),
 };
 
-/** Only a running node serves the records for these. */
-const NEEDS_ITS_NODE = {
+/** The feeder is compared with all homes together, and only a running node serves its home's model and its starts. */
+const UNOBSERVABLE = {
+  'beside a light node that is down': [FEEDER],
   'before a stop of its node': [
     'load, sun and battery of the homes agree with their meters in most steps',
     'nodes and meters were up for the first step',
@@ -166,7 +167,7 @@ describe('planted faults', () => {
     const passed = Object.entries(PLANTS).flatMap(([name, plant]) =>
       judge(plant, ...faults).get(name).status === 'failed' ? [] : name,
     );
-    expect(passed).toEqual(NEEDS_ITS_NODE[when] ?? []);
+    expect(passed).toEqual(UNOBSERVABLE[when] ?? []);
   });
 
   it.each(EDITS)('still fit %s', (path, from) => {

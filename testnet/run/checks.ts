@@ -5,7 +5,7 @@ import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { type ProofAudit, proofCheck } from '../../node/outputs/reports/chain/kpis-proofs.ts';
 import { meanBlockMsOf } from '../../node/outputs/reports/chain/summary.ts';
 import { settlementCheck } from '../../node/outputs/reports/chain/verdict.ts';
-import { describeDisturbance, isLight, type MarketEvidence } from '../checks/causes.ts';
+import { canFork, describeDisturbance, type MarketEvidence } from '../checks/causes.ts';
 import type { Evidence } from '../checks/evidence.ts';
 import { checkFinality, type FinalityEvidence } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
@@ -37,15 +37,15 @@ const STALE_PER_SPACING = 2;
  * lasted long enough for the stale blocks that are too many.
  */
 function checkStaleRate(evidence: MarketEvidence, maxRate: number | null): Check {
-  const { manifest, genesis, nodes, disturbances } = evidence;
+  const { manifest, genesis, nodes, stopped, disturbances } = evidence;
   const figures = measureMining(evidence);
   if (manifest.nodes.filter(({ roles }) => roles.includes('miner')).length === 1)
     return staleCheck(figures, maxRate, 'a single miner has no rival');
 
-  const causes = disturbances.filter(({ node, cause }) => cause !== 'meter' && !isLight(node));
+  const causes = disturbances.filter((each) => canFork(each) && !stopped.includes(each.node.name));
   const endMs = Math.max(0, ...nodes.map(({ tips }) => tips.at(-1)?.atMs ?? 0));
   const disturbedMs = causes.reduce(
-    (sum, { fromMs, untilMs }) => sum + Math.max(0, (untilMs ?? endMs) - fromMs),
+    (sum, { fromMs, untilMs }) => sum + Math.max(0, Math.min(untilMs ?? endMs, endMs) - fromMs),
     0,
   );
   const excused = Math.min(
