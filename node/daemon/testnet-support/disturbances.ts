@@ -1,6 +1,5 @@
 /** Records what disturbed a testnet's node, so that a check names only causes that were observed. */
 
-import { marketClockMs } from '../../chain/consensus/header-chain.ts';
 import type { Core } from '../../chain/core/node.ts';
 import { deliveryStartMs, stepAt } from '../../chain/market/windows.ts';
 import { isCutting, type LinkRule } from '../../platform/p2p/link-rules.ts';
@@ -85,14 +84,15 @@ function watchMeter(journal: Journal, { chain }: Core, { store, meterId }: Meter
 }
 
 /** A killed node records nothing, so its downtime starts at its last sign of life: the block that closed a step's windows. */
-function watchSteps(journal: Journal, { chain }: Core): () => void {
-  let notedStep: number | undefined;
+function watchSteps(journal: Journal, core: Core): () => void {
+  const steps: number[] = [];
 
   return () => {
-    const tip = chain.tip();
-    const step = stepAt(chain.rules.genesis, marketClockMs(tip.parent ?? tip));
-    if (step !== notedStep) journal.note({ event: 'alive', atMs: chainClock.wallMs() });
-    notedStep = step;
+    // The clock is that of the next block, so the closing block is this tip or the one after it.
+    const step = stepAt(core.chain.rules.genesis, core.clockMs());
+    if (step !== steps[1]) journal.note({ event: 'alive', atMs: chainClock.wallMs() });
+    steps.unshift(step);
+    steps.length = 2;
   };
 }
 
