@@ -37,7 +37,8 @@ const MAY_IMPORT: Record<string, string> = {
   metrics: '',
   log: '',
   config: 'files time',
-  community: 'config crypto feeds files forecast household market meter-exports tables tariffs time',
+  feeder: 'config files tables',
+  community: 'config crypto feeder feeds files forecast household market meter-exports tables tariffs time',
   store: 'config consensus core crypto files log market p2p rpc storage time',
   roles:
     'accounting agent analytics config consensus core crypto feeds files forecast household log market metering p2p rpc store tariffs time',
@@ -53,7 +54,7 @@ const MAY_IMPORT: Record<string, string> = {
   simulation:
     'access agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports roles rpc storage store',
   studies:
-    'accounting agent analytics charts community config consensus crypto feeds files forecast household market p2p reports roles simulation tables tariffs time',
+    'accounting agent analytics charts community config consensus crypto feeder feeds files forecast household market p2p reports roles simulation tables tariffs time',
   library: 'agent community consensus market proofs roles rpc studies',
   dashboard: 'accounting billing charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p setup',
@@ -223,7 +224,7 @@ describe('tidy', () => {
   it.each(DAEMON_ENTRIES)('keeps simulation, study, testnet and test code out of %s', (entry) => {
     const imported = reachable(entry);
     expect(imported).not.toEqual([]);
-    const tooling = /^(node\/(lab|cli)|testnet|scripts)\//;
+    const tooling = /^(node\/(lab|cli)|testnet|scripts)\/|pandapower/;
     expect(imported.filter((path) => tooling.test(path) || isTestCode(path))).toEqual([]);
   });
 

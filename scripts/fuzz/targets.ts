@@ -1,4 +1,5 @@
 /** The table of all fuzz targets. */
+
 import type { Target } from './interface.ts';
 import { PLANTED } from './planted.ts';
 import { billingTargets } from './targets/billing.ts';
@@ -7,6 +8,7 @@ import { cliTargets } from './targets/cli.ts';
 import { communityTarget, memberSheetTarget, openDocumentTarget } from './targets/community.ts';
 import { coreTargets } from './targets/core.ts';
 import { decreeFileTarget } from './targets/decree-file.ts';
+import { feederTarget } from './targets/feeder.ts';
 import { fileTargets } from './targets/files.ts';
 import { foundingTargets } from './targets/founding.ts';
 import { largeJsonTarget } from './targets/large-json.ts';
@@ -32,6 +34,7 @@ export const TARGETS: readonly Target[] = [
   largeJsonTarget,
   ...foundingTargets,
   communityTarget,
+  feederTarget,
   memberSheetTarget,
   openDocumentTarget,
   ...tableTargets,

@@ -21,7 +21,7 @@ import { ranOnly } from './policy.ts';
 import { awaitRecovery, type FinishedRun, judge } from './results.ts';
 import { awaitLastStep } from './watch.ts';
 
-export interface RemoteOptions extends Pick<FinishedRun, 'output'> {
+export interface RemoteOptions extends Pick<FinishedRun, 'output' | 'feeder'> {
   /** Of any full node. */
   url: string;
   /** Default: those of the testnet's description, or else the preset's. */
@@ -169,6 +169,7 @@ export async function reportTestnet(options: RemoteOptions): Promise<Summary> {
     steps,
     output,
     measureEffect: () => measureOwnEffect(run, options),
+    feeder: options.feeder,
     localCopies: { prices: options.prices },
     unknownTariffs,
     listStopped: () => stopped,

@@ -6,6 +6,7 @@ import { memberNames } from '../../node/inputs/community/file/plan.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { loadPublishedPrices } from '../../node/inputs/community/prices.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
+import { evaluateFeeder } from '../../node/lab/studies/feeder/evaluate.ts';
 import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
 import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-baseline.ts';
 import {
@@ -28,6 +29,7 @@ import {
   type Usage,
 } from '../../node/outputs/reports/chain/summary.ts';
 import { closingLines } from '../../node/outputs/reports/closing.ts';
+import { feederLines } from '../../node/outputs/reports/feeder.ts';
 import {
   memberEnds,
   outcomeOf,
@@ -56,7 +58,7 @@ import type { RunOutput, Watch } from './watch.ts';
 
 /** Of the testnet's folder, only the result files are written; nothing in it is read. */
 export interface FinishedRun
-  extends Pick<Watch, 'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect'> {
+  extends Pick<Watch, 'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect' | 'feeder'> {
   output: Pick<RunOutput, 'line' | 'isVerbose'>;
   /** See `Outcome`. */
   unknownTariffs?: number;
@@ -188,7 +190,13 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   });
   summary.clockRate = Math.round(100 * clockRate) / 100;
 
-  writeBooks(run, summary, { ...books, kpis });
+  const grid =
+    run.feeder && data.complete
+      ? evaluateFeeder(books.genesis, run.feeder, pricedSteps(data, books))
+      : undefined;
+  if (grid) summary.feeder = grid.feeder;
+
+  writeBooks(run, summary, { ...books, kpis, feederFiles: grid?.files });
   return summary;
 }
 
@@ -247,7 +255,7 @@ async function collectFindings(
 function writeBooks(
   { testnet, preset, output }: FinishedRun,
   summary: Summary,
-  books: Books & { kpis: RunKpis | null },
+  books: Books & { kpis: RunKpis | null; feederFiles: Record<string, string> | undefined },
 ): void {
   const { genesis, flowsOf, powers, kpis, data, calendar } = books;
   const files = {
@@ -259,6 +267,7 @@ function writeBooks(
     }),
     'blockchain_stats.csv': blockchainCsv(data, calendar, powers),
     ...(kpis && { 'kpis.csv': kpisCsv(kpis) }),
+    ...books.feederFiles,
   };
   const paths = writeOutFiles(testnet.dir, files);
 
@@ -279,6 +288,7 @@ function detailLines(summary: Summary, notes: readonly string[], paths: readonly
     '  stale blocks include those of the start, when all miners begin at the lowest difficulty';
   return [
     ...summaryLines(summary),
+    ...feederLines(summary.feeder),
     ...(summary.blocksStale > 0 ? [staleNote] : []),
     ...notes,
     ...usageLines(summary.usage),

@@ -115,6 +115,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
 
     const run = {
       ...watch,
+      feeder: options.community?.feeder,
       listStopped: () => listStopped(testnet.dir, addresses),
       readToken: (name: string) => readNodeToken(testnet, name),
     };

@@ -1,6 +1,7 @@
 /** Follows a running testnet until its last step is final. */
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../node/inputs/community/configured.ts';
+import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
@@ -41,6 +42,8 @@ export interface Watch {
   steps: number;
   startOptions: StartOptions;
   output: RunOutput;
+  /** From the community file; the manifest has none. */
+  feeder?: LoadedCommunity['feeder'];
   /** Studies the testnet's homes with and without its policy; gives null if that is not possible. */
   measureEffect?: ((manifest: Manifest) => Promise<PolicyEffect | null>) | undefined;
 }

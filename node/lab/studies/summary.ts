@@ -20,9 +20,11 @@ import {
 import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
+import type { FeederReport } from '../../outputs/reports/feeder.ts';
 import { type Outcome, outcomeOf, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
 import { type PolicyReport, policyWarnings } from '../../outputs/reports/policy.ts';
 import { type RegulatorReport, regulatorReportOf } from '../../outputs/reports/regulator.ts';
+import { createFeederEvaluation } from './feeder/evaluate.ts';
 import {
   type DispatcherName,
   knowledgeOf,
@@ -78,6 +80,8 @@ export interface MarketOnlySummary {
   policy: string;
   /** Present with a policy file. */
   customPolicy?: PolicyReport;
+  /** Present if the community file has a feeder. */
+  feeder?: FeederReport;
   blocks: number;
   transactions: number;
   /** By code. */
@@ -127,6 +131,7 @@ async function measureStudy(
   const references = createReferenceBook(genesis);
   const predicted = createPredictionTracker(stepsPerDay(genesis));
   const files = options.write && createResultFiles(community, options.write, sanctions);
+  const feeder = source?.feeder && createFeederEvaluation(genesis, source.feeder);
   const savings = await createSavingsReporter({
     name: preset.name,
     genesis,
@@ -156,6 +161,7 @@ async function measureStudy(
         addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled));
         references.add(settled);
         savings.add(settled, step);
+        feeder?.add(settled);
         files?.add(settled, step);
         options.onProgress?.({ completedSteps: settled.step + 1, steps: exogenous.steps });
       },
@@ -175,6 +181,7 @@ async function measureStudy(
     effect,
     predictions: predicted.accuracy(),
     savings: savings.report(),
+    grid: feeder?.finish(),
   };
 }
 
@@ -195,7 +202,7 @@ export async function summariseStudy(
     { genesis, seed, steps, protectMembers },
     (policy) => measureStudy(community, { ...options, regulator: policy.regulator }, signal),
   );
-  const { result, kpis, quality, predictions, savings } = measured;
+  const { result, kpis, quality, predictions, savings, grid } = measured;
   savings.warnings.push(...policyWarnings(customPolicy));
   const summary: MarketOnlySummary = {
     kind: 'market-only',
@@ -215,6 +222,7 @@ export async function summariseStudy(
     rule: RULE_NAMES[genesis.params.clearingRule]!,
     policy: customPolicy?.name ?? POLICY_NAMES[genesis.policy.objective]!,
     ...(customPolicy && { customPolicy }),
+    ...(grid && { feeder: grid.feeder }),
     blocks: result.blocks,
     transactions: result.transactions,
     refused: result.refused,
@@ -229,7 +237,7 @@ export async function summariseStudy(
     ...(options.prices && { priceSource: options.prices.source }),
     savings,
   };
-  const files = { 'summary.json': jsonText(summary), ...savingsFiles(savings) };
+  const files = { 'summary.json': jsonText(summary), ...savingsFiles(savings), ...grid?.files };
   for (const [name, text] of Object.entries(files)) options.write?.(name, text);
   return summary;
 }

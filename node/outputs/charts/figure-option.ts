@@ -1,4 +1,5 @@
 /** ECharts options for report figures: fixed size, title, legend, and the chart types only reports use. */
+
 import { BarChart, HeatmapChart } from 'echarts/charts';
 import {
   GraphicComponent,
@@ -10,6 +11,7 @@ import { type EChartsCoreOption, use } from 'echarts/core';
 import { mapOption } from './map-option.ts';
 import type { ChartSpec, HeatMap, IntervalChart, Table } from './spec.ts';
 import { chartTable, numberText, tooltipHtml } from './text.ts';
+import { assignLanes, treeOption } from './tree-option.ts';
 import { axisOption, baseOption, type Theme, xAxisOption, xyOption } from './xy-option.ts';
 
 use([
@@ -95,6 +97,7 @@ function tableOption({ columns, rows }: Table): EChartsCoreOption {
 
 function plotHeight(chart: ChartSpec, width: number): number {
   if ('rows' in chart) return 80 + ROW_HEIGHT * chart.rows.length;
+  if (chart.kind === 'tree') return Math.min(600, 150 + 60 * Math.max(...assignLanes(chart)));
   return chart.kind === 'map' ? Math.min(540, 1.2 * width) : 330;
 }
 
@@ -112,6 +115,7 @@ function countLegendRows(names: readonly string[], width: number): number {
 
 function plotOption(chart: ChartSpec): EChartsCoreOption {
   if (chart.kind === 'map') return mapOption(chart, THEME);
+  if (chart.kind === 'tree') return treeOption(chart, THEME);
   if (chart.kind === 'xy') return xyOption(chart, THEME);
   if (chart.kind === 'intervals') return intervalOption(chart);
   return chart.kind === 'table' ? tableOption(chart) : heatMapOption(chart);
@@ -119,8 +123,8 @@ function plotOption(chart: ChartSpec): EChartsCoreOption {
 
 /** The option and pixel size of a figure. Charts with long row labels keep their full width in a narrower `room`. */
 export function figureLayout(title: string, chart: ChartSpec, room = WIDTH) {
-  const width = chart.kind === 'xy' || chart.kind === 'map' ? Math.min(WIDTH, room) : WIDTH;
-  const entries = chart.kind === 'xy' ? chart.series : chart.kind === 'map' ? chart.groups : [];
+  const width = chart.kind === 'xy' || 'groups' in chart ? Math.min(WIDTH, room) : WIDTH;
+  const entries = chart.kind === 'xy' ? chart.series : 'groups' in chart ? chart.groups : [];
   const names = entries.length > 1 ? entries.map(({ name }) => name) : [];
   const legendTop = 12 + 18 * Math.ceil((9 * title.length) / (width - 20));
   const top = legendTop + 14 + ROW_HEIGHT * countLegendRows(names, width - 10);

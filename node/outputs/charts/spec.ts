@@ -79,9 +79,35 @@ export interface MapChart {
   readonly unit: string;
 }
 
+/** A tree whose nodes come after their parents. */
+export interface TreeChart {
+  readonly kind: 'tree';
+  /** Of `x`. */
+  readonly unit: string;
+  readonly groups: readonly { name: string; colour: string }[];
+  /** Headings of the nodes' `cells`. */
+  readonly columns: readonly string[];
+  readonly nodes: readonly {
+    parent: number | null;
+    x: number;
+    /** Indices of the groups that colour the node, and the link to its parent. */
+    group: number;
+    linkGroup: number;
+    symbol: 'circle' | 'rect' | null;
+    label: string;
+    cells: readonly string[];
+  }[];
+}
+
 export interface Table {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
 }
 
-export type ChartSpec = XyChart | IntervalChart | HeatMap | MapChart | ({ readonly kind: 'table' } & Table);
+export type ChartSpec =
+  | XyChart
+  | IntervalChart
+  | HeatMap
+  | MapChart
+  | TreeChart
+  | ({ readonly kind: 'table' } & Table);

@@ -1,4 +1,5 @@
 /** Text forms of chart data: numbers, tooltips and the table behind a chart. */
+import { tzOffset } from '@date-fns/tz';
 import type { Axis, ChartSpec, Table, XyChart } from './spec.ts';
 
 export function escapeText(text: string): string {
@@ -17,7 +18,14 @@ export function numberText(value: number): string {
   return text.includes('.') ? text.replace(/0+$/, '').replace(/\.$/, '') : text;
 }
 
+/** Such as "2026-01-12 18:00". */
+export function timeText(utcMs: number, timeZone: string): string {
+  const wallMs = utcMs + 60_000 * tzOffset(timeZone, new Date(utcMs));
+  return new Date(wallMs).toISOString().slice(0, 16).replace('T', ' ');
+}
+
 export function valueText(axis: Axis, value: number): string {
+  if (axis.timeZone && !axis.format) return timeText(value, axis.timeZone);
   return axis.categories?.[value] ?? (axis.format ?? numberText)(value);
 }
 
@@ -45,6 +53,8 @@ export function chartTable(chart: ChartSpec): Table {
   switch (chart.kind) {
     case 'table':
       return chart;
+    case 'tree':
+      return { columns: chart.columns, rows: chart.nodes.map(({ cells }) => cells) };
     case 'map':
       return {
         columns: ['between', 'and', chart.unit],

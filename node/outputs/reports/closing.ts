@@ -5,12 +5,13 @@ import { shareText } from '../../platform/util/text.ts';
 import { summariseChecks } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
 import { computeLocalShare, type EffectSource, includeExpelled } from './effect.ts';
+import { feederLines } from './feeder.ts';
 import { kwhText } from './format.ts';
 import type { Outcome } from './outcome.ts';
 import { regulatorLines, smallAmountText } from './regulator.ts';
 import { describeStrategy } from './strategy.ts';
 
-export interface RunResult extends Pick<Summary, 'preset' | 'regulator'> {
+export interface RunResult extends Pick<Summary, 'preset' | 'regulator' | 'feeder'> {
   readonly outcome?: Outcome | null;
 }
 
@@ -78,7 +79,12 @@ export function resultLines(
     `Traded between members: ${parts.join(' and ') || 'nothing'}.`,
   ];
 
-  return ['Outcome', ...sentences.map((line) => `  ${line}`), ...regulatorLines(result.regulator)];
+  return [
+    'Outcome',
+    ...sentences.map((line) => `  ${line}`),
+    ...regulatorLines(result.regulator),
+    ...feederLines(result.feeder),
+  ];
 }
 
 /** The summary of a run on nodes. `chainNotes` follow the line on its blocks. */

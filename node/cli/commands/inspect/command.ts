@@ -7,6 +7,26 @@ import { JSON_OPTION } from '../../options.ts';
 import { priceReadOptions, withPriceReadOptions } from '../../price-options.ts';
 import { DIRECTION_OPTION, profileReadOptions, withProfileReadOptions } from '../../profile-options.ts';
 
+function feederCommand(y: Argv): Argv {
+  return y.command(
+    'feeder <file>',
+    "Show how a feeder is read, and solve a pandapower file's own loads",
+    (options) =>
+      options
+        .positional('file', {
+          type: 'string',
+          demandOption: true,
+          describe: 'Community file or pandapower JSON file',
+        })
+        .option('json', JSON_OPTION)
+        .example('$0 inspect feeder net.json', 'Check a network before a study'),
+    async (args) => {
+      const { inspectFeeder } = await import('./feeder.ts');
+      inspectFeeder(args.file, args.json);
+    },
+  );
+}
+
 function pricesCommand(y: Argv): Argv {
   return y.command(
     'prices <file>',
@@ -91,6 +111,7 @@ function telemetryCommand(y: Argv): Argv {
 }
 
 export const inspectCommand = declareGroup('inspect', 'Show how an input file is parsed (offline)', [
+  feederCommand,
   pricesCommand,
   profileCommand,
   telemetryCommand,

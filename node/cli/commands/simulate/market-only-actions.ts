@@ -8,6 +8,7 @@ import { simulateMarket } from '../../../lab/studies/market/simulate.ts';
 import { describeGainsOverNetted, savingsLines } from '../../../lab/studies/savings/text.ts';
 import type { MarketOnlyOptions, MarketOnlySummary } from '../../../lab/studies/summary.ts';
 import { periodText, resultLines } from '../../../outputs/reports/closing.ts';
+import { feederLines } from '../../../outputs/reports/feeder.ts';
 import { priceText, withKwh } from '../../../outputs/reports/format.ts';
 import { outcomeLines } from '../../../outputs/reports/outcome.ts';
 import { policyLines } from '../../../outputs/reports/policy.ts';
@@ -70,6 +71,7 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
     ...outcomeLines(summary.outcome),
     ...regulatorLines(summary.regulator),
     ...policyLines(summary.customPolicy),
+    ...feederLines(summary.feeder),
     ...savingsLines(summary.savings, { listMembers: !isPreset }),
     ...summaryLines(summary, isPreset),
   ];

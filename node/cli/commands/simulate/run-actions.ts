@@ -19,6 +19,7 @@ import { savingsLines } from '../../../lab/studies/savings/text.ts';
 import { formatCheck } from '../../../outputs/reports/chain/check.ts';
 import { summaryLines } from '../../../outputs/reports/chain/summary.ts';
 import { closingLines, periodText } from '../../../outputs/reports/closing.ts';
+import { feederLines } from '../../../outputs/reports/feeder.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
@@ -135,6 +136,7 @@ function detailLines(summary: SimulationSummary): string[] {
   return [
     ...summaryLines(summary),
     ...describeStrategy(summary.strategy),
+    ...feederLines(summary.feeder),
     `Proof of work: ${hashes} hashes; combined rate ${hashesPerSecond} per second of virtual time`,
     'Checks',
     ...summary.checks.map(formatCheck),

@@ -135,6 +135,7 @@ export async function report(args: ReportArguments): Promise<void> {
     reportTestnet({
       url: target.url,
       community: copy?.plan ?? target.community,
+      feeder: copy?.feeder,
       steps,
       dir,
       waitMs: waitSeconds && 1000 * waitSeconds,

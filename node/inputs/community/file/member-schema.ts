@@ -1,10 +1,12 @@
 /** One entry of `members` in a community file. */
+
 import * as z from 'zod';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import { profileSourceSchema } from '../../meter-exports/source.ts';
 import { memberTariffSchema } from '../../tariffs/schema.ts';
 import { MemberBilling } from './billing-schema.ts';
 import { MemberDevices } from './devices.ts';
+import { busName } from './feeder-schema.ts';
 import { amount, issueReporter, Location, label } from './fields.ts';
 
 /** Largest power of a member, kW. */
@@ -95,6 +97,7 @@ export const MemberSection = z
     tariff: memberTariffSchema.optional().describe("Own supplier's tariff for energy that is not shared."),
     location: Location.optional().describe("Default: the community's location."),
     neighbourhood: label.optional().describe('Members with the same value form one market zone.'),
+    bus: busName.optional().describe('Its bus on the feeder: a name, or an index of a pandapower file.'),
     creditLimit: amount.optional().describe("Overrides the community's credit limit."),
     load: profileSourceSchema.nullable().optional().describe('Measured consumption; null: none.'),
     pv: Pv.optional().describe('PV system, such as {kwp: 5}: measured with a file, otherwise synthetic.'),

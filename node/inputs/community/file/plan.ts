@@ -6,6 +6,7 @@ import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import { BASE_VERSION } from '../../../chain/protocol/versions.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import type { CommunityFeeder } from '../../feeder/network.ts';
 import type { PriceReadOptions } from '../../feeds/wholesale/options.ts';
 import { Home } from '../community.ts';
 import { CommunityFile } from './schema.ts';
@@ -30,6 +31,8 @@ export interface LoadedCommunity {
   readonly site: HomeModel;
   /** The `prices` section, with an absolute path. */
   readonly prices?: (PriceReadOptions & { readonly file: string }) | undefined;
+  /** It stays out of the plan, and so out of a testnet's folder. */
+  readonly feeder?: CommunityFeeder | undefined;
   /** By name: the label from which a synthetic load's seed derives. */
   readonly habits: ReadonlyMap<string, string>;
   /** For a variant: the names of today's members, in order. */

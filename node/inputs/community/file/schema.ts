@@ -1,4 +1,5 @@
 /** The community file. Manifests store the parsed value and parse it again, so the schema has no transforms. */
+
 import * as z from 'zod';
 import { OBJECTIVE_RULES } from '../../../chain/market/policies/objectives.ts';
 import { hasMinorUnit } from '../../../chain/protocol/locale.ts';
@@ -8,6 +9,7 @@ import { highPriceOf } from '../../tariffs/currencies.ts';
 import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
 import { bankChoiceSchema } from './bank-choices.ts';
 import { accountKey, BillingSection, labelMembers, meterKey, readMemberNumber } from './billing-schema.ts';
+import { FeederSection } from './feeder-schema.ts';
 import { amount, issueReporter, Location, label, localDate } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
 import { PricesSection } from './prices.ts';
@@ -90,6 +92,9 @@ export const CommunityFile = z
       .boolean()
       .optional()
       .describe('The members share one grid connection, whose meter their batteries follow; default false.'),
+    feeder: FeederSection.optional().describe(
+      'The local grid, whose power flow a run reports: {file: "net.json"}.',
+    ),
     policy: z
       .enum(OBJECTIVE_RULES.map(({ name }) => name))
       .default('none')

@@ -83,6 +83,10 @@ function studyWarnings(file: CommunityFile): string[] {
     ),
     ...invoiceTermWarnings(file),
     ...unused(
+      memberKeys(file, ({ bus }) => ({ bus: bus !== undefined && !file.feeder })),
+      'without a feeder',
+    ),
+    ...unused(
       memberKeys(file, ({ joined, left, meterDates }) => ({ joined, left, meterDates })),
       'outside invoices: in a study every member takes part for the whole period',
     ),
@@ -100,6 +104,7 @@ const marketKeys = (file: CommunityFile): string[] => [
     policy: file.policy !== 'none',
     grant: file.grant,
     mainMeter: file.mainMeter,
+    feeder: file.feeder,
     creditLimit: file.creditLimit !== undefined,
   }),
   ...memberKeys(file, ({ creditLimit }) => ({ creditLimit: creditLimit !== undefined })),

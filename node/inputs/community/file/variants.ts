@@ -1,7 +1,9 @@
 /** Applies a variant to a community file. The result is an ordinary community over the same period. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { listOf } from '../../tables/table.ts';
+import { loadFeeder } from './feeder.ts';
 import { statedLocation } from './homes.ts';
 import { explainIssue, type KeyPath } from './issues.ts';
 import { type OpenCommunity, openCommunity, type RunOptions } from './load.ts';
@@ -167,10 +169,18 @@ export function resolveVariant(open: OpenCommunity, variant: Variant, at: KeyPat
   return { ...community, todayNames, warnings: community.warnings.filter(isNew) };
 }
 
-/** Throws USAGE for an unknown name, and as `loadCommunity`. */
+function withFeeder(community: LoadedCommunity, source: CommunitySource): LoadedCommunity {
+  const feeder = loadFeeder(source);
+  if (feeder === undefined) return community;
+
+  const notes = feeder.notes.map((note) => `feeder: ${note}`);
+  return { ...community, feeder, warnings: [...community.warnings, ...notes] };
+}
+
+/** With its feeder. Throws USAGE for an unknown name, FEEDER_FILE, and as `loadCommunity`. */
 export function loadVariant(path: string, name = TODAY, run: RunOptions = {}): LoadedCommunity {
   const open = openCommunity(path, run);
-  if (name === TODAY) return open.today;
+  if (name === TODAY) return withFeeder(open.today, open.source);
   const { variants = [] } = open.source.file;
   const index = variants.findIndex((variant) => nameKey(variant.name) === nameKey(name));
   if (index < 0) {
@@ -178,5 +188,6 @@ export function loadVariant(path: string, name = TODAY, run: RunOptions = {}): L
     throw usageError(`${path} has no variant "${name}"`, `use one of: ${names.join(', ')}`);
   }
   const variant = resolveVariant(open, variants[index]!, ['variants', index]);
-  return { ...variant, warnings: [...open.today.warnings, ...variant.warnings] };
+  const warnings = [...open.today.warnings, ...variant.warnings];
+  return withFeeder({ ...variant, warnings }, variantSource(open, variants[index]!, ['variants', index]));
 }

@@ -40,6 +40,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
 import { createSimulatedMainMeter } from '../../simulation/engine/main-meter.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
+import { evaluateFeeder } from '../feeder/evaluate.ts';
 import { type CompanionStudy, startCompanionStudy } from '../objectives/companion.ts';
 import { modelsOf, withBaseline } from '../savings/chain-baseline.ts';
 import { createSavingsReporter } from '../savings/reporter.ts';
@@ -316,6 +317,7 @@ export async function simulateCommunity(
   const metered = tallyFlows(homes.genesis, homes.models, settled);
   const effect = await findEffect(given, study, homes, settled);
   const savings = await savingsOf(preset.name, data, homes, { ...given, steps });
+  const grid = evaluateFeeder(homes.genesis, given.community?.feeder, settled);
   const summary: SimulationSummary = {
     ...summarise({
       customPolicy,
@@ -344,6 +346,7 @@ export async function simulateCommunity(
     }),
     ...(given.prices && { priceSource: given.prices.source }),
     ...(await measureStrategy(given, savings, signal)),
+    feeder: grid?.feeder,
     savings,
     simulation: { ...measureSimulator(run), hashesPerSecond, residualWh, residualNanoEur },
   };
@@ -360,6 +363,7 @@ export async function simulateCommunity(
         names: memberNames(given.community?.plan),
       }),
       ...savingsFiles(summary.savings),
+      ...grid?.files,
       'kpis.csv': kpisCsv(measured),
       'blockchain_stats.csv': blockchainCsv(data, calendar, miners.powers),
       ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),

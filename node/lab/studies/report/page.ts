@@ -9,6 +9,7 @@ import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
 import { explainSeedLosses, periodText } from '../../../outputs/reports/closing.ts';
 import { tabulateEffect } from '../../../outputs/reports/effect.ts';
+import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { withCurrency, withKwh } from '../../../outputs/reports/format.ts';
 import { currencyOf, type FigureData } from '../../../outputs/reports/html/data.ts';
 import { type Figure, notebookFigures } from '../../../outputs/reports/html/figures.ts';
@@ -34,6 +35,7 @@ import {
   type SchemeTable,
   summaryText,
 } from '../compare/table.ts';
+import { drawFeeder } from '../feeder/figures.ts';
 import { effectFigures } from '../objectives/figure.ts';
 import { energyTables } from '../savings/balance.ts';
 import { sharedEnergyFigures, withNames } from '../savings/figures.ts';
@@ -293,6 +295,11 @@ function sanctionsHtml({ summary: { regulator, savings } }: RunInput): string {
   return `<h2>Sanctions</h2>\n${tableHtml(table)}\n${paragraphs(more)}`;
 }
 
+function feederHtml({ summary, feeder }: RunInput, show: Show): string {
+  if (summary.feeder === undefined || feeder === undefined) return '';
+  return `<h2>Feeder</h2>\n${paragraphs(feederSentences(summary.feeder))}\n${show(drawFeeder(feeder))}`;
+}
+
 function composeRun(input: RunInput, show: Show, language: Language | undefined) {
   const { savings, regulator } = input.summary;
   const counted = countStoresInFigures(input);
@@ -307,6 +314,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
     show(drawTiers(data)),
     regulatorHtml(regulator, data, show),
     sanctionsHtml(input),
+    feederHtml(input, show),
     '<h2>Market and chain</h2>',
     show([...drawMap(data), ...drawPrices(data), ...drawBatteries(data), ...drawMiners(data)]),
     savings && isStudy ? show(sharedEnergyFigures(savings)) : '',

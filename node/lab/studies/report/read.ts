@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
+import type { FeederReport } from '../../../outputs/reports/feeder.ts';
 import { chainFigures, parseCsv } from '../../../outputs/reports/html/chain.ts';
 import { damaged, type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
 import type { Outcome } from '../../../outputs/reports/outcome.ts';
@@ -11,6 +12,7 @@ import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { CompareDocument } from '../compare/table.ts';
+import type { FeederDrawing } from '../feeder/drawing-data.ts';
 import type { SavingsReport } from '../savings/types.ts';
 import type { MarketOnlySummary } from '../summary.ts';
 
@@ -24,6 +26,7 @@ export interface RunSummary {
   /** Only simulations have it. */
   savings?: SavingsReport;
   strategy?: StrategyReport;
+  feeder?: FeederReport;
   /** Missing in summaries of earlier releases. */
   date?: string;
   preset: string;
@@ -44,8 +47,19 @@ export interface RunSummary {
 export type KpiRow = Record<'kpi' | 'value' | 'unit', string>;
 
 export type ReportInput =
-  | { kind: 'run'; summary: RunSummary; figures: FigureData; kpis: KpiRow[] }
-  | { kind: 'market-only'; summary: MarketOnlySummary; figures: FigureData }
+  | {
+      kind: 'run';
+      summary: RunSummary;
+      figures: FigureData;
+      kpis: KpiRow[];
+      feeder?: FeederDrawing | undefined;
+    }
+  | {
+      kind: 'market-only';
+      summary: MarketOnlySummary;
+      figures: FigureData;
+      feeder?: FeederDrawing | undefined;
+    }
   | { kind: 'compare'; document: CompareDocument; figures: FigureData };
 
 function readText(folder: string, name: string): string {
@@ -88,7 +102,9 @@ export function readReportInput(path: string): ReportInput {
     return { kind: 'compare', document, figures: readJson(folder, 'figures.json') };
   }
   const summary = readJson<RunSummary | MarketOnlySummary>(folder, 'summary.json');
-  if ('kind' in summary) return { kind: 'market-only', summary, figures: readJson(folder, 'figures.json') };
+  const feeder = summary.feeder && readJson<FeederDrawing>(folder, 'feeder.json');
+  if ('kind' in summary)
+    return { kind: 'market-only', summary, feeder, figures: readJson(folder, 'figures.json') };
   if (!Array.isArray(summary.checks))
     throw damaged(join(folder, 'summary.json'), 'expected a run summary with a checks list');
   const figures = chainFigures({
@@ -106,5 +122,6 @@ export function readReportInput(path: string): ReportInput {
     summary,
     figures: { ...figures, locale: outcome?.locale, forecasts, blocksPerMiner },
     kpis: readKpis(folder),
+    feeder,
   };
 }

@@ -8,6 +8,7 @@ import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
+import type { FeederReport } from '../feeder.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type FigureForecast, listForecasts } from '../html/data.ts';
 import { type Outcome, outcomeLines } from '../outcome.ts';
@@ -62,6 +63,8 @@ export interface Summary {
   date?: string;
   /** Present in a simulation with `--strategy`. */
   strategy?: StrategyReport;
+  /** Present if the community file has a feeder. */
+  feeder?: FeederReport | undefined;
   checks: Check[];
   nodes: Omit<NodeVerdict, 'problem' | 'failedHeight'>[];
   tiers: Record<TradeKind, TierSummary>;

@@ -13,6 +13,7 @@ const iban = 'AT611904300234573201';
 
 export const PRIVATE_MEMBER_FIELDS = {
   number: 'SECRET-number',
+  bus: 'SECRET bus',
   load: data,
   import: data,
   export: data,
@@ -40,6 +41,7 @@ export const PRIVATE_FILE_FIELDS = {
   $schema: 'SECRET.json',
   description: 'SECRET',
   period: { from: '2026-06-01', to: '2026-06-02' },
+  feeder: { file: 'SECRET-feeder.json' },
   weather: { file: 'SECRET-weather.json' },
   billing: { issuer: { address: 'SECRET', iban }, smtp: { host: 'SECRET.example', user: 'SECRET' } },
   fileChoices: [{ layout: 'SECRET', stamp: 'end' }],
