@@ -97,7 +97,7 @@ function tableOption({ columns, rows }: Table): EChartsCoreOption {
 
 function plotHeight(chart: ChartSpec, width: number): number {
   if ('rows' in chart) return 80 + ROW_HEIGHT * chart.rows.length;
-  if (chart.kind === 'tree') return Math.min(600, 150 + 60 * Math.max(...assignLanes(chart)));
+  if (chart.kind === 'tree') return Math.min(600, 190 + 60 * Math.max(...assignLanes(chart)));
   return chart.kind === 'map' ? Math.min(540, 1.2 * width) : 330;
 }
 

@@ -37,7 +37,7 @@ export function treeOption(chart: TreeChart, theme: Theme): EChartsCoreOption {
     symbol: 'none',
     silent: true,
     z: 2 + group,
-    lineStyle: { color: colour, width: (isDense ? 1 : 2) + group },
+    lineStyle: { color: colour, width: (isDense ? 1 : 2) + group, cap: 'round' },
     data: nodes.flatMap(({ parent, x, linkGroup }, node) => {
       if (parent === null || linkGroup !== group) return [];
       const [start, lane] = [nodes[parent]!.x, lanes[node]];
@@ -67,10 +67,10 @@ export function treeOption(chart: TreeChart, theme: Theme): EChartsCoreOption {
         label: {
           show: label !== '',
           formatter: () => label,
-          position: 'top',
+          position: symbol === 'rect' ? 'bottom' : 'top',
+          lineHeight: 15,
           align,
           color: theme.text,
-          backgroundColor: theme.surface,
         },
       };
     }),
@@ -88,7 +88,7 @@ export function treeOption(chart: TreeChart, theme: Theme): EChartsCoreOption {
     ...baseOption(theme, { formatter }),
     dataZoom: [],
     xAxis: { ...axisOption({ name: unit }, theme), splitLine: { show: false } },
-    yAxis: { type: 'value', show: false, inverse: true, min: -margin, max: lastLane + margin / 2 },
+    yAxis: { type: 'value', show: false, inverse: true, min: -margin, max: lastLane + margin },
     series: [...dots, ...links],
   };
 }

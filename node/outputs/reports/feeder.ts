@@ -54,7 +54,7 @@ function describeViolation({ firstViolation, unplanned, stepsBeyondLimits, steps
     kind === 'overload'
       ? `${element} is overloaded, at ${shareText(value)}`
       : `the voltage at ${element} ${kind === 'low-voltage' ? 'falls' : 'rises'} to ${voltageText(value)}`;
-  const first = `First in step ${step} (${time}), ${what}.`;
+  const first = `The first violation is in step ${step} (${time}): ${what}.`;
   const count = `A limit is exceeded in ${stepsBeyondLimits} of ${countText(steps, 'step')}`;
   if (unplanned === null) return `${first} ${count}; the flows without planning are unknown.`;
 

@@ -20,14 +20,14 @@ const GROUPS = [
   { name: '70 to 100 %', colour: ORANGE, most: 1 },
   { name: 'beyond its limit', colour: '#b2182b', most: Number.POSITIVE_INFINITY },
 ];
-/** A larger feeder labels only its furthest voltage. */
+/** A larger feeder labels only the member whose voltage is furthest from nominal. */
 const MAX_LABELLED_BUSES = 12;
 
 const findGroup = (share: number): number => GROUPS.findIndex(({ most }) => share <= most);
 
 function drawTree(buses: readonly DrawnBus[]): TreeChart {
   const rate = ({ voltagePu }: DrawnBus) => rateVoltage(voltagePu ?? 1);
-  const furthest = buses.reduce((a, b) => (rate(b) >= rate(a) ? b : a));
+  const furthest = buses.reduce((a, b) => (b.members > 0 && rate(b) >= rate(a) ? b : a));
   const isSmall = buses.length <= MAX_LABELLED_BUSES;
 
   const nodes = buses.map((bus): TreeChart['nodes'][number] => {
@@ -71,21 +71,25 @@ function drawOverTime(
   lines: Line[],
 ): XyChart {
   const { metered, unplanned, timeZone } = drawing;
+  // A time axis names no months, so a long run counts its days.
+  const isDaily = metered[0]!.steps > 1;
+  const locate = (i: number) => (isDaily ? i + 1 : metered[i]!.startMs);
+
   const trace = (periods: DrawnPeriod[], [name, key, colour]: Line, dashed: boolean): Series => ({
     name: dashed ? `${name}, unplanned` : name,
     colour,
     dashed,
-    points: periods.map((period) => ({
-      x: period.startMs,
+    points: periods.map((period, i) => ({
+      x: locate(i),
       y: period[key] === null ? null : y.scale * period[key],
     })),
   });
 
-  const ends = [metered[0]!, metered.at(-1)!];
+  const ends = [0, metered.length - 1];
   const limits = y.limits.map((limit) => ({
     name: y.limits.length === 1 ? 'limit' : `${limit < 1 ? 'lower' : 'upper'} limit`,
     colour: GREY,
-    points: ends.map(({ startMs }) => ({ x: startMs, y: limit })),
+    points: ends.map((i) => ({ x: locate(i), y: limit })),
   }));
 
   const series = lines
@@ -93,7 +97,7 @@ function drawOverTime(
     .filter(({ points }) => points.some((point) => point.y !== null));
   return {
     kind: 'xy',
-    x: { name: 'local time', timeZone },
+    x: isDaily ? { name: 'day of the run', integer: true } : { name: 'local time', timeZone },
     y: { name: y.name },
     series: [...series, ...limits],
   };
