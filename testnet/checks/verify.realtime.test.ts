@@ -23,6 +23,8 @@ interface Answers {
   hash: string;
   stateRoot: string;
   checked: number;
+  from: number;
+  firstHeight: number;
   failure: { height: number; hash: null; rule: string; message: string } | null;
   residualNanoEur: string;
 }
@@ -32,6 +34,8 @@ const SOUND: Answers = {
   hash: 'aa',
   stateRoot: 'bb',
   checked: 11,
+  from: 0,
+  firstHeight: 0,
   failure: null,
   residualNanoEur: '0',
 };
@@ -48,10 +52,10 @@ async function serve(name: string, change: Partial<Answers> = {}): Promise<NodeA
       const { id, method, params } = JSON.parse(body);
       const results: Record<string, unknown> = {
         node_info: { peerId: `peer-${name}`, roles: ['miner'] },
-        chain_getInfo: { finalHeight: answers.finalHeight },
+        chain_getInfo: { finalHeight: answers.finalHeight, firstHeight: answers.firstHeight },
         chain_verify: {
           ok: answers.failure === null,
-          from: 0,
+          from: answers.from,
           to: params?.to,
           checked: answers.checked,
           hash: answers.hash,
@@ -82,6 +86,15 @@ async function failedChecks(addresses: NodeAddress[]): Promise<Record<string, st
 }
 
 describe('testnet verification', () => {
+  it('accepts a shorter verification only from a node that has pruned blocks, and says so', async () => {
+    const pruned = await serve('n01', { from: 6, checked: 5, firstHeight: 6 });
+    const { checks } = await verifyTestnet([pruned], signal);
+    expect(checks[2]).toMatchObject({ ok: true, detail: '11 blocks on 1 nodes; pruned: n01 from block 6' });
+
+    const lazy = await serve('n02', { from: 6, checked: 5 });
+    expect(Object.values(await failedChecks([lazy]))).toEqual([expect.stringContaining('checked 5 blocks')]);
+  });
+
   it('is interrupted without waiting for a busy node', async () => {
     const controller = new AbortController();
     const node = await serve('n01');

@@ -49,7 +49,12 @@ async function verifyNode(
     const { peerId, roles } = await call('node_info', {});
     const result = await call('chain_verify', { from: 0, to: height });
     const failure = result.firstFailure;
-    const whole = result.ok && result.from === 0 && result.to === height && result.checked === height + 1;
+
+    // A node that prunes, or has returned from a checkpoint, verifies the blocks that it keeps.
+    const isPruned = result.from > 0 && (await call('chain_getInfo', {})).firstHeight > 0;
+    const from = isPruned ? result.from : 0;
+    const whole =
+      result.ok && result.from === from && result.to === height && result.checked === height + 1 - from;
     const why =
       failure === null
         ? `checked ${result.checked} blocks from ${result.from} to ${result.to} instead of all up to ${height}`
@@ -63,6 +68,7 @@ async function verifyNode(
       stateRoot: result.stateRoot,
       isRead: true,
       verified: whole,
+      ...(isPruned && { fromHeight: from }),
       problem: whole ? null : why,
       failedHeight: failure?.height ?? null,
     };
@@ -138,6 +144,9 @@ function checkExecution({ nodes, height }: Verification): Check {
   const light = nodes.filter(({ isLight }) => isLight).length;
   const counts =
     light === 0 ? `${nodes.length} nodes` : `${nodes.length - light} full and ${light} light nodes`;
+  const pruned = nodes.flatMap(({ name, fromHeight }) =>
+    fromHeight ? `${name} from block ${fromHeight}` : [],
+  );
   const name =
     light === 0
       ? 'every block executed again on every node'
@@ -145,7 +154,7 @@ function checkExecution({ nodes, height }: Verification): Check {
 
   return concludeCheck(name, {
     observed: nodes.length,
-    evidence: `${height + 1} blocks on ${counts}`,
+    evidence: `${height + 1} blocks on ${counts}${pruned.length > 0 ? `; pruned: ${listSome(pruned)}` : ''}`,
     failure: listProblems(broken),
     unread: listProblems(nodes.filter(({ isRead }) => !isRead)),
     nodes: listNodes(broken),

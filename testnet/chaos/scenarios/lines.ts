@@ -1,5 +1,6 @@
 /** Scenarios of a home's real line: few links, little bandwidth, silent outages and a long absence. */
 import { presetOf } from '../../../node/inputs/community/configured.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { ignoreSilence } from '../../checks/patient-call.ts';
 import { requireNode } from '../../launcher/locate.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
@@ -45,13 +46,18 @@ export const badLines: Scenario = {
   },
 };
 
+/** A node restarts within its process once it has its checkpoint. */
+function ignoreRestart(error: unknown): null {
+  return error instanceof WattmeshError && error.code === 'NODE_NOT_RUNNING' ? null : ignoreSilence(error);
+}
+
 /** A node stays away until its only peer has pruned the blocks that it needs, and returns with a checkpoint. */
 export const longAbsence: Scenario = {
   name: 'long-absence',
   async run(net, context) {
     const absent = context.names.at(-1)!;
     const peer = listFull(context).findLast((name) => name !== absent)!;
-    const readHealth = () => net.node(absent).call('node_health').catch(ignoreSilence);
+    const readHealth = () => net.node(absent).call('node_health').catch(ignoreRestart);
     const conclude = (name: string, held: boolean, evidence: string): boolean => {
       context.conclude(name, { observed: 1, evidence, failure: !held && evidence, nodes: [absent, peer] });
       return held;

@@ -14,6 +14,8 @@ export interface NodeVerdict {
   stateRoot: string | null;
   /** Every block up to the height was read back and re-executed with the same result. */
   verified: boolean;
+  /** On a node that has pruned blocks: the first that it verified. */
+  fromHeight?: number;
   /** Why verification failed. */
   problem: string | null;
   /** The block that failed verification, if any. */
