@@ -142,22 +142,26 @@ export function readMeter(
   };
 }
 
-/** Section 11, "Usage". */
+/** Section 11, "Usage": notes the exact readings of a step, with one copy of the table for all members. */
 export function rememberUsage(
   progress: Progress,
   step: number,
-  member: number,
-  importWh: bigint,
+  lines: readonly (Metered & { member: number })[],
 ): ReferenceState {
   const { state, genesis } = progress;
   const { hour, week, firstDayOfWeek, firstStepOfHour } = calendar(progress, step);
-  const old = usageOf(state, member, week, hour);
-  const mostWh = least(importWh, connectionWh(genesis, state.members[member]!.connectionW));
-  const entry = greatest(mostWh, firstDayOfWeek && firstStepOfHour ? 0n : old);
-  if (entry === old) return state;
-  const place = member * USAGE_SLOTS + week * 24 + hour;
   const usageWh = [...state.usageWh];
-  while (usageWh.length <= place) usageWh.push(0n);
-  usageWh[place] = entry;
+
+  for (const { member, importWh, metering } of lines) {
+    const old = usageOf(state, member, week, hour);
+    const mostWh = least(importWh, connectionWh(genesis, state.members[member]!.connectionW));
+    const entry = greatest(mostWh, firstDayOfWeek && firstStepOfHour ? 0n : old);
+    if (metering !== 'exact' || entry === old) continue;
+
+    const place = member * USAGE_SLOTS + week * 24 + hour;
+    while (usageWh.length <= place) usageWh.push(0n);
+    usageWh[place] = entry;
+  }
+
   return { ...state, usageWh };
 }

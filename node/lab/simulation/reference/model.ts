@@ -114,16 +114,26 @@ function applyAll(begun: Progress, transactions: readonly Transaction[]): Progre
   return progress;
 }
 
+interface BlockInput {
+  clockMs: number;
+  height: number;
+  author: number;
+  transactions: readonly Transaction[];
+}
+
+/** A block's result before hashing, which is much of the cost of a replay. */
+export type ExecutedBlock = Omit<ReferenceResult, 'stateRoot' | 'receiptsRoot'>;
+
 /**
  * Executes one block's transactions at its market clock (ms); does not check signatures or the header.
  *
  * @throws ReferenceViolation if the transactions break a rule; Error if the receipts exceed their list limits
  */
-export function referenceBlock(
+export function executeReferenceBlock(
   genesis: Genesis,
   parent: ReferenceState,
-  block: { clockMs: number; height: number; author: number; transactions: readonly Transaction[] },
-): ReferenceResult {
+  block: BlockInput,
+): ExecutedBlock {
   const { clockMs, height, author, transactions } = block;
   checkTransactions(genesis, transactions);
   const nothing = {
@@ -142,12 +152,15 @@ export function referenceBlock(
   const state = withOffsetTotals(after);
   const tooLong = brokenBounds(receipts);
   if (tooLong.length > 0) throw new Error(`reference: ${tooLong.join(', ')}`);
+  return { state, receipts, parent, author };
+}
+
+/** As `executeReferenceBlock`, with the roots that the block's header must have. */
+export function referenceBlock(genesis: Genesis, parent: ReferenceState, block: BlockInput): ReferenceResult {
+  const executed = executeReferenceBlock(genesis, parent, block);
   return {
-    state,
-    stateRoot: referenceStateRoot(state),
-    receiptsRoot: Receipts.hashTreeRoot(receipts),
-    receipts,
-    parent,
-    author,
+    ...executed,
+    stateRoot: referenceStateRoot(executed.state),
+    receiptsRoot: Receipts.hashTreeRoot(executed.receipts),
   };
 }

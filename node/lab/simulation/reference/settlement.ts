@@ -88,9 +88,7 @@ function meterMember(
   const soldWh = position?.soldWh ?? 0n;
   const metered = readMeter(begun, step, { member, reading, now, isBuyer: boughtWh > soldWh });
   const { importWh, metering } = metered;
-  let { state } = begun;
-  if (metering === 'exact') state = rememberUsage(begun, step, member, importWh);
-  state = withAccount(state, member, metered.change);
+  const state = withAccount(begun.state, member, metered.change);
   const grid =
     metering === 'exact' || versionOfStep(state, step) === 5
       ? gridEnergies(metered, boughtWh, soldWh)
@@ -203,6 +201,7 @@ export function settleStep(begun: Progress, step: number): Progress {
     progress = after;
     metered.push(line);
   }
+  progress = { ...progress, state: rememberUsage(progress, step, metered) };
   const { state, lines: all } =
     cleared === undefined ? payPenalties(progress, metered) : shareStep(progress, metered, cleared, now);
   progress = { ...progress, state };
