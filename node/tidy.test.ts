@@ -60,7 +60,8 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/setup': 'community config feeds files p2p setup',
   'testnet/launcher':
     'community config feeds files market p2p reports rpc setup storage store testnet-support testnet/setup time',
-  'testnet/checks': 'community config household market reports rpc simulation testnet/setup',
+  'testnet/checks':
+    'accounting community config feeds household market reports rpc simulation time testnet/setup',
   'testnet/network':
     'community config files market p2p reports rpc testnet-support testnet/checks testnet/launcher',
   'testnet/run':

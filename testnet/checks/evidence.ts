@@ -93,8 +93,8 @@ export async function gatherEvidence(
   const known = { ...subject, ...records, outboxes, verification: await verifyNodes(running, patience) };
 
   const callAt = createPatientCalls(patience);
-  for (const [i, { verified, isLight }] of known.verification.nodes.entries()) {
-    if (!verified || isLight) continue;
+  for (const [i, { verified, isLight, fromHeight }] of known.verification.nodes.entries()) {
+    if (!verified || isLight || fromHeight) continue;
 
     const { url } = running[i]!;
     const chain = await readChain({ url, call: callAt(url) }, known).catch(ignoreSilence);

@@ -41,7 +41,7 @@ it.concurrent.for(LIVE_FAULTS)(
   '$plant fails $fails',
   { timeout: LIMIT_MS },
   async (fault, { expect, onTestFinished }) => {
-    const { plant, fails, scenario, options = [] } = fault;
+    const { plant, fails, scenario, options = [], size = SMALL } = fault;
     const dir = join(copy, `net-${LIVE_FAULTS.indexOf(fault)}`);
     const testnet = async (...argv) => {
       const env = { ...process.env, PLANT: plant };
@@ -60,9 +60,9 @@ it.concurrent.for(LIVE_FAULTS)(
     if (scenario !== undefined) {
       writeFileSync(`${dir}.mjs`, `export default { name: 'planted', async run(net) { ${scenario} } };`);
       onTestFinished(() => testnet('down'));
-      await testnet('up', ...SMALL);
+      await testnet('up', ...size);
     }
-    const command = scenario === undefined ? ['run', ...SMALL, '--steps', '4'] : ['chaos', `${dir}.mjs`];
+    const command = scenario === undefined ? ['run', ...size, '--steps', '4'] : ['chaos', `${dir}.mjs`];
     const { out, err, code } = await testnet(...command, ...options, '--json');
 
     expect(code, err).toBe(EXIT.checkFailed);

@@ -8,11 +8,12 @@ import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { checkAmounts } from '../checks/amounts/index.ts';
 import { canFork, listDuring, type MarketEvidence } from '../checks/causes.ts';
 import { gatherEvidence } from '../checks/evidence.ts';
 import { checkFinality } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
-import { raceSignal } from '../checks/patient-call.ts';
+import { createPatientCalls, raceSignal } from '../checks/patient-call.ts';
 import { askDisturbances } from '../checks/records.ts';
 import { outputPath } from '../launcher/launcher.ts';
 import { tailOf } from '../launcher/log-lines.ts';
@@ -257,9 +258,12 @@ async function judge(state: State): Promise<Verdict> {
     wasAttacked: state.faults.has('attack'),
     interrupted: [...state.interrupted],
   };
+  const addresses = listAddresses(testnet);
   const access = { ...start, readToken: (name: string) => readNodeToken(testnet, name) };
-  const evidence = prepareEvidence(await gatherEvidence(subject, listAddresses(testnet), access));
-  const checks = keepFailures(state, judgeEvidence(evidence), subject.stopped);
+  const evidence = prepareEvidence(await gatherEvidence(subject, addresses, access));
+  const sources = { addresses, callAt: createPatientCalls(start), priceFile: manifest.prices?.file };
+  const amounts = await checkAmounts(evidence, sources);
+  const checks = keepFailures(state, [...judgeEvidence(evidence), ...amounts], subject.stopped);
 
   const observation = { ...recovery, forkedHeights: listForkedHeights(recovery, evidence) };
   const watched = judgeObservation(observation, manifest.nodes);

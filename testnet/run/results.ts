@@ -37,6 +37,7 @@ import {
   withUnusedEnergy,
 } from '../../node/outputs/reports/outcome.ts';
 import { objectiveChanges, regulatorReportOf, sumPayments } from '../../node/outputs/reports/regulator.ts';
+import { checkAmounts } from '../checks/amounts/index.ts';
 import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
 import type { FinalityEvidence } from '../checks/finality.ts';
@@ -83,11 +84,11 @@ interface Books extends MarketEvidence {
   callAt: CallAt;
 }
 
-async function readBooks(
-  { preset, addresses, localCopies, output }: FinishedRun,
-  evidence: Evidence,
-  callAt: CallAt,
-): Promise<Books> {
+const findPriceFile = ({ localCopies, testnet }: FinishedRun): string | undefined =>
+  localCopies ? localCopies.prices : testnet.manifest.prices?.file;
+
+async function readBooks(run: FinishedRun, evidence: Evidence, callAt: CallAt): Promise<Books> {
+  const { preset, addresses, output } = run;
   const { manifest, verification, data } = evidence;
   const full = addresses.filter(({ name }) =>
     verification.nodes.some((node) => node.name === name && node.isRead && !node.isLight),
@@ -102,8 +103,7 @@ async function readBooks(
 
   const call = callAt(data.url);
 
-  const priceFile = localCopies ? localCopies.prices : manifest.prices?.file;
-  const publishedPrices = await loadPublishedPrices(preset, manifest, priceFile);
+  const publishedPrices = await loadPublishedPrices(preset, manifest, findPriceFile(run));
   if (manifest.prices && !publishedPrices) {
     output.line(
       'note: without --prices FILE, stand-alone homes lack the published prices, so savings may be too high',
@@ -166,7 +166,11 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   const patience = { signal: run.startOptions.signal, restartLimitMs, readToken: run.readToken };
   const evidence = await gatherEvidence({ manifest, fromStep: 0, steps, stopped }, addresses, patience);
   const books = await readBooks(run, evidence, createPatientCalls(patience, REPLAY_LIMIT_MS));
-  const checks = [finished, ...judgeRun({ ...evidence, finality, audit: books.audit, wasLaunched })];
+  const checks = [
+    finished,
+    ...judgeRun({ ...evidence, finality, audit: books.audit, wasLaunched }),
+    ...(await checkAmounts(books, { addresses, callAt: books.callAt, priceFile: findPriceFile(run) })),
+  ];
 
   const { data, verification } = evidence;
   const nodes = verification.nodes.map(({ isRead: _, finalHeight: __, ...node }) => node);

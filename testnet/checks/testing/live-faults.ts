@@ -8,6 +8,8 @@ export interface LiveFault {
   /** The body of a scenario; without one, the fault meets `testnet run`. */
   scenario?: string;
   options?: string[];
+  /** Replaces the three miners without further homes. */
+  size?: string[];
 }
 
 export const EDITS: [path: string, from: string, to: string][] = [
@@ -55,6 +57,26 @@ export const EDITS: [path: string, from: string, to: string][] = [
     'createHandlers(access)',
     "require('../../../testnet/checks/testing/false-answers.ts').falsify(createHandlers(access), access)",
   ],
+  [
+    'node/inputs/tariffs/convert.ts',
+    'vatBps: percentToBps(charges.vatPercent),',
+    "vatBps: percentToBps(charges.vatPercent) + Number(process.env.PLANT === 'other-terms'),",
+  ],
+  [
+    'node/chain/market/step-auction.ts',
+    '.filter((order) => mayTrade(',
+    ".filter((order) => process.env.PLANT !== 'no-auction' && mayTrade(",
+  ],
+  [
+    'node/daemon/roles/member/negotiation-transport.ts',
+    'onFrame(peerId, bytes) {',
+    "onFrame(peerId, bytes) {\nif (process.env.PLANT === 'idle-market') return 'busy';",
+  ],
+  [
+    'node/daemon/roles/oracle/oracle.ts',
+    'if (observed.has(step)) continue;',
+    "if (observed.has(step) || process.env.PLANT === 'idle-market') continue;",
+  ],
 ];
 
 const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.advance({ steps: 6 });";
@@ -81,6 +103,21 @@ export const LIVE_FAULTS: LiveFault[] = [
   },
   { plant: 'no-relay', scenario: LINE, fails: ['gossip carries'] },
   { plant: 'no-tx-gossip', scenario: LINE, fails: ['gossip carries'] },
+  {
+    plant: 'other-terms',
+    size: ['--miners', '1', '--warm-up-days', '0', '--community', 'docs/examples/street.json5'],
+    fails: ["the chain's tariff"],
+  },
+  {
+    plant: 'no-auction',
+    size: ['--prosumers', '2'],
+    fails: ['computes the same amounts', "each member's statement", 'the auction traded'],
+  },
+  {
+    plant: 'idle-market',
+    size: ['--miners', '1', '--prosumers', '4', '--seed', '7'],
+    fails: ['the oracles reported', 'members negotiated'],
+  },
   { plant: 'omit', fails: ['no transaction was lost'] },
   {
     plant: 'wrong-results',

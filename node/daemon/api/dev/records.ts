@@ -2,13 +2,18 @@
 
 import { resolve } from 'node:path';
 import { deliveryStartMs, stepAt } from '../../../chain/market/windows.ts';
+import { accountName } from '../../../chain/protocol/accounts.ts';
 import { copyForPublic, copyForTestnet } from '../../../inputs/community/file/testnet-copy.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
 import { parseHomeLines, readHomesText, type StepRange } from '../../../inputs/community/home-flows.ts';
 import { readHomeModel } from '../../../inputs/community/model-file.ts';
+import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { deriveSeed } from '../../../platform/util/rng.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
+import type { Talk } from '../../rpc/schema/lab-activity.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { readDescription } from '../../testnet-support/description.ts';
 import { listDisturbances } from '../../testnet-support/disturbances.ts';
@@ -128,10 +133,30 @@ async function readStoppedJournal(access: NodeAccess, name: string): Promise<Jou
   return { ...content, entries: [...content.entries, { event: 'disturbed', cause, fromMs, untilMs: null }] };
 }
 
+/** `name` is that of a stopped node; undefined: this node. */
+function hasOwnPrices({ dataDir, config: own }: NodeAccess, name: string | undefined): boolean {
+  const path = name && dataFolder(processFolder(resolve(dataDir, own.lab!), name)).config;
+  const { oracle, roles, feeds } = path ? readNodeConfig({ path, env: {}, settings: [] }).config : own;
+  if (oracle === null) return roles.includes('oracle');
+  if (feeds.dayAhead !== undefined) return true;
+
+  const { manifest } = readDescription(dataDir, own.lab);
+  if (feeds.prices !== null) return feeds.prices !== manifest.prices?.file;
+  return feeds.seed !== String(deriveSeed(BigInt(manifest.seed), 'weather'));
+}
+
+function listTalks({ agent }: NodeAccess): Talk[] {
+  return (agent?.negotiations() ?? []).map(({ step, kind, account }) => ({
+    step,
+    kind,
+    ...(account !== null && { partner: accountName(account) }),
+  }));
+}
+
 function readActivity(
   access: NodeAccess,
   { entries, isFull }: JournalContent,
-  range: StepRange,
+  range: Params<'lab_getActivity'>,
 ): Result<'lab_getActivity'> {
   const { core } = access;
   // A sealed order stays secret until its step has cleared.
@@ -143,6 +168,8 @@ function readActivity(
     refused: entries.flatMap((entry) => (entry.event === 'refused' ? entry.refusal : [])).filter(isServed),
     disturbances: listDisturbances(entries),
     ...(range.steps > 0 && { history: readHistory(access, entries, range.fromStep) }),
+    ...(range.node === undefined && { talks: listTalks(access).filter(isServed) }),
+    ...(range.steps > 0 && { hasOwnPrices: hasOwnPrices(access, range.node) }),
     isFull,
   };
 }
@@ -193,10 +220,10 @@ export function recordHandlers(access: NodeAccess): RecordHandlers {
         results: reported.map(({ result }) => ({ ...result })),
       };
     },
-    lab_getActivity: async ({ node, ...range }) =>
+    lab_getActivity: async (range) =>
       readActivity(
         access,
-        await (node === undefined ? readJournal() : readStoppedJournal(access, node)),
+        await (range.node === undefined ? readJournal() : readStoppedJournal(access, range.node)),
         range,
       ),
     lab_getHomes: async (range) => ({ lines: parseHomeLines(await fetchHomesText(access, range)) }),

@@ -69,6 +69,11 @@ function history() {
   });
 }
 
+function talk() {
+  return z.strictObject({ step: uint32(), kind: text(40), partner: accountName().optional() });
+}
+export type Talk = z.infer<ReturnType<typeof talk>>;
+
 export const labActivityMethods = {
   lab_getActivity: method({
     summary: "Testnet only: get the orders and contracts of this node's agent, and what disturbed the node",
@@ -97,6 +102,14 @@ export const labActivityMethods = {
           .describe('transactions that this node refused or dropped; without parties, its own'),
         disturbances: z.array(disturbance()).describe('of all steps'),
         history: history().optional().describe('absent if `steps` is 0'),
+        talks: z
+          .array(talk())
+          .optional()
+          .describe("the agent's latest negotiation decisions since its start, without their terms"),
+        hasOwnPrices: z
+          .boolean()
+          .optional()
+          .describe("its settings switch its oracle off, or replace the prices of the testnet's description"),
         isFull: z.boolean().describe('the journal has reached 32 MiB, and records nothing more'),
       }),
     example: () => ({

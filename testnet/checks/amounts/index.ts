@@ -1,0 +1,109 @@
+/**
+ * The checks that judge a testnet by something other than its own code: amounts by the reference model, terms and prices
+ * by its description, and each part of the market by whether it acted where it could.
+ */
+import type { RpcCall } from '../../../node/daemon/rpc/client-pool.ts';
+import { type Check, concludeCheck, type Findings } from '../../../node/outputs/reports/chain/check.ts';
+import type { NodeAddress } from '../../../node/outputs/reports/chain/collect.ts';
+import { NO_CHAIN } from '../../../node/outputs/reports/chain/verdict.ts';
+import type { MarketEvidence } from '../causes.ts';
+import { startAuctionAudit } from './auction.ts';
+import { type Gap, visitBlocks, type Witness } from './blocks.ts';
+import { auditNegotiation } from './negotiation.ts';
+import { startOracleAudit } from './oracles.ts';
+import { type Replay, startReplay } from './replay.ts';
+import { startStatementAudit } from './statements.ts';
+import { auditTerms } from './terms.ts';
+
+const NAMES = {
+  terms: "the chain's tariff is that of the testnet's description",
+  replay: 'the reference model computes the same amounts',
+  statements: "each member's statement equals the reference model's",
+  oracles: 'the oracles reported the described prices',
+  auction: 'the auction traded where it could',
+  negotiation: 'members negotiated where they could',
+};
+
+export interface Sources {
+  addresses: readonly NodeAddress[];
+  callAt(url: string): RpcCall;
+  /** A local copy of the description's price file; undefined: there is none. */
+  priceFile: string | undefined;
+}
+
+/** Nodes on another chain than most are left to the check of the final block. */
+function listWitnesses(
+  { manifest, verification }: MarketEvidence,
+  { addresses, callAt }: Sources,
+): Witness[] {
+  const read = verification.nodes.filter(({ isRead }) => isRead);
+  const countHolders = (hash: string | null): number => read.filter((node) => node.hash === hash).length;
+  const [usual] = read.flatMap(({ hash }) => hash ?? []).sort((a, b) => countHolders(b) - countHolders(a));
+
+  return read
+    .filter(({ hash }) => hash === usual || hash === null)
+    .map(({ name, isLight }) => ({
+      name,
+      member: manifest.nodes.find((node) => node.name === name)?.member ?? null,
+      isLight,
+      call: callAt(addresses.find((address) => address.name === name)!.url),
+    }));
+}
+
+function describeGap(gap: Gap | null): Findings {
+  if (gap === null) return {};
+  return gap.isPruned ? { observed: 0, skip: gap.text } : { unread: gap.text };
+}
+
+function describeReplay({ divergence }: Replay, memberSteps: number, height: number): Findings {
+  if (divergence === null)
+    return {
+      observed: memberSteps,
+      evidence: `${memberSteps} member-steps recomputed from ${height} blocks`,
+    };
+
+  const failure = `block ${divergence.height}: ${divergence.text}`;
+  return { failure, nodes: [divergence.node], heights: [divergence.height] };
+}
+
+/** Reads the final blocks once, and holds only the model's state and the lines of a few steps. */
+export async function checkAmounts(evidence: MarketEvidence, sources: Sources): Promise<Check[]> {
+  const { genesis, steps, verification, data } = evidence;
+  const witnesses = listWitnesses(evidence, sources);
+  const terms = await auditTerms({ ...evidence, witnesses });
+
+  const replay = startReplay(genesis, verification.height);
+  const statements = startStatementAudit({ genesis, witnesses, steps });
+  const oracles = await startOracleAudit(evidence, sources.priceFile);
+  const auction = startAuctionAudit(evidence);
+
+  let memberSteps = 0;
+  const gap = await visitBlocks(witnesses, verification.height, async (block, node) => {
+    oracles.add(block);
+    const executed = replay.execute(block, node);
+    if (executed === null) return;
+
+    memberSteps += executed.receipts.settlements.filter(({ step }) => step < steps).length;
+    auction.add(block, executed);
+    await statements.add(block, executed);
+  });
+
+  const unsettled = { skip: 'no final block settles a step' };
+  const unread = describeGap(gap ?? (data.complete ? null : { isPruned: false, text: NO_CHAIN }));
+  const refused = replay.refusedHeight !== null && {
+    unread: `the model stopped at block ${replay.refusedHeight}`,
+  };
+
+  return [
+    concludeCheck(NAMES.terms, terms),
+    concludeCheck(NAMES.replay, {
+      ...unsettled,
+      ...describeReplay(replay, memberSteps, verification.height),
+      ...unread,
+    }),
+    concludeCheck(NAMES.statements, { ...unsettled, ...(await statements.finish()), ...refused, ...unread }),
+    concludeCheck(NAMES.oracles, { ...oracles.finish(), ...unread }),
+    concludeCheck(NAMES.auction, { ...auction.finish(), ...refused, ...unread }),
+    concludeCheck(NAMES.negotiation, { ...auditNegotiation(evidence), ...(!data.complete && unread) }),
+  ];
+}

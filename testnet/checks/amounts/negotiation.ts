@@ -1,0 +1,159 @@
+/**
+ * Checks that negotiation worked where it had the chance. One dialogue may always end without a contract, so the check
+ * fails only if a stage was due several times and never happened.
+ */
+import { orderWindow } from '../../../node/chain/market/windows.ts';
+import { accountName } from '../../../node/chain/protocol/accounts.ts';
+import type { Talk } from '../../../node/daemon/rpc/schema/lab-activity.ts';
+import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
+import { findExcuse, type MarketEvidence } from '../causes.ts';
+import { listActivities } from '../records.ts';
+
+/** How often a stage must have been due. */
+const LEAST = { proposals: 3, proposalsToOne: 4, acceptances: 2, auctions: 4, disagreements: 6, pairs: 4 };
+
+/** The decisions that only a partner's message leads to. */
+const REACTIONS = ['counter', 'accept', 'reject', 'contract', 'answer', 'ignore', 'fault'];
+
+interface Negotiator {
+  node: string;
+  member: string;
+  zone: number;
+  /** It uses the strategy whose rate of agreement was measured. */
+  isDefault: boolean;
+  talks: readonly Talk[];
+  /** The steps for which its agent placed an order, as far back as `talks` reach. */
+  orderedSteps: ReadonlySet<number>;
+}
+
+interface Market {
+  evidence: MarketEvidence;
+  negotiators: ReadonlyMap<string, Negotiator>;
+}
+
+function listNegotiators({ genesis, nodes, steps }: MarketEvidence): Negotiator[] {
+  return nodes.flatMap(({ node, config: { household }, activity, startsMs }) => {
+    if (node.member === null || household === null || activity?.talks === undefined) return [];
+    if (household.trading === false || household.negotiation === 'off') return [];
+
+    // The log is lost at a restart, and drops its oldest entries.
+    const isLogged = (step: number): boolean =>
+      step >= (activity.talks![0]?.step ?? 0) &&
+      startsMs.slice(1).every((ms) => ms < orderWindow(genesis, step).fromMs);
+
+    return {
+      node: node.name,
+      member: accountName(node.member),
+      zone: node.home!.neighbourhood,
+      isDefault: household.negotiation === 'concession' && !household.strategyFile,
+      talks: activity.talks.filter(({ step }) => step < steps),
+      orderedSteps: new Set(
+        activity.decided.flatMap(({ kind, step }) => (kind === 'order' && isLogged(step) ? step : [])),
+      ),
+    };
+  });
+}
+
+const isCalm = ({ evidence }: Market, step: number, parties: string[]): boolean =>
+  findExcuse(evidence, { kind: 'contract', step, parties }) === null;
+
+const hasTalk = ({ talks }: Negotiator, kind: string, step: number): boolean =>
+  talks.some((talk) => talk.kind === kind && talk.step === step);
+
+const hasHeard = ({ talks }: Negotiator): boolean =>
+  talks.some(({ kind, partner }) => partner !== undefined && REACTIONS.includes(kind));
+
+/** The messages of one kind between undisturbed members. */
+function listSent(market: Market, kind: string): Talk[] {
+  return [...market.negotiators.values()].flatMap(({ member, talks }) =>
+    talks.filter((talk) => talk.kind === kind && isCalm(market, talk.step, [member, talk.partner!])),
+  );
+}
+
+/** Counts the auction's matches of two undisturbed agents that hear each other's intents, and that pass the test. */
+function countAuctions(
+  market: Market,
+  test: (party: Negotiator, step: number) => boolean,
+): { steps: number; pairs: number } {
+  const { evidence, negotiators } = market;
+  const zones = 1 + Math.max(...evidence.genesis.members.map(({ neighbourhood }) => neighbourhood));
+
+  const matched = evidence.data.trades.filter(({ kind, step, seller, buyer }) => {
+    const [a, b] = [negotiators.get(seller), negotiators.get(buyer)];
+    if (kind !== 'AUCTION' || !a?.isDefault || !b?.isDefault) return false;
+
+    // A member listens to its own neighbourhood and the next.
+    const areNeighbours = [0, 1, zones - 1].includes(Math.abs(a.zone - b.zone));
+    return areNeighbours && test(a, step) && test(b, step) && isCalm(market, step, [seller, buyer]);
+  });
+  return {
+    steps: new Set(matched.map(({ step }) => step)).size,
+    pairs: new Set(matched.map(({ seller, buyer }) => `${seller} ${buyer}`)).size,
+  };
+}
+
+function findUndelivered(market: Market): Findings | null {
+  const all = [...market.negotiators.values()];
+  const proposals = listSent(market, 'propose');
+  if (proposals.length >= LEAST.proposals && !all.some(hasHeard))
+    return { failure: `none of ${proposals.length} proposals arrived` };
+
+  // Its own intent shows that a member's log reaches back to the step.
+  const deaf = all.filter((each) => {
+    const steps = proposals.flatMap(({ partner, step }) =>
+      partner === each.member && hasTalk(each, 'intent', step) ? step : [],
+    );
+    return steps.length >= LEAST.proposalsToOne && new Set(steps).size > 1 && !hasHeard(each);
+  });
+  const nodes = deaf.map(({ node }) => node);
+  return nodes.length === 0 ? null : { failure: `no proposal arrived at ${nodes.join(', ')}`, nodes };
+}
+
+/** For a market without any contract. */
+function describeMissedChances(market: Market): string | false {
+  const accepted = listSent(market, 'accept').length;
+  if (accepted >= LEAST.acceptances) return `no contract, although ${accepted} offers were accepted`;
+
+  const all = [...market.negotiators.values()];
+  const hasAny = (kind: string): boolean => all.some(({ talks }) => talks.some((talk) => talk.kind === kind));
+
+  // Of two members whose limits cross, at least one is close enough to the expected price to publish an intent.
+  if (!hasAny('intent')) {
+    const { steps } = countAuctions(market, ({ orderedSteps }, step) => orderedSteps.has(step));
+    return (
+      steps >= LEAST.auctions &&
+      `no member published an intent, although the auction matched some in ${steps} steps`
+    );
+  }
+
+  const { steps, pairs } = countAuctions(market, (party, step) => hasTalk(party, 'intent', step));
+  const although = `although the auction matched members with intents in ${steps} steps`;
+  if (!hasAny('propose')) return steps >= LEAST.auctions && `no proposal, ${although}`;
+
+  // A narrow margin can keep two members from agreeing, and can last.
+  return steps >= LEAST.disagreements && pairs >= LEAST.pairs && `no contract, ${although}`;
+}
+
+export function auditNegotiation(evidence: MarketEvidence): Findings {
+  const all = listNegotiators(evidence);
+  const market = { evidence, negotiators: new Map(all.map((each) => [each.member, each])) };
+
+  const contracts = evidence.data.trades.filter(
+    ({ kind, step }) => kind === 'P2P' && step >= evidence.fromStep,
+  );
+  const signed = listActivities(evidence).flatMap(({ activity }) =>
+    activity.decided.filter(({ kind }) => kind === 'contract'),
+  );
+  const proposals = all.flatMap(({ talks }) => talks.filter(({ kind }) => kind === 'propose')).length;
+
+  return {
+    observed: all.some(hasHeard) || signed.length > 0 ? 1 : 0,
+    evidence: `${proposals} proposals, ${contracts.length} contracts on the chain`,
+    failure: contracts.length + signed.length === 0 && describeMissedChances(market),
+    skip:
+      all.length === 0
+        ? 'no running node reports an agent that negotiates'
+        : 'no two members had anything to negotiate',
+    ...findUndelivered(market),
+  };
+}

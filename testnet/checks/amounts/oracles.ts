@@ -1,0 +1,201 @@
+/** Checks that each oracle reported the prices of the testnet's description, in the steps in which it could. */
+import { MIN_REPORTS } from '../../../node/chain/market/observations.ts';
+import { calendarMs, openSteps } from '../../../node/chain/market/windows.ts';
+import { localeOf } from '../../../node/chain/protocol/locale.ts';
+import { genesisVersion, rulesOfVersion } from '../../../node/chain/protocol/versions.ts';
+import { listOracles } from '../../../node/inputs/community/manifest.ts';
+import { loadPriceReplay } from '../../../node/inputs/community/prices.ts';
+import { findStatedPrice } from '../../../node/inputs/community/stated.ts';
+import { createSyntheticYear } from '../../../node/inputs/feeds/synthetic-year.ts';
+import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
+import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { getOrInsert } from '../../../node/platform/util/maps.ts';
+import { deriveSeed } from '../../../node/platform/util/rng.ts';
+import { describeExcess, type Excuse, findDisturbance, type MarketEvidence } from '../causes.ts';
+import { listActivities } from '../records.ts';
+import { type Block, parseAccount } from './blocks.ts';
+
+/** An oracle reports at the first block of a step's window. With this many, two more blocks could take the report. */
+const LEAST_BLOCKS = 3;
+/** Besides one report, an oracle may miss this share: whether a sent one was lost is another check's question. */
+const MISSED_SHARE = 0.1;
+
+/** Null: the source has no price for the step. Undefined: the source cannot be read from here. */
+type PriceOf = (step: number) => number | null | undefined;
+
+interface Oracle {
+  number: number;
+  node: string;
+  /** Steps in which it could report, and those of them in which it did not. */
+  due: number;
+  missed: number;
+  firstMissed: number | null;
+  wrong: string | null;
+}
+
+interface OpenStep {
+  blocks: number;
+  /** By oracle number. */
+  prices: Map<number, number>;
+}
+
+interface Tally {
+  evidence: MarketEvidence;
+  oracles: readonly Oracle[];
+  priceOf: PriceOf;
+  /** For the reports that are missing although the oracle was only hindered. */
+  excuses: Excuse[];
+}
+
+export interface OracleAudit {
+  add(block: Block): void;
+  finish(): Findings;
+}
+
+/** A file that has gone since the run leaves the prices unknown, and the check's evidence says so. */
+async function openDescribedPrices(
+  { manifest, genesis }: MarketEvidence,
+  file: string | undefined,
+): Promise<PriceOf> {
+  if (manifest.prices === null) {
+    const year = createSyntheticYear(deriveSeed(BigInt(manifest.seed), 'weather'));
+    return (step) => year.at(calendarMs(genesis, step));
+  }
+  if (file === undefined) return () => undefined;
+
+  try {
+    const { timeZone } = localeOf(genesis.policy);
+    const { stepPriceAt } = await loadPriceReplay(genesis.params, {
+      ...manifest.prices,
+      file,
+      steps: 0,
+      timeZone,
+    });
+    return (step) => stepPriceAt(calendarMs(genesis, step));
+  } catch (error) {
+    if (!(error instanceof WattmeshError)) throw error;
+    return () => undefined;
+  }
+}
+
+/** Those that a test has given other settings report what it chose, or nothing. */
+function listDescribedOracles(evidence: MarketEvidence): Oracle[] {
+  const own = listActivities(evidence).flatMap(({ node, activity }) =>
+    activity.hasOwnPrices ? node.name : [],
+  );
+
+  return evidence.manifest.nodes
+    .filter(({ name }) => !own.includes(name))
+    .flatMap((node) =>
+      listOracles(node).map((number) => ({
+        number,
+        node: node.name,
+        due: 0,
+        missed: 0,
+        firstMissed: null,
+        wrong: null,
+      })),
+    );
+}
+
+/** A report of a price that is unknown here must at least equal the other oracles'. */
+function judgeStep({ evidence, oracles, priceOf, excuses }: Tally, step: number, open: OpenStep): void {
+  const reports = oracles.flatMap(({ number }) => open.prices.get(number) ?? []).sort((a, b) => a - b);
+  const described = findStatedPrice(evidence.manifest.stated, step) ?? priceOf(step);
+  const expected = described === undefined ? reports[Math.floor(reports.length / 2)] : described;
+
+  // A file that is unknown here may have ended.
+  const hasPrice =
+    expected === undefined ? oracles.every(({ due, missed }) => due === missed) : expected !== null;
+  const isDue = hasPrice && step >= evidence.fromStep && open.blocks >= LEAST_BLOCKS;
+
+  for (const oracle of oracles) {
+    const reported = open.prices.get(oracle.number);
+    if (reported !== undefined) {
+      oracle.due++;
+      if (reported !== expected)
+        oracle.wrong ??= `reported ${reported} microEUR/kWh for step ${step}, not ${expected ?? 'nothing'}`;
+    } else if (isDue) {
+      const excuse = findDisturbance(evidence, { kind: 'observation', step, sender: oracle.node });
+      if (excuse === null) noteMiss(oracle, step);
+      else if (!excuse.isTotal) excuses.push(excuse);
+    }
+  }
+}
+
+function noteMiss(oracle: Oracle, step: number): void {
+  oracle.due++;
+  oracle.missed++;
+  oracle.firstMissed ??= step;
+}
+
+function describeFault({ due, missed, firstMissed, wrong }: Oracle): string | null {
+  const isSilent = missed > 0 && (missed === due || missed > 1 + MISSED_SHARE * due);
+  return (
+    wrong ?? (isSilent ? `reported nothing in ${missed} of ${due} steps, first in step ${firstMissed}` : null)
+  );
+}
+
+function conclude({ evidence, oracles, priceOf, excuses }: Tally): Findings {
+  const { manifest, genesis } = evidence;
+  const quorum = rulesOfVersion(genesisVersion(genesis)).toleratesMissingOracle ? 2 : MIN_REPORTS;
+  if (genesis.oracles.length < quorum) {
+    return { skip: `a price needs ${quorum} oracles, and this genesis has ${genesis.oracles.length}` };
+  }
+
+  const faulty = oracles.filter((oracle) => describeFault(oracle) !== null);
+  const reports = oracles.reduce((sum, { due, missed }) => sum + due - missed, 0);
+  const usual = manifest.prices === null ? 'the simulated prices' : 'the price file';
+  const source = manifest.stated?.prices.length ? `the prices that were set, or ${usual}` : usual;
+  const compared = priceOf(0) === undefined ? 'each other; the price file cannot be read here' : source;
+
+  return {
+    observed: reports,
+    evidence: `${reports} reports of ${oracles.length} oracles equal ${compared}`,
+    failure: faulty
+      .map((oracle) => `oracle-${oracle.number} on ${oracle.node} ${describeFault(oracle)}`)
+      .join('; '),
+    unread: describeExcess(reports, excuses),
+    skip:
+      oracles.length === 0
+        ? 'the oracles have settings of their own'
+        : 'no step gave an undisturbed oracle time to report',
+    nodes: faulty.map(({ node }) => node),
+  };
+}
+
+/** `priceFile` is a local copy of the description's file. */
+export async function startOracleAudit(
+  evidence: MarketEvidence,
+  priceFile: string | undefined,
+): Promise<OracleAudit> {
+  const priceOf = await openDescribedPrices(evidence, priceFile);
+  const tally: Tally = { evidence, priceOf, oracles: listDescribedOracles(evidence), excuses: [] };
+  const open = new Map<number, OpenStep>();
+  const openStep = (step: number) => getOrInsert(open, step, () => ({ blocks: 0, prices: new Map() }));
+  let isReplaced = false;
+
+  return {
+    add({ marketClockMs, transactions, receipts }) {
+      const { first, end } = openSteps(evidence.genesis, marketClockMs);
+      for (let step = first; step < end; step++) openStep(step).blocks++;
+
+      for (const each of transactions) {
+        if (typeof each === 'string' || each.kind !== 'observation') continue;
+        openStep(each.step).prices.set(
+          parseAccount(each.account),
+          Number(each.payload.wholesaleMicroEurPerKwh),
+        );
+      }
+
+      // After a decree, the description no longer says who the oracles are.
+      isReplaced ||= receipts!.actions.some(({ kind }) => kind === 'oracle-change');
+      for (const [step, closed] of open) {
+        if (step >= first) continue;
+        if (step < evidence.steps && !isReplaced) judgeStep(tally, step, closed);
+        open.delete(step);
+      }
+    },
+    finish: () => conclude(tally),
+  };
+}

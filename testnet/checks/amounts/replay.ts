@@ -1,0 +1,72 @@
+/** Executes a chain in the reference model, and compares every block with the result. */
+import { Receipts } from '../../../node/chain/protocol/receipts.ts';
+import type { Genesis } from '../../../node/chain/protocol/types.ts';
+import {
+  type ExecutedBlock,
+  executeReferenceBlock,
+  ReferenceViolation,
+  referenceClockMs,
+  referenceGenesis,
+} from '../../../node/lab/simulation/reference/model.ts';
+import { referenceStateRoot } from '../../../node/lab/simulation/reference/roots.ts';
+import { toHex } from '../../../node/platform/util/bytes.ts';
+import { type Block, expectReceipts, parseAccount, parseTransactions } from './blocks.ts';
+import { findDifference } from './difference.ts';
+
+/** Enough for the market clock. */
+const KEPT_TIMESTAMPS = 5;
+
+export interface Replay {
+  /** Null once the model has refused a block, because it has no state to go on from. */
+  execute(block: Block, node: string): ExecutedBlock | null;
+  /** The first block that differs; those after it would only repeat its fault. */
+  readonly divergence: { text: string; node: string; height: number } | null;
+  readonly refusedHeight: number | null;
+}
+
+/** A wrong state lasts, and hashing it is slow, so only the state at `lastHeight` is compared. */
+export function startReplay(genesis: Genesis, lastHeight: number): Replay {
+  let state = referenceGenesis(genesis);
+  let timestamps = [genesis.timeMs];
+
+  const compare = (block: Block, clockMs: number, { receipts }: ExecutedBlock): string | null =>
+    findDifference(block.marketClockMs, clockMs, 'marketClockMs') ??
+    findDifference(block.receipts, expectReceipts(receipts)) ??
+    findDifference(block, {
+      receiptsRoot: toHex(Receipts.hashTreeRoot(receipts)),
+      ...(block.height === lastHeight && { stateRoot: toHex(referenceStateRoot(state)) }),
+    });
+
+  const replay = {
+    divergence: null as Replay['divergence'],
+    refusedHeight: null as number | null,
+    execute(block: Block, node: string): ExecutedBlock | null {
+      if (replay.refusedHeight !== null) return null;
+
+      const { height } = block;
+      const clockMs = referenceClockMs(timestamps);
+      timestamps = [...timestamps, block.timestampMs].slice(-KEPT_TIMESTAMPS);
+      const input = {
+        clockMs,
+        height,
+        author: parseAccount(block.author),
+        transactions: parseTransactions(block),
+      };
+
+      try {
+        const executed = executeReferenceBlock(genesis, state, input);
+        state = executed.state;
+
+        const text = replay.divergence === null ? compare(block, clockMs, executed) : null;
+        if (text !== null) replay.divergence = { text, node, height };
+        return executed;
+      } catch (error) {
+        if (!(error instanceof ReferenceViolation)) throw error;
+        replay.divergence ??= { text: `the model refuses it: ${error.message}`, node, height };
+        replay.refusedHeight = height;
+        return null;
+      }
+    },
+  };
+  return replay;
+}
