@@ -6,7 +6,7 @@ import { orderWindow } from '../../../node/chain/market/windows.ts';
 import { accountName } from '../../../node/chain/protocol/accounts.ts';
 import type { Talk } from '../../../node/daemon/rpc/schema/lab-activity.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
-import { findExcuse, type MarketEvidence } from '../causes.ts';
+import { type Excuse, findDisturbance, findExcuse, type MarketEvidence } from '../causes.ts';
 import { listActivities } from '../records.ts';
 
 /** How often a stage must have been due. */
@@ -63,10 +63,15 @@ const hasTalk = ({ talks }: Negotiator, kind: string, step: number): boolean =>
 const hasHeard = ({ talks }: Negotiator): boolean =>
   talks.some(({ kind, partner }) => partner !== undefined && REACTIONS.includes(kind));
 
-/** The messages of one kind between undisturbed members. */
-function listSent(market: Market, kind: string): Talk[] {
-  return [...market.negotiators.values()].flatMap(({ member, talks }) =>
-    talks.filter((talk) => talk.kind === kind && isCalm(market, talk.step, [member, talk.partner!])),
+/** The messages of one kind, each with what disturbed either member at that time. */
+function listSent({ evidence, negotiators }: Market, kind: string): (Talk & { excuse: Excuse | null })[] {
+  return [...negotiators.values()].flatMap(({ member, talks }) =>
+    talks
+      .filter((talk) => talk.kind === kind)
+      .map((talk) => {
+        const loss = { kind: 'contract' as const, step: talk.step, parties: [member, talk.partner!] };
+        return { ...talk, excuse: findDisturbance(evidence, loss) };
+      }),
   );
 }
 
@@ -94,9 +99,14 @@ function countAuctions(
 
 function findUndelivered(market: Market): Findings | null {
   const all = [...market.negotiators.values()];
-  const proposals = listSent(market, 'propose');
-  if (proposals.length >= LEAST.proposals && !all.some(hasHeard))
-    return { failure: `none of ${proposals.length} proposals arrived` };
+  const possible = listSent(market, 'propose').filter(({ excuse }) => !excuse?.isTotal);
+  const proposals = possible.filter(({ excuse }) => excuse === null);
+
+  if (possible.length >= LEAST.proposals && !all.some(hasHeard)) {
+    const text = `none of ${possible.length} proposals arrived`;
+    const cause = possible.find(({ excuse }) => excuse !== null)?.excuse?.text;
+    return proposals.length >= LEAST.proposals ? { failure: text } : { unread: `${text}, but ${cause}` };
+  }
 
   // Its own intent shows that a member's log reaches back to the step.
   const deaf = all.filter((each) => {
@@ -111,7 +121,7 @@ function findUndelivered(market: Market): Findings | null {
 
 /** For a market without any contract. */
 function describeMissedChances(market: Market): string | false {
-  const accepted = listSent(market, 'accept').length;
+  const accepted = listSent(market, 'accept').filter(({ excuse }) => excuse === null).length;
   if (accepted >= LEAST.acceptances) return `no contract, although ${accepted} offers were accepted`;
 
   const all = [...market.negotiators.values()];
@@ -153,7 +163,9 @@ export function auditNegotiation(evidence: MarketEvidence): Findings {
     skip:
       all.length === 0
         ? 'no running node reports an agent that negotiates'
-        : 'no two members had anything to negotiate',
+        : proposals === 0
+          ? 'no member found a partner to propose to'
+          : `${proposals} unanswered proposals, too few of them undisturbed`,
     ...findUndelivered(market),
   };
 }

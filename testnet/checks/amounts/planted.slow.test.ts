@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { prepareEvidence } from '../judge.ts';
-import { visitBlocks } from './blocks.ts';
+import { parseAccount, visitBlocks } from './blocks.ts';
 import { checkAmounts } from './index.ts';
 import { startReplay } from './replay.ts';
 import { startStatementAudit } from './statements.ts';
@@ -215,7 +215,8 @@ it('a statement fails with any one of its amounts changed', async () => {
     executed.push([block, replay.execute(block)]);
   });
 
-  const stated = await call('prosumer_getStatement', { id: 'p-0001', fromStep: 0, toStep: 5 });
+  const { buyer: id } = evidence.data.trades.find(({ kind }) => kind === 'GRID_BUY');
+  const stated = await call('prosumer_getStatement', { id, fromStep: 0, toStep: 5 });
   const split = stated.lines.findIndex(({ tariff }) => tariff !== null);
   const { receiptId: _, final: __, ...line } = stated.lines[split];
   const paths = [
@@ -232,7 +233,7 @@ it('a statement fails with any one of its amounts changed', async () => {
     const holder = path.slice(0, -1).reduce((value, key) => value[key], changed);
     holder[path.at(-1)] += 1;
 
-    const witnesses = [{ name: 'n02', member: 1, isLight: true, call: async () => changed }];
+    const witnesses = [{ name: 'n02', member: parseAccount(id), isLight: true, call: async () => changed }];
     const audit = startStatementAudit({ genesis: evidence.genesis, witnesses, steps: 6 });
     for (const pair of executed) await audit.add(...pair);
     if (!(await audit.finish()).failure) unnoticed.push(path);
@@ -265,6 +266,14 @@ it('an oracle may miss one step, or be down, but a lagging machine does not excu
       )
     ).oracles.status,
   ).toBe('inconclusive');
+});
+
+it('proposals that never arrive are inconclusive on slow lines, and skipped in a partition', async () => {
+  const judgeBeside = async (disturbance) =>
+    (await judge(keepTalks('intent', 'propose'), disturb(0, disturbance))).negotiation.status;
+
+  expect(await judgeBeside({ cause: 'links', sizeMs: 500 })).toBe('inconclusive');
+  expect(await judgeBeside({ cause: 'links' })).toBe('skipped');
 });
 
 describe('where nodes lack the blocks', () => {

@@ -56,7 +56,7 @@ function chooseMembers(node: Witness, witnesses: readonly Witness[], members: nu
   return Array.from({ length: members }, (_, member) => member).filter(isAsked);
 }
 
-/** Null: the node has pruned these steps. A long chain can reach its rate limit. */
+/** Null: the node has pruned these steps. It may be repairing a block, and a long chain can reach its rate limit. */
 async function askStatement(books: Books, { call }: Witness, account: Account): Promise<Statement | null> {
   const asked = { id: accountName(account.member), fromStep: books.fromStep, toStep: account.toStep };
 
@@ -66,7 +66,7 @@ async function askStatement(books: Books, { call }: Witness, account: Account): 
     } catch (error) {
       if (!(error instanceof WattmeshError)) throw error;
       if (error.code === 'HISTORY_NOT_KEPT') return null;
-      if (error.code !== 'RPC_RATE_LIMIT' || tries === MAX_TRIES) throw error;
+      if (['NODE_UNREACHABLE', 'RPC_TIMEOUT'].includes(error.code) || tries === MAX_TRIES) throw error;
       await delay(RETRY_MS);
     }
   }
