@@ -37,7 +37,7 @@ const AT_GENESIS = {
 
 export function createPolicyHistory(queries: Queries, start = AT_GENESIS): PolicyHistory {
   const first = genesisOf(queries.access).policy;
-  const waiting = [...start.waiting];
+  let waiting = [...start.waiting];
   const enacted = [...start.enacted];
   /** Newest first. */
   const past = [first, ...enacted.map(({ policy }) => policy)].reverse();
@@ -53,15 +53,17 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
           if (ordered === undefined || kindOf(ordered.body) !== 'policy') continue;
           waiting.push(payloadOf(ordered.body, 'policy'));
         } else if (kind === 'policy-in-force') {
-          const at = waiting.findIndex(({ fromStep }) => fromStep === action.fromStep);
-          if (at < 0) {
-            unknownFromStep = Math.min(unknownFromStep, action.fromStep);
+          // Of several for one step the last applies. Before version 7, each of the others has a receipt too.
+          const isDue = ({ fromStep }: Scheduled): boolean => fromStep === action.fromStep;
+          const entry = waiting.findLast(isDue);
+          if (entry === undefined) {
+            if (!enacted.some(isDue)) unknownFromStep = Math.min(unknownFromStep, action.fromStep);
             continue;
           }
 
-          const [entry] = waiting.splice(at, 1);
-          enacted.push(entry!);
-          past.unshift(entry!.policy);
+          waiting = waiting.filter((each) => !isDue(each));
+          enacted.push(entry);
+          past.unshift(entry.policy);
         }
       }
     },
