@@ -28,7 +28,7 @@ const { values } = readArguments(import.meta.url, {
 const { out, check, ...flags } = values;
 
 // A policy file is checked in a thread of the built program.
-if (flags.policy !== undefined) await ensureBuilt({ complete: false });
+if ((flags.policy ?? flags.controller) !== undefined) await ensureBuilt({ complete: false });
 const files = await composeFiles(flags, { out, root: ROOT }).catch((error) => {
   if (error.remedy === undefined) throw error;
   process.stderr.write(`error: ${error.message}\n${error.remedy}\n`);

@@ -10,6 +10,13 @@ export type {
   UpcomingStep,
 } from '../daemon/roles/policy/interface.ts';
 export type {
+  Controller,
+  ControllerCharge,
+  ControllerOrder,
+  ControllerStep,
+  ControllerView,
+} from '../home/agent/controller/interface.ts';
+export type {
   PlanCases,
   PlanComparison,
   PlanCosts,

@@ -50,7 +50,13 @@ export async function readComposeTestnet(
   const manifest = await planTestnet(description, { timeMs: 0 });
 
   const fromOut = (path: string) => relative(resolve(out), resolve(path)).split(sep).join('/');
-  const fileFlags = ['config', 'community', 'prices', ...(manifest.policyFile ? ['policy'] : [])];
+  const fileFlags = [
+    'config',
+    'community',
+    'controller',
+    'prices',
+    ...(manifest.policyFile ? ['policy'] : []),
+  ];
   const mounts: string[] = [];
   const words = new Map<string, string>();
   for (const [flag, given] of Object.entries(flags)) {

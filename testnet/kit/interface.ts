@@ -21,6 +21,9 @@ export interface TestnetOptions {
   nodesPerProcess?: number | undefined;
   /** A built-in objective, or the path of a policy file. */
   policy?: string | undefined;
+  /** Path of a controller file, and the names or IDs of the homes that run it (default: all). */
+  controller?: string | undefined;
+  controllerMember?: string[] | undefined;
   protectMembers?: boolean | undefined;
   /** Path of a price file. */
   prices?: string | undefined;

@@ -1,7 +1,10 @@
 /** Checks the options of `startTestnet`, and loads the files that they name. */
+
 import * as z from 'zod';
 import { loadPolicyFile } from '../../node/daemon/roles/policy/file.ts';
 import { readConfig } from '../../node/inputs/community/configured.ts';
+import { chooseController } from '../../node/inputs/community/controller-choice.ts';
+import { memberNames } from '../../node/inputs/community/file/plan.ts';
 import { type PolicyChoice, policyChoiceOf } from '../../node/inputs/community/policy-choice.ts';
 import { PRICE_UNITS, pickReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
 import { checkOptions } from '../../node/library/check-options.ts';
@@ -22,6 +25,8 @@ const Options = z
     agents: z.boolean(),
     nodesPerProcess: z.int().min(1),
     policy: text,
+    controller: text,
+    controllerMember: z.array(text).min(1),
     protectMembers: z.boolean(),
     prices: text,
     zone: text,
@@ -90,6 +95,10 @@ export async function loadDescription(
     seed: seed === undefined ? undefined : String(BigInt(seed)),
     config: readConfig(options.config),
     community,
+    controller:
+      options.controller === undefined
+        ? undefined
+        : chooseController(options.controller, options.controllerMember, memberNames(community?.plan)),
     priceOptions: pickReadOptions({ ...options, price: options.zone }),
     async prepareHomes(manifest) {
       if (!manifest.warmUpDays) return [];

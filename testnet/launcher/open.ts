@@ -46,6 +46,7 @@ function configureReview(root: string): void {
   config.mining.enabled = false;
   config.p2p.seeds = [];
   config.oracle = null;
+  if (config.household) config.household.controllerFile = undefined;
 
   writeFileAtomic(path, JSON.stringify(config));
 }

@@ -29,6 +29,7 @@ import {
   type Usage,
 } from '../../node/outputs/reports/chain/summary.ts';
 import { closingLines } from '../../node/outputs/reports/closing.ts';
+import { describeController } from '../../node/outputs/reports/controller.ts';
 import { feederLines } from '../../node/outputs/reports/feeder.ts';
 import {
   memberEnds,
@@ -54,12 +55,16 @@ import { askDisturbances, combineFlows } from '../checks/records.ts';
 import { usageLines } from '../launcher/usage.ts';
 import { awaitFinality, type FinalityWait } from '../network/recovery.ts';
 import { judgeRun, measureMining } from './checks.ts';
+import { askControllerReport } from './controller.ts';
 import { askPolicyReport } from './policy.ts';
 import type { RunOutput, Watch } from './watch.ts';
 
 /** Of the testnet's folder, only the result files are written; nothing in it is read. */
 export interface FinishedRun
-  extends Pick<Watch, 'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect' | 'feeder'> {
+  extends Pick<
+    Watch,
+    'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect' | 'measureController' | 'feeder'
+  > {
   output: Pick<RunOutput, 'line' | 'isVerbose'>;
   /** See `Outcome`. */
   unknownTariffs?: number;
@@ -194,6 +199,9 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   });
   summary.clockRate = Math.round(100 * clockRate) / 100;
 
+  const controller = await askControllerReport(run);
+  if (controller) summary.controller = controller;
+
   const grid =
     run.feeder && data.complete
       ? evaluateFeeder(books.genesis, run.feeder, pricedSteps(data, books))
@@ -292,6 +300,7 @@ function detailLines(summary: Summary, notes: readonly string[], paths: readonly
     '  stale blocks include those of the start, when all miners begin at the lowest difficulty';
   return [
     ...summaryLines(summary),
+    ...describeController(summary.controller),
     ...feederLines(summary.feeder),
     ...(summary.blocksStale > 0 ? [staleNote] : []),
     ...notes,

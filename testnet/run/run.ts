@@ -18,7 +18,7 @@ import { estimateWallMs } from '../setup/resources.ts';
 import { awaitRecovery, judge } from './results.ts';
 import { type RunOutput, type Watch, watchUntilFinal } from './watch.ts';
 
-export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect'> {
+export interface RunOptions extends UpOptions, Pick<Watch, 'measureEffect' | 'measureController'> {
   keep: boolean;
   start: Omit<StartOptions, 'bound' | 'onProgress'>;
 }
@@ -116,6 +116,7 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     const run = {
       ...watch,
       feeder: options.community?.feeder,
+      measureController: options.measureController,
       listStopped: () => listStopped(testnet.dir, addresses),
       readToken: (name: string) => readNodeToken(testnet, name),
     };

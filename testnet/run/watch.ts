@@ -1,4 +1,5 @@
 /** Follows a running testnet until its last step is final. */
+
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../node/inputs/community/configured.ts';
 import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
@@ -6,6 +7,7 @@ import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
+import type { ControllerEffect } from '../../node/outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { type NodeView, observe, type TestnetView } from '../launcher/observe.ts';
@@ -42,6 +44,8 @@ export interface Watch {
   steps: number;
   startOptions: StartOptions;
   output: RunOutput;
+  /** Studies the testnet's homes with and without its controller. */
+  measureController?: ((manifest: Manifest) => Promise<ControllerEffect | null>) | undefined;
   /** From the community file; the manifest has none. */
   feeder?: LoadedCommunity['feeder'];
   /** Studies the testnet's homes with and without its policy; gives null if that is not possible. */

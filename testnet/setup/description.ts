@@ -2,9 +2,11 @@
 
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { accountName } from '../../node/chain/protocol/accounts.ts';
 import { MIN_MINERS } from '../../node/chain/protocol/authorities.ts';
 import { MAX_MINERS } from '../../node/chain/protocol/types.ts';
 import { impliedPreset, presetOf } from '../../node/inputs/community/configured.ts';
+import type { ControllerChoice } from '../../node/inputs/community/controller-choice.ts';
 import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
 import { copyForTestnet } from '../../node/inputs/community/file/testnet-copy.ts';
 import {
@@ -26,6 +28,7 @@ export interface TestnetDescription extends PolicyChoice, RunStart {
   /** Text of a configuration file that overrides the preset; null or omitted: none. */
   config?: string | null;
   community?: LoadedCommunity | null;
+  controller?: ControllerChoice | undefined;
   seed: string | undefined;
   prices?: string | undefined;
   priceOptions?: PriceReadOptions;
@@ -99,6 +102,7 @@ export async function planTestnet(
   return createManifest({
     ...chain,
     agents: description.agents,
+    controller: description.controller,
     objective,
     protectMembers,
     policyFile: policyFile && resolve(policyFile),
@@ -112,6 +116,10 @@ export async function planTestnet(
     prices: (await loadRunPrices(preset, description))?.source ?? null,
     light: lightOf({ preset, config }, description),
   });
+}
+
+function listControlled(choice: ControllerChoice | undefined): string | undefined {
+  return choice && (choice.members?.map(accountName).join(',') ?? 'all');
 }
 
 /** What a testnet was created with, by option. */
@@ -128,6 +136,8 @@ export function listSettings(manifest: Manifest) {
     '--miners': presetOf(manifest).community.miners,
     '--nodes-per-process': lightNodes === 0 ? undefined : manifest.nodesPerProcess,
     '--policy': manifest.policyFile ?? manifest.objective,
+    '--controller': manifest.controller?.file,
+    '--controller-member': listControlled(manifest.controller),
     '--protect-members': manifest.protectMembers ?? true,
     '--warm-up-days': manifest.warmUpDays ?? 0,
     '--start-hour': manifest.startHour,
@@ -156,6 +166,8 @@ export async function listGivenSettings(
     '--miners': description.miners,
     '--nodes-per-process': description.nodesPerProcess,
     '--policy': policyFile === undefined ? description.objective : resolve(policyFile),
+    '--controller': description.controller?.file,
+    '--controller-member': listControlled(description.controller),
     '--protect-members': description.protectMembers,
     '--warm-up-days': description.warmUpDays,
     '--start-hour': description.startHour,

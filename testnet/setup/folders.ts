@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
+import { isControlled } from '../../node/inputs/community/controller-choice.ts';
 import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
 import { copyForTestnet } from '../../node/inputs/community/file/testnet-copy.ts';
 import { manifestPath, nodeFolder } from '../../node/inputs/community/folder.ts';
@@ -115,6 +116,9 @@ export function configOf(
           seed: String(householdSeed(BigInt(manifest.seed), node, community)),
           knowsPast: node.meter === undefined,
           ...presetOf(manifest).household,
+          ...(isControlled(manifest.controller, node.member) && {
+            controllerFile: manifest.controller!.file,
+          }),
           ...(manifest.agents === false && { trading: false }),
         },
     metering: configureMetering(manifest, node),

@@ -57,6 +57,8 @@ export interface NodeAccess {
   readonly lastReading?: () => SubmittedReading | null;
   /** Current problems of the oracle's price file. */
   readonly priceProblems?: () => readonly Warning[];
+  /** Absent: this node runs no controller plug-in. */
+  readonly controllerWarnings?: (() => readonly Warning[]) | undefined;
   /** Absent: this node has no meter. */
   readonly meterKey?: Uint8Array;
   /** Absent: this node reads no meters by MQTT. */

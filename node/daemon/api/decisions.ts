@@ -69,6 +69,7 @@ function getDecisions(access: NodeAccess, params: Params<'prosumer_getDecisions'
   return {
     steps: steps.items.map(stepOf),
     negotiations: negotiations.items.map(negotiationOf),
+    ...(agent.controllerTally && { controller: { ...agent.controllerTally } }),
     complete: steps.complete && negotiations.complete,
     asOf: asOf(access),
   };

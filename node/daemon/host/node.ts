@@ -1,6 +1,7 @@
 /** The composition root of the daemon: one process, one node. Started in this order, stopped in the reverse. */
 
 import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
 import { targetWithZeros } from '../../chain/protocol/hash-zeros.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { Signer, Verifier } from '../../chain/protocol/signing.ts';
@@ -78,6 +79,9 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
   const given = { dataDir: folder.root, file: options.strategyFile };
   const layers = { path: folder.config, env: process.env, settings: options.settings ?? [] };
   const config = withStrategyFile(readNodeConfig(layers).config, given);
+  const { household } = config;
+  if (household?.controllerFile) household.controllerFile = resolve(folder.root, household.controllerFile);
+
   const keys = await readNodeKeys(folder, config);
   const log = createLogger({ path: folder.log, ...config.log, node: config.name });
 

@@ -110,6 +110,7 @@ function buildReport(
     ...abandoned.warnings,
     ...gateway,
     ...deviceWarnings(metering),
+    ...(access.controllerWarnings?.() ?? []),
     ...(isProven(state) ? memberWarnings(access, state, own) : []),
     ...(overseesCredit ? memberCreditWarnings(state, config.member) : []),
     ...(overseesCredit ? checkAdmissions(genesis, state.memberCount()) : []),

@@ -20,6 +20,7 @@ import {
 } from './battery-state.ts';
 import { valueBattery } from './battery-values.ts';
 import { createCompliance } from './compliance.ts';
+import { boundFixedCharge, type FixedCharge, fixCharge } from './fixed-charge.ts';
 import { createFollowing } from './following.ts';
 import type {
   BatteryGuide,
@@ -73,6 +74,9 @@ export interface BatteryControl {
   readonly following: Following;
   /** Call once per step, in order. Without `planned`, the battery only serves its home. */
   plan(step: number, view: MarketView, planned: PlannedStep | null): StepPlan;
+  /** Replaces the plan just made with a controller's energy. */
+  fixCharge(step: number, plan: StepPlan, asked: FixedCharge): StepPlan;
+  isChargeKnown(): boolean;
   guide(step: number): BatteryGuide | null;
   obstacles(step: number): BatteryObstacle[];
   /** Delivers this fill of the member's orders until the step has cleared. */
@@ -107,8 +111,11 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
   return {
     following: createFollowing(control),
     plan: (step, view, planned) => planStep(control, step, view, planned),
+    fixCharge: (step, plan, asked) => ({ ...plan, ...fixCharge(control, step, plan, asked) }),
+    isChargeKnown: () => control.storedWh !== null,
     guide(step) {
-      const guide = guideOf(control, step, agreedWhOf(control, step));
+      const booked = guideOf(control, step, agreedWhOf(control, step));
+      const guide = booked?.chargeWh === undefined ? booked : boundFixedCharge(control, step, booked);
       const netLoadWh = control.bookings.get(step)?.netLoadWh;
       return guide?.gridWh === undefined || !netLoadWh ? guide : { ...guide, netLoadWh };
     },

@@ -59,6 +59,8 @@ interface Booking {
   basis: { values: BatteryValues; index: number; forecast: StepForecast; share: number } | null;
   /** The flow that following the main meter has put in place of the plan. */
   followedWh: number | null;
+  /** A controller's energy, which trades do not change. */
+  fixed?: BatteryGuide;
 }
 
 export interface Control extends BatteryControlOptions {
@@ -109,7 +111,10 @@ export function agreedWhOf(control: Control, step: number): number {
 /** A trade overrides the bound that would hinder its delivery. */
 export function guideOf(control: Control, step: number, gridWh: number): BatteryGuide | null {
   const { capacityWh } = control.battery;
-  const bounds = control.bookings.get(step)?.bounds ?? null;
+  const booking = control.bookings.get(step);
+  if (booking?.fixed !== undefined && control.storedWh !== null) return booking.fixed;
+
+  const bounds = booking?.bounds ?? null;
   if (gridWh === 0 || control.storedWh === null) return bounds;
   return gridWh < 0
     ? { floorWh: control.reserveWh, capWh: bounds?.capWh ?? capacityWh, gridWh }

@@ -6,7 +6,12 @@ import { currencyScale } from '../../chain/protocol/currency-scale.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { powerLimitWh } from '../household/battery.ts';
-import { createBatteryControl, type PlannedStep, type StepPlan } from './battery-control.ts';
+import {
+  type BatteryControl,
+  createBatteryControl,
+  type PlannedStep,
+  type StepPlan,
+} from './battery-control.ts';
 import type { BatteryControlOptions, PlanningHorizon } from './battery-state.ts';
 import type { CommunityForecast } from './community-forecast.ts';
 import {
@@ -48,7 +53,9 @@ export interface HomePlannerOptions
   readonly isAlone?: boolean;
 }
 
-export interface HomePlanner extends Pick<Agent, 'guide' | 'flexibleWh' | 'following'> {
+export interface HomePlanner
+  extends Pick<Agent, 'guide' | 'flexibleWh' | 'following'>,
+    Pick<BatteryControl, 'fixCharge' | 'isChargeKnown'> {
   batteryObstacles(step: number): BatteryObstacle[];
   expectFill(step: number, filledWh: number): void;
   /** Call once per step, in order. */
@@ -168,6 +175,8 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
     following: control.following,
     batteryObstacles: control.obstacles,
     expectFill: control.expectFill,
+    fixCharge: control.fixCharge,
+    isChargeKnown: control.isChargeKnown,
     flexibleWh: (step) => devices?.wantedWh(step) ?? null,
     plan(step, view) {
       if (dispatcher === 'greedy' || (devices === null && battery.capacityWh === 0))

@@ -7,6 +7,7 @@ import type { HomeAttributes } from '../forecast/load-profile.ts';
 import type { BatteryGuide } from '../household/battery.ts';
 import type { FlexibleLoad } from '../household/flexible.ts';
 import type { WarmStart } from '../household/model.ts';
+import type { ControllerTally } from './controller/interface.ts';
 import type { NegotiationDecision } from './negotiation/decisions.ts';
 import type { ContractTerms, Intent, NegotiationMessage } from './negotiation/messages.ts';
 
@@ -213,6 +214,8 @@ export interface Following {
 
 export interface Agent {
   readonly following?: Following | undefined;
+  /** Absent without a controller plug-in. */
+  readonly controllerTally?: ControllerTally | undefined;
   step(event: AgentEvent): AgentEffect[];
   /** How the battery should behave in a step that is about to be delivered. */
   guide(step: number): BatteryGuide | null;

@@ -11,6 +11,7 @@ import type { Rng } from '../../platform/util/rng.ts';
 import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../household/battery.ts';
 import { type BargainingOptions, createBargaining, type Mandate, TICK_MS } from './bargaining.ts';
 import { type CommunityForecast, createCommunityForecast } from './community-forecast.ts';
+import type { ControllerLink } from './controller/interface.ts';
 import { createHomeForecast } from './home-forecast.ts';
 import type {
   Agent,
@@ -52,6 +53,7 @@ export interface ProsumerOptions extends OutlookOptions, PrivateTerms {
   /** Null: no negotiation, everything goes to the auction. */
   negotiation: Omit<BargainingOptions, 'genesis' | 'account' | 'neighbourhood' | 'rng'> | null;
   rng: Rng;
+  controller?: ControllerLink | undefined;
 }
 
 /** A decision whose order has not been placed yet. */
@@ -122,6 +124,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     step: (event) => onEvent(prosumer, event),
     guide: trader.guide,
     following: trader.following,
+    controllerTally: options.controller?.tally,
     batteryObstacles: trader.batteryObstacles,
     flexibleWh: trader.flexibleWh,
     prices: (step) => (prosumer.view === null ? null : trader.prices(step, prosumer.view)),

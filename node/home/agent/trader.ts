@@ -1,15 +1,18 @@
 /** Decides a member's order and limit for a step. Nodes and market-only studies share this code. */
+
 import { followsWholesale, isInverted } from '../../chain/market/tariff.ts';
 import { calendarMs, connectionLimitWh } from '../../chain/market/windows.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import type { Rng } from '../../platform/util/rng.ts';
 import type { StepPlan } from './battery-control.ts';
+import type { ControllerLink } from './controller/interface.ts';
 import { hasMarket } from './effective-prices.ts';
 import { createHomePlanner, type HomePlanner, type HomePlannerOptions } from './home-planner.ts';
 import type { Decision, MarketView } from './interface.ts';
 import { createOrderSizing } from './order-sizing.ts';
 import type { PricingStrategy } from './pricing.ts';
 import type { SizingName } from './sizing.ts';
+import { type SteeredStep, steerStep } from './steering.ts';
 import { type PastStep, warmUp } from './warm-up.ts';
 
 /** Imbalances below this are not worth a transaction. */
@@ -24,6 +27,8 @@ export interface TraderOptions extends HomePlannerOptions {
   /** The home's load and PV before the first decision, in order. */
   readonly past: readonly PastStep[];
   readonly rng: Rng;
+  /** May change the planner's orders and the battery's energy; absent: none. */
+  readonly controller?: ControllerLink | undefined;
 }
 
 export interface Trader extends Omit<HomePlanner, 'plan' | 'isAlone'> {
@@ -34,6 +39,34 @@ export interface Trader extends Omit<HomePlanner, 'plan' | 'isAlone'> {
 type Order = Pick<Decision, 'side' | 'energyWh' | 'limitMicroEurPerKwh' | 'reason'>;
 
 const noOrder = (reason: string): Order => ({ side: 'none', energyWh: 0, limitMicroEurPerKwh: 0, reason });
+
+function steerOrder(steered: SteeredStep, planned: Order, mayOrder: boolean): Order {
+  const { side, energyWh, limitMicroEurPerKwh } = planned;
+  const proposed = side === 'none' ? null : { side, energyWh, limitMicroEurPerKwh };
+  const order = mayOrder ? steered.steerOrder(proposed) : proposed;
+
+  const reason = [planned.reason, ...steered.notes].join('; ');
+  return order === null || order.energyWh < MIN_ORDER_WH ? noOrder(reason) : { ...order, reason };
+}
+
+function describeDecision(step: number, plan: StepPlan, order: Order): Decision {
+  const { side, energyWh, limitMicroEurPerKwh, reason } = order;
+  const { loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, obstacle } = plan;
+  return {
+    step,
+    loadWh,
+    pvWh,
+    storedBeforeWh,
+    storedAfterWh,
+    imbalanceWh,
+    contractedWh: 0,
+    battery: plan.battery,
+    side,
+    energyWh,
+    limitMicroEurPerKwh,
+    reason: obstacle === null ? reason : `${reason}; ${obstacle}`,
+  };
+}
 
 export function createTrader(options: TraderOptions): Trader {
   const { genesis, battery, forecast, pricing, rng } = options;
@@ -96,22 +129,16 @@ export function createTrader(options: TraderOptions): Trader {
     decide(step, view) {
       if (view.references.has(step)) reportedStep = step;
       const plan = control.plan(step, view);
-      const { side, energyWh, limitMicroEurPerKwh, reason } = orderOf(step, plan, view);
-      const { loadWh, pvWh, storedBeforeWh, storedAfterWh, imbalanceWh, obstacle } = plan;
-      return {
+      const link = options.controller;
+      if (link === undefined) return describeDecision(step, plan, orderOf(step, plan, view));
+
+      const steered = steerStep({ options, planner: control, link }, step, view, plan);
+      const mayOrder = !control.isAlone() && view.suspendedUntilStep <= step;
+      return describeDecision(
         step,
-        loadWh,
-        pvWh,
-        storedBeforeWh,
-        storedAfterWh,
-        imbalanceWh,
-        contractedWh: 0,
-        battery: plan.battery,
-        side,
-        energyWh,
-        limitMicroEurPerKwh,
-        reason: obstacle === null ? reason : `${reason}; ${obstacle}`,
-      };
+        steered.plan,
+        steerOrder(steered, orderOf(step, steered.plan, view), mayOrder),
+      );
     },
   };
 }

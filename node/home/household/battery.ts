@@ -51,6 +51,8 @@ export interface BatteryGuide extends BatteryBounds {
   readonly gridWh?: number;
   /** The load less PV that the set-point was planned for; absent: not planned. */
   readonly netLoadWh?: number;
+  /** Replaces the bounds: the battery takes at most this energy, or gives it if it is negative. */
+  readonly chargeWh?: number;
 }
 
 /** The same for a battery that runs continuously. */
@@ -122,10 +124,19 @@ export function greedyBattery(interval: BatteryInterval, guide: BatteryGuide | n
     Number.isInteger(efficiencyBps) && efficiencyBps >= 1 && efficiencyBps <= BPS_ONE,
     'efficiencyBps in 1..10000',
   );
+
+  const powerWh = powerLimitWh(interval.powerW, interval.durationMs);
+  const chargeWh = guide?.chargeWh;
+  const bounds =
+    chargeWh === undefined
+      ? guide
+      : chargeWh < 0
+        ? { floorWh: 0, capWh: storedWh }
+        : { floorWh: storedWh, capWh: capacityWh };
   const { taken, loss } = batteryFlow(netLoadWh - (guide?.gridWh ?? 0), storedWh, {
-    throughput: powerLimitWh(interval.powerW, interval.durationMs),
-    floor: Math.max(0, guide?.floorWh ?? 0),
-    cap: Math.min(capacityWh, guide?.capWh ?? capacityWh),
+    throughput: chargeWh === undefined ? powerWh : Math.min(powerWh, Math.abs(chargeWh)),
+    floor: Math.max(0, bounds?.floorWh ?? 0),
+    cap: Math.min(capacityWh, bounds?.capWh ?? capacityWh),
     efficiencyBps,
   });
   const grid = netLoadWh + taken;

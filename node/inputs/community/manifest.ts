@@ -10,6 +10,7 @@ import { PRICE_READ_FIELDS } from '../config/feeds-config.ts';
 import { ROLES } from '../config/node-config.ts';
 import { drawHashPowers, drawHomes, Home } from './community.ts';
 import { CONFIGURED_PRESET, presetOf } from './configured.ts';
+import { ControllerChoice, requireControlledHomes } from './controller-choice.ts';
 import { CommunityPlan } from './file/plan.ts';
 import { StoredDevice } from './model-file.ts';
 import { chooseProtection, type PolicyChoice } from './policy-choice.ts';
@@ -72,6 +73,7 @@ export const Manifest = z.strictObject({
   /** From `--policy`: the built-in policy, and the absolute path of a policy file. */
   objective: z.string().optional(),
   policyFile: z.string().optional(),
+  controller: ControllerChoice.optional(),
   /** The regulator's setting; absent: on. */
   protectMembers: z.boolean().optional(),
   /** See `RunStart`. The warm-up's result is in each node's home model. */
@@ -110,7 +112,10 @@ export function isDevelopment({ miners = MIN_MINERS }: Pick<Manifest, 'miners'>)
   return miners < MIN_MINERS;
 }
 
-export interface ManifestOptions extends PolicyChoice, RunStart, Pick<Manifest, 'miners' | 'agents'> {
+export interface ManifestOptions
+  extends PolicyChoice,
+    RunStart,
+    Pick<Manifest, 'miners' | 'agents' | 'controller'> {
   preset: string;
   /** Protocol version of the genesis; default: the preset's newest. */
   protocol?: number | undefined;
@@ -223,6 +228,10 @@ export function createManifest(options: ManifestOptions): Manifest {
     ? withMinerOnly(options.community.homes, community.miners)
     : drawHomes({ ...community, prosumers: size }, seed);
   const members = addHomeModels(drawn, preset, options);
+  requireControlledHomes(
+    options.controller,
+    (member) => member < drawn.length && hasHousehold(drawn[member]!),
+  );
   const protectMembers = chooseProtection(options);
   const powers = community.miners === 1 ? [SOLE_HASH_POWER] : drawHashPowers(community.miners, seed);
   const total = drawn.length;
@@ -260,6 +269,7 @@ export function createManifest(options: ManifestOptions): Manifest {
     config,
     ...(options.community && { community: options.community }),
     ...(options.objective && { objective: options.objective }),
+    ...(options.controller && { controller: options.controller }),
     ...(options.policyFile && { policyFile: options.policyFile }),
     ...(protectMembers !== undefined && { protectMembers }),
     ...(options.warmUpDays ? { warmUpDays: options.warmUpDays } : {}),

@@ -294,6 +294,10 @@ export const NodeConfig = z.strictObject({
         description:
           'Custom negotiation strategy file, relative to the data folder; household.negotiation is the fallback if it fails.',
       }),
+      controllerFile: z.string().min(1).optional().meta({
+        description:
+          "Custom controller of the home's orders and battery, relative to the data folder; absent: the planner alone.",
+      }),
       home: HomeConfig.nullable()
         .default(null)
         .meta({ description: 'Household attributes submitted at registration; null: none.' }),

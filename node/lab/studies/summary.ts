@@ -2,6 +2,7 @@
 
 import { stepsPerDay } from '../../chain/market/windows.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
+import type { ControllerTally } from '../../home/agent/controller/interface.ts';
 import type { SizingName } from '../../home/agent/sizing.ts';
 import { emptyKpis } from '../../home/analytics/kpi/empty-kpis.ts';
 import { type KpiTable, kpisOfTotals } from '../../home/analytics/kpi/kpi-table.ts';
@@ -20,10 +21,12 @@ import {
 import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
+import { type ControllerReport, isIdle } from '../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../outputs/reports/feeder.ts';
 import { type Outcome, outcomeOf, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
 import { type PolicyReport, policyWarnings } from '../../outputs/reports/policy.ts';
 import { type RegulatorReport, regulatorReportOf } from '../../outputs/reports/regulator.ts';
+import { withController } from './controller.ts';
 import { createFeederEvaluation } from './feeder/evaluate.ts';
 import {
   type DispatcherName,
@@ -37,6 +40,7 @@ import { jsonText, type WriteResult } from './market/files.ts';
 import { createPredictionTracker, type HorizonAccuracy } from './market/prediction-accuracy.ts';
 import { createResultFiles } from './market/result-files.ts';
 import { runStudy, type StudyOptions, type StudyResult } from './market/run.ts';
+import { measureController } from './objectives/controller-effect.ts';
 import { hasMeasurableEffect, measureEffect } from './objectives/effect.ts';
 import { warmUp } from './objectives/warm-up.ts';
 import { withPolicyFile } from './policy.ts';
@@ -82,6 +86,8 @@ export interface MarketOnlySummary {
   customPolicy?: PolicyReport;
   /** Present if the community file has a feeder. */
   feeder?: FeederReport;
+  /** Present if a controller changed a proposal or failed. */
+  controller?: ControllerReport;
   blocks: number;
   transactions: number;
   /** By code. */
@@ -113,7 +119,7 @@ export interface StudyRun extends MarketOnlyOptions, Pick<StudyOptions, 'reached
 
 async function measureStudy(
   community: StudiedCommunity,
-  options: StudyRun & Pick<StudyOptions, 'regulator'>,
+  options: StudyRun & Pick<StudyOptions, 'regulator' | 'findController'>,
   signal: AbortSignal,
 ) {
   const { genesis, preset, models, source, exogenous } = community;
@@ -185,6 +191,18 @@ async function measureStudy(
   };
 }
 
+async function reportController(
+  community: StudiedCommunity,
+  options: StudyRun,
+  { tally, savings }: { tally: ControllerTally | undefined; savings: SavingsReport },
+  signal: AbortSignal,
+): Promise<Pick<MarketOnlySummary, 'controller'>> {
+  if (tally === undefined || isIdle(tally)) return {};
+
+  const effect = options.effect ? await measureController(community, options, signal, savings) : null;
+  return { controller: { ...tally, effect } };
+}
+
 export async function summariseStudy(
   drawn: StudiedCommunity,
   options: StudyRun,
@@ -197,11 +215,15 @@ export async function summariseStudy(
   const { genesis, preset, seed, exogenous, protectMembers } = community;
   const { steps } = exogenous;
   const { forecast, sizing, battery, label } = knowledgeOf(community, options);
-  const { result: measured, customPolicy } = await withPolicyFile(
+  const { result: controlled, customPolicy } = await withPolicyFile(
     options.policyFile,
     { genesis, seed, steps, protectMembers },
-    (policy) => measureStudy(community, { ...options, regulator: policy.regulator }, signal),
+    ({ regulator }) =>
+      withController(community, (findController) =>
+        measureStudy(community, { ...options, regulator, findController }, signal),
+      ),
   );
+  const measured = controlled.result;
   const { result, kpis, quality, predictions, savings, grid } = measured;
   savings.warnings.push(...policyWarnings(customPolicy));
   const summary: MarketOnlySummary = {
@@ -223,6 +245,7 @@ export async function summariseStudy(
     policy: customPolicy?.name ?? POLICY_NAMES[genesis.policy.objective]!,
     ...(customPolicy && { customPolicy }),
     ...(grid && { feeder: grid.feeder }),
+    ...(await reportController(community, options, { ...controlled, savings }, signal)),
     blocks: result.blocks,
     transactions: result.transactions,
     refused: result.refused,

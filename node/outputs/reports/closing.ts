@@ -4,6 +4,7 @@ import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
 import { shareText } from '../../platform/util/text.ts';
 import { summariseChecks } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
+import { describeController } from './controller.ts';
 import { computeLocalShare, type EffectSource, includeExpelled } from './effect.ts';
 import { feederLines } from './feeder.ts';
 import { kwhText } from './format.ts';
@@ -11,7 +12,7 @@ import type { Outcome } from './outcome.ts';
 import { regulatorLines, smallAmountText } from './regulator.ts';
 import { describeStrategy } from './strategy.ts';
 
-export interface RunResult extends Pick<Summary, 'preset' | 'regulator' | 'feeder'> {
+export interface RunResult extends Pick<Summary, 'preset' | 'regulator' | 'controller' | 'feeder'> {
   readonly outcome?: Outcome | null;
 }
 
@@ -45,6 +46,7 @@ function describeOutcome(result: RunResult, flows: EffectSource['metered']): str
 
   return [
     `Members ${savedText(savingsNanoEur, outcome)} against stand-alone${counted}; worse off: ${membersWorseOff} of ${members}.`,
+    ...describeController(result.controller),
     ...explainSeedLosses(result),
     ...(flows
       ? [

@@ -2,6 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { COMMUNITY_OPTION } from '../../community-option.ts';
+import { CONTROLLER_OPTIONS } from '../../controller-option.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { withDetailGroups } from '../../option-groups.ts';
 import { checkSeed, SEED_CONFIG_OPTION } from '../../options.ts';
@@ -24,6 +25,7 @@ const RUN_GROUPS = {
     'protocol',
     'strategy',
     'strategy-member',
+    ...Object.keys(CONTROLLER_OPTIONS),
   ],
   'Market only': ['market-only', 'forecast', 'sizing', 'battery', 'replay'],
 };
@@ -34,6 +36,7 @@ function withStudyOptions<T>(y: Argv<T>) {
     .options(START_OPTIONS)
     .option('verbose', VERBOSE_OPTION)
     .option('protect-members', PROTECT_MEMBERS_OPTION)
+    .options(CONTROLLER_OPTIONS)
     .option('baseline', {
       choices: ['estimate', 'full'] as const,
       conflicts: 'market-only',

@@ -3,6 +3,7 @@
 import { REFERENCE_PRICES } from '../../../chain/market/observations.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import { configWarnings, impliedPreset, presetOf, readConfig } from '../../../inputs/community/configured.ts';
+import type { ControllerChoice } from '../../../inputs/community/controller-choice.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { type PolicyChoice, requirePolicySupport } from '../../../inputs/community/policy-choice.ts';
@@ -12,6 +13,8 @@ import { chooseStart, darknessWarnings, type RunStart } from '../../../inputs/co
 import { describeQuotas, fitQuotas } from '../../../inputs/community/size.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { loadCommunityOption } from '../../community-option.ts';
+import { checkControllerOption } from '../../controller-actions.ts';
+import type { ControllerArguments } from '../../controller-option.ts';
 import { checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { checkPolicyOption } from '../../policy-actions.ts';
@@ -19,7 +22,7 @@ import { type PriceReadArguments, priceReadOptions } from '../../price-options.t
 
 const DEFAULT_PRESET = 'turin-100';
 
-export interface SimulateArguments extends PriceReadArguments, RunStart {
+export interface SimulateArguments extends ControllerArguments, PriceReadArguments, RunStart {
   /** Default: turin-100, or polito-2025 with a configuration file. */
   preset: string | undefined;
   /** Path of a configuration file in the Prosumers project's format. */
@@ -52,6 +55,7 @@ interface SimulateInput extends PolicyChoice, RunStart {
   /** Text of the configuration file. */
   config: string | null;
   community: LoadedCommunity | null;
+  controller: ControllerChoice | undefined;
   prices: PriceReplay | null;
   /** Undefined: as many as the preset or file has. */
   members: number | undefined;
@@ -100,5 +104,6 @@ export async function loadSimulateInput(args: Omit<SimulateArguments, 'seed'>): 
   for (const warning of community ? [] : darknessWarnings(terms, args.steps))
     printNote(`warning: ${warning}`);
   const { protectMembers } = args;
-  return { preset, config, community, prices, members, ...start, ...policy, protectMembers };
+  const controller = checkControllerOption(args, community);
+  return { preset, config, community, controller, prices, members, ...start, ...policy, protectMembers };
 }

@@ -8,6 +8,7 @@ import { simulateMarket } from '../../../lab/studies/market/simulate.ts';
 import { describeGainsOverNetted, savingsLines } from '../../../lab/studies/savings/text.ts';
 import type { MarketOnlyOptions, MarketOnlySummary } from '../../../lab/studies/summary.ts';
 import { periodText, resultLines } from '../../../outputs/reports/closing.ts';
+import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
 import { priceText, withKwh } from '../../../outputs/reports/format.ts';
 import { outcomeLines } from '../../../outputs/reports/outcome.ts';
@@ -16,6 +17,7 @@ import { regulatorLines } from '../../../outputs/reports/regulator.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { bpsText } from '../../../platform/util/text.ts';
 import { defaultSteps } from '../../community-option.ts';
+import { describeIdleController } from '../../controller-actions.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
@@ -71,6 +73,7 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
     ...outcomeLines(summary.outcome),
     ...regulatorLines(summary.regulator),
     ...policyLines(summary.customPolicy),
+    ...describeController(summary.controller),
     ...feederLines(summary.feeder),
     ...savingsLines(summary.savings, { listMembers: !isPreset }),
     ...summaryLines(summary, isPreset),
@@ -117,7 +120,7 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const lines = args.verbose
     ? [...detailLines(summary, isPreset), ...paths]
     : closingLines(summary, isPreset);
-  for (const line of lines) print(line);
+  for (const line of [...lines, ...describeIdleController(args, summary)]) print(line);
 
   const { writeReport } = await import('../report/actions.ts');
   print(`Report: ${writeReport({ folder: args.out, language: args.language })}`);

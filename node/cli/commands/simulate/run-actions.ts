@@ -19,10 +19,12 @@ import { savingsLines } from '../../../lab/studies/savings/text.ts';
 import { formatCheck } from '../../../outputs/reports/chain/check.ts';
 import { summaryLines } from '../../../outputs/reports/chain/summary.ts';
 import { closingLines, periodText } from '../../../outputs/reports/closing.ts';
+import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
+import { describeIdleController } from '../../controller-actions.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
@@ -114,7 +116,7 @@ export async function run(args: SimulateRunArguments): Promise<void> {
         ...paths,
       ]
     : closingLines(summary);
-  for (const line of lines) print(line);
+  for (const line of [...lines, ...describeIdleController(args, summary)]) print(line);
 
   if (summary.outcome !== null) {
     const { writeReport } = await import('../report/actions.ts');
@@ -136,6 +138,7 @@ function detailLines(summary: SimulationSummary): string[] {
   return [
     ...summaryLines(summary),
     ...describeStrategy(summary.strategy),
+    ...describeController(summary.controller),
     ...feederLines(summary.feeder),
     `Proof of work: ${hashes} hashes; combined rate ${hashesPerSecond} per second of virtual time`,
     'Checks',

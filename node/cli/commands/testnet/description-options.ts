@@ -1,14 +1,16 @@
 /** The options that describe a testnet: the same for `run`, `up`, `folder` and the Compose generator. */
+
 import type { Argv } from 'yargs';
 import type { RunStart } from '../../../inputs/community/run-start.ts';
 import { COMMUNITY_OPTION } from '../../community-option.ts';
+import { CONTROLLER_OPTIONS, type ControllerArguments } from '../../controller-option.ts';
 import { withDetailGroups } from '../../option-groups.ts';
 import { checkSeed, SEED_CONFIG_OPTION } from '../../options.ts';
 import { POLICY_OPTION, PROTECT_MEMBERS_OPTION } from '../../policy-option.ts';
 import { type PriceReadArguments, withPriceReplayOptions } from '../../price-options.ts';
 import { START_OPTIONS } from '../../start-options.ts';
 
-export interface DescriptionArguments extends PriceReadArguments, RunStart {
+export interface DescriptionArguments extends ControllerArguments, PriceReadArguments, RunStart {
   preset: string | undefined;
   /** Path of a configuration file in the Prosumers project's format. */
   config: string | undefined;
@@ -26,6 +28,7 @@ export interface DescriptionArguments extends PriceReadArguments, RunStart {
 
 const GROUPS = {
   Community: ['preset', 'config', 'community', 'miners', 'prosumers', 'seed', ...Object.keys(START_OPTIONS)],
+  Controller: Object.keys(CONTROLLER_OPTIONS),
   Processes: ['nodes-per-process'],
 };
 
@@ -57,6 +60,7 @@ export function withDescriptionOptions<T>(y: Argv<T>): Argv<T & DescriptionArgum
     })
     .option('policy', POLICY_OPTION)
     .option('protect-members', PROTECT_MEMBERS_OPTION)
+    .options(CONTROLLER_OPTIONS)
     .option('seed', {
       type: 'string',
       coerce: checkSeed,

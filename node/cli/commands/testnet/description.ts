@@ -1,4 +1,5 @@
 /** Reads a testnet's description from the command line; loaded on demand. */
+
 import { describeDevelopment, type TestnetDescription } from '../../../../testnet/setup/description.ts';
 import { configWarnings, presetOf, readConfig } from '../../../inputs/community/configured.ts';
 import type { Manifest } from '../../../inputs/community/manifest.ts';
@@ -6,6 +7,7 @@ import { darknessWarnings } from '../../../inputs/community/run-start.ts';
 import { describeQuotas } from '../../../inputs/community/size.ts';
 import type { CompanionStudy } from '../../../lab/studies/objectives/companion.ts';
 import { loadCommunityOption } from '../../community-option.ts';
+import { checkControllerOption } from '../../controller-actions.ts';
 import { checkCount, checkSteps } from '../../options.ts';
 import { printNote } from '../../output.ts';
 import { checkPolicyOption } from '../../policy-actions.ts';
@@ -17,11 +19,13 @@ export async function readDescription(args: DescriptionArguments): Promise<Testn
   const steps = checkSteps(args.steps);
   const config = readConfig(args.config);
   for (const warning of configWarnings(config, args)) printNote(`warning: ${warning}`);
+  const community = await loadCommunityOption(args, 'testnet');
 
   return {
     preset: args.preset,
     config,
-    community: await loadCommunityOption(args, 'testnet'),
+    community,
+    controller: checkControllerOption(args, community),
     seed: args.seed,
     nodesPerProcess: checkCount(args['nodes-per-process'], '--nodes-per-process'),
     prosumers: checkCount(args.prosumers, '--prosumers', 0),
@@ -58,5 +62,6 @@ export function connectStudy(description: TestnetDescription, signal: AbortSigna
       return manifest.warmUpDays ? (await open(manifest)).models : [];
     },
     measureEffect: async (manifest: Manifest) => (await open(manifest)).measureEffect(),
+    measureController: async (manifest: Manifest) => (await open(manifest)).measureController(),
   };
 }

@@ -79,6 +79,11 @@ async function measureEffect(
     return null;
   }
 
+  if (manifest.controller) {
+    printNote(`note: no effect is estimated; with a controller, "testnet run" does that`);
+    return null;
+  }
+
   const lacking = [
     ...(manifest.policyFile && !policyFile ? ['--policy FILE'] : []),
     ...(manifest.prices && !file ? ['--prices FILE'] : []),

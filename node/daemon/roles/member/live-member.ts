@@ -21,6 +21,7 @@ import type { HouseholdFile } from '../metering/household-file.ts';
 import type { Metering } from '../metering/metering.ts';
 import type { SubmittedReading } from '../metering/reading-warnings.ts';
 import type { ObservationSource } from '../oracle/oracle.ts';
+import { loadController, NODE_ANSWER_MS } from './controller-file.ts';
 import { type ExpectFill, followExpectedFill } from './expected-fill.ts';
 import type { TipNotice } from './market-events.ts';
 import { createMemberServices, intentTopics, type MemberServices } from './member-services.ts';
@@ -56,6 +57,7 @@ export interface LiveMember {
     agentFailures(): number;
     lastReading(): SubmittedReading | null;
     priceProblems(): readonly Warning[];
+    readonly controllerWarnings: (() => readonly Warning[]) | undefined;
   };
   onTip(notice: TipNotice): void;
   onIntent(message: { topic: string; messageId: string; from: string; bytes: Uint8Array }): void;
@@ -129,12 +131,15 @@ function createSubmitter(options: LiveMemberOptions) {
   };
 }
 
-/** Starts the agent's worker threads: custom strategy and price fitting. Throws STRATEGY_FILE. */
+/** Starts the agent's worker threads: custom strategy, controller and price fitting. Throws STRATEGY_FILE, CONTROLLER_FILE. */
 function openThreads({ config, core, log }: LiveMemberOptions) {
   const strategy = configuredStrategy(config, {
     onSwitchedOff: (reason) =>
       log.error({ file: config.household?.strategyFile, reason }, 'custom strategy disabled'),
   });
+  const { controllerFile: path, seed = '0' } = config.household ?? {};
+  const controller =
+    path === undefined ? undefined : loadController({ path, seed, answerMs: NODE_ANSWER_MS });
   const prices = configuredPrices(config, {
     genesis: core.chain.rules.genesis,
     onError: (error) => log.error({ err: error }, 'prices are forecast with the shipped weights'),
@@ -142,9 +147,11 @@ function openThreads({ config, core, log }: LiveMemberOptions) {
 
   return {
     strategy: strategy ?? undefined,
+    controller,
     forecastPrices: prices?.create,
     close() {
       strategy?.close();
+      controller?.close();
       prices?.close();
     },
   };
@@ -243,7 +250,13 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
 
   return {
     services,
-    shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading, priceProblems },
+    shown: {
+      sealed: options.sealed,
+      agentFailures: () => agentFailures,
+      lastReading,
+      priceProblems,
+      controllerWarnings: threads.controller?.warnings,
+    },
     onTip(notice) {
       // Deferred, because the effects of the current event are still being performed.
       setImmediate(() => {

@@ -336,6 +336,7 @@ function openHousehold(options: MemberServicesOptions, opening: Opening): Househ
     sizing: household.sizing,
     steps: household.trading === false ? 0 : options.steps,
     usual: PRIORS,
+    controller: options.controller,
     forecastPrices: options.forecastPrices,
     publishedPrices: options.observations?.publishedPrices,
     past: household.knowsPast

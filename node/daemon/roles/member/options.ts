@@ -9,6 +9,7 @@ import type {
   TransactionBody,
   TransactionKind,
 } from '../../../chain/protocol/types.ts';
+import type { ControllerLink } from '../../../home/agent/controller/interface.ts';
 import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
 import type { OutlookOptions } from '../../../home/agent/outlook.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
@@ -54,6 +55,7 @@ export interface MemberServicesOptions {
   ports: NegotiationPorts;
   /** Negotiates instead of the strategy that the configuration names; absent: none. */
   strategy?: NegotiationStrategy | undefined;
+  controller?: ControllerLink | undefined;
   /** How its agent forecasts wholesale prices; absent: with the shipped weights. */
   forecastPrices?: OutlookOptions['forecastPrices'];
   /** Whether the node has run before; it does not remember what it signed then. */

@@ -1,11 +1,19 @@
-/** Worker for a user's negotiation strategy or regulator policy: loads the file and handles calls in sequence. */
+/** Worker for a user's strategy, controller or regulator policy: loads the file and handles calls in sequence. */
 
-import { format } from 'node:util';
+import { format, inspect } from 'node:util';
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { createRng } from '../../../platform/util/rng.ts';
 import type { PluginAnswer, PluginCall, PluginThreadData } from '../plugins/messages.ts';
 
-const { url, port, answers, methods, optionalMethods = [], scriptSeed } = workerData as PluginThreadData;
+const {
+  url,
+  port,
+  answers,
+  methods,
+  optionalMethods = [],
+  scriptSeed,
+  takesProposals,
+} = workerData as PluginThreadData;
 const count = new Int32Array(answers);
 type Plugin = Record<string, unknown>;
 
@@ -38,10 +46,36 @@ function postAnswer(answer: PluginAnswer): void {
   Atomics.notify(count, 0);
 }
 
+/** Calls with a copy of the proposal that notes whether the plug-in reads or returns it. */
+async function watchProposal(call: (proposed: unknown) => unknown, proposal: Plugin | null) {
+  if (proposal === null) return { result: await call(null), hasReadProposal: true };
+
+  let hasReadProposal = false;
+  const proposed = Object.defineProperty({}, inspect.custom, { value: () => proposal });
+  for (const key of Object.keys(proposal)) {
+    Object.defineProperty(proposed, key, {
+      enumerable: true,
+      get() {
+        hasReadProposal = true;
+        return proposal[key];
+      },
+      set(value: unknown) {
+        proposal[key] = value;
+      },
+    });
+  }
+
+  const result = await call(proposed);
+  return { result, hasReadProposal: hasReadProposal || result === proposed };
+}
+
 async function perform(plugin: Plugin, { method, args, seed }: PluginCall): Promise<PluginAnswer> {
   const rng = createRng((BigInt(seed[0]) << 32n) | BigInt(seed[1]));
   try {
-    const value: unknown = (plugin[method] as (...args: unknown[]) => unknown)(...args, rng);
+    const call = (...given: unknown[]) => (plugin[method] as (...args: unknown[]) => unknown)(...given, rng);
+    const value = takesProposals
+      ? watchProposal((proposed) => call(args[0], proposed), args[1] as Plugin | null)
+      : call(...args);
     return { type: 'value', value: isScript ? await value : value };
   } catch (error) {
     return { type: 'threw', message: textOf(error) };
@@ -52,7 +86,8 @@ async function perform(plugin: Plugin, { method, args, seed }: PluginCall): Prom
 function unusable(plugin: unknown): string | null {
   if (plugin === undefined) return 'it has no default export';
   if (typeof plugin !== 'object' || plugin === null) return 'its default export is not an object';
-  const missing = methods.filter((method) => typeof (plugin as Plugin)[method] !== 'function');
+  const given = takesProposals ? optionalMethods.filter((method) => (plugin as Plugin)[method] != null) : [];
+  const missing = [...methods, ...given].filter((method) => typeof (plugin as Plugin)[method] !== 'function');
   return missing.length === 0 ? null : `its default export lacks the function ${missing.join(', ')}`;
 }
 

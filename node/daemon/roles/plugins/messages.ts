@@ -7,6 +7,8 @@ export interface PluginKind {
   readonly optionalMethods?: readonly string[] | undefined;
   /** If set, `Math.random` is seeded, results are awaited, and errors name their line. */
   readonly scriptSeed?: bigint | undefined;
+  /** The second argument is a proposal, and each answer is `{ result, hasReadProposal }`. */
+  readonly takesProposals?: boolean | undefined;
 }
 
 export interface PluginThreadData extends PluginKind {

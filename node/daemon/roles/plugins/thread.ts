@@ -44,7 +44,7 @@ interface Thread {
 }
 
 function startThread(url: string, workerUrl: URL, kind: PluginOptions): Thread {
-  const { methods, optionalMethods, scriptSeed, label } = kind;
+  const { methods, optionalMethods, scriptSeed, takesProposals, label } = kind;
   const print = (text: string) =>
     process.stderr.write(
       escapeControls(label === undefined ? text : text.replace(/^(?=.)/gm, `[${label}] `)),
@@ -58,6 +58,7 @@ function startThread(url: string, workerUrl: URL, kind: PluginOptions): Thread {
     methods,
     optionalMethods,
     scriptSeed,
+    takesProposals,
     port: theirs as MessagePort,
     answers,
   };

@@ -73,6 +73,17 @@ export const decisionMethods = {
       z.strictObject({
         steps: z.array(stepDecision()).describe('oldest first'),
         negotiations: z.array(negotiationDecision()).describe('oldest first'),
+        controller: z
+          .strictObject({
+            name: z.string(),
+            calls: z.int(),
+            changed: z.int().describe('results that replaced the proposal'),
+            limited: z.int().describe('those of them that a limit cut'),
+            fallbacks: z.int().describe('calls that failed, so that the proposal applied'),
+            firstFault: z.strictObject({ member: z.string(), step: z.int(), message: z.string() }).nullable(),
+          })
+          .optional()
+          .describe("the controller plug-in's calls since the node started"),
         complete: z.boolean().describe('false: truncated by the limit'),
         asOf: asOf(),
       }),

@@ -20,6 +20,7 @@ import type {
 import type { SimulatedMainMeter } from '../../../daemon/roles/metering/household-meter.ts';
 import type { ObservationSource } from '../../../daemon/roles/oracle/oracle.ts';
 import { TICK_MS } from '../../../home/agent/bargaining.ts';
+import type { ControllerLink } from '../../../home/agent/controller/interface.ts';
 import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
 import type { NegotiationEffort } from '../../../home/analytics/kpi/welfare-kpis.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
@@ -225,6 +226,7 @@ export interface HouseholdNode {
   steps?: number;
   /** This member's negotiation strategy. Default: the configured one. */
   strategy?: NegotiationStrategy | undefined;
+  controller?: ControllerLink | undefined;
   /** Source of this node's oracle reports. Default: the seeded climate and prices. */
   observations?: ObservationSource;
   /** Shared by all nodes of one run. Default: none. */

@@ -12,6 +12,7 @@ import { type CommunityFlows, tallyFlows } from '../../../home/analytics/kpi/reg
 import { communityStepOf, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
+import type { ControllerChoice } from '../../../inputs/community/controller-choice.ts';
 import { hashesPerSecondFor } from '../../../inputs/community/difficulty.ts';
 import { type LoadedCommunity, memberNames } from '../../../inputs/community/file/plan.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
@@ -29,6 +30,7 @@ import { findMissing, lostCheck } from '../../../outputs/reports/chain/lost.ts';
 import type { FlowsOf } from '../../../outputs/reports/chain/steps.ts';
 import { type Summary, summarise } from '../../../outputs/reports/chain/summary.ts';
 import { settlementCheck } from '../../../outputs/reports/chain/verdict.ts';
+import { isIdle } from '../../../outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { outcomeOf, withUnusedEnergy } from '../../../outputs/reports/outcome.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
@@ -40,8 +42,10 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
 import { createSimulatedMainMeter } from '../../simulation/engine/main-meter.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
+import { type FindController, withController } from '../controller.ts';
 import { evaluateFeeder } from '../feeder/evaluate.ts';
 import { type CompanionStudy, startCompanionStudy } from '../objectives/companion.ts';
+import { compareController } from '../objectives/controller-effect.ts';
 import { modelsOf, withBaseline } from '../savings/chain-baseline.ts';
 import { createSavingsReporter } from '../savings/reporter.ts';
 import { savingsFiles } from '../savings/text.ts';
@@ -160,6 +164,7 @@ export interface SimulationOptions extends PolicyChoice, RunStart, Pick<RunLimit
   steps: number | undefined;
   seed: string;
   strategy?: MemberStrategy | null;
+  controller?: ControllerChoice | undefined;
   prices?: PriceReplay | null;
   community?: LoadedCommunity | null;
   /** Default: true. */
@@ -273,7 +278,17 @@ function measureSimulator({ simulation, hashes }: HouseholdRun) {
   };
 }
 
-/** Repeats the run without its custom strategy. Throws CHECK_FAILED. */
+/** Throws CHECK_FAILED. */
+async function repeatRun(given: SimulationOptions, signal: AbortSignal): Promise<SavingsReport> {
+  const { summary } = await simulateCommunity(
+    { ...given, effect: false, optimum: false, baseline: undefined },
+    signal,
+  );
+  requireChecks(summary);
+  return summary.savings;
+}
+
+/** Repeats the run without its custom strategy. */
 async function measureStrategy(
   given: SimulationOptions,
   savings: SavingsReport,
@@ -281,15 +296,13 @@ async function measureStrategy(
 ): Promise<Pick<Summary, 'strategy'>> {
   if (!given.strategy || !given.effect) return {};
 
-  const plain = { ...given, strategy: null, effect: false, optimum: false, baseline: undefined };
-  const { summary } = await simulateCommunity(plain, signal);
-  requireChecks(summary);
-  return { strategy: compareStrategy(given.strategy, savings, summary.savings) };
+  const without = await repeatRun({ ...given, strategy: null }, signal);
+  return { strategy: compareStrategy(given.strategy, savings, without) };
 }
 
-/** Simulates a preset's community until its steps are settled and final. Deterministic for given arguments. */
-export async function simulateCommunity(
+async function simulateNodes(
   given: SimulationOptions,
+  findController: FindController,
   signal: AbortSignal,
 ): Promise<SimulatedBooks> {
   await installHasher();
@@ -302,7 +315,12 @@ export async function simulateCommunity(
   const hashesPerSecond = floorHashesPerSecond(preset);
   const seed = deriveSeed(BigInt(given.seed), 'simulation');
   const mainMeter = given.community?.plan.file.mainMeter ? createSimulatedMainMeter() : undefined;
-  const untilLastStep = nodes.map((node) => ({ ...node, steps, mainMeter }));
+  const untilLastStep = nodes.map((node) => ({
+    ...node,
+    steps,
+    mainMeter,
+    controller: findController(node.config.member),
+  }));
   const run = await createHouseholdRun({ seed, document, nodes: untilLastStep, hashesPerSecond });
   const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });
 
@@ -357,7 +375,6 @@ export async function simulateCommunity(
     flows: metered,
     settled,
     files: {
-      'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
       'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
         ...homes,
         names: memberNames(given.community?.plan),
@@ -369,4 +386,23 @@ export async function simulateCommunity(
       ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),
     },
   };
+}
+
+/** Simulates a preset's community until its steps are settled and final. Deterministic for given arguments. */
+export async function simulateCommunity(
+  given: SimulationOptions,
+  signal: AbortSignal,
+): Promise<SimulatedBooks> {
+  const { result: books, tally } = await withController(given, (find) => simulateNodes(given, find, signal));
+  const { summary } = books;
+
+  if (tally !== undefined && !isIdle(tally)) {
+    const without = given.effect ? await repeatRun({ ...given, controller: undefined }, signal) : null;
+    summary.controller = {
+      ...tally,
+      effect: without && compareController(given.controller!, summary.savings, without),
+    };
+  }
+
+  return { ...books, files: { 'summary.json': `${JSON.stringify(summary, null, 2)}\n`, ...books.files } };
 }

@@ -3,6 +3,7 @@
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import type { FileStrategy } from '../../../daemon/roles/member/strategy-file.ts';
 import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
+import { sumCostNanoEur } from '../savings/members.ts';
 import type { SavingsReport } from '../savings/types.ts';
 
 export interface MemberStrategy {
@@ -12,29 +13,20 @@ export interface MemberStrategy {
   readonly isDisabled?: () => boolean;
 }
 
-/** Stores count, or selling a battery's charge would look like a gain. */
-function sumCostNanoEur({ members }: SavingsReport, member: string | null): string {
-  const costs = members
-    .filter(({ id }) => member === null || id === member)
-    .map(
-      (row) =>
-        BigInt(row.costNanoEur) - BigInt(row.incentiveNanoEur ?? 0) - BigInt(row.storedDifferenceNanoEur),
-    );
-  return String(costs.reduce((sum, cost) => sum + cost, 0n));
-}
-
 export function compareStrategy(
   strategy: MemberStrategy,
   savings: SavingsReport,
   without: SavingsReport,
 ): StrategyReport {
   const member = strategy.member === null ? null : accountName(strategy.member);
+  const sumCost = ({ members }: SavingsReport) =>
+    sumCostNanoEur(members.filter(({ id }) => member === null || id === member));
   return {
     name: strategy.use.name,
     member,
     currency: savings.currency,
-    costNanoEur: sumCostNanoEur(savings, member),
-    costWithoutNanoEur: sumCostNanoEur(without, member),
+    costNanoEur: sumCost(savings),
+    costWithoutNanoEur: sumCost(without),
     isDisabled: strategy.isDisabled?.() ?? false,
   };
 }

@@ -43,6 +43,7 @@ export interface StudiedCommunity {
   /** The days that `warmUp` runs before step 0. */
   readonly warmUpDays: number;
   readonly prices: CommunityOptions['prices'];
+  readonly controller?: CommunityOptions['controller'];
   /** The regulator's setting; absent: on. */
   readonly protectMembers?: boolean | undefined;
 }
@@ -122,6 +123,7 @@ export function studyCommunity(
     models,
     warmUpDays,
     prices,
+    controller: choice.controller,
     protectMembers,
   };
 }

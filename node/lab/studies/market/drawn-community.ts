@@ -5,6 +5,7 @@ import { hasHousehold } from '../../../chain/protocol/households.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';
+import type { ControllerChoice } from '../../../inputs/community/controller-choice.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { buildGenesis } from '../../../inputs/community/genesis.ts';
 import {
@@ -21,6 +22,7 @@ import type { RunStart } from '../../../inputs/community/run-start.ts';
 const NO_PORTS = 1;
 
 export interface CommunityOptions extends PolicyChoice, RunStart {
+  readonly controller?: ControllerChoice | undefined;
   /** Default: the preset's newest. */
   readonly protocol?: number | undefined;
   /** Must cover every step. Default: synthetic prices. */
@@ -59,6 +61,7 @@ export function drawCommunity(
     startHour,
     protectMembers,
     keepsLoadModel,
+    controller,
   }: CommunityOptions = {},
 ): { preset: Preset; manifest: Manifest; genesis: Genesis } {
   const prices = replay?.source ?? null;
@@ -84,6 +87,7 @@ export function drawCommunity(
     members: size,
     protectMembers,
     keepsLoadModel,
+    controller,
   });
   const preset = presetOf({ ...terms, quotas: manifest.quotas });
   const genesis = buildGenesis(manifest);

@@ -70,7 +70,8 @@ export function createComparedMember(options: TraderOptions, model: HomeModel | 
   const isPlanned = options.community.hasOneMember() || needsPlanner(options, model);
   const forecast = isPlanned ? shareForecast(options.forecast) : null;
   const member = createStudyMember(forecast ? { ...options, forecast: forecast.member } : options);
-  const alone = createStandAloneHome(options, forecast && { ...options, forecast: forecast.alone, past: [] });
+  const planner = forecast && { ...options, forecast: forecast.alone, past: [], controller: undefined };
+  const alone = createStandAloneHome(options, planner);
   return {
     news: member.news,
     preview: member.preview,

@@ -38,6 +38,7 @@ import { toHex } from '../../../platform/util/bytes.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { createRng } from '../../../platform/util/rng.ts';
+import type { FindController } from '../controller.ts';
 import { createOffChainBook } from '../savings/off-chain.ts';
 import { type ExogenousSeries, energyAt, pastOf } from './exogenous-series.ts';
 import { createOwnForecast, createPerfectForecast } from './forecast.ts';
@@ -78,6 +79,7 @@ export interface StudyOptions {
   readonly models?: readonly HomeModel[];
   /** The price file, which members know as far as it is published. Without one, they forecast. */
   readonly prices?: PriceReplay | null | undefined;
+  readonly findController?: FindController;
   /** The community file, for money outside the chain. */
   readonly source?: LoadedCommunity | null;
   /**
@@ -197,6 +199,7 @@ function createStudy(options: StudyOptions): Study {
       trading: { reserveWh: 0 },
       community,
       rng: createRng(agentSeeds[home]!),
+      controller: options.findController?.(home),
     };
     if (options.standAlone === false) return createStudyMember(trader);
     const recorded = options.standAlone?.[account];

@@ -2,9 +2,11 @@
 
 import { stepsPerDay } from '../../../chain/market/windows.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
+import type { ControllerEffect } from '../../../outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { type StudyChoice, studyCommunity } from '../market/community.ts';
 import { drawCommunity } from '../market/drawn-community.ts';
+import { measureController } from './controller-effect.ts';
 import { hasMeasurableEffect, measureEffect } from './effect.ts';
 import { warmUp } from './warm-up.ts';
 
@@ -13,6 +15,8 @@ export interface CompanionStudy {
   readonly models: readonly HomeModel[];
   /** Null without a policy, and for a long run. */
   measureEffect(): Promise<PolicyEffect | null>;
+  /** Null without a controller. */
+  measureController(): Promise<ControllerEffect | null>;
 }
 
 /** Runs the warm-up at once. Throws POLICY_FILE, and the signal's reason. */
@@ -26,12 +30,16 @@ export async function startCompanionStudy(
 
   // The warm-up alone reads no further than the first day.
   const draw = () =>
-    studyCommunity({ ...choice, steps: hasEffect ? steps : Math.min(steps, stepsPerDay(genesis)) });
+    studyCommunity({
+      ...choice,
+      steps: hasEffect || choice.controller ? steps : Math.min(steps, stepsPerDay(genesis)),
+    });
   const warmed = choice.warmUpDays ? await warmUp(draw(), { policyFile }, signal) : null;
 
   return {
     models: warmed?.models ?? [],
     measureEffect: async () =>
       hasEffect ? measureEffect(warmed ?? draw(), { policyFile, optimum }, signal) : null,
+    measureController: () => measureController(warmed ?? draw(), { policyFile }, signal),
   };
 }

@@ -7,6 +7,7 @@ import { addPayments, createFlowTally, noPayments } from '../../../home/analytic
 import { createRunTotals } from '../../../home/analytics/kpi/run-totals.ts';
 import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
+import { withController } from '../controller.ts';
 import {
   genesisUnder,
   knowledgeOf,
@@ -74,9 +75,11 @@ export async function runUnderPolicy(
     phase: terms.phase,
   };
   const { result } = await withPolicyFile(policyFile, period, (run) =>
-    runStudy({ ...options, regulator: run.regulator }, signal),
+    withController(community, (findController) =>
+      runStudy({ ...options, findController, regulator: run.regulator }, signal),
+    ),
   );
-  return result;
+  return result.result;
 }
 
 /** The fund starts empty, so that members finance all its payouts. */

@@ -40,7 +40,7 @@ export function communityBefore(community: StudiedCommunity): StudiedCommunity {
   }
 
   const agentSeeds = community.agentSeeds.map((agent) => deriveSeed(agent, 'warm-up'));
-  return { ...community, genesis, exogenous, models, agentSeeds, warmUpDays: 0 };
+  return { ...community, genesis, exogenous, models, agentSeeds, warmUpDays: 0, controller: undefined };
 }
 
 /** Drops the flows that a home's state carries from its last step. */

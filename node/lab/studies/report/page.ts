@@ -8,6 +8,7 @@ import { escapeText, numberText } from '../../../outputs/charts/text.ts';
 import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
 import { explainSeedLosses, periodText } from '../../../outputs/reports/closing.ts';
+import { describeController, tabulateController } from '../../../outputs/reports/controller.ts';
 import { tabulateEffect } from '../../../outputs/reports/effect.ts';
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { withCurrency, withKwh } from '../../../outputs/reports/format.ts';
@@ -258,6 +259,7 @@ function leadSentences(input: RunInput): string[] {
 
   return [
     `All figures are for the run's ${periodText(summary)}.${counted}`,
+    ...describeController(summary.controller),
     ...explainSeedLosses(summary),
     ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),
     ...failed.map(
@@ -295,6 +297,11 @@ function sanctionsHtml({ summary: { regulator, savings } }: RunInput): string {
   return `<h2>Sanctions</h2>\n${tableHtml(table)}\n${paragraphs(more)}`;
 }
 
+function controllerHtml({ summary: { controller } }: RunInput): string {
+  if (!controller?.effect) return '';
+  return `<h2>Controller: ${escapeText(controller.name)}</h2>\n${tableHtml(tabulateController(controller.effect))}`;
+}
+
 function feederHtml({ summary, feeder }: RunInput, show: Show): string {
   if (summary.feeder === undefined || feeder === undefined) return '';
   return `<h2>Feeder</h2>\n${paragraphs(feederSentences(summary.feeder))}\n${show(drawFeeder(feeder))}`;
@@ -311,6 +318,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
   const sections = [
     keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),
     paragraphs([...leadSentences(input), ...(savings && isStudy ? describeGainsOverNetted(savings) : [])]),
+    controllerHtml(input),
     show(drawTiers(data)),
     regulatorHtml(regulator, data, show),
     sanctionsHtml(input),
@@ -327,6 +335,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
   ];
   return {
     firstPage,
+    notes: describeController(input.summary.controller),
     language: language ?? savings?.language,
     title: `Run: ${data.title}`,
     appendixHtml: sections.join('\n'),

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
+import type { ControllerReport } from '../../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../../outputs/reports/feeder.ts';
 import { chainFigures, parseCsv } from '../../../outputs/reports/html/chain.ts';
 import { damaged, type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
@@ -26,6 +27,7 @@ export interface RunSummary {
   /** Only simulations have it. */
   savings?: SavingsReport;
   strategy?: StrategyReport;
+  controller?: ControllerReport;
   feeder?: FeederReport;
   /** Missing in summaries of earlier releases. */
   date?: string;

@@ -8,6 +8,7 @@ import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { supplierTermsOf } from '../../../inputs/tariffs/supplier.ts';
 import type { Equipment, SupplierPrices } from './first-page-types.ts';
+import type { MemberSavings } from './types.ts';
 
 /** Sizes are as the community file gives them; the chain holds derived ones. */
 export function equipmentOf(
@@ -72,4 +73,13 @@ export function createSupplierPrices(genesis: Genesis, models: readonly HomeMode
       return { ...range.ranges, hasFixedCharges: terms.standingNanoEur + terms.peakNanoEurPerKw > 0n };
     },
   };
+}
+
+/** Decimal. Stores count, or selling a battery's charge would look like a gain. */
+export function sumCostNanoEur(members: readonly MemberSavings[]): string {
+  const costs = members.map(
+    (row) =>
+      BigInt(row.costNanoEur) - BigInt(row.incentiveNanoEur ?? 0) - BigInt(row.storedDifferenceNanoEur),
+  );
+  return String(costs.reduce((sum, cost) => sum + cost, 0n));
 }

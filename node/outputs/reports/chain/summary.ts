@@ -8,6 +8,7 @@ import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
+import type { ControllerReport } from '../controller.ts';
 import type { FeederReport } from '../feeder.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type FigureForecast, listForecasts } from '../html/data.ts';
@@ -63,6 +64,8 @@ export interface Summary {
   date?: string;
   /** Present in a simulation with `--strategy`. */
   strategy?: StrategyReport;
+  /** Present with `--controller`; in a simulation, only if it changed a proposal or failed. */
+  controller?: ControllerReport;
   /** Present if the community file has a feeder. */
   feeder?: FeederReport | undefined;
   checks: Check[];

@@ -43,6 +43,8 @@ interface ReportDocument {
   /** Without it, `appendixHtml` is the whole report and `title` its heading. */
   readonly firstPage?: FirstPage | undefined;
   readonly language?: Language | undefined;
+  /** English sentences that the first page puts beside its result. */
+  readonly notes?: readonly string[];
   readonly title: string;
   /** Trusted markup: the caller escapes users' text. */
   readonly appendixHtml: string;
@@ -50,7 +52,7 @@ interface ReportDocument {
   readonly viewer?: string | undefined;
 }
 
-function bodyOf({ firstPage, language = 'en', title, appendixHtml }: ReportDocument) {
+function bodyOf({ firstPage, language = 'en', notes = [], title, appendixHtml }: ReportDocument) {
   if (firstPage === undefined)
     return { language: 'en', title, html: `<h1>${escaped(title)}</h1>\n${appendixHtml}` };
   const view = firstPageView(firstPage, language);
@@ -65,7 +67,7 @@ function bodyOf({ firstPage, language = 'en', title, appendixHtml }: ReportDocum
 <h1>${escaped(view.title)}</h1>
 <p class="note">${escaped(view.basis)}</p>
 <div class="result"><p class="headline">${escaped(view.headline)}</p>
-${paragraphs(view.summary)}</div>
+${paragraphs(view.summary)}${notes.length === 0 ? '' : `<div lang="en">${paragraphs(notes)}</div>`}</div>
 ${view.cautions.length === 0 ? '' : `<div class="caution">${paragraphs(view.cautions)}</div>`}
 ${sections.join('\n')}
 </section>

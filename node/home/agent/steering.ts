@@ -1,0 +1,157 @@
+/** Lets a controller plug-in change the planner's proposals, within the limits of the home. */
+import { calendarMs, connectionLimitWh, stepsPerDay } from '../../chain/market/windows.ts';
+import { accountName } from '../../chain/protocol/accounts.ts';
+import { localClock } from '../../chain/protocol/locale.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../platform/util/time.ts';
+import { powerLimitWh } from '../household/battery.ts';
+import type { StepPlan } from './battery-control.ts';
+import type {
+  ControllerLink,
+  ControllerMethod,
+  ControllerOrder,
+  ControllerStep,
+  ControllerView,
+} from './controller/interface.ts';
+import { readChargeWh, readOrder } from './controller/results.ts';
+import type { HomeEnergy } from './home-forecast.ts';
+import type { HomePlanner, HomePlannerOptions } from './home-planner.ts';
+import type { MarketView } from './interface.ts';
+
+interface SteeredHome {
+  readonly options: HomePlannerOptions;
+  readonly planner: HomePlanner;
+  readonly link: ControllerLink;
+}
+
+interface Steering extends SteeredHome {
+  readonly view: ControllerView;
+  readonly notes: string[];
+}
+
+export interface SteeredStep {
+  /** The plan after the controller has set the battery. */
+  readonly plan: StepPlan;
+  steerOrder(proposed: ControllerOrder | null): ControllerOrder | null;
+  /** What the controller changed or got wrong so far, for the decision's reason. */
+  readonly notes: readonly string[];
+}
+
+function buildView(
+  { options, planner }: SteeredHome,
+  step: number,
+  market: MarketView,
+  plan: StepPlan,
+): ControllerView {
+  const { genesis, battery, forecast, community, connectionW } = options;
+  const clock = localClock(genesis.policy);
+  const stepMs = genesis.params.stepNominalMs;
+
+  const describeStep = (at: number, { loadWh, pvWh }: HomeEnergy): ControllerStep => {
+    const startMs = calendarMs(genesis, at);
+    const { buyMicroEurPerKwh, sellMicroEurPerKwh } = community.at(at, market).prices;
+    const hour = ((startMs + clock(startMs).offsetMs) % DAY_MS) / HOUR_MS;
+    return {
+      step: at,
+      hour,
+      loadWh,
+      pvWh,
+      buyMicroEurPerKwh,
+      sellMicroEurPerKwh,
+      ...planner.prices(at, market),
+    };
+  };
+
+  const { capacityWh, powerW } = battery;
+  const later = Array.from({ length: stepsPerDay(genesis) - 1 }, (_, i) => step + 1 + i);
+  return {
+    ...describeStep(step, plan),
+    member: accountName(options.account),
+    stepMinutes: stepMs / MINUTE_MS,
+    connectionWh: connectionLimitWh(genesis, connectionW),
+    battery:
+      capacityWh === 0
+        ? null
+        : { capacityWh, storedWh: plan.storedBeforeWh, maxChargeWh: powerLimitWh(powerW, stepMs) },
+    ahead: later.map((at) => describeStep(at, forecast.forecast(at))),
+  };
+}
+
+/** Undefined if the proposal applies: the controller lacks the function, fails, or returns something wrong. */
+function consult<T>(
+  { link, view, notes }: Steering,
+  method: ControllerMethod,
+  proposed: unknown,
+  read: (result: unknown) => T,
+): { value: T; hasReadProposal: boolean } | undefined {
+  const { tally } = link;
+  if (!link.methods.includes(method)) return undefined;
+
+  tally.calls++;
+  try {
+    const { result, hasReadProposal } = link.ask(method, view, proposed);
+    return { value: read(result), hasReadProposal };
+  } catch (error) {
+    const message = `${method}: ${(error as Error).message.slice(0, 200)}`;
+    tally.fallbacks++;
+    tally.firstFault ??= { member: view.member, step: view.step, message };
+    notes.push(`controller ${tally.name} failed in ${message}`);
+    return undefined;
+  }
+}
+
+function recordChange({ link: { tally }, notes }: Steering, change: string, isLimited: boolean): void {
+  tally.changed++;
+  if (isLimited) tally.limited++;
+  notes.push(`controller ${tally.name} ${change}${isLimited ? ', cut to a limit' : ''}`);
+}
+
+const findChargeWh = ({ imbalanceWh, loadWh, pvWh }: StepPlan): number => imbalanceWh - loadWh + pvWh;
+
+function steerBattery(steering: Steering, plan: StepPlan): StepPlan {
+  const { options, planner, view } = steering;
+  if (view.battery === null || !planner.isChargeKnown()) return plan;
+
+  const proposed = { chargeWh: findChargeWh(plan) };
+  const answer = consult(steering, 'battery', proposed, readChargeWh);
+  // The planner's battery follows the home's real flow. An order to rest must not become that where the proposal is 0.
+  if (answer === undefined || (answer.hasReadProposal && answer.value === proposed.chargeWh)) return plan;
+
+  const { genesis, exportLimitW = options.connectionW } = options;
+  const exportWh = Math.min(view.connectionWh, powerLimitWh(exportLimitW, genesis.params.stepNominalMs));
+  const fixed = planner.fixCharge(view.step, plan, {
+    chargeWh: answer.value,
+    importWh: view.connectionWh,
+    exportWh,
+  });
+
+  recordChange(
+    steering,
+    `set the battery to ${findChargeWh(fixed)} Wh`,
+    findChargeWh(fixed) !== answer.value,
+  );
+  return fixed;
+}
+
+function steerOrder(steering: Steering, proposed: ControllerOrder | null): ControllerOrder | null {
+  const order = consult(steering, 'order', proposed, readOrder)?.value;
+  const keys = ['side', 'energyWh', 'limitMicroEurPerKwh'] as const;
+  if (order === undefined || keys.every((key) => order?.[key] === proposed?.[key])) return proposed;
+
+  const { connectionWh } = steering.view;
+  recordChange(
+    steering,
+    order ? 'set the order' : 'withdrew the order',
+    order !== null && order.energyWh > connectionWh,
+  );
+  return order && { ...order, energyWh: Math.min(order.energyWh, connectionWh) };
+}
+
+export function steerStep(home: SteeredHome, step: number, market: MarketView, plan: StepPlan): SteeredStep {
+  const steering: Steering = { ...home, view: buildView(home, step, market, plan), notes: [] };
+
+  return {
+    plan: steerBattery(steering, plan),
+    steerOrder: (proposed) => steerOrder(steering, proposed),
+    notes: steering.notes,
+  };
+}

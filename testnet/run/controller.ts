@@ -1,0 +1,49 @@
+/** Asks a testnet's homes what their controller did. */
+import { basename } from 'node:path';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { isControlled } from '../../node/inputs/community/controller-choice.ts';
+import { isMinerOnly } from '../../node/inputs/community/manifest.ts';
+import type { ControllerReport } from '../../node/outputs/reports/controller.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { sumBy } from '../../node/platform/util/sums.ts';
+import { mapNodes } from '../checks/patient-call.ts';
+import type { Watch } from './watch.ts';
+
+interface ControlledRun extends Pick<Watch, 'testnet' | 'addresses' | 'measureController'> {
+  readToken?: (name: string) => string | null;
+}
+
+const ANSWER_LIMIT_MS = 60_000;
+
+/** Undefined without a controller. A node counts its calls since it started. */
+export async function askControllerReport(run: ControlledRun): Promise<ControllerReport | undefined> {
+  const { manifest } = run.testnet;
+  const { controller } = manifest;
+  if (controller === undefined) return undefined;
+
+  const homes = manifest.nodes.filter((node) => isControlled(controller, node.member) && !isMinerOnly(node));
+  const asked = run.addresses.filter(({ name }) => homes.some((home) => home.name === name));
+  const answers = await mapNodes(asked, async ({ name, url }) => {
+    try {
+      const call = callOf({ url, token: run.readToken?.(name) ?? null, timeoutMs: ANSWER_LIMIT_MS });
+      return (await call('prosumer_getDecisions', { kind: 'step', limit: 1 })).controller;
+    } catch (error) {
+      // The report names such a node: it has stopped, or answers only its member.
+      if (error instanceof WattmeshError) return undefined;
+      throw error;
+    }
+  });
+
+  const tallies = answers.filter((tally) => tally !== undefined);
+  const faults = tallies.flatMap(({ firstFault }) => firstFault ?? []).sort((a, b) => a.step - b.step);
+  return {
+    name: tallies[0]?.name ?? basename(controller.file),
+    calls: sumBy(tallies, ({ calls }) => calls),
+    changed: sumBy(tallies, ({ changed }) => changed),
+    limited: sumBy(tallies, ({ limited }) => limited),
+    fallbacks: sumBy(tallies, ({ fallbacks }) => fallbacks),
+    firstFault: faults[0] ?? null,
+    silentNodes: asked.filter((_, i) => answers[i] === undefined).map(({ name }) => name),
+    effect: (await run.measureController?.(manifest)) ?? null,
+  };
+}
