@@ -6,8 +6,8 @@ import { accountFromName } from '../../../chain/protocol/accounts.ts';
 import { loadSimulatedStrategy } from '../../../daemon/roles/member/strategy-file.ts';
 import { presetOf } from '../../../inputs/community/configured.ts';
 import { requireChecks } from '../../../lab/studies/community/checks.ts';
+import { noMember } from '../../../lab/studies/community/nodes.ts';
 import {
-  noMember,
   type SimulatedBooks,
   type SimulationOptions,
   type SimulationSummary,

@@ -200,6 +200,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
   const { submit, lastReading } = createSubmitter(options);
 
   const priceProblems = () => options.observations?.priceProblems?.() ?? [];
+  const warnings = { priceProblems, controllerWarnings: threads.controller?.warnings };
   const isRestart = core.chain.tip().height > 0;
   if (isRestart && config.household && config.household.negotiation !== 'off')
     log.info('restarted: sending no contracts or orders for the steps whose negotiation had begun');
@@ -250,13 +251,7 @@ export function createLiveMember(options: LiveMemberOptions): LiveMember {
 
   return {
     services,
-    shown: {
-      sealed: options.sealed,
-      agentFailures: () => agentFailures,
-      lastReading,
-      priceProblems,
-      controllerWarnings: threads.controller?.warnings,
-    },
+    shown: { sealed: options.sealed, agentFailures: () => agentFailures, lastReading, ...warnings },
     onTip(notice) {
       // Deferred, because the effects of the current event are still being performed.
       setImmediate(() => {

@@ -5,7 +5,6 @@ import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
-import { createSyntheticObservations } from '../../../daemon/roles/oracle/oracle.ts';
 import { restoreExpelled } from '../../../home/analytics/kpi/expelled.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import { type CommunityFlows, tallyFlows } from '../../../home/analytics/kpi/regulation.ts';
@@ -36,11 +35,7 @@ import { outcomeOf, withUnusedEnergy } from '../../../outputs/reports/outcome.ts
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { regulatorReportOf, sumPayments } from '../../../outputs/reports/regulator.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import type { WattmeshError } from '../../../platform/util/errors.ts';
-import { deriveSeed } from '../../../platform/util/rng.ts';
-import { usageError } from '../../../platform/util/usage-error.ts';
-import { createHouseholdRun, type HouseholdRun } from '../../simulation/engine/household-run.ts';
-import { createSimulatedMainMeter } from '../../simulation/engine/main-meter.ts';
+import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { type FindController, withController } from '../controller.ts';
 import { evaluateFeeder } from '../feeder/evaluate.ts';
@@ -51,6 +46,7 @@ import { createSavingsReporter } from '../savings/reporter.ts';
 import { savingsFiles } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
 import { checksOf, type RunLimits, requireChecks, verdictsOf } from './checks.ts';
+import { startRun, withPrices, withStrategy } from './nodes.ts';
 import { runRegulated } from './regulated-run.ts';
 import { type Community, communityOf } from './simulated-community.ts';
 import { compareStrategy, type MemberStrategy } from './strategy-effect.ts';
@@ -78,37 +74,6 @@ export interface SimulationSummary extends Summary {
 /** Fraction of a spacing before the next block is allowed, and the hash rate as a multiple of what the floor needs. */
 const SPACING_LEFT = 0.9;
 const ABOVE_FLOOR = 2;
-
-export function noMember(name: string | number): WattmeshError {
-  return usageError(
-    `${name} is not a member of this community`,
-    'use a member ID such as p-0003; IDs start at p-0000',
-  );
-}
-
-function withStrategy(nodes: HouseholdNode[], strategy: MemberStrategy | null): HouseholdNode[] {
-  if (strategy === null) return nodes;
-  const { use, member } = strategy;
-  const uses = (node: HouseholdNode) => member === null || node.config.member === member;
-  if (!nodes.some(uses)) throw noMember(member!);
-  return nodes.map((node) => (uses(node) ? { ...node, strategy: use } : node));
-}
-
-/** Oracles report the file's prices and the seeded climate, and homes plan on the prices once they are published. */
-function withPrices(nodes: HouseholdNode[], prices: PriceReplay | null): HouseholdNode[] {
-  if (prices === null) return nodes;
-  return nodes.map((node) => {
-    const synthetic = createSyntheticObservations(BigInt(node.config.feeds.seed));
-    return {
-      ...node,
-      observations: {
-        ...synthetic,
-        wholesaleMicroEurPerKwhAt: prices.stepPriceAt,
-        publishedPrices: prices.publishedPrices,
-      },
-    };
-  });
-}
 
 /** The decisions of a member with a custom strategy, with their reasons. */
 async function decisionsOf(run: HouseholdRun, nodes: readonly HouseholdNode[], member: number) {
@@ -310,18 +275,10 @@ async function simulateNodes(
   const study = await startCompanionStudy({ ...given, config }, signal);
   const community = communityOf(given.preset, given.seed, config, { ...given, models: study.models });
   const { preset, document, manifest, nodes: plain } = community;
+  const hashesPerSecond = floorHashesPerSecond(preset);
   const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
-  const hashesPerSecond = floorHashesPerSecond(preset);
-  const seed = deriveSeed(BigInt(given.seed), 'simulation');
-  const mainMeter = given.community?.plan.file.mainMeter ? createSimulatedMainMeter() : undefined;
-  const untilLastStep = nodes.map((node) => ({
-    ...node,
-    steps,
-    mainMeter,
-    controller: findController(node.config.member),
-  }));
-  const run = await createHouseholdRun({ seed, document, nodes: untilLastStep, hashesPerSecond });
+  const run = await startRun(given, { document, nodes, hashesPerSecond }, steps, findController);
   const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });
 
   const inspected = await inspectChain(run, document.genesis, finished, { ...given, steps });
