@@ -49,7 +49,8 @@ const MAY_IMPORT: Record<string, string> = {
   api: 'access accounting agent analytics community config consensus core market metering p2p roles rpc setup store tariffs testnet-support time warnings',
   host: 'access api community config core crypto files log market metrics miner p2p roles rpc setup storage store testnet-support time warnings',
   proofs: 'consensus crypto market rpc',
-  reports: 'accounting analytics charts community consensus crypto files market proofs rpc tariffs time',
+  reports:
+    'accounting agent analytics charts community consensus crypto files market proofs rpc tariffs time',
   billing: 'accounting community feeds files market meter-exports reports rpc tables tariffs time',
   simulation:
     'access agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports roles rpc storage store',

@@ -18,7 +18,7 @@ import type { HomePlanner, HomePlannerOptions } from './home-planner.ts';
 import type { MarketView } from './interface.ts';
 
 interface SteeredHome {
-  readonly options: HomePlannerOptions;
+  readonly options: HomePlannerOptions & { readonly connectionLimitW?: number | undefined };
   readonly planner: HomePlanner;
   readonly link: ControllerLink;
 }
@@ -42,7 +42,7 @@ function buildView(
   market: MarketView,
   plan: StepPlan,
 ): ControllerView {
-  const { genesis, battery, forecast, community, connectionW } = options;
+  const { genesis, battery, forecast, community, connectionW, connectionLimitW = connectionW } = options;
   const clock = localClock(genesis.policy);
   const stepMs = genesis.params.stepNominalMs;
 
@@ -67,7 +67,7 @@ function buildView(
     ...describeStep(step, plan),
     member: accountName(options.account),
     stepMinutes: stepMs / MINUTE_MS,
-    connectionWh: connectionLimitWh(genesis, connectionW),
+    connectionWh: connectionLimitWh(genesis, Math.min(connectionW, connectionLimitW)),
     battery:
       capacityWh === 0
         ? null

@@ -5,7 +5,6 @@ import { loadController } from '../../daemon/roles/member/controller-file.ts';
 import { bundleWorker } from '../../daemon/roles/member/testing/worker.ts';
 import { chooseController } from '../../inputs/community/controller-choice.ts';
 import { loadCommunity } from '../../inputs/community/file/load.ts';
-import { writeCommunity } from '../../inputs/community/file/testing/files.ts';
 import { installHasher } from '../../platform/crypto/hasher.ts';
 import { knowledgeOf, pricingOf, studyCommunity } from './market/community.ts';
 import { runStudy } from './market/run.ts';
@@ -54,7 +53,14 @@ beforeAll(async () => {
   await installHasher();
   bundle = await bundleWorker('strategy-worker.ts');
   const period = { from: '2026-06-01', to: '2026-06-01' };
-  const source = loadCommunity(writeCommunity(MEMBERS, {}, { period }));
+  const tariff = { buyPerKwh: 0.3, feedInPerKwh: 0.08 };
+  const path = join(bundle.folder, 'community.json');
+  writeFileSync(
+    path,
+    JSON.stringify({ name: 'Lane', timeZone: 'Europe/Rome', period, tariff, members: MEMBERS }),
+  );
+
+  const source = loadCommunity(path);
   community = studyCommunity({ preset: 'demo', config: null, seed: '1', steps: STEPS, community: source });
   plain = await study(null);
 });
