@@ -81,6 +81,8 @@ export interface MarketView {
   penaltyBps: number;
   /** No trade between members in steps below this number. */
   suspendedUntilStep: number;
+  /** The member's balance plus its credit limit; absent: unlimited. */
+  findCreditNanoEur?(): bigint;
 }
 
 /** Market updates from blocks that just joined or left the main chain. */

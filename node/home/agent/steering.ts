@@ -17,6 +17,9 @@ import type { HomeEnergy } from './home-forecast.ts';
 import type { HomePlanner, HomePlannerOptions } from './home-planner.ts';
 import type { MarketView } from './interface.ts';
 
+/** Steps whose orders can hold credit at once, from the decision to the settlement. */
+const RESERVING_STEPS = 4;
+
 interface SteeredHome {
   readonly options: HomePlannerOptions & { readonly connectionLimitW?: number | undefined };
   readonly planner: HomePlanner;
@@ -24,6 +27,7 @@ interface SteeredHome {
 }
 
 interface Steering extends SteeredHome {
+  readonly market: MarketView;
   readonly view: ControllerView;
   readonly notes: string[];
 }
@@ -132,22 +136,45 @@ function steerBattery(steering: Steering, plan: StepPlan): StepPlan {
   return fixed;
 }
 
+/** The most that a member pays per Wh: a bid's limit, or an ask's negative one. */
+function findRiskNanoEur({ side, limitMicroEurPerKwh }: ControllerOrder): number {
+  return Math.max(0, side === 'bid' ? limitMicroEurPerKwh : -limitMicroEurPerKwh);
+}
+
+/** An order may reserve its step's part of the credit, or as much as the proposal does. */
+function findAffordableWh(
+  { market }: Steering,
+  order: ControllerOrder,
+  proposed: ControllerOrder | null,
+): number {
+  const risk = findRiskNanoEur(order);
+  if (risk === 0 || market.findCreditNanoEur === undefined) return Number.POSITIVE_INFINITY;
+
+  const proposedNanoEur = proposed === null ? 0 : proposed.energyWh * findRiskNanoEur(proposed);
+  return Math.floor(Math.max(Number(market.findCreditNanoEur()) / RESERVING_STEPS, proposedNanoEur) / risk);
+}
+
 function steerOrder(steering: Steering, proposed: ControllerOrder | null): ControllerOrder | null {
   const order = consult(steering, 'order', proposed, readOrder)?.value;
   const keys = ['side', 'energyWh', 'limitMicroEurPerKwh'] as const;
   if (order === undefined || keys.every((key) => order?.[key] === proposed?.[key])) return proposed;
 
-  const { connectionWh } = steering.view;
-  recordChange(
-    steering,
-    order ? 'set the order' : 'withdrew the order',
-    order !== null && order.energyWh > connectionWh,
+  if (order === null) {
+    recordChange(steering, 'withdrew the order', false);
+    return null;
+  }
+
+  const energyWh = Math.min(
+    order.energyWh,
+    steering.view.connectionWh,
+    findAffordableWh(steering, order, proposed),
   );
-  return order && { ...order, energyWh: Math.min(order.energyWh, connectionWh) };
+  recordChange(steering, 'set the order', energyWh < order.energyWh);
+  return { ...order, energyWh };
 }
 
 export function steerStep(home: SteeredHome, step: number, market: MarketView, plan: StepPlan): SteeredStep {
-  const steering: Steering = { ...home, view: buildView(home, step, market, plan), notes: [] };
+  const steering: Steering = { ...home, market, view: buildView(home, step, market, plan), notes: [] };
 
   return {
     plan: steerBattery(steering, plan),

@@ -13,6 +13,7 @@ const MEMBERS = [
   {
     name: 'Mill',
     connectionKw: 12,
+    creditLimit: 400,
     exportLimitKw: 1,
     battery: { kwh: 40, kw: 20, roundTripEfficiency: 1, initialKwh: 10 },
   },
@@ -96,6 +97,15 @@ describe('a controller', () => {
     expect(['importWh', 'storedWh', 'exportWh'].map(highest)).toEqual([12_000, 40_000, 1000]);
     expect(orders).toMatchObject(Array(STEPS).fill({ energyWh: 12_000, limitMicroEurPerKwh: 123_456 }));
     expect(tally.limited).toBe(2 * STEPS);
+  });
+
+  it('risks a quarter of the credit in one order', async () => {
+    const { orders } = await study(
+      'order: () => ({ side: "bid", energyWh: 5000, limitMicroEurPerKwh: 1e9 })',
+    );
+
+    // 100 EUR at 1000 EUR/kWh.
+    expect(orders[0]).toMatchObject({ energyWh: 100 });
   });
 
   it('withdraws an order with null', async () => {

@@ -63,6 +63,7 @@ export function viewOf(core: Core, account: number, notice?: TipNotice): MarketV
     bonusBps,
     penaltyBps,
     suspendedUntilStep: state.member(account).suspendedUntilStep,
+    findCreditNanoEur: () => sumCreditNanoEur(state, account),
   };
 }
 
@@ -85,6 +86,12 @@ function contractsOf(block: Block | undefined, account: number): ContractTerms[]
     kindOf(body) === 'contract' &&
     (body.account === account || payloadOf(body, 'contract').buyer === account);
   return block.transactions.filter(({ body }) => isOwn(body)).map(({ body }) => contractTermsOf(body));
+}
+
+/** A member's balance plus its credit limit. */
+export function sumCreditNanoEur(state: Pick<StateStore, 'account' | 'member'>, account: number): bigint {
+  const { creditNanoEur, debitNanoEur } = state.account(account);
+  return creditNanoEur - debitNanoEur + state.member(account).creditLimitNanoEur;
 }
 
 /** Registered homes by account; null: not active. */

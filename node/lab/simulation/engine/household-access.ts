@@ -57,7 +57,7 @@ export function createAccess(given: {
     agentFailures: () => 0,
     signer: node.keys.account,
     submit: refuse,
-    transactionStatus: refuse,
+    transactionStatus: () => ({ status: 'unknown' }),
     setMining: refuse,
     reorgs: refuse,
     arrivals: refuse,

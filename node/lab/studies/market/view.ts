@@ -6,6 +6,7 @@ import { openSteps } from '../../../chain/market/windows.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { rulesOfStep } from '../../../chain/protocol/versions.ts';
+import { sumCreditNanoEur } from '../../../daemon/roles/member/market-events.ts';
 import type { MarketView } from '../../../home/agent/interface.ts';
 
 /** The market view before a block; `memberView` adds each member's factors and suspension. */
@@ -36,5 +37,11 @@ export function viewOf(genesis: Genesis, state: StateStore, clockMs: number, hei
 
 export function memberView(state: StateStore, view: MarketView, account: number): MarketView {
   const { bonusBps, penaltyBps } = state.account(account);
-  return { ...view, bonusBps, penaltyBps, suspendedUntilStep: state.member(account).suspendedUntilStep };
+  return {
+    ...view,
+    bonusBps,
+    penaltyBps,
+    suspendedUntilStep: state.member(account).suspendedUntilStep,
+    findCreditNanoEur: () => sumCreditNanoEur(state, account),
+  };
 }
