@@ -28,7 +28,7 @@ function blameSplit(warning: Warning): Warning {
 /** While `rules` cut links, puts a warning about the split first, and names it as the cause of its effects. */
 export function explainSplit(rules: readonly LinkRule[], warnings: readonly Warning[]): Warning[] {
   // A line or ring drops most links, and splits nothing.
-  const splitting = rules.filter(({ name }) => name !== 'topology');
+  const splitting = rules.filter(({ name }) => !name.startsWith('topology'));
   const cutOff = new Set(splitting.flatMap(({ drop, swallow, peers }) => (drop || swallow ? peers : [])));
   if (cutOff.size === 0) return [...warnings];
 
