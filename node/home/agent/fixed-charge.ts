@@ -24,7 +24,7 @@ export function fixCharge(control: Control, step: number, plan: Forecast, asked:
   const chargeWh = Math.max(-Math.min(powerWh, spareWh), Math.min(powerWh, asked.chargeWh)) || 0;
 
   // With the set-point at the meter's limit, the energy does not depend on the home's load or PV.
-  const gridWh = chargeWh === 0 ? 0 : chargeWh > 0 ? asked.importWh : -asked.exportWh;
+  const gridWh = chargeWh < 0 ? -asked.exportWh : asked.importWh;
   const fixed = { floorWh: 0, capWh: battery.capacityWh, gridWh, chargeWh };
   Object.assign(bookingOf(control, step), { fixed, netLoadWh, basis: null, offeredWh: 0, expectedWh: 0 });
 
@@ -43,7 +43,9 @@ export function fixCharge(control: Control, step: number, plan: Forecast, asked:
 export function boundFixedCharge(control: Control, step: number, guide: BatteryGuide): BatteryGuide {
   const { capacityWh, efficiencyBps } = control.battery;
   const { chargeWh = 0 } = guide;
-  if (chargeWh === 0) return { ...guide, floorWh: capacityWh, capWh: 0 };
+
+  // A floor is sent only up to the charge that is certain, so the import set-point is what prevents discharging.
+  if (chargeWh === 0) return { ...guide, floorWh: 0, capWh: 0 };
 
   const startWh = projectWh(
     control,
