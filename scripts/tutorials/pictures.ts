@@ -44,6 +44,12 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
       await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 900, height: height + 40 } });
     }),
 
+  'controller.png': ({ dir }, path) =>
+    inBrowser(900, 900, async (page) => {
+      await page.goto(pathToFileURL(join(dir, 'night/report.html')).href);
+      await page.locator('section.first .result').screenshot({ path });
+    }),
+
   'chaos-report.png': ({ dir }, path) =>
     inBrowser(900, 1000, async (page) => {
       await page.goto(pathToFileURL(join(dir, 'net/report.html')).href);

@@ -45,7 +45,7 @@ function describeEffect(effect: ControllerEffect): string {
     gain === null
       ? ''
       : ` The other homes ${gain.startsWith('-') ? 'lose' : 'gain'} ${amount(gain.replace('-', ''))}.`;
-  return `${isEstimate ? 'In a market-only estimate, the' : 'The'} cost of ${who} is ${amount(costNanoEur)} with it and ${amount(costWithoutNanoEur)} without, stores counted${income}.${rest}`;
+  return `${isEstimate ? 'In a market-only estimate, the' : 'In this run, the'} cost of ${who} is ${amount(costNanoEur)} with it and ${amount(costWithoutNanoEur)} without, stores counted${income}.${rest}`;
 }
 
 export function describeController(report: ControllerReport | undefined): string[] {
