@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { packOpenDocument, writeOpenContent } from '../../../inputs/tables/testing/workbook.ts';
+import { buildLedger } from '../../../outputs/billing/books/ledger.ts';
+import { openBooks } from './books.ts';
 import { amounts, close } from './testing/lane-commands.ts';
 import { setDay, testLane } from './testing/test-lane.ts';
 
@@ -28,8 +30,8 @@ const HEAD = 'Member no.,Name,Meters,IBAN,Mandate,Mandate signed,Joined,Left,For
 const DEBIT = 'AT749999900000000002,M-2,2026-10-01';
 
 /** November is closed, and Flat, number 2, owes 30.00. With `isPaid`, its direct debit is confirmed. */
-async function closeNovember({ isPaid = false } = {}) {
-  const lane = startLane(`${HEAD}2,Flat,flat,${DEBIT}`);
+async function closeNovember({ isPaid = false, name = 'Flat' } = {}) {
+  const lane = startLane(`${HEAD}2,${name},flat,${DEBIT}`);
   await lane.issue('2026-11');
 
   setDay('2027-01-08');
@@ -104,6 +106,29 @@ describe('an identifier that gains its zeros', () => {
     setDay('2027-02-08');
     await close(lane, '2027-01');
     expect(readDocument(lane, '2027-01', /debits/)).not.toContain('OrgnlMndtId');
+  });
+
+  it.each([
+    ['0002', 0],
+    ['0020', 1],
+  ])('as %s in a bank row that was read with 2, adds %i entries', async (number, added) => {
+    const lane = await closeNovember();
+    const readStatement = async (cell: string) => {
+      lane.write('bank.csv', `date,amount,purpose,member no.\n2026-12-22,12.00,energy,${cell}`);
+      await lane.pay('bank.csv');
+      return buildLedger(openBooks({ community: lane.at('community.json5'), json: false }).books).entries.size;
+    };
+
+    expect(await readStatement('2')).toBe(1);
+    expect(await readStatement(number)).toBe(1 + added);
+  });
+
+  it('is booked once as the reference of a payment', async () => {
+    const lane = await closeNovember();
+    for (const reference of ['7', '0007'])
+      expect((await lane.pay(`--member 2 --amount 10 --date 2026-12-22 --reference ${reference}`)).code).toBe(0);
+
+    expect((await lane.pay('--list')).openItems[1]).toMatchObject({ account: '2', cents: 2000 });
   });
 
   it.each(['folder', 'named files'])('is still the billed meter, with a %s', async (kind) => {
@@ -223,6 +248,19 @@ describe("a newcomer with a missing member's mandate", () => {
 
     lane.list(`2,Tenant,flat,${DEBIT},2026-12-01,,Flat`);
     expect(amounts(await close(lane, '2026-12')).Tenant).toBe(31);
+  });
+
+  it.each([
+    ['MUELLER Anna', 31],
+    ['Anna Muller', 31],
+    ['Paul Müller', undefined],
+  ])('may be Anna Müller under another spelling: %s', async (name, amount) => {
+    const lane = await closeNovember({ isPaid: true, name: 'Anna Müller' });
+    lane.list(`2,${name},flat,${DEBIT},2026-12-01`);
+    const { bills, err } = await close(lane, '2026-12');
+
+    expect(err).toContain('has the mandate M-2 of "Anna Müller"');
+    expect(bills?.[1].amountDue).toBe(amount);
   });
 
   it('is billed with a warning if it has another meter', async () => {

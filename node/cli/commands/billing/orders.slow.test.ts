@@ -91,6 +91,7 @@ it('leaves out what a bank would refuse', async () => {
 
 it.skipIf(!canValidate)('writes files that are valid against the ISO 20022 schemas', async () => {
   const { issue, edit } = testLane();
+  edit(({ members }) => Object.assign(members[1].mandate, { id: '7' }));
   const plain = await issue('2026-11');
   edit(({ members, billing }) => {
     const accountAddress = { street: 'Weg <1>', postCode: '8000', town: 'Zürich', country: 'CH' };
@@ -101,10 +102,12 @@ it.skipIf(!canValidate)('writes files that are valid against the ISO 20022 schem
         accountHolder: 'Mühle & Co',
         accountAddress,
       });
+    members[1].mandate = { ...members[1].mandate, id: '0007' };
     Object.assign(billing.issuer, { name: 'New name', bic: 'TESTATWW', creditorId: 'DE98ZZZ09999999999' });
   });
   setDay('2027-01-08');
   const detailed = await issue('2026-12');
+  expect(sepaFile(detailed, 'debit')).toMatch(/<OrgnlMndtId>7<.*<OrgnlCdtrSchmeId>.*<OrgnlDbtrAcct>/s);
 
   for (const [kind, schema] of [
     ['debit', 'pain.008.001.08.xsd'],

@@ -133,22 +133,82 @@ describe('an allocation', () => {
   });
 
   it.each([
-    { exportKwh: 0, sharedHour: 12, isBilled: true, isNamed: false },
-    { exportKwh: 0.01, sharedHour: 12, isBilled: true, isNamed: true },
-    { exportKwh: 0.01, sharedHour: 0, isBilled: false, isNamed: true },
+    { exportKwh: 0, sharedHour: 12, isNamed: false },
+    { exportKwh: 0.01, sharedHour: 12, isNamed: true },
+    { exportKwh: 0.01, sharedHour: 0, isNamed: true },
   ])('with its producer elsewhere and a member that exports: %o', async (row) => {
     const { at, file, edit, close, addColumn } = springLane();
-    addColumn('flat', 'Shared (kWh)', (kwh, hour) => (hour === row.sharedHour ? Math.min(kwh, 0.25) : 0));
+    addColumn('flat', 'Shared (kWh)', (_, hour) => (hour === row.sharedHour ? 0.2 : 0));
     addColumn('shop', 'Export (kWh)', (_, hour) => (hour === 12 ? row.exportKwh : 0));
     edit({ fileChoices: [RECEIVED], members: file.members.slice(1) });
     for (const month of ['04', '05']) rmSync(at(`d/roof-2026-${month}.csv`));
 
-    // 30 days of 0.25 kWh at 0.20.
+    // 30 days of 0.2 kWh at 0.20.
     const { amounts, err } = await close();
-    expect([amounts?.[0], err.includes('exceed')], err).toEqual([
-      row.isBilled ? 1.5 : undefined,
-      row.isNamed,
-    ]);
+    expect([amounts?.[0], err.includes('exceed')], err).toEqual([1.2, row.isNamed]);
+  });
+
+  it("stops the close if a part of each night's import is said to come from the members' own roof", async () => {
+    const { edit, close, addColumn } = springLane();
+    addColumn('flat', 'Shared (kWh)', (kwh, hour) => (hour < 5 ? kwh / 2 : 0));
+    edit({ fileChoices: [RECEIVED] });
+
+    expect(await close()).toMatchObject({ code: 5, err: expect.stringContaining('checkTotals: false') });
+  });
+
+  it('stops the close for a column of zeros, although no plant is a member', async () => {
+    const { at, file, edit, close, addColumn } = withZeros();
+    addColumn('shop', 'Export (kWh)', (_, hour) => (hour === 12 ? 0.5 : 0));
+    edit({ members: file.members.slice(1) });
+    for (const month of ['04', '05']) rmSync(at(`d/roof-2026-${month}.csv`));
+
+    expect((await close()).code).toBe(5);
+  });
+
+  it.each([
+    { sharedKwh: 4, amount: 24 },
+    { sharedKwh: 10, amount: undefined },
+  ])('in day totals of 10 kWh may exceed a small roof, unless nothing is left: %o', async (row) => {
+    const { at, edit, close } = springLane();
+    const writeDays = (meter, header, cells) => {
+      const days = Array.from({ length: 30 }, (_, i) => `2026-04-${`${i + 1}`.padStart(2, '0')} 00:00,${cells}`);
+      writeFileSync(at(`d/${meter}-2026-04.csv`), [`Start,${header}`, ...days].join('\n'));
+    };
+    writeDays('flat', 'Import (kWh),Shared (kWh)', `10,${row.sharedKwh}`);
+    writeDays('roof', 'Export (kWh),Shared (kWh)', '1,1');
+    writeDays('shop', 'Import (kWh),Shared (kWh)', '10,0');
+    for (const meter of ['flat', 'roof', 'shop']) rmSync(at(`d/${meter}-2026-05.csv`));
+    edit({
+      fileChoices: [
+        RECEIVED,
+        { ...RECEIVED, files: 'shop-*.csv' },
+        { files: 'roof-*.csv', suppliedColumn: 'Shared (kWh)' },
+      ],
+    });
+
+    // 30 days of 4 kWh at 0.20.
+    const { amounts, err } = await close();
+    expect([amounts?.[1], err], err).toEqual([row.amount, expect.stringContaining('exceed')]);
+  });
+
+  it.each([
+    { share: 1, members: 1, amount: -264 },
+    { share: 0.75, members: 2, amount: -198 },
+  ])('pays a plant whose consumers are billed elsewhere: %o', async ({ share, members, amount }) => {
+    const { at, file, edit, close, addColumn } = springLane();
+    addColumn('roof', 'Shared (kWh)', (kwh) => share * kwh);
+    addColumn('roof', 'Import (kWh)', (kwh) => (kwh === 0 ? 0.01 : 0));
+    addColumn('roof', 'Received (kWh)', () => 0);
+    edit({
+      fileChoices: [{ files: 'roof-2026-04.csv', suppliedColumn: 'Shared (kWh)', receivedColumn: 'Received (kWh)' }],
+      members: file.members.slice(0, members),
+    });
+    for (const meter of ['flat', 'shop'].slice(members - 1))
+      for (const month of ['04', '05']) rmSync(at(`d/${meter}-2026-${month}.csv`));
+
+    // Of 1,650 kWh, at 0.16.
+    const { amounts, err } = await close();
+    expect([amounts?.[0], err], err).toEqual([amount, expect.stringContaining('exceed')]);
   });
 
   it.each(['a member', 'in the folder', 'billed elsewhere'])(

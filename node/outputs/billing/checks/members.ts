@@ -112,6 +112,16 @@ export function checkBankDetails({ source, books }: IssueRequest, issue: Issue):
   });
 }
 
+/** Whether two names differ only in case, accents, punctuation or the order of their words. */
+function isRespelled(name: string, former: string): boolean {
+  // The German phone book's order takes "ü" for "ue".
+  return ['en', 'de-u-co-phonebk'].some((locale) => {
+    const { compare } = new Intl.Collator(locale, { sensitivity: 'base' });
+    const sortWords = (text: string) => (text.match(/[\p{L}\p{M}]+|\d[\d/.-]*/gu) ?? [text]).sort(compare).join(' ');
+    return compare(sortWords(name), sortWords(former)) === 0;
+  });
+}
+
 /** A new tenant that was typed over the former one keeps its mandate. With another meter, a member may have moved. */
 export function checkInheritedMandates({ source, books }: IssueRequest, issue: Issue): Finding[] {
   const members = new Map(source.file.members.map((member) => [accountKey(member), member]));
@@ -128,7 +138,7 @@ export function checkInheritedMandates({ source, books }: IssueRequest, issue: I
     if (former === undefined || ensureAccount(ledger, account).orders.length > 0) return [];
 
     const { name } = former.recipient;
-    const isInherited = member.accountHolder === undefined && hasBilledMeter(member, former.meters);
+    const isInherited = member.accountHolder === undefined && hasBilledMeter(member, former.meters) && !isRespelled(member.name, name);
     return [
       {
         level: isInherited && issue.revision === 1 ? 'stop' : 'warning',

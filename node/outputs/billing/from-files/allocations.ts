@@ -7,7 +7,7 @@ import {
   resolutionsOf,
   type Series,
 } from '../../../inputs/meter-exports/series.ts';
-import { sumBy } from '../../../platform/util/sums.ts';
+import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { kwhText } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
@@ -19,7 +19,7 @@ export interface ImpossibleAllocation {
   readonly side: Side['side'];
   /** Whether the user has accepted the member's files as they are. */
   readonly isAccepted: boolean;
-  /** Whether a solar plant that is billed elsewhere would explain it. */
+  /** Whether meters that are billed elsewhere would explain it. */
   readonly isExplicable: boolean;
   readonly text: string;
 }
@@ -33,6 +33,8 @@ type Side = (typeof SIDES)[number];
 /** Rounding, substitute values and a clock that is an hour off explain less than this part of an allocation. */
 const MAX_EXCESS_SHARE = 0.25;
 const MIN_EXCESS_WH = 5000;
+/** Imports below this share of the supplied energy are the plants' own use. */
+const STANDBY_SHARE = 0.05;
 
 /** Hours, or the longest usual interval of any series, because day totals say nothing about the hour. */
 function listWindows(series: readonly Series[], { startMs, endMs }: Period): Period[] {
@@ -56,22 +58,49 @@ function measureHeld(series: Series | undefined, span: Period, window: Period, g
 const sumMetered = (flows: readonly Flow[], window: Period): number =>
   sumBy(flows, ({ series, span }) => measureHeld(series, span, window, Number.POSITIVE_INFINITY));
 
-/** Whether a member receives as from a solar plant: nothing at night, and less than it draws. */
-function seemsSolar(
-  flows: readonly Flow[],
-  windows: readonly Period[],
-  receivedWh: readonly number[],
-  timeZone: string,
-): boolean {
-  if (windows.some(({ startMs, endMs }) => endMs - startMs > HOUR_MS)) return false;
+/** A member's allocation by window. */
+interface Claim {
+  readonly side: Side['side'];
+  readonly windows: readonly Period[];
+  readonly claimedWh: readonly number[];
+  /** What its own meters measured beyond the allocation. */
+  readonly restsWh: readonly number[];
+  readonly excessesWh: readonly number[];
+}
+
+/** What the books hold of the other side of the sharing. */
+interface Counterparts {
+  /** Whether a member exports more than it imports. */
+  readonly hasPlant: boolean;
+  /** Their energy of the month, as a share of all allocations. */
+  readonly share: number;
+}
+
+/** Whether meters that are billed elsewhere would explain an excess. */
+function fitsOutsiders(claim: Claim, { hasPlant, share }: Counterparts, timeZone: string): boolean {
+  const { side, windows, claimedWh, restsWh, excessesWh } = claim;
+
+  // A column that the portal has filled with zeros allocates all that the meter measured, and so does a swapped one at night.
+  const isWhole = sum(excessesWh.filter((_, i) => restsWh[i]! <= 0)) > sum(excessesWh) / 2;
+  if (side === 'supplied') return !isWhole || share < STANDBY_SHARE;
+
+  // Day totals do not show when the energy came.
+  if (windows.some(({ startMs, endMs }) => endMs - startMs > HOUR_MS)) return !isWhole;
 
   const local = localClock(timeZone);
-  const nightWh = receivedWh.filter((_, i) => isNightHour(timeOfDay(local(windows[i]!.startMs)) / HOUR_MS));
-  const restWh = windows.map(
-    (window, i) => sumBy(flows, ({ series, span }) => measureHeld(series, span, window, 0)) - receivedWh[i]!,
-  );
-  return nightWh.every((wh) => wh === 0) && restWh.some((wh) => wh > 0);
+  const nightWh = claimedWh.filter((_, i) => isNightHour(timeOfDay(local(windows[i]!.startMs)) / HOUR_MS));
+  const seemsSolar = nightWh.every((wh) => wh === 0) && restsWh.some((wh) => wh > 0);
+  return seemsSolar || (!isWhole && !hasPlant);
 }
+
+const sumHeld = (flows: readonly Flow[], window: Period): number =>
+  sumBy(flows, ({ series, span }) => measureHeld(series, span, window, 0));
+
+const select = (flows: readonly Flow[], channels: readonly string[]): Flow[] =>
+  flows.filter(({ channel }) => channels.includes(channel));
+
+const isPlant = ({ flows }: BilledMember, month: Period): boolean =>
+  sumHeld(select(flows, ['export', 'pv']), month) > sumHeld(select(flows, ['import', 'load']), month);
 
 function checkSide(
   { side, own, source, verb }: Side,
@@ -80,8 +109,6 @@ function checkSide(
   month: Period,
   timeZone: string,
 ): ImpossibleAllocation[] {
-  const select = (flows: readonly Flow[], channels: readonly string[]) =>
-    flows.filter(({ channel }) => channels.includes(channel));
   const claims = members
     .map((member) => ({
       member,
@@ -104,7 +131,11 @@ function checkSide(
   );
 
   // If no such meter measured anything, the other side of the community is billed elsewhere.
-  const isElsewhere = sources.every(({ series, span }) => measureHeld(series, span, month, 0) === 0);
+  const counterparts = {
+    hasPlant: members.some((member) => isPlant(member, month)),
+    share: sumHeld(sources, month) / sum(claimedWh.flat()),
+  };
+  const isElsewhere = counterparts.share === 0;
   const coveredShares = windows.map((window, i) => {
     const totalWh = sumBy(claimedWh, (byWindow) => byWindow[i]!);
     return totalWh === 0 || isElsewhere ? 1 : Math.min(1, sumMetered(sources, window) / totalWh);
@@ -119,10 +150,9 @@ function checkSide(
     if (excessWh < limitWh) return [];
 
     const aboveOwnWh = claimedWh[k]!.map((wh, i) => Math.max(0, wh - sumMetered(flows, windows[i]!)));
-    const isExplicable =
-      side === 'received' &&
-      sumBy(aboveOwnWh, (wh) => wh) < limitWh &&
-      seemsSolar(flows, windows, claimedWh[k]!, timeZone);
+    const restsWh = claimedWh[k]!.map((wh, i) => sumHeld(flows, windows[i]!) - wh);
+    const claim = { side, windows, claimedWh: claimedWh[k]!, restsWh, excessesWh: excesses };
+    const isExplicable = sum(aboveOwnWh) < limitWh && fitsOutsiders(claim, counterparts, timeZone);
 
     const { startMs } = windows[excesses.indexOf(Math.max(...excesses))]!;
     const text = `"${member.entry.name}" ${side} ${kwhText(totalWh)} kWh by the grid operator's allocation, but ${kwhText(excessWh)} kWh of that exceed what all meters ${verb} or its own measured at the time, as at ${minuteText(startMs, timeZone)}`;
