@@ -116,7 +116,8 @@ describe('an identifier that gains its zeros', () => {
     const readStatement = async (cell: string) => {
       lane.write('bank.csv', `date,amount,purpose,member no.\n2026-12-22,12.00,energy,${cell}`);
       await lane.pay('bank.csv');
-      return buildLedger(openBooks({ community: lane.at('community.json5'), json: false }).books).entries.size;
+      return buildLedger(openBooks({ community: lane.at('community.json5'), json: false }).books).entries
+        .size;
     };
 
     expect(await readStatement('2')).toBe(1);
@@ -126,7 +127,9 @@ describe('an identifier that gains its zeros', () => {
   it('is booked once as the reference of a payment', async () => {
     const lane = await closeNovember();
     for (const reference of ['7', '0007'])
-      expect((await lane.pay(`--member 2 --amount 10 --date 2026-12-22 --reference ${reference}`)).code).toBe(0);
+      expect((await lane.pay(`--member 2 --amount 10 --date 2026-12-22 --reference ${reference}`)).code).toBe(
+        0,
+      );
 
     expect((await lane.pay('--list')).openItems[1]).toMatchObject({ account: '2', cents: 2000 });
   });

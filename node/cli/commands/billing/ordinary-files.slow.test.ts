@@ -171,7 +171,10 @@ describe('an allocation', () => {
   ])('in day totals of 10 kWh may exceed a small roof, unless nothing is left: %o', async (row) => {
     const { at, edit, close } = springLane();
     const writeDays = (meter, header, cells) => {
-      const days = Array.from({ length: 30 }, (_, i) => `2026-04-${`${i + 1}`.padStart(2, '0')} 00:00,${cells}`);
+      const days = Array.from(
+        { length: 30 },
+        (_, i) => `2026-04-${`${i + 1}`.padStart(2, '0')} 00:00,${cells}`,
+      );
       writeFileSync(at(`d/${meter}-2026-04.csv`), [`Start,${header}`, ...days].join('\n'));
     };
     writeDays('flat', 'Import (kWh),Shared (kWh)', `10,${row.sharedKwh}`);
@@ -200,7 +203,9 @@ describe('an allocation', () => {
     addColumn('roof', 'Import (kWh)', (kwh) => (kwh === 0 ? 0.01 : 0));
     addColumn('roof', 'Received (kWh)', () => 0);
     edit({
-      fileChoices: [{ files: 'roof-2026-04.csv', suppliedColumn: 'Shared (kWh)', receivedColumn: 'Received (kWh)' }],
+      fileChoices: [
+        { files: 'roof-2026-04.csv', suppliedColumn: 'Shared (kWh)', receivedColumn: 'Received (kWh)' },
+      ],
       members: file.members.slice(0, members),
     });
     for (const meter of ['flat', 'shop'].slice(members - 1))

@@ -15,6 +15,8 @@ const DEADBAND = { watts: 25, share: 0.05 };
 const LEAD_MS = 2000;
 /** The set-point anticipates a recurring error of up to this share of the power still due. */
 const MAX_ERROR_SHARE = 0.5;
+/** With late registers, the set-point is at most this multiple of the trade's mean power. */
+const MAX_LATE_FACTOR = 2;
 
 export interface BatteryGuidance {
   onReading(reading: MeterMessage): void;
@@ -59,7 +61,11 @@ function computeSetPoint(
   const dueW = ((gridWh * (1 - progress.unseenShare) - progress.deliveredWh) * HOUR_MS) / leftMs;
   const mostErrorW = MAX_ERROR_SHARE * Math.abs(dueW);
   const watts = Math.round(dueW - Math.max(-mostErrorW, Math.min(mostErrorW, progress.errorW)));
-  const [least, most] = gridWh < 0 ? [-Math.min(maxPowerW, exportLimitW), 0] : [0, maxPowerW];
+
+  // A late register shows no correction in time, so the set-point would rise to the limit.
+  const meanW = (Math.abs(gridWh) * HOUR_MS) / genesis.params.stepNominalMs;
+  const limitW = progress.seemsLate ? Math.min(maxPowerW, Math.ceil(MAX_LATE_FACTOR * meanW)) : maxPowerW;
+  const [least, most] = gridWh < 0 ? [-Math.min(limitW, exportLimitW), 0] : [0, limitW];
   const gridW = Math.max(least, Math.min(most, watts)) || 0;
   if (Math.abs(gridWh) * HOUR_MS <= maxPowerW * genesis.params.stepNominalMs)
     return { floorWh, capWh, gridW };

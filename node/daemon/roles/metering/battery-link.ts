@@ -23,6 +23,8 @@ export interface BatteryLinkOptions {
     Partial<Pick<Metering, 'stepLogs'>>;
   /** The limit of the connection that all members share, W; absent: unknown. */
   readonly sharedConnectionW?: number | undefined;
+  /** The registered connection of any member, W; absent: unknown. */
+  readonly findConnectionW?: ((member: number) => number) | undefined;
   /** The battery's strategy, if the settings ask it to trade. */
   readonly trading?: 'look-ahead' | 'greedy' | undefined;
   /** The registered battery may be a simulation's invention, so nothing is missed until the home has reported. */

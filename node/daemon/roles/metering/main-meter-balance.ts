@@ -1,6 +1,6 @@
 /** Compares the main meter's energy in a step with the sum of the members' settled readings. */
 
-import { calendarMs } from '../../../chain/market/windows.ts';
+import { calendarMs, connectionLimitWh } from '../../../chain/market/windows.ts';
 import { SUBSTITUTED } from '../../../chain/protocol/receipts.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { ChainNews } from '../../../home/agent/interface.ts';
@@ -43,11 +43,16 @@ export function readStepStart(genesis: Genesis, meter: MainMeterFlow, step: numb
   };
 }
 
-/** Sums the lines of one step after another. Null: a member's energy in that step is not known. */
-export function createMembersSum(genesis: Genesis) {
+interface MembersSum extends Pick<Balance, 'membersWh' | 'toleranceWh'> {
+  /** False: a member's energy is not known, so the tolerance includes all that its connection carries. */
+  readonly isComplete: boolean;
+}
+
+/** Sums the lines of one step after another. */
+export function createMembersSum(genesis: Genesis, findConnectionW: (member: number) => number) {
   const { stepNominalMs, stepMs } = genesis.params;
   const recentWh = new Map<number, number[]>();
-  let wasSubstituted = false;
+  let substituted = new Set<number>();
   let usualGrossWh = 0;
   let steps = 0;
 
@@ -57,11 +62,12 @@ export function createMembersSum(genesis: Genesis) {
     return new Set(netsWh).size > 1 ? findUnitWh(netsWh) : 0;
   }
 
-  return (lines: Lines): Pick<Balance, 'membersWh' | 'toleranceWh'> | null => {
+  return (settled: Lines): MembersSum => {
     // The first reading after a gap covers the whole gap.
-    const isCatchUp = wasSubstituted || lines.some(({ sharing }) => (sharing?.metering ?? 0) !== 0);
-    wasSubstituted = lines.some(({ flags }) => flags & SUBSTITUTED);
-    if (wasSubstituted || isCatchUp) return null;
+    const isExact = ({ member, flags, sharing }: Lines[number]): boolean =>
+      !(flags & SUBSTITUTED) && !substituted.has(member) && (sharing?.metering ?? 0) === 0;
+    const [lines, unknown] = [settled.filter(isExact), settled.filter((line) => !isExact(line))];
+    substituted = new Set(settled.flatMap(({ member, flags }) => (flags & SUBSTITUTED ? member : [])));
 
     // Unmetered load goes on in quiet steps, so the day's mean flow counts if it is larger.
     const grossWh = sumBy(lines, ({ importWh, exportWh }) => importWh + exportWh);
@@ -71,8 +77,11 @@ export function createMembersSum(genesis: Genesis) {
       TOLERANCE.share * Math.max(grossWh, usualGrossWh) +
       (TOLERANCE.watts * stepNominalMs) / HOUR_MS +
       (grossWh * LATE.wallMs) / stepMs +
-      sumBy(lines, learnResolutionWh);
-    return { membersWh: sumBy(lines, ({ importWh, exportWh }) => importWh - exportWh), toleranceWh };
+      sumBy(lines, learnResolutionWh) +
+      (1 + TOLERANCE.share) *
+        sumBy(unknown, ({ member }) => connectionLimitWh(genesis, findConnectionW(member)));
+    const membersWh = sumBy(lines, ({ importWh, exportWh }) => importWh - exportWh);
+    return { membersWh, toleranceWh, isComplete: unknown.length === 0 };
   };
 }
 
@@ -82,11 +91,26 @@ export function isMadeUp(first: Balance, second: Balance): boolean {
   return second.step === first.step + 1 && Math.abs(gapWh) <= Math.max(first.toleranceWh, second.toleranceWh);
 }
 
-function findCause(first: Balance, second: Balance, isStill: boolean): MainMeterFault['cause'] {
+const isReversed = ({ mainWh, membersWh }: Balance): boolean => Math.abs(mainWh / membersWh + 1) < SAME_RATIO;
+
+/** Whether the meter shows the first step's energy in the second, although the two differ clearly. */
+const isStepLate = (first: Balance, second: Balance): boolean =>
+  second.step === first.step + 1 &&
+  Math.abs(second.mainWh - first.membersWh) <= SAME_RATIO * Math.abs(second.membersWh - first.membersWh);
+
+interface Signs {
+  /** The register is at rest now. */
+  readonly isStill: boolean;
+  /** The meter has already been found late. */
+  readonly wasLate: boolean;
+}
+
+function findCause(first: Balance, second: Balance, { isStill, wasLate }: Signs): MainMeterFault['cause'] {
   const { mainWh, membersWh, toleranceWh } = second;
   if (mainWh === 0 && isStill) return 'frozen';
-  if (Math.abs(mainWh / membersWh + 1) < SAME_RATIO) return 'sign';
-  if (isMadeUp(first, second)) return 'delay';
+
+  // A late meter can reverse one step by chance, but hardly two.
+  if (first !== second && isReversed(first) && isReversed(second)) return 'sign';
 
   // Under a steady flow, an offset looks like a factor, so only a large factor or a wrong unit counts then.
   const ratio = mainWh / membersWh;
@@ -94,23 +118,24 @@ function findCause(first: Balance, second: Balance, isStill: boolean): MainMeter
   const isSameRatio =
     first !== second && ratio > 0 && Math.abs(first.mainWh / first.membersWh / ratio - 1) < SAME_RATIO;
   const isScaled = isSameRatio && (!isOffset || ratio > 4 || Math.abs(1000 * ratio - 1) < 0.5);
+  if (isScaled) return 'ratio';
+
+  if (isMadeUp(first, second) || isStepLate(first, second)) return 'delay';
+  if (isReversed(second)) return wasLate ? 'delay' : 'sign';
+
   // The tolerance is at least a twentieth of all that the members' meters counted.
   const isBeyondAll = Math.abs(mainWh) > toleranceWh / TOLERANCE.share;
-  return isScaled || isBeyondAll ? 'ratio' : 'members';
+  return isBeyondAll ? 'ratio' : 'members';
 }
 
 const formatEnergy = (wh: number): string =>
   `${(Math.abs(wh) / 1000).toFixed(2)} kWh ${wh < 0 ? 'exported' : 'imported'}`;
 
-/** The likely cause of two steps that disagree. `isStill`: the register is at rest now. */
-export function explainMismatch(
-  first: Balance,
-  second: Balance,
-  isStill: boolean,
-): Omit<MainMeterFault, 'atMs'> {
+/** The likely cause of two steps that disagree. */
+export function explainMismatch(first: Balance, second: Balance, signs: Signs): Omit<MainMeterFault, 'atMs'> {
   const { step, mainWh, membersWh } = second;
   return {
-    cause: findCause(first, second, isStill),
+    cause: findCause(first, second, signs),
     evidence: `in step ${step} it counted ${formatEnergy(mainWh)}, and the members' meters ${formatEnergy(membersWh)}`,
   };
 }

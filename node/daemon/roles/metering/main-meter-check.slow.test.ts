@@ -63,11 +63,50 @@ describe('flats of 3 kW and two batteries that plan to sell 2 kW', () => {
           [{ findOffline }, 2],
         ],
         plannedW: -LOAD_W / 2,
+        loadW: (minute) => (minute < 240 ? LOAD_W : LOAD_W + 1000),
       });
 
       expect([steps[3].cause, steps[5].cause]).toEqual([cause, undefined]);
+      // Without a main meter, nothing would flow either.
+      expect(steps[3].peakW).toBeLessThan(50);
     },
   );
+
+  it('find a missing plant although a member is offline', () => {
+    const findOffline = () => 1;
+    const steps = runFaultyBuilding({ phases: [[{ findOffline, countW: (watts) => watts + 30_000 }, 4]] });
+
+    expect(steps[3].cause).toBe('members');
+  });
+
+  it.each([
+    ['is inverted', INVERTED],
+    ['is 150 s late', { lateS: 150 }],
+    ['misses the batteries', { countW: (_, [flatsW]) => flatsW }],
+  ])('use less than half of their 20 kW before they know that the meter %s', (_, fault) => {
+    const steps = runFaultyBuilding({
+      phases: [
+        [SOUND, 1],
+        [fault, 1],
+      ],
+      loadW: restless,
+    });
+
+    expect(steps[1].peakW).toBeLessThan(10_000);
+  });
+
+  it('do not take a meter that is an hour late for an inverted one', () => {
+    const steps = runFaultyBuilding({
+      phases: [
+        [SOUND, 1],
+        [{ lateS: 3600 }, 7],
+      ],
+      loadW: restless,
+    });
+
+    expect(steps[3].cause).toBe('delay');
+    expect(listCauses(steps)).not.toContain('sign');
+  });
 
   it.each([
     ['inverted', INVERTED],
@@ -143,6 +182,15 @@ describe('a sound main meter', () => {
 
     expect(listCauses(steps).filter(Boolean)).toEqual([]);
   });
+});
+
+it('batteries make up for a late burst of PV with at most a quarter of their power', () => {
+  const loadW = (minute) => (minute >= 50 && minute < 54 ? -25_000 : 0);
+  const mainsW = [];
+  const countW = (watts) => mainsW.push(watts) && watts;
+  runFaultyBuilding({ phases: [[{ countW }, 1]], plannedW: 0, loadW });
+
+  expect(Math.max(...mainsW.slice(-6))).toBeLessThan(1.2 * 5000);
 });
 
 describe("the shared connection's limit", () => {

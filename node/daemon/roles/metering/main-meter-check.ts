@@ -20,8 +20,8 @@ import type { MainMeterFlow } from './main-meter-flow.ts';
 import { createResponseWatch } from './main-meter-response.ts';
 import type { MainMeterFault, MainMeterStep, StepLog } from './step-log.ts';
 
-/** How much evidence starts a test, proves a fault, and clears the meter. */
-const EVIDENCE = { suspect: 5, faulty: 10, sound: -6 };
+/** How much evidence starts a test during a runaway or otherwise, proves a fault, and clears the meter. */
+const EVIDENCE = { runaway: 1, suspect: 5, faulty: 10, sound: -6 };
 /** The response is watched over this time. */
 const WATCH_MS = 12 * MINUTE_MS;
 /** A test waits for the last moves to show, and ends early once it is decided. */
@@ -32,18 +32,34 @@ const STILL_MS = 15 * MINUTE_MS;
 const TEST_PAUSE = { leastMs: 40 * MINUTE_MS, mostMs: 6 * HOUR_MS, ageShare: 0.125 };
 /** A fault that returns must stay away for two hours, then three times as long each time, up to a day. */
 const RELAPSE = { firstMs: 2 * HOUR_MS, factor: 3, forgottenMs: 3 * DAY_MS };
+/** After a warning, all pulses add at most this share to the plan's peak. A battery's smaller pulse would not show. */
+const PULSE_LIMIT = { peakShare: 0.18, leastW: 60 };
+/** A late meter can show the battery's earlier moves for this long. */
+const ECHO_MS = 22 * MINUTE_MS;
 /** A step is settled within this many steps. */
 const KEPT_STEPS = 8;
 
 export interface CheckOptions {
   readonly genesis: Genesis;
   readonly meter: MainMeterFlow;
+  /** The most that a member can draw or feed in, W; absent: unknown. */
+  readonly findConnectionW?: ((member: number) => number) | undefined;
   /** Keeps the check's state over a restart; absent: it starts afresh. */
   readonly memory?: { readonly meterId: string; readonly log: StepLog<MainMeterStep> } | undefined;
 }
 
 /** What the battery does: follow the meter, pulse around its plan or its last set-point, or keep to its plan. */
 export type Mode = 'follow' | 'test' | 'nudge' | 'plan';
+
+interface Steering {
+  readonly atMs: number;
+  /** The set-point since the last update. */
+  readonly askedW: number;
+  /** The battery's part of the community's storage. */
+  readonly share: number;
+  /** Whether the set-point has moved further than the meter's flow explains. */
+  readonly isRunaway: boolean;
+}
 
 interface Check extends CheckOptions, Pick<MainMeterStep, 'mismatch' | 'fault' | 'pastCauses' | 'resumedMs'> {
   readonly response: ReturnType<typeof createResponseWatch>;
@@ -56,8 +72,8 @@ interface Check extends CheckOptions, Pick<MainMeterStep, 'mismatch' | 'fault' |
   testedMs: number;
   /** When the present fault was first observed, or else the start. */
   distrustedMs: number;
-  /** The direction of the members' latest settled flow; 0: too small to tell. */
-  flowSign: number;
+  /** The largest power, in either direction, that the meter has shown under the plan during the present fault. */
+  planPeakW: number;
   /** Since the fault was last observed: the settled steps that agreed, and whether the meter has proven itself. */
   agreedSteps: number;
   isProven: boolean;
@@ -92,6 +108,8 @@ function distrust(check: Check, fault: Omit<MainMeterFault, 'atMs'>, kind = faul
     check.distrustedMs = check.nowMs;
   }
 
+  if (check.fault === null || fault.cause === 'ratio' || fault.cause === 'coarse') check.planPeakW = 0;
+  check.testMs = null;
   check.fault = { ...fault, atMs: check.nowMs };
   check.agreedSteps = 0;
   check.isProven = false;
@@ -122,14 +140,14 @@ function startTest(check: Check, mode: Check['testMode'] = 'test'): void {
   check.testMs ??= check.nowMs;
 }
 
-function noteAgreement(check: Check, { step }: Balance): void {
+function noteAgreement(check: Check, { step, membersWh, toleranceWh }: Balance): void {
   const { genesis, fault } = check;
   // A test can have seen the fault after this step began.
   if (fault === null || (check.mismatch === null && calendarMs(genesis, step) < fault.atMs)) return;
 
   // Near zero, a reversed or frozen meter agrees too. A late one agrees at any flow, and so can one that seldom counts.
   const isCounting = check.meter.describeRegister().stillMs <= TEST.settleMs;
-  check.isProven ||= check.flowSign !== 0 && fault.cause !== 'delay' && isCounting;
+  check.isProven ||= Math.abs(membersWh) > 3 * toleranceWh && fault.cause !== 'delay' && isCounting;
   check.agreedSteps++;
   resumeIfCleared(check);
 }
@@ -141,7 +159,10 @@ function noteMismatch(check: Check, balance: Balance): void {
   if (startMs < check.resumedMs - TEST.mostMs) return;
 
   const before = mismatch && startMs - calendarMs(genesis, mismatch.step) <= DAY_MS ? mismatch : null;
-  const explained = explainMismatch(before ?? balance, balance, meter.describeRegister().stillMs >= STILL_MS);
+  const explained = explainMismatch(before ?? balance, balance, {
+    isStill: meter.describeRegister().stillMs >= STILL_MS,
+    wasLate: fault?.cause === 'delay',
+  });
   check.mismatch = balance;
 
   // Missing members explain any mismatch, so they do not replace a more exact cause.
@@ -165,11 +186,8 @@ function noteMismatch(check: Check, balance: Balance): void {
   save(check);
 }
 
-function judgeBalance(check: Check, balance: Balance): void {
-  check.flowSign = Math.abs(balance.membersWh) > 3 * balance.toleranceWh ? Math.sign(balance.membersWh) : 0;
-  if (isBalanced(balance)) noteAgreement(check, balance);
-  else noteMismatch(check, balance);
-}
+const findMostPulseW = ({ fault, planPeakW }: Check, share: number): number =>
+  fault === null ? Number.POSITIVE_INFINITY : PULSE_LIMIT.peakShare * planPeakW * share;
 
 function continueTest(check: Check, testMs: number, share: number): void {
   const elapsedMs = check.nowMs - testMs;
@@ -185,7 +203,7 @@ function continueTest(check: Check, testMs: number, share: number): void {
   else if (evidence <= EVIDENCE.sound) check.isProven = true;
 }
 
-function watchResponse(check: Check, share: number): void {
+function watchResponse(check: Check, { share, isRunaway }: Steering): void {
   const { meter, nowMs, fault, testMs, testedMs } = check;
   const { isCoarse, resolutionWh, stillMs } = meter.describeRegister();
   const ageMs = fault === null ? 0 : nowMs - check.distrustedMs;
@@ -200,10 +218,16 @@ function watchResponse(check: Check, share: number): void {
     check.isProven = false;
   } else if (testMs !== null) continueTest(check, testMs, share);
   else if (fault !== null) {
-    if (isTestDue && !check.isProven && !isUnbalanced(check)) startTest(check);
+    if (nowMs - Math.max(testedMs, check.distrustedMs) >= ECHO_MS)
+      check.planPeakW = Math.max(check.planPeakW, Math.abs(meter.measure(nowMs)?.powerW ?? 0));
+
+    // Where the plan leaves no flow, following the meter would gain nothing, so the test can wait.
+    const hasRoom = findMostPulseW(check, share) >= PULSE_LIMIT.leastW;
+    if (isTestDue && hasRoom && !check.isProven && !isUnbalanced(check)) startTest(check);
   } else {
     const response = check.response.judge('watch', Math.max(testedMs, nowMs - WATCH_MS), share);
-    if ((response?.faultEvidence ?? 0) >= EVIDENCE.suspect) startTest(check);
+    const isSuspect = (response?.faultEvidence ?? 0) >= (isRunaway ? EVIDENCE.runaway : EVIDENCE.suspect);
+    if (isSuspect) startTest(check);
     else if (stillMs >= (resolutionWh > 1 ? HOUR_MS : STILL_MS) && isTestDue) startTest(check, 'nudge');
   }
 
@@ -235,8 +259,8 @@ function forgetFuture(check: Check): void {
 }
 
 export function createMainMeterCheck(options: CheckOptions) {
-  const { genesis, meter } = options;
-  const sumMembers = createMembersSum(genesis);
+  const { genesis, meter, findConnectionW = () => Number.POSITIVE_INFINITY } = options;
+  const sumMembers = createMembersSum(genesis, findConnectionW);
   const check: Check = {
     ...options,
     response: createResponseWatch(genesis, meter),
@@ -245,7 +269,7 @@ export function createMainMeterCheck(options: CheckOptions) {
     ...{
       nowMs: Number.NaN,
       distrustedMs: 0,
-      flowSign: 0,
+      planPeakW: 0,
       testMs: null,
       testMode: 'test' as const,
       testedMs: Number.NEGATIVE_INFINITY,
@@ -255,18 +279,17 @@ export function createMainMeterCheck(options: CheckOptions) {
 
   return {
     onOwnReading: check.response.onOwnReading,
-    /** The side of the plan, -1 to 1, on which pulses lie. Those after a fault lower the flow, so they add no peak. */
-    findPulseBias: (): number => (check.fault === null ? 0 : -check.flowSign),
+    findMostPulseW: (share: number): number => findMostPulseW(check, share),
     findFault: (): MainMeterFault | null => check.fault,
-    /** `askedW` is the set-point since the last call, and `share` the battery's part of the community's storage. */
-    update({ atMs, askedW, share }: { atMs: number; askedW: number; share: number }): Mode {
+    update(steering: Steering): Mode {
+      const { atMs, askedW } = steering;
       const lastMs = check.nowMs;
       check.nowMs = atMs;
       if (Number.isNaN(lastMs)) restore(check);
       else if (atMs < lastMs - MINUTE_MS) forgetFuture(check);
 
       recordStepStart(check);
-      if (check.response.update(atMs, askedW)) watchResponse(check, share);
+      if (check.response.update(atMs, askedW)) watchResponse(check, steering);
 
       if (check.testMs !== null) return check.fault === null ? check.testMode : 'test';
       return check.fault === null ? 'follow' : 'plan';
@@ -279,15 +302,14 @@ export function createMainMeterCheck(options: CheckOptions) {
 
         const members = sumMembers(lines.filter((line) => line.step === step));
         const [start, end] = [check.starts.get(step), check.starts.get(step + 1)];
-        if (!members || !start || !end || step === check.mismatch?.step) continue;
+        if (!start || !end || step === check.mismatch?.step) continue;
 
         const toleranceWh = members.toleranceWh + start.slackWh + end.slackWh;
-        judgeBalance(check, {
-          step,
-          mainWh: end.netWh - start.netWh,
-          membersWh: members.membersWh,
-          toleranceWh,
-        });
+        const balance = { step, mainWh: end.netWh - start.netWh, membersWh: members.membersWh, toleranceWh };
+
+        // An incomplete sum can contradict the meter, but is too loose to clear it.
+        if (!isBalanced(balance)) noteMismatch(check, balance);
+        else if (members.isComplete) noteAgreement(check, balance);
       }
     },
   };

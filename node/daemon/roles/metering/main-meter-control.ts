@@ -27,9 +27,13 @@ const WAITING_MOVES = 4;
 const LASTING_SHARE = 0.85;
 /** Energy that the step has missed is made up over this time at least, so that its end brings no peak. */
 const CATCH_UP_MS = 3 * MINUTE_MS;
+/** Making up for it asks the shared connection for at most this share of all batteries' power. */
+const CATCH_UP_SHARE = 0.25;
 const DEADBAND_W = 30;
 /** A first move is at most this share of the battery's power, in case the reading is wrong. A further one may grow. */
 const MOVE_LIMIT = { firstShare: 0.1, growth: 1.6 };
+/** The meter has answered a move if it shows this share of it. Without an answer moves do not grow, and then shrink. */
+const ANSWER_SHARE = 0.25;
 /** While the register rests, the set-point moves by no more than this, or than two counts a minute. */
 const UNANSWERED_W = 300;
 /** The error oscillates if it changes sign this often in a row, each time soon, and hardly smaller than before. */
@@ -186,6 +190,23 @@ function createDamping({ meter }: Pick<ControlOptions, 'meter'>) {
   };
 }
 
+/** Follows the moves since the error last changed sign. Together they should be no larger than the flow that they cancel. */
+function createRun() {
+  const NONE = { sign: 0, fromW: 0, movedW: 0, peakW: 0 };
+  let run = NONE;
+
+  return {
+    end(): void {
+      run = NONE;
+    },
+    record({ gridW }: Move, errorW: number, powerW: number): void {
+      if (Math.sign(errorW) !== run.sign) run = { ...NONE, sign: Math.sign(errorW), fromW: gridW };
+      run = { ...run, movedW: Math.abs(gridW - run.fromW), peakW: Math.max(run.peakW, Math.abs(powerW)) };
+    },
+    isRunaway: (): boolean => run.movedW > UNANSWERED_W + run.peakW,
+  };
+}
+
 interface Correction {
   readonly errorW: number;
   readonly share: number;
@@ -220,7 +241,9 @@ function correctPower(last: Move, { errorW, share, idleW, gain, mostChangeW }: C
 }
 
 interface Holding {
-  readonly pulses: number;
+  /** The test pulse's sign, or 0. */
+  readonly pulse: number;
+  readonly mostPulseW: number;
   readonly baseW: number | undefined;
 }
 
@@ -228,36 +251,47 @@ interface Holding {
 function createMover({ genesis, meter, home }: ControlOptions) {
   const toWatts = (wh: number): number => (wh * HOUR_MS) / genesis.params.stepNominalMs;
   const damp = createDamping({ meter });
+  const run = createRun();
   /** Before this, the battery followed its plan or the meter may have been wrong, so that energy is not made up. */
   let followedFromMs = 0;
   /** The set-point before the last move, and when the register last changed. */
   let [beforeW, answeredW] = [0, 0];
+  let [lastPowerW, unanswered] = [0, 0];
 
-  function limitChangeW(last: Move, errorW: number): number {
+  function limitChangeW(last: Move, errorW: number, powerW: number): number {
     const { stillMs, resolutionWh } = meter.describeRegister();
     const lastChangeW = last.gridW - beforeW;
     beforeW = last.gridW;
     if (stillMs < POWER_WINDOW_MS / 2) answeredW = last.gridW;
 
+    // A small move is lost among the loads.
+    const firstW = MOVE_LIMIT.firstShare * home.batteryPowerW;
+    const isAnswered =
+      Math.abs(lastChangeW) < firstW / 3 || (powerW - lastPowerW) / lastChangeW >= ANSWER_SHARE;
+    [lastPowerW, unanswered] = [powerW, isAnswered ? 0 : unanswered + 1];
+
     // A frozen meter, or one without an export register, would let the set-point run away.
     const mostUnansweredW = Math.max(UNANSWERED_W, (2 * resolutionWh * HOUR_MS) / POWER_WINDOW_MS);
     if (Math.sign(errorW) * (answeredW - last.gridW) > mostUnansweredW) return 0;
 
-    const grownW = -Math.sign(errorW) * lastChangeW * MOVE_LIMIT.growth;
-    return Math.max(MOVE_LIMIT.firstShare * home.batteryPowerW, grownW);
+    // A battery that backs off slowly would make the others start against it.
+    if (unanswered > 0 && errorW * last.gridW <= 0) return unanswered > 1 ? firstW / 2 : firstW;
+    return Math.max(firstW, -Math.sign(errorW) * lastChangeW * MOVE_LIMIT.growth);
   }
 
   const start = (step: number, atMs: number, { plannedWh }: Leeway, gridW: number): Move => {
     [beforeW, answeredW] = [gridW, gridW];
+    run.end();
     return { step, atMs, plannedWh, gridW, errorW: 0, lastedMoves: 0, boost: 1 };
   };
 
   return {
-    /** A steady power, by default the plan's mean, plus a number of test pulses. */
-    hold(step: number, atMs: number, leeway: Leeway, { pulses, baseW }: Holding): Move {
+    isRunaway: run.isRunaway,
+    /** A steady power, by default the plan's mean, plus a test pulse. */
+    hold(step: number, atMs: number, leeway: Leeway, { pulse, mostPulseW, baseW }: Holding): Move {
       followedFromMs = Number.POSITIVE_INFINITY;
-      const pulseW = Math.max(PULSE.leastW, PULSE.share * home.batteryPowerW);
-      return start(step, atMs, leeway, (baseW ?? toWatts(leeway.plannedWh)) + pulses * pulseW);
+      const pulseW = Math.min(mostPulseW, Math.max(PULSE.leastW, PULSE.share * home.batteryPowerW));
+      return start(step, atMs, leeway, (baseW ?? toWatts(leeway.plannedWh)) + pulse * pulseW);
     },
     follow(step: number, atMs: number, leeway: Leeway, last: Move | undefined): Move {
       const { plannedWh, share } = leeway;
@@ -271,11 +305,13 @@ function createMover({ genesis, meter, home }: ControlOptions) {
 
       // Shared energy is netted over a step, so the aim is a step without net energy at the main meter.
       const { powerW, energyWh } = meter.measure(Math.max(calendarMs(genesis, step), followedFromMs))!;
-      const errorW =
-        powerW + (energyWh * HOUR_MS) / Math.max(CATCH_UP_MS, calendarMs(genesis, step + 1) - atMs);
+      const missedW = (energyWh * HOUR_MS) / Math.max(CATCH_UP_MS, calendarMs(genesis, step + 1) - atMs);
+      const mostMissedW = (CATCH_UP_SHARE * home.batteryPowerW) / share;
+      const errorW = powerW + clamp(missedW, -mostMissedW, mostMissedW);
+      run.record(last, errorW, powerW);
 
       const gain = GAIN * damp(atMs, errorW);
-      const mostChangeW = limitChangeW(last, errorW);
+      const mostChangeW = limitChangeW(last, errorW, powerW);
       const idleW = toWatts(leeway.predictFlowWh(0));
       return { ...correctPower(last, { errorW, share, idleW, gain, mostChangeW }), atMs };
     },
@@ -318,7 +354,7 @@ export function createMainMeterControl(options: ControlOptions): MainMeterContro
 
   function steer(step: number, moment: Moment): SetPoint | null {
     const { atMs, progress } = moment;
-    const verdict = check.update({ atMs, askedW, share: known.share });
+    const verdict = check.update({ atMs, askedW, share: known.share, isRunaway: mover.isRunaway() });
     const mode = meter.isSilent(atMs) ? 'plan' : verdict;
 
     // The plan would make up for the step's earlier moves with a peak, so it takes over only with the next step.
@@ -337,11 +373,15 @@ export function createMainMeterControl(options: ControlOptions): MainMeterContro
     }
 
     const leftMs = calendarMs(genesis, step + 1) - atMs;
-    const pulses = mode === 'test' || mode === 'nudge' ? findPulseSign(atMs) + check.findPulseBias() : 0;
+    const holding = {
+      pulse: mode === 'test' || mode === 'nudge' ? findPulseSign(atMs) : 0,
+      mostPulseW: check.findMostPulseW(leeway.share),
+      baseW: mode === 'nudge' ? followedW : undefined,
+    };
     const move =
       mode === 'follow'
         ? mover.follow(step, atMs, leeway, held?.move)
-        : mover.hold(step, atMs, leeway, { pulses, baseW: mode === 'nudge' ? followedW : undefined });
+        : mover.hold(step, atMs, leeway, holding);
     const measured = mode === 'follow' && meter.measure(atMs);
     const flows = measured ? { mainW: measured.powerW, lastW: askedW } : { mainW: 0, lastW: 0 };
     const paysW = limitPower(options, leeway, { ...progress, leftMs }, move.gridW);

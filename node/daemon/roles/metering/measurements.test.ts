@@ -47,6 +47,14 @@ it("makes up for an oven from the meter's power, between the changes of a regist
   expect(excess).toBeLessThan(0.05);
 });
 
+it.each([5, 10, 15])('makes no peak beside an oven if the meter is %i minutes late', (minutes) => {
+  const show = replay((atMs) => atMs - 60_000 * minutes);
+  const { delivered, excess, peakW } = runInverter({ ...SALE, netLoadW: withOven, show });
+  expect(delivered).toBeGreaterThan(0.9);
+  expect(excess).toBeLessThan(0.05);
+  expect(peakW).toBeLessThanOrEqual(2 * 800);
+});
+
 it('does not sell more because the meter froze while the oven was on', () => {
   const netLoadW = (second) => (second >= 3600 && second < 3660 ? 9000 : 300);
   const { excess } = runInverter({ ...SALE, netLoadW, show: replay((atMs) => Math.min(atMs, 3.63e6)) });

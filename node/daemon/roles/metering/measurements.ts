@@ -19,6 +19,7 @@ const MIN_MATCHED_WH = 5;
 /** Another delay is taken once it has matched for this much longer, and this often. */
 const LEAD_MS = 6 * MINUTE_MS;
 const MIN_MATCHES = 4;
+const SHARED_MISS = 0.2;
 
 export interface RegisterChange {
   /** Import minus export since the last change. */
@@ -103,7 +104,7 @@ export function createDelayEstimate(
   /** By delay: the recent time in which the registers matched the set-points at that delay, but not at the one in use. */
   let leadsMs = DELAYS_MS.map(() => 0);
 
-  return (message: MeterMessage): number => {
+  function learnMs(message: MeterMessage): number {
     const ms = message.atMs - start.atMs;
     const netWh = message.importWh - start.importWh - (message.exportWh - start.exportWh);
     if (ms < MINUTE_MS || netWh === 0) return delayMs;
@@ -113,10 +114,11 @@ export function createDelayEstimate(
       const toleranceWh = 1 + MATCHING_SHARE * Math.abs(askedWh);
       return Math.abs(askedWh) >= MIN_MATCHED_WH && Math.abs(netWh - askedWh) <= toleranceWh;
     };
-    // A restless load matches some delay by chance, so a miss counts twice.
+    // A restless load matches some delay by chance, so a miss counts twice. Where a load exceeds the battery's power,
+    // the right delay misses too, so a miss that the delay in use shares counts little.
     const weightMs = Math.min(ms, LEAD_MS / MIN_MATCHES);
-    const gainMs = matches(delayMs) ? 0 : weightMs;
-    leadsMs = DELAYS_MS.map((byMs, i) => Math.max(0, leadsMs[i]! + (matches(byMs) ? gainMs : -2 * weightMs)));
+    const [gainMs, lossMs] = matches(delayMs) ? [0, 2 * weightMs] : [weightMs, SHARED_MISS * weightMs];
+    leadsMs = DELAYS_MS.map((byMs, i) => Math.max(0, leadsMs[i]! + (matches(byMs) ? gainMs : -lossMs)));
     start = message;
 
     const bestMs = Math.max(...leadsMs);
@@ -125,5 +127,7 @@ export function createDelayEstimate(
       leadsMs.fill(0);
     }
     return delayMs;
-  };
+  }
+
+  return { learnMs, seemsLate: (): boolean => delayMs > 0 || Math.max(...leadsMs) >= MINUTE_MS };
 }

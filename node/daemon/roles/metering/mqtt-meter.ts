@@ -32,15 +32,17 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
   const { genesis, account, agent, metering, core, firstStep } = given;
   metering.admit(account, given.home.connectionW);
 
+  const readState = () => {
+    const { chain } = core();
+    return chain.execution(chain.tip()).state;
+  };
+
   const reader = createStepReader({
     genesis,
     account,
     meterId: metering.meterId,
     metering,
-    settled() {
-      const { chain } = core();
-      return settledMeter(chain.execution(chain.tip()).state, account);
-    },
+    settled: () => settledMeter(readState(), account),
     core: { clockMs: () => core().clockMs() },
     firstStep,
     report: (body) => given.report(body),
@@ -48,7 +50,10 @@ export function createMqttMeter(given: MqttMeterOptions): Meter {
     onError: given.onError,
   });
 
-  const battery = createBatteryLink(given);
+  const battery = createBatteryLink({
+    ...given,
+    findConnectionW: (member) => readState().member(member).connectionW,
+  });
   const updateCharging = given.deviceCount
     ? createChargingGuidance({ genesis, agent, publish: metering.guideCharging })
     : null;

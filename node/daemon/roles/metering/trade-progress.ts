@@ -31,6 +31,8 @@ export interface Progress {
   readonly unseenShare: number;
   /** How far the meter recently ran above the set-point, as when a load exceeds the battery's power. */
   readonly errorW: number;
+  /** Whether the registers are late, or may be. */
+  readonly seemsLate: boolean;
 }
 
 /** The recent set-points; each holds until the next. */
@@ -166,7 +168,7 @@ export function createTradeProgress(genesis: Genesis) {
   const stepOf = (atMs: number) => calendarStepAt(genesis, atMs);
   const requests = createRequests(MAX_READING_AGE_MS + stepNominalMs);
   let meter: StepEnergy | null = null;
-  let learnDelayMs: ReturnType<typeof createDelayEstimate>;
+  let delay: ReturnType<typeof createDelayEstimate>;
   let [firstMs, newestMs, delayMs] = [0, 0, 0];
 
   return {
@@ -178,14 +180,14 @@ export function createTradeProgress(genesis: Genesis) {
         firstMs = message.atMs;
         newestMs = message.atMs;
         meter = new StepEnergy(message, requests);
-        learnDelayMs = createDelayEstimate(message, requests.sumWh);
+        delay = createDelayEstimate(message, requests.sumWh);
         return;
       }
       if (message.atMs < newestMs) return;
 
       newestMs = message.atMs;
       const before = delayMs;
-      delayMs = learnDelayMs(message);
+      delayMs = delay.learnMs(message);
       const measured = { ...message, atMs: message.atMs - delayMs };
       const stepStartMs = calendarMs(genesis, stepOf(measured.atMs));
 
@@ -207,7 +209,12 @@ export function createTradeProgress(genesis: Genesis) {
       const errorWh = askedWh === 0 ? 0 : (errorW * (nowMs - sinceMs)) / HOUR_MS;
 
       const unseenShare = Math.max(0, firstMs - calendarMs(genesis, step)) / stepNominalMs;
-      return { deliveredWh: meteredWh + askedWh + errorWh, unseenShare, errorW };
+      return {
+        deliveredWh: meteredWh + askedWh + errorWh,
+        unseenShare,
+        errorW,
+        seemsLate: delay.seemsLate(),
+      };
     },
   };
 }

@@ -59,5 +59,6 @@ describe.skipIf(!hasData)('behind a main meter (skipped without its files)', () 
     expect(modelled).toBeGreaterThan(least);
     expect(controlled).not.toBe(modelled);
     expect(Math.abs(modelled - controlled)).toBeLessThan(0.05);
+    expect(building.steps.filter(({ cause }) => cause)).toEqual([]);
   });
 });

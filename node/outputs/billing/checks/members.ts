@@ -117,7 +117,8 @@ function isRespelled(name: string, former: string): boolean {
   // The German phone book's order takes "ü" for "ue".
   return ['en', 'de-u-co-phonebk'].some((locale) => {
     const { compare } = new Intl.Collator(locale, { sensitivity: 'base' });
-    const sortWords = (text: string) => (text.match(/[\p{L}\p{M}]+|\d[\d/.-]*/gu) ?? [text]).sort(compare).join(' ');
+    const sortWords = (text: string) =>
+      (text.match(/[\p{L}\p{M}]+|\d[\d/.-]*/gu) ?? [text]).sort(compare).join(' ');
     return compare(sortWords(name), sortWords(former)) === 0;
   });
 }
@@ -138,7 +139,10 @@ export function checkInheritedMandates({ source, books }: IssueRequest, issue: I
     if (former === undefined || ensureAccount(ledger, account).orders.length > 0) return [];
 
     const { name } = former.recipient;
-    const isInherited = member.accountHolder === undefined && hasBilledMeter(member, former.meters) && !isRespelled(member.name, name);
+    const isInherited =
+      member.accountHolder === undefined &&
+      hasBilledMeter(member, former.meters) &&
+      !isRespelled(member.name, name);
     return [
       {
         level: isInherited && issue.revision === 1 ? 'stop' : 'warning',

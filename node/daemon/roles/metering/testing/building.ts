@@ -159,6 +159,7 @@ export function createBuilding(
   const steps: { peakW: number; cause: string | undefined }[] = [];
   let current: readonly HomePreview[] = [];
   let unsettled: ChainNews['settled'] = [];
+  const findConnectionW = (member: number): number => genesis.members[member]!.connectionW;
 
   for (const [i, battery] of batteries.entries()) {
     if (!battery?.capacityWh) continue;
@@ -168,7 +169,7 @@ export function createBuilding(
         current[i]!.following!.findLeeway(step, { ...live, storedWh: current[i]!.storedWh }),
       follow() {},
     };
-    steered.set(i, createSteeredHome({ genesis: realTime, meter, battery, following }));
+    steered.set(i, createSteeredHome({ genesis: realTime, meter, battery, following, findConnectionW }));
   }
 
   function follow(step: number, homes: readonly HomePreview[]): void {

@@ -52,7 +52,7 @@ export function runFaultyBuilding(scenario: Scenario) {
   const memories = [createMemory(), createMemory()];
   const startNodes = () => {
     const meter = createMainMeterFlow(genesis.params);
-    const given = { genesis, meter, battery, following, sharedConnectionW };
+    const given = { genesis, meter, battery, following, sharedConnectionW, findConnectionW: () => 11_000 };
     return { meter, homes: memories.map((memory) => createSteeredHome({ ...given, memory })) };
   };
   let nodes = startNodes();
