@@ -3,6 +3,7 @@
 import { calendarMs, connectionLimitWh } from '../../../chain/market/windows.ts';
 import { SUBSTITUTED } from '../../../chain/protocol/receipts.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
+import { clamp } from '../../../chain/protocol/units.ts';
 import type { ChainNews } from '../../../home/agent/interface.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
@@ -17,6 +18,8 @@ const LATE = { calendarMs: 30_000, wallMs: 500 };
 const SAME_RATIO = 0.15;
 /** A member's register is taken for coarse if this many of its steps are round, and not all the same. */
 const ROUND_STEPS = 8;
+/** An offset is learnt from this many steps at least. */
+const OFFSET_STEPS = 8;
 
 type Lines = ChainNews['settled'];
 type StepStart = NonNullable<MainMeterStep['start']>;
@@ -82,6 +85,27 @@ export function createMembersSum(genesis: Genesis, findConnectionW: (member: num
         sumBy(unknown, ({ member }) => connectionLimitWh(genesis, findConnectionW(member)));
     const membersWh = sumBy(lines, ({ importWh, exportWh }) => importWh - exportWh);
     return { membersWh, toleranceWh, isComplete: unknown.length === 0 };
+  };
+}
+
+/**
+ * Learns the power that the main meter counts beyond the members' meters, as for losses or the stairwell's light. It is
+ * what three quarters of the last day's agreeing steps show at least, so that noise and the peak hours do not count.
+ */
+export function createOffsetEstimate({ params: { stepNominalMs } }: Genesis) {
+  let gapsWh: number[] = [];
+  let offsetW = 0;
+
+  return {
+    findW: (): number => offsetW,
+    learn({ mainWh, membersWh }: Balance): void {
+      gapsWh = [...gapsWh, mainWh - membersWh].slice(-DAY_MS / stepNominalMs);
+      if (gapsWh.length < OFFSET_STEPS) return;
+
+      const sorted = gapsWh.toSorted((a, b) => a - b);
+      const quarter = Math.floor(sorted.length / 4);
+      offsetW = (clamp(0, sorted[quarter]!, sorted.at(-1 - quarter)!) * HOUR_MS) / stepNominalMs;
+    },
   };
 }
 

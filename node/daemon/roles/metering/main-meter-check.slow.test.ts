@@ -182,6 +182,13 @@ describe('a sound main meter', () => {
 
     expect(listCauses(steps).filter(Boolean)).toEqual([]);
   });
+
+  it('does not make the batteries cover a load that no member pays for', () => {
+    const steps = runFaultyBuilding({ phases: [[{ countW: (watts) => watts + 200 }, 11]] });
+
+    expect(steps[2].meanW).toBeLessThan(-150);
+    expect(Math.abs(steps[10].meanW)).toBeLessThan(50);
+  });
 });
 
 it('batteries make up for a late burst of PV with at most a quarter of their power', () => {

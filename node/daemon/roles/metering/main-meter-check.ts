@@ -11,6 +11,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 import {
   type Balance,
   createMembersSum,
+  createOffsetEstimate,
   explainMismatch,
   isBalanced,
   isMadeUp,
@@ -261,6 +262,7 @@ function forgetFuture(check: Check): void {
 export function createMainMeterCheck(options: CheckOptions) {
   const { genesis, meter, findConnectionW = () => Number.POSITIVE_INFINITY } = options;
   const sumMembers = createMembersSum(genesis, findConnectionW);
+  const offset = createOffsetEstimate(genesis);
   const check: Check = {
     ...options,
     response: createResponseWatch(genesis, meter),
@@ -280,6 +282,7 @@ export function createMainMeterCheck(options: CheckOptions) {
   return {
     onOwnReading: check.response.onOwnReading,
     findMostPulseW: (share: number): number => findMostPulseW(check, share),
+    findOffsetW: offset.findW,
     findFault: (): MainMeterFault | null => check.fault,
     update(steering: Steering): Mode {
       const { atMs, askedW } = steering;
@@ -309,7 +312,10 @@ export function createMainMeterCheck(options: CheckOptions) {
 
         // An incomplete sum can contradict the meter, but is too loose to clear it.
         if (!isBalanced(balance)) noteMismatch(check, balance);
-        else if (members.isComplete) noteAgreement(check, balance);
+        else if (members.isComplete) {
+          offset.learn(balance);
+          noteAgreement(check, balance);
+        }
       }
     },
   };

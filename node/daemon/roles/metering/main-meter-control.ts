@@ -240,6 +240,12 @@ function correctPower(last: Move, { errorW, share, idleW, gain, mostChangeW }: C
   return { ...next, lastedMoves: 0, gridW: changeW + (idleW * changeW > 0 ? idleW : 0) };
 }
 
+/** The main meter's flow less what no member's meter counts. */
+function measureMembers(meter: ControlOptions['meter'], fromMs: number, offsetW: number) {
+  const { atMs, powerW, energyWh } = meter.measure(fromMs)!;
+  return { powerW: powerW - offsetW, energyWh: energyWh - (offsetW * Math.max(0, atMs - fromMs)) / HOUR_MS };
+}
+
 interface Holding {
   /** The test pulse's sign, or 0. */
   readonly pulse: number;
@@ -248,7 +254,7 @@ interface Holding {
 }
 
 /** Chooses the moves of a battery that follows the meter. */
-function createMover({ genesis, meter, home }: ControlOptions) {
+function createMover({ genesis, meter, home }: ControlOptions, findOffsetW: () => number) {
   const toWatts = (wh: number): number => (wh * HOUR_MS) / genesis.params.stepNominalMs;
   const damp = createDamping({ meter });
   const run = createRun();
@@ -303,8 +309,9 @@ function createMover({ genesis, meter, home }: ControlOptions) {
         return start(step, atMs, leeway, gridW);
       }
 
-      // Shared energy is netted over a step, so the aim is a step without net energy at the main meter.
-      const { powerW, energyWh } = meter.measure(Math.max(calendarMs(genesis, step), followedFromMs))!;
+      // Shared energy is netted over a step, so the aim is a step in which the members' flows add up to nothing.
+      const fromMs = Math.max(calendarMs(genesis, step), followedFromMs);
+      const { powerW, energyWh } = measureMembers(meter, fromMs, findOffsetW());
       const missedW = (energyWh * HOUR_MS) / Math.max(CATCH_UP_MS, calendarMs(genesis, step + 1) - atMs);
       const mostMissedW = (CATCH_UP_SHARE * home.batteryPowerW) / share;
       const errorW = powerW + clamp(missedW, -mostMissedW, mostMissedW);
@@ -344,7 +351,7 @@ export function createMainMeterControl(options: ControlOptions): MainMeterContro
   const { genesis, following, meter, home } = options;
   const netLoad = createNetLoad(genesis);
   const check = createMainMeterCheck(options);
-  const mover = createMover(options);
+  const mover = createMover(options, check.findOffsetW);
   const sentBounds = createSentBounds();
   let held: { move: Move; setPoint: SetPoint } | null = null;
   /** The latest set-point of the plan or from here. */
