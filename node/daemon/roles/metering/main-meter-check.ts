@@ -200,8 +200,12 @@ function continueTest(check: Check, testMs: number, share: number): void {
 
   check.testMs = null;
   check.testedMs = check.nowMs;
-  if (response && evidence >= EVIDENCE.faulty) distrust(check, response.fault);
-  else if (evidence <= EVIDENCE.sound) check.isProven = true;
+  if (evidence <= EVIDENCE.sound) check.isProven = true;
+  if (!response || evidence < EVIDENCE.faulty) return;
+
+  // Among restless loads, late pulses can pass for reversed ones. A reversed meter shows in the settled steps.
+  const isStillLate = check.fault?.cause === 'delay' && response.fault.cause === 'sign';
+  distrust(check, isStillLate ? check.fault! : response.fault);
 }
 
 function watchResponse(check: Check, { share, isRunaway }: Steering): void {

@@ -250,6 +250,8 @@ interface Holding {
   /** The test pulse's sign, or 0. */
   readonly pulse: number;
   readonly mostPulseW: number;
+  /** Whether the meter is only being tested, so that the energy missed meanwhile can be made up. */
+  readonly isTrusted: boolean;
   readonly baseW: number | undefined;
 }
 
@@ -294,8 +296,8 @@ function createMover({ genesis, meter, home }: ControlOptions, findOffsetW: () =
   return {
     isRunaway: run.isRunaway,
     /** A steady power, by default the plan's mean, plus a test pulse. */
-    hold(step: number, atMs: number, leeway: Leeway, { pulse, mostPulseW, baseW }: Holding): Move {
-      followedFromMs = Number.POSITIVE_INFINITY;
+    hold(step: number, atMs: number, leeway: Leeway, { pulse, mostPulseW, baseW, isTrusted }: Holding): Move {
+      if (!isTrusted) followedFromMs = Number.POSITIVE_INFINITY;
       const pulseW = Math.min(mostPulseW, Math.max(PULSE.leastW, PULSE.share * home.batteryPowerW));
       return start(step, atMs, leeway, (baseW ?? toWatts(leeway.plannedWh)) + pulse * pulseW);
     },
@@ -383,6 +385,7 @@ export function createMainMeterControl(options: ControlOptions): MainMeterContro
     const holding = {
       pulse: mode === 'test' || mode === 'nudge' ? findPulseSign(atMs) : 0,
       mostPulseW: check.findMostPulseW(leeway.share),
+      isTrusted: mode !== 'plan' && check.findFault() === null,
       baseW: mode === 'nudge' ? followedW : undefined,
     };
     const move =
