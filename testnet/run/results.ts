@@ -1,6 +1,7 @@
 /** Checks a finished testnet run and writes its result files. It reads everything over RPC. */
 
 import { localeOf } from '../../node/chain/protocol/locale.ts';
+import { tallyGridUse } from '../../node/home/analytics/kpi/grid-use.ts';
 import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
 import { memberNames } from '../../node/inputs/community/file/plan.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
@@ -217,7 +218,9 @@ async function collectFindings(
   run: FinishedRun,
   { genesis, nodes, data, flowsOf, audit, callAt }: Books,
 ): Promise<
-  Pick<SummaryInput, 'customPolicy' | 'outcome' | 'regulator' | 'priceForecasts'> & { kpis: RunKpis | null }
+  Pick<SummaryInput, 'customPolicy' | 'outcome' | 'regulator' | 'gridUse' | 'priceForecasts'> & {
+    kpis: RunKpis | null;
+  }
 > {
   const { testnet, steps, measureEffect } = run;
   const customPolicy = await askPolicyReport(run, callAt);
@@ -260,6 +263,7 @@ async function collectFindings(
       metered,
       sanctions: data.sanctions,
     }),
+    gridUse: tallyGridUse(genesis, settled),
     priceForecasts: asked.priceForecasts,
   };
 }

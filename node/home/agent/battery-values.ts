@@ -10,6 +10,7 @@ import {
   type StepRates,
   SURPLUS_POSITION,
 } from './effective-prices.ts';
+import { findTieEnds, type TieEnds } from './levelling.ts';
 import { forEachTranche, type MeterLimits, type StepForecast } from './price-ladder.ts';
 import { ValueCurve } from './storage-value.ts';
 
@@ -88,7 +89,12 @@ export interface Planning {
 
 export interface BatteryValues {
   readonly planning: Planning;
-  /** Per step of the day: the value of the charge after that step, and a more cautious value for purchases. */
+  readonly steps: readonly StepForecast[];
+  readonly tieEnds: TieEnds;
+  /**
+   * The value of the charge after a step, and a more cautious value for purchases. Only the steps to be planned and the
+   * ends of their ties have one.
+   */
   readonly curves: readonly ValueCurve[];
   readonly buyingCurves: readonly ValueCurve[];
 }
@@ -175,6 +181,7 @@ interface Day {
   readonly steps: readonly StepForecast[];
   readonly laterPrices: readonly number[];
   readonly finalPrice: number;
+  readonly tieEnds: TieEnds;
 }
 
 /** The value of the charge after each of the first `count` steps. */
@@ -194,7 +201,7 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
     curve.offerDischarge(wh, Math.min(cheapest, price - battery.wearMicroEurPerKwh));
   const curves: ValueCurve[] = [];
   for (let t = Math.max(count, Math.round(scenario.days * day.steps.length)) - 1; t >= 1; t--) {
-    if (t < count) curves[t] = curve.copy();
+    if (t < count || day.tieEnds.buy.includes(t) || day.tieEnds.sell.includes(t)) curves[t] = curve.copy();
     const index = t % day.steps.length;
     const step = day.steps[index]!;
     const { rates } = step;
@@ -212,7 +219,10 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
       store(Math.min(netWh + limitWh, limits.importWh) - highWh, gridChargePrice(planning, rates));
     forEachTranche(ladder, lowWh, netWh, discharge);
     if (isTrading && isTariffKnown) {
-      discharge(lowWh - Math.max(netWh - limitWh, -limits.exportWh), rates.sell - gridMargin);
+      discharge(
+        lowWh - Math.max(netWh - limitWh, -limits.exportWh, -limits.connectionWh),
+        rates.sell - gridMargin,
+      );
     }
     curve.stepBack();
   }
@@ -225,7 +235,8 @@ export function valueBattery(options: PlanOptions, steps: readonly StepForecast[
   const { isTrading, experience } = options;
   const planning = planningOf(options, steps);
   const laterPrices = steps.map((step) => laterPrice(planning, step));
-  const day = { steps, laterPrices, finalPrice: finalPrice(planning, steps) };
+  const tieEnds = findTieEnds(steps, count);
+  const day = { steps, laterPrices, finalPrice: finalPrice(planning, steps), tieEnds };
   const scenarios = (isTrading ? [BRIGHT, USUAL, DULL] : [OWN_HOME]).map((scenario) =>
     curvesOf(planning, day, scenario, count),
   );
@@ -233,6 +244,8 @@ export function valueBattery(options: PlanOptions, steps: readonly StepForecast[
   const isTraining = isTrading && experience < 1;
   return {
     planning,
+    steps,
+    tieEnds,
     curves,
     buyingCurves: isTraining ? curvesOf(planning, day, untrained(experience), count) : curves,
   };

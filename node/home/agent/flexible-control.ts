@@ -1,34 +1,31 @@
-/** Schedules a member's cars and water heaters, one after the other, by the same value curve as its battery. */
+/** Schedules a member's cars and water heaters, one after the other, and follows what they are owed. */
 
 import { calendarMs } from '../../chain/market/windows.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { getOrInsert } from '../../platform/util/maps.ts';
-import { sum } from '../../platform/util/sums.ts';
-import {
-  chargeFlexible,
-  type FlexibleLimits,
-  type FlexibleLoad,
-  flexibleLimits,
-} from '../household/flexible.ts';
-import { localCost, localIncome, priceAt, SHORTAGE_POSITION } from './effective-prices.ts';
+import { sum, sumBy } from '../../platform/util/sums.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
+import { powerLimitWh } from '../household/battery.ts';
+import { flexiblePowerW } from '../household/devices.ts';
+import { chargeFlexible, flexibleLimits } from '../household/flexible.ts';
+import { type DeviceStep, fitToConnection, planDevice } from './device-plan.ts';
 import type { MeteredStep, PrivateTerms } from './interface.ts';
-import { forEachTranche, type MeterLimits, type StepForecast } from './price-ladder.ts';
-import { ValueCurve } from './storage-value.ts';
+import type { MeterLimits, StepForecast } from './price-ladder.ts';
 
 /** Exceeds the steps in a plan's one-day horizon. */
 const KEPT_STEPS = 512;
-/** A forecast surplus may not occur or may go to others, so shifted load expects a price this far up the band. */
-const SHIFTED_POSITION = 0.55;
+/** What a kWh at the highest import that a home's devices can cause costs beyond its price, in their plans. */
+const DEFAULT_HIGH_IMPORT_COST_MICRO_EUR_PER_KWH = 50_000;
+/** A smaller import is not high, even if it is the most that a home can cause. */
+const LEAST_HIGH_IMPORT_W = 5000;
 const NO_DEVICES: readonly DeviceStep[] = [];
 
-export interface DeviceStep extends FlexibleLimits {
-  /** The energy charged without control, and the energy still owed afterwards. */
-  readonly usualWh: number;
-  readonly usualOwedWh: number;
-}
-
-export interface DeviceOptions extends Pick<PrivateTerms, 'flexible' | 'period' | 'start'> {
+export interface DeviceOptions
+  extends Pick<
+    PrivateTerms,
+    'flexible' | 'period' | 'start' | 'connectionLimitW' | 'highImportCostMicroEurPerKwh'
+  > {
   /** The result of `createDeviceSteps`, for sharing among the users of one home. */
   readonly deviceSteps?: (step: number) => readonly DeviceStep[];
 }
@@ -36,13 +33,14 @@ export interface DeviceOptions extends Pick<PrivateTerms, 'flexible' | 'period' 
 /** Each device's limits by step. Steps are first requested in rising order. */
 export function createDeviceSteps(
   genesis: Genesis,
-  { flexible = [], period, start, deviceSteps }: DeviceOptions,
+  { flexible = [], period, start, deviceSteps, connectionLimitW = Number.POSITIVE_INFINITY }: DeviceOptions,
 ): (step: number) => readonly DeviceStep[] {
   if (deviceSteps !== undefined) return deviceSteps;
   if (flexible.length === 0) return () => NO_DEVICES;
 
   const clock = localClock(genesis.policy);
   const calendar = { ...period, offsetMs: (utcMs: number) => clock(utcMs).offsetMs };
+  const connectionWh = powerLimitWh(connectionLimitW, genesis.params.stepNominalMs);
   const steps = new Map<number, DeviceStep[]>();
   return (step) =>
     steps.get(step) ??
@@ -58,105 +56,32 @@ export function createDeviceSteps(
 
         const owedBeforeWh =
           step === 0 ? start?.uncontrolled.flexible[i]?.owedWh : steps.get(step - 1)?.[i]?.usualOwedWh;
-        const { chargedWh, owedWh } = chargeFlexible(limits, owedBeforeWh ?? 0);
         const { needWh, maxWh, slackWh } = limits;
-        return { needWh, maxWh, slackWh, usualWh: chargedWh, usualOwedWh: owedWh };
+        const usual = chargeFlexible(
+          { needWh, maxWh: Math.min(maxWh, connectionWh), slackWh },
+          owedBeforeWh ?? 0,
+        );
+        const usualOwedWh = maxWh > connectionWh ? Math.min(usual.owedWh, slackWh) : usual.owedWh;
+        return { needWh, maxWh, slackWh, usualWh: usual.chargedWh, usualOwedWh };
       });
     });
 }
 
-interface DeviceProblem {
-  readonly load: FlexibleLoad;
-  readonly owedWh: number;
-  readonly limits: MeterLimits;
-  /** Indexed by step of the horizon; `netWh` is the home's load minus PV, without this device. */
-  readonly day: readonly StepForecast[];
-  readonly steps: readonly DeviceStep[];
-  readonly netWh: readonly number[];
-}
-
-/** The maximum gain from shifting a kWh within the day. */
-function greatestGain({ limits, day, netWh, steps }: DeviceProblem): number {
-  let [highest, lowest] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
-  for (let t = 0; t < day.length; t++) {
-    // Beyond the meter's limits, the tariff no longer bounds the gain.
-    if (netWh[t]! < -limits.exportWh || netWh[t]! + steps[t]!.maxWh > limits.importWh) {
-      return Number.POSITIVE_INFINITY;
-    }
-
-    highest = Math.max(highest, day[t]!.rates.buy);
-    lowest = Math.min(lowest, day[t]!.rates.sell);
-  }
-  return highest - lowest;
-}
-
-/** Energy that a device may charge in a step at one price. */
-interface Offer {
-  readonly wh: number;
-  readonly price: number;
-  /** How much later steps can charge for less. */
-  readonly laterWh: number;
-}
-
-/** The offers of each step. Works backwards, so that the curve always holds the prices of the later steps. */
-function listOffers({ load, limits, day, steps, netWh }: DeviceProblem): Offer[][] {
-  const shiftCost = load.shiftCostMicroEurPerKwh;
-  const curve = new ValueCurve(steps.at(-1)!.slackWh, day.at(-1)!.rates.buy + shiftCost);
-  const offers = steps.map((): Offer[] => []);
-
-  let t = steps.length - 1;
-  const offer = (wh: number, price: number) =>
-    offers[t]!.push({ wh, price, laterWh: curve.cheaperWh(price) });
-  const offerShifted = (wh: number, price: number) => offer(wh, price + shiftCost);
-
-  for (; t >= 0; t--) {
-    const { needWh, maxWh, usualWh } = steps[t]!;
-    const { rates, demandWh } = day[t]!;
-    if (maxWh > 0) {
-      const localPrice =
-        demandWh > 0
-          ? localIncome(rates, priceAt(rates.band, SHORTAGE_POSITION))
-          : localCost(rates, priceAt(rates.band, SHIFTED_POSITION));
-      const ladder = { rates, limits, demandWh, localPrice };
-
-      // Only energy beyond the usual charge is an inconvenience.
-      forEachTranche(ladder, netWh[t]!, netWh[t]! + usualWh, offer);
-      forEachTranche(ladder, netWh[t]! + usualWh, netWh[t]! + maxWh, offerShifted);
-      for (const { wh, price } of offers[t]!) curve.offerCharge(wh, price);
-    }
-    if (t > 0) curve.stepBack(needWh, steps[t - 1]!.slackWh);
-  }
-  return offers;
-}
-
-/** The cheapest charge in each step, inconvenience included. At equal prices the device charges as early as it can. */
-function planDevice(problem: DeviceProblem): number[] {
-  const { load, owedWh, steps } = problem;
-
-  // A device that is on its usual schedule stays there if no shift can pay for the inconvenience.
-  const first = steps[0]!;
-  const isAsUsual = owedWh + first.needWh === first.usualWh + first.usualOwedWh;
-  if (isAsUsual && load.shiftCostMicroEurPerKwh >= greatestGain(problem))
-    return steps.map(({ usualWh }) => usualWh);
-
-  // Each offer is taken for the energy that later steps cannot charge for less.
-  const offers = listOffers(problem);
-  let leftWh = owedWh;
-  return steps.map((step, index) => {
-    let wantedWh = 0;
-    for (const { wh, laterWh } of offers[index]!) {
-      wantedWh += Math.max(0, Math.min(wh, leftWh + step.needWh - wantedWh - laterWh));
-    }
-
-    const result = chargeFlexible(step, leftWh, wantedWh);
-    leftWh = result.owedWh;
-    return result.chargedWh;
-  });
+/** The cost of high import rises in a line from no import to the day's highest load with every device running. */
+function computeImportSlope(
+  { flexible, highImportCostMicroEurPerKwh }: DeviceOptions,
+  day: readonly StepForecast[],
+  stepHours: number,
+  currencyScale: number,
+): number {
+  const cost = highImportCostMicroEurPerKwh ?? DEFAULT_HIGH_IMPORT_COST_MICRO_EUR_PER_KWH * currencyScale;
+  const highestWh = Math.max(...day.map(({ loadWh }) => loadWh)) + flexiblePowerW(flexible) * stepHours;
+  return cost / Math.max(LEAST_HIGH_IMPORT_W * stepHours, highestWh);
 }
 
 export interface FlexibleControl {
-  /** Plans the day that starts with `step`, whose loads exclude the devices. */
-  plan(step: number, day: readonly StepForecast[], limits: MeterLimits): void;
+  /** Plans the day that starts with `step`, whose loads exclude the devices. `currencyScale` is per EUR. */
+  plan(step: number, day: readonly StepForecast[], limits: MeterLimits, currencyScale: number): void;
   /** Commits the devices to the latest plan for a step; once per step, in order. */
   decide(step: number): void;
   /** The charge of each device in a decided step; null: charge at once. */
@@ -168,7 +93,8 @@ export interface FlexibleControl {
 }
 
 export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): FlexibleControl {
-  const { flexible = [], start } = terms;
+  const { flexible = [], start, connectionLimitW } = terms;
+  const stepHours = genesis.params.stepNominalMs / HOUR_MS;
   const stepsAt = createDeviceSteps(genesis, terms);
   const decided = new Map<number, number[]>();
   let latestPlan = { step: 0, totalsWh: [] as number[], chargesWh: [] as number[][] };
@@ -190,16 +116,24 @@ export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): F
     expectedWh: (step) =>
       latestPlan.totalsWh[step - latestPlan.step] ??
       sum(decided.get(step) ?? stepsAt(step).map(({ usualWh }) => usualWh)),
-    plan(step, day, limits) {
+    plan(step, day, limits, currencyScale) {
       const owedWh = owedBefore(step);
       const netWh = day.map(({ loadWh, pvWh }) => loadWh - pvWh);
       const totalsWh = day.map(() => 0);
       const devices = day.map((_, t) => stepsAt(step + t));
+      const importSlope = computeImportSlope(terms, day, stepHours, currencyScale);
 
-      // Each device plans around the load of those before it.
+      // Each device plans around the load of those before it, and leaves those after it room for what they use.
+      const findRoomsWh = (i: number) =>
+        devices.map(
+          (each, t) => limits.connectionWh - netWh[t]! - sumBy(each.slice(i + 1), ({ needWh }) => needWh),
+        );
       const chargesWh = flexible.map((load, i) => {
         const steps = devices.map((each) => each[i]!);
-        const plannedWh = planDevice({ load, owedWh: owedWh[i]!, limits, day, steps, netWh });
+        const problem = { load, owedWh: owedWh[i]!, limits, day, steps, netWh, stepHours, importSlope };
+        if (connectionLimitW !== undefined) problem.steps = fitToConnection(problem, findRoomsWh(i));
+
+        const plannedWh = planDevice(problem);
         for (let t = 0; t < day.length; t++) {
           netWh[t]! += plannedWh[t]!;
           totalsWh[t]! += plannedWh[t]!;

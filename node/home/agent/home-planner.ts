@@ -67,8 +67,9 @@ export interface HomePlanner
 }
 
 /** Keeps imports within the connection and, under a peak charge, within the month's highest so far. */
-function createMeterLimits({ genesis, connectionW, exportLimitW, hasPeakCharge }: HomePlannerOptions) {
-  const connectionWh = connectionLimitWh(genesis, connectionW);
+function createMeterLimits(options: HomePlannerOptions) {
+  const { genesis, connectionW, connectionLimitW = connectionW, exportLimitW, hasPeakCharge } = options;
+  const connectionWh = connectionLimitWh(genesis, Math.min(connectionW, connectionLimitW));
   const exportWh =
     exportLimitW === undefined
       ? Number.POSITIVE_INFINITY
@@ -86,10 +87,10 @@ function createMeterLimits({ genesis, connectionW, exportLimitW, hasPeakCharge }
       peak = { month, wh: Math.max(month === peak.month ? peak.wh : 0, loadWh - pvWh + chargedWh) };
     },
     at(step: number, day: readonly HomeEnergy[]): MeterLimits {
-      if (!hasPeakCharge) return { exportWh, importWh: connectionWh };
+      if (!hasPeakCharge) return { exportWh, importWh: connectionWh, connectionWh };
       const soFarWh = monthOf(step) === peak.month ? peak.wh : 0;
       const peakWh = Math.max(soFarWh, ...day.map(({ loadWh, pvWh }) => loadWh - pvWh));
-      return { exportWh, importWh: Math.min(connectionWh, peakWh) };
+      return { exportWh, importWh: Math.min(connectionWh, peakWh), connectionWh };
     },
   };
 }
@@ -129,7 +130,8 @@ function planDay(planner: Planner, firstStep: number, view: MarketView): Plannin
     day.push({ loadWh, pvWh, rates: pricing.at(step, view), demandWh });
   }
   const limits = meter.at(firstStep, day);
-  devices?.plan(firstStep, day, limits);
+  const scale = currencyScale(view.policy.tariff);
+  devices?.plan(firstStep, day, limits, scale);
   return {
     firstStep,
     validSteps: Math.max(1, Math.floor((REPLAN_HOURS * HOUR_MS) / genesis.params.stepNominalMs)),
@@ -137,7 +139,7 @@ function planDay(planner: Planner, firstStep: number, view: MarketView): Plannin
     limits,
     // The member's actual tariff is known only if the community or the member entered it.
     isTariffKnown: view.policy.tariff.local !== undefined || supplierPrices !== undefined,
-    currencyScale: currencyScale(view.policy.tariff),
+    currencyScale: scale,
   };
 }
 

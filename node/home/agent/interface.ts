@@ -36,6 +36,10 @@ export interface PrivateTerms {
   readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;
   readonly start?: WarmStart | undefined;
   readonly exportLimitW?: number | undefined;
+  /** The stated connection, where devices could exceed it. The registered one can be larger. */
+  readonly connectionLimitW?: number | undefined;
+  /** Cars and water heaters give up a gain of at most this much to avoid a high import; absent: the default. */
+  readonly highImportCostMicroEurPerKwh?: number | undefined;
   /** The member's own tariff for energy that is not shared; absent: the community's. */
   readonly supplierPrices?: ((step: number, wholesaleMicroEurPerKwh: number) => AggregatorPrices) | undefined;
   /** The supplier charges for the highest import of each month. */

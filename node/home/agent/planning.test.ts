@@ -94,6 +94,31 @@ describe('a battery plan', () => {
     expect(planDay([IDLE, IDLE], { isTariffKnown: true }).gridWh(5000)).toBe(0);
   });
 
+  it('holds the meter level while it charges over equally cheap steps', () => {
+    const cheap = { ...IDLE, rates: ratesOf(100_000, 80_000) };
+    const dear = { ...IDLE, loadWh: 5000 };
+    const plan = planDay([cheap, { ...cheap, loadWh: 445 }, cheap, cheap, dear, dear], {
+      isTariffKnown: true,
+    });
+    // 5,555 Wh fill the battery; with the home's 445 Wh, that is 1,500 Wh in each of four steps.
+    expect(plan.gridWh(0)).toBe(1500);
+  });
+
+  it('waits with a purchase while sunshine may still fill it at the same price', () => {
+    const cheap = { ...IDLE, rates: ratesOf(100_000, 80_000) };
+    const dear = { ...IDLE, loadWh: 5000 };
+    const day = [cheap, { ...cheap, pvWh: 3000 }, cheap, cheap, cheap, dear, dear];
+    expect(planDay(day, { isTariffKnown: true }).gridWh(0)).toBe(0);
+  });
+
+  it('holds the meter level while it sells over equally dear steps, within the connection', () => {
+    const dear = { ...IDLE, rates: ratesOf(500_000, 400_000) };
+    const day = [dear, dear, dear, dear, IDLE];
+    expect(planDay(day, { isTariffKnown: true }).gridWh(5000)).toBe(-1250);
+    const limits = { ...NO_LIMITS, connectionWh: 1000 };
+    expect(planDay(day, { isTariffKnown: true, limits }).gridWh(5000)).toBe(-1000);
+  });
+
   it("serves the neighbours' forecast demand for a scheme's incentive where there is no market", () => {
     const rates = { ...ratesOf(280_000, 80_000, 200_000), exportReward: 70_000 };
     expect(planOf({ rates, demandWh: 700 }, {}).pooledWh(5000)).toBe(-700);

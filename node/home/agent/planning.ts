@@ -9,6 +9,7 @@ import {
   MIN_BID_POSITION,
 } from './battery-values.ts';
 import { localCost, localIncome, priceAt } from './effective-prices.ts';
+import { levelFlowWh } from './levelling.ts';
 import type { StepForecast } from './price-ladder.ts';
 import type { ValueCurve } from './storage-value.ts';
 
@@ -57,6 +58,44 @@ function quoteOf(
   }
 }
 
+/**
+ * The level import and export that complete, by the last equally priced step, the trade with the supplier that pays.
+ * Without them every battery would trade in the same few steps, at full power.
+ */
+function levelTies(values: BatteryValues, index: number, step: StepForecast) {
+  const { planning, tieEnds } = values;
+  const { battery, durationMs, limits, reserveWh } = planning.options;
+  const limitWh = powerLimitWh(battery.powerW, durationMs);
+  const listSteps = (end: number) => [step, ...values.steps.slice(index + 1, end + 1)];
+
+  return {
+    importWh(storedWh: number): number {
+      const end = tieEnds.buy[index]!;
+      const worth = values.buyingCurves[end];
+      if (end === index || worth === undefined) return 0;
+
+      const wantedWh =
+        (worth.levelWh(gridChargePrice(planning, step.rates)) - storedWh) / planning.efficiency;
+      return levelFlowWh({
+        steps: listSteps(end),
+        sign: 1,
+        wantedWh,
+        limitWh,
+        meterLimitWh: limits.importWh,
+      });
+    },
+    exportWh(storedWh: number): number {
+      const end = tieEnds.sell[index]!;
+      if (end === index) return 0;
+
+      const income = step.rates.sell - planning.gridMargin - battery.wearMicroEurPerKwh;
+      const wantedWh = storedWh - Math.max(reserveWh, values.curves[end]!.levelWh(income));
+      const meterLimitWh = Math.min(limits.exportWh, limits.connectionWh);
+      return levelFlowWh({ steps: listSteps(end), sign: -1, wantedWh, limitWh, meterLimitWh });
+    },
+  };
+}
+
 /** Plans the step at `index` of the valued day, with that step's latest forecast. */
 export function planBattery(values: BatteryValues, index: number, step: StepForecast): BatteryPlan {
   const { planning } = values;
@@ -77,7 +116,7 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
     return netWh + (spareWh > 0 ? -Math.min(limitWh, spareWh) : Math.min(limitWh, Math.max(0, wantedWh)));
   };
   const soldWh = (storedWh: number, income: number): number =>
-    Math.min(limits.exportWh, Math.max(0, -meterWh(curve, storedWh, income, reserveWh)));
+    Math.min(limits.exportWh, limits.connectionWh, Math.max(0, -meterWh(curve, storedWh, income, reserveWh)));
   const boughtWh = (storedWh: number, cost: number): number =>
     Math.min(limits.importWh, Math.max(0, meterWh(buyingCurve, storedWh, cost, 0)));
   const poolRange: BatteryPlan['poolRange'] = (storedWh) => {
@@ -96,9 +135,19 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
     bounds: { floorWh, capWh: Math.max(reserveWh, curve.levelWh(rates.sell / efficiency - caution)) },
     gridWh(storedWh) {
       if (!isTrading) return 0;
-      const importWh = boughtWh(storedWh, gridChargePrice(planning, rates) * efficiency);
+
+      // Only what later steps of the same price cannot trade is due now; the rest is levelled.
+      const breakTie = (price: 'buy' | 'sell') => (values.tieEnds[price][index]! > index ? 1 : 0);
+      const level = levelTies(values, index, step);
+      const dueWh = boughtWh(storedWh, gridChargePrice(planning, rates) * efficiency + breakTie('buy'));
+      const importWh = Math.max(dueWh, level.importWh(storedWh));
       if (importWh > Math.max(0, netWh)) return importWh;
-      const exportWh = isTariffKnown ? soldWh(storedWh, rates.sell - gridMargin) : 0;
+      if (!isTariffKnown) return 0;
+
+      const exportWh = Math.max(
+        soldWh(storedWh, rates.sell - gridMargin - breakTie('sell')),
+        level.exportWh(storedWh),
+      );
       return exportWh > Math.max(0, -netWh) ? -exportWh : 0;
     },
     poolRange,

@@ -18,6 +18,8 @@ export interface MeterLimits {
   readonly exportWh: number;
   /** Import beyond it raises a peak charge or exceeds the connection. */
   readonly importWh: number;
+  /** No device may take the flow beyond it, in either direction. */
+  readonly connectionWh: number;
 }
 
 export interface Ladder {

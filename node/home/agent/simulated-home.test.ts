@@ -29,8 +29,18 @@ const HEATER = {
   shiftCostMicroEurPerKwh: 0,
 };
 
-/** Three days of a home that has only the devices. */
-function run(flexible, { buyAt = () => 300_000, demandAt = () => 0, view = {}, ...options } = {}) {
+/** Three days of a home that expects the load `loadAt` beside its devices, and has `realAt`. */
+function run(
+  flexible,
+  {
+    buyAt = () => 300_000,
+    demandAt = () => 0,
+    loadAt = () => 0,
+    realAt = loadAt,
+    view = {},
+    ...options
+  } = {},
+) {
   const at = (step) => ({
     prices: { buyMicroEurPerKwh: buyAt(step), sellMicroEurPerKwh: 50_000, chargesMicroEurPerKwh: 0 },
     demandWh: demandAt(step),
@@ -45,7 +55,7 @@ function run(flexible, { buyAt = () => 300_000, demandAt = () => 0, view = {}, .
     battery: { capacityWh: 0, powerW: 0, efficiencyBps: 9000, wearMicroEurPerKwh: 0 },
     dispatcher: 'look-ahead',
     trading: null,
-    forecast: { learn: () => {}, forecast: () => ({ loadWh: 0, pvWh: 0 }) },
+    forecast: { learn: () => {}, forecast: (step) => ({ loadWh: loadAt(step), pvWh: 0 }) },
     community: { at, wholesaleMicroEurPerKwh: () => 0, deviceDemandWh: demandAt, hasOneMember: () => false },
     pricing: PRICING.truthful,
     sizing: 'point',
@@ -55,7 +65,7 @@ function run(flexible, { buyAt = () => 300_000, demandAt = () => 0, view = {}, .
   });
   return Array.from({ length: STEPS }, (_, step) => {
     home.decide(step, viewAt(deliveryStartMs(genesis, step - 1), { isNetted: () => true, ...view }));
-    return home.deliver(step, { loadWh: 0, pvWh: 0 });
+    return home.deliver(step, { loadWh: realAt(step), pvWh: 0 });
   });
 }
 
@@ -63,6 +73,14 @@ const hoursOf = (results) => [
   ...new Set(results.flatMap(({ loadWh }, step) => (loadWh > 0 ? hourOf(step) : []))),
 ];
 const totalWh = (results) => results.reduce((sum, { loadWh }) => sum + loadWh, 0);
+const peakWh = (results) => Math.max(...results.map(({ importWh }) => importWh));
+const shortfallWh = (results) => results.reduce((sum, result) => sum + result.shortfallWh, 0);
+const inHours = (from, until, inside, outside) => (step) =>
+  hourOf(step) >= from && hourOf(step) < until ? inside : outside;
+const importsIn = (results, from, until) =>
+  results
+    .filter((_, step) => step >= 24 && step < 48 && hourOf(step) >= from && hourOf(step) < until)
+    .map(({ importWh }) => importWh);
 const eveningLevy = (rate) => ({
   incentives: new Map(
     Array.from({ length: 2 * STEPS }, (_, step) => [
@@ -77,19 +95,34 @@ const eveningLevy = (rate) => ({
 });
 
 describe('a car', () => {
-  it('charges on arrival at a flat price', () => {
-    expect(hoursOf(run([CAR]))).toEqual([18, 19, 20]);
+  it('spreads its stay at a flat price, unless that inconveniences its owner', () => {
+    // 10 kWh in 13 hours, in bands of 200 W.
+    expect(peakWh(run([CAR]))).toBe(800);
+    expect(hoursOf(run([{ ...CAR, shiftCostMicroEurPerKwh: 60_000 }]))).toEqual([18, 19, 20]);
+  });
+
+  it("fills the gaps in its home's load among equal prices, also without a cost on high import", () => {
+    const home = { buyAt: inHours(2, 6, 140_000, 300_000), loadAt: inHours(2, 4, 1000, 0) };
+    const results = run([CAR], { ...home, highImportCostMicroEurPerKwh: 0 });
+    expect(importsIn(results, 2, 6)).toEqual([3000, 3000, 3000, 3000]);
+  });
+
+  it('gives up a small gain to avoid a high import, but no gain above the stated cost', () => {
+    const cheaperBy = (gain) => inHours(3, 4, 300_000 - gain, 300_000);
+    expect(peakWh(run([CAR], { buyAt: cheaperBy(3000) }))).toBeLessThan(1500);
+    expect(peakWh(run([CAR], { buyAt: cheaperBy(3000), highImportCostMicroEurPerKwh: 0 }))).toBe(4000);
+    expect(peakWh(run([CAR], { buyAt: cheaperBy(50_000) }))).toBe(4000);
   });
 
   it('waits for the cheap hours, unless the rule is greedy', () => {
     const buyAt = (step) => (hourOf(step) >= 2 && hourOf(step) < 6 ? 140_000 : 300_000);
-    expect(hoursOf(run([CAR], { buyAt }))).toEqual([2, 3, 4]);
+    expect(hoursOf(run([CAR], { buyAt }))).toEqual([2, 3, 4, 5]);
     expect(hoursOf(run([CAR], { buyAt, dispatcher: 'greedy' }))).toEqual([18, 19, 20]);
   });
 
   it("avoids an announced levy only if it exceeds the owner's inconvenience, and never when alone", () => {
     const car = { ...CAR, shiftCostMicroEurPerKwh: 100_000 };
-    expect(hoursOf(run([car], { view: eveningLevy(200_000) }))).toEqual([22, 23, 0]);
+    expect(hoursOf(run([car], { view: eveningLevy(200_000) }))).toEqual([22, 23, 0, 1, 2, 3, 4, 5, 6]);
     expect(hoursOf(run([car], { view: eveningLevy(50_000) }))).toEqual([18, 19, 20]);
     expect(hoursOf(run([car], { view: eveningLevy(200_000), isAlone: true }))).toEqual([18, 19, 20]);
   });
@@ -98,9 +131,38 @@ describe('a car', () => {
     // Neighbours' energy is expected at 0.1875 against 0.30; a bonus of a tenth of the pool price of 0.175 tips the balance.
     const car = { ...CAR, fromMinute: 8 * 60, untilMinute: 17 * 60, shiftCostMicroEurPerKwh: 120_000 };
     const demandAt = (step) => (hourOf(step) >= 12 && hourOf(step) < 15 ? -5000 : 0);
-    expect(hoursOf(run([car], { demandAt }))).toEqual([8, 9, 10]);
-    expect(hoursOf(run([car], { demandAt, view: { bonusBps: 11_000 } }))).toEqual([12, 13, 14]);
+    const home = { demandAt, highImportCostMicroEurPerKwh: 0 };
+    expect(hoursOf(run([car], home))).toEqual([8, 9, 10]);
+    expect(hoursOf(run([car], { ...home, view: { bonusBps: 11_000 } }))).toEqual([12, 13, 14]);
   });
+});
+
+describe('a stated connection', () => {
+  const car = { ...CAR, powerW: 11_000, dailyWh: 20_000 };
+  const home = { connectionLimitW: 3000, buyAt: inHours(0, 7, 140_000, 300_000), loadAt: () => 400 };
+
+  it.each(['look-ahead', 'greedy'])('slows the devices, which still get their energy (%s)', (dispatcher) => {
+    const results = run([car, HEATER], { ...home, dispatcher });
+    expect(peakWh(results)).toBe(3000);
+    expect(shortfallWh(results)).toBe(0);
+    expect(totalWh(results)).toBe(totalWh(run([car, HEATER], { loadAt: home.loadAt, dispatcher: 'greedy' })));
+  });
+
+  it('leaves the car time for load that the plan did not foresee', () => {
+    const results = run([car], { ...home, realAt: inHours(5, 7, 1200, 400) });
+    expect(peakWh(results)).toBe(3000);
+    expect(shortfallWh(results)).toBe(0);
+  });
+
+  it.each(['look-ahead', 'greedy'])(
+    'holds where the deadline cannot, and counts the shortfall (%s)',
+    (dispatcher) => {
+      // Each of the two whole stays has 13 hours of 1 kW for its 20 kWh.
+      const results = run([car], { ...home, connectionLimitW: 1400, dispatcher });
+      expect(peakWh(results)).toBe(1400);
+      expect(shortfallWh(results)).toBe(2 * 7000);
+    },
+  );
 });
 
 it('gives every device its energy within deadline and comfort, and never pays more than without control', () => {
@@ -109,7 +171,7 @@ it('gives every device its energy within deadline and comfort, and never pays mo
     fc.property(prices, (byHour) => {
       const buyAt = (step) => byHour[hourOf(step)];
       const cost = (results) => results.reduce((sum, { importWh }, step) => sum + importWh * buyAt(step), 0);
-      const planned = run([CAR, HEATER], { buyAt });
+      const planned = run([CAR, HEATER], { buyAt, highImportCostMicroEurPerKwh: 0 });
       const greedy = run([CAR, HEATER], { buyAt, dispatcher: 'greedy' });
       expect(totalWh(planned)).toBe(totalWh(greedy));
       expect(cost(planned)).toBeLessThanOrEqual(cost(greedy));

@@ -20,8 +20,8 @@ export interface SimulatedHome {
 
 /** With `isAlone` this is the stand-alone baseline, which needs no market data. A community of one behaves the same. */
 export function createSimulatedHome(options: TraderOptions): SimulatedHome {
-  const { genesis, battery, exportLimitW } = options;
-  const equipment = { battery, exportLimitW, durationMs: genesis.params.stepNominalMs };
+  const { genesis, battery, exportLimitW, connectionLimitW } = options;
+  const equipment = { battery, exportLimitW, connectionLimitW, durationMs: genesis.params.stepNominalMs };
   const limitsAt = createDeviceSteps(genesis, options);
   const trader = createTrader({ ...options, deviceSteps: limitsAt });
   let state: HomeState = { storedWh: battery.initialWh ?? 0, flexible: options.start?.stores.flexible ?? [] };

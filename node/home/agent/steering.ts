@@ -21,7 +21,7 @@ import type { MarketView } from './interface.ts';
 const RESERVING_STEPS = 4;
 
 interface SteeredHome {
-  readonly options: HomePlannerOptions & { readonly connectionLimitW?: number | undefined };
+  readonly options: HomePlannerOptions;
   readonly planner: HomePlanner;
   readonly link: ControllerLink;
 }

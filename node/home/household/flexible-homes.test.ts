@@ -126,6 +126,23 @@ describe.each(Object.entries(HOMES))('%s', (name, open) => {
     expect(sum(steps.map(({ curtailedWh }) => curtailedWh))).toBeGreaterThan(10_000);
   });
 
+  it('keeps the connection, serves the heater first, and counts what the car misses', () => {
+    const model = {
+      flexible: [{ ...car, dailyWh: 30_000 }, heater],
+      dailyLoadW: hours(24).map(() => 300),
+      connectionLimitW: 1500,
+    };
+    const home = open(model);
+    const steps = hours(20).map((hour) => home.run(hour, null));
+    const shortfallWh =
+      'readAt' in home ? home.readAt(hourMs(20)).shortfallWh : sum(steps.map((step) => step.shortfallWh));
+
+    expect(Math.max(...steps.map(({ importWh }) => importWh))).toBe(1500);
+    expect(Math.max(...steps.map(({ flexible }) => flexible[1].owedWh))).toBeLessThanOrEqual(heater.bufferWh);
+    expect(shortfallWh).toBeGreaterThan(5000);
+    expect(sum(carWh(steps)) + shortfallWh).toBe(30_000);
+  });
+
   it('remembers across a restart what a car is owed', () => {
     const [first, second] = [open(EQUIPPED), open(EQUIPPED)];
     for (const hour of hours(10)) first.run(hour, [0, 0], [0, 0]);
@@ -147,6 +164,24 @@ describe.each(Object.entries(HOMES))('%s', (name, open) => {
     const damaged = JSON.stringify(home.snapshot()).replace(/("owedWh":\[?)/, '$1-1');
     expect(() => home.restore(JSON.parse(damaged))).toThrow('invalid meter snapshot');
   });
+});
+
+it("limits a battery's set-point to the connection, in both directions", () => {
+  const model = { dailyLoadW: hours(24).map(() => 0), connectionLimitW: 700 };
+  const options = { ...optionsOf(model), pvWp: 0 };
+  const [house, meter] = [createHousehold(options, world), createHomeMeter(options, world, START_MS)];
+
+  for (const [hour, sign] of [1, 1, -1].entries()) {
+    const bounds = { floorWh: 0, capWh: 3000 };
+    const flow = house.deliver(interval(hour), {
+      battery: { ...bounds, gridWh: sign * 1500 },
+      flexibleWh: null,
+    });
+    expect(flow.importWh - flow.exportWh).toBe(sign * 700);
+
+    meter.bound({ ...bounds, gridW: sign * 1500, untilMs: hourMs(hour + 1) });
+    expect(meter.readAt(hourMs(hour + 0.9)).gridW).toBe(sign * 700);
+  }
 });
 
 it('conserves exactly in the continuous meter', () => {

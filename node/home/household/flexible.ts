@@ -112,3 +112,38 @@ export function chargeFlexible(
   const chargedWh = Math.min(maxWh, dueWh, Math.max(0, wantedWh, dueWh - slackWh));
   return { chargedWh, owedWh: dueWh - chargedWh };
 }
+
+/**
+ * Runs a home's devices for one step, within `roomWh` of its connection. Deadlines and comfort come before the agent's
+ * wishes, and the water heater before the car. What can no longer be charged in time is the shortfall, and is not owed.
+ */
+export function chargeWithin(
+  roomWh: number,
+  limits: readonly FlexibleLimits[],
+  before: readonly { readonly owedWh: number }[],
+  wantedWh: readonly (number | undefined)[] | null,
+): { devices: { chargedWh: number; owedWh: number }[]; shortfallWh: number } {
+  const charge = (i: number, wh: number | undefined) =>
+    chargeFlexible(limits[i]!, before[i]?.owedWh ?? 0, wh);
+  const wished = limits.map((_, i) => charge(i, wantedWh?.[i]));
+  if (roomWh === Number.POSITIVE_INFINITY) return { devices: wished, shortfallWh: 0 };
+
+  const chargesWh = limits.map(() => 0);
+  let leftWh = Math.max(0, roomWh);
+  for (const claims of [limits.map((_, i) => charge(i, 0)), wished]) {
+    for (let i = limits.length - 1; i >= 0; i--) {
+      const addedWh = Math.min(leftWh, claims[i]!.chargedWh - chargesWh[i]!);
+      chargesWh[i]! += addedWh;
+      leftWh -= addedWh;
+    }
+  }
+
+  let shortfallWh = 0;
+  const devices = chargesWh.map((chargedWh, i) => {
+    const missingWh = wished[i]!.owedWh + wished[i]!.chargedWh - chargedWh;
+    const owedWh = Math.min(missingWh, limits[i]!.slackWh);
+    shortfallWh += missingWh - owedWh;
+    return { chargedWh, owedWh };
+  });
+  return { devices, shortfallWh };
+}

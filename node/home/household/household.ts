@@ -144,7 +144,7 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
   const hourAt = createPower(options, world);
   const battery = homeBattery(options);
   const calendar = homeCalendar(options, world);
-  const { flexible: devices = [], exportLimitW, start } = options.model ?? {};
+  const { flexible: devices = [], exportLimitW, connectionLimitW, start } = options.model ?? {};
   let state: HouseholdSnapshot = {
     version: 1,
     seed: options.seed.toString(),
@@ -161,7 +161,8 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
     const { loadWh, pvWh, loadWattMs, pvWattMs } = draw(hourAt, state, { startMs, durationMs });
     const limits = devices.map((device) => flexibleLimits(device, calendar, startMs, endMs));
     const before = { storedWh: state.storedWh, flexible: (state.owedWh ?? []).map((owedWh) => ({ owedWh })) };
-    const result = stepHome({ battery, exportLimitW, durationMs }, before, { loadWh, pvWh, limits }, guide);
+    const equipment = { battery, exportLimitW, connectionLimitW, durationMs };
+    const result = stepHome(equipment, before, { loadWh, pvWh, limits }, guide);
     const importRegisterWh = state.importRegisterWh + result.importWh;
     const exportRegisterWh = state.exportRegisterWh + result.exportWh;
     state = {

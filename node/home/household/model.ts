@@ -69,6 +69,12 @@ export interface HomeModel {
   readonly start?: WarmStart | undefined;
   /** Largest export at the meter. The battery charges first; the rest of the PV is curtailed. */
   readonly exportLimitW?: number | undefined;
+  /** The stated connection, where the battery, cars and water heaters could exceed it. They never do. */
+  readonly connectionLimitW?: number | undefined;
+  /** The residents put off appliances that would take the synthetic load beyond this. */
+  readonly loadLimitW?: number | undefined;
+  /** Cars and water heaters give up a gain of at most this much to avoid a high import; absent: the default. */
+  readonly highImportCostMicroEurPerKwh?: number | undefined;
   /** Set where the member's terms differ from the chain's tariff; `tariffs/supplier.ts` interprets it. */
   readonly supplier?:
     | { readonly tariff: unknown; readonly timeZone: string; readonly currency: string }

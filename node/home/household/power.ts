@@ -210,12 +210,16 @@ export function createPower<Attributes extends HouseholdAttributes>(
       clearnessBpsAt: localWeather(model, 'clearnessBps', world.clearnessBpsAt),
     },
   );
-  const { series, added, dailyLoadW } = model;
+  const { series, added, dailyLoadW, loadLimitW } = model;
   const addedShare = added?.pvWp ? added.pvWp / options.pvWp : 0;
   let trace: HourTrace | undefined;
   return (index) => {
     if (trace?.index === index) return trace;
     trace = syntheticAt(index);
+    if (loadLimitW !== undefined) {
+      capLoad(trace.loadW, loadLimitW, true);
+      sumUp(trace.loadW, SLOT_MS, trace.loadWattMs);
+    }
     if (dailyLoadW) {
       trace.loadW.fill(dailyLoadW[world.localTime(index * HOUR_MS).hour]!);
       sumUp(trace.loadW, SLOT_MS, trace.loadWattMs);

@@ -1,10 +1,14 @@
-/** One step of a home: its cars and water heaters charge, the battery balances, and the export limit curtails PV. */
+/**
+ * One step of a home: its cars and water heaters charge and its battery balances, all within the connection, and the
+ * export limit curtails PV.
+ */
 import { type Battery, type BatteryGuide, greedyBattery, powerLimitWh } from './battery.ts';
-import { chargeFlexible, type FlexibleLimits } from './flexible.ts';
+import { chargeWithin, type FlexibleLimits } from './flexible.ts';
 
 export interface HomeEquipment {
   readonly battery: Pick<Battery, 'capacityWh' | 'powerW' | 'efficiencyBps'>;
   readonly exportLimitW?: number | undefined;
+  readonly connectionLimitW?: number | undefined;
   /** Nominal length of a step. */
   readonly durationMs: number;
 }
@@ -36,6 +40,8 @@ export interface HomeResult extends HomeState {
   /** After curtailment. */
   readonly pvWh: number;
   readonly curtailedWh: number;
+  /** What cars and water heaters needed by now, and the connection did not let them charge. */
+  readonly shortfallWh: number;
   readonly importWh: number;
   readonly exportWh: number;
   readonly lossWh: number;
@@ -45,19 +51,42 @@ export interface HomeResult extends HomeState {
 const UNGUIDED: HomeGuide = { battery: null, flexibleWh: null };
 
 export function stepHome(
-  { battery, exportLimitW, durationMs }: HomeEquipment,
+  { battery, exportLimitW, connectionLimitW = Number.POSITIVE_INFINITY, durationMs }: HomeEquipment,
   state: HomeState,
   input: HomeInput,
   guide: HomeGuide = UNGUIDED,
 ): HomeResult {
-  const flexible = input.limits.map((limits, i) =>
-    chargeFlexible(limits, state.flexible[i]?.owedWh ?? 0, guide.flexibleWh?.[i]),
-  );
-  const loadWh = flexible.reduce((total, { chargedWh }) => total + chargedWh, input.loadWh);
   const { capacityWh, powerW, efficiencyBps } = battery;
+  const connectionWh = powerLimitWh(connectionLimitW, durationMs);
+  const backupWh = Math.min(state.storedWh, powerLimitWh(powerW, durationMs));
+  const roomWh = connectionWh + backupWh + input.pvWh - input.loadWh;
+  const { devices: flexible, shortfallWh } = chargeWithin(
+    roomWh,
+    input.limits,
+    state.flexible,
+    guide.flexibleWh,
+  );
+
+  const loadWh = flexible.reduce((total, { chargedWh }) => total + chargedWh, input.loadWh);
   const netLoadWh = loadWh - input.pvWh;
   const interval = { netLoadWh, storedWh: state.storedWh, capacityWh, powerW, efficiencyBps, durationMs };
   let flow = greedyBattery(interval, guide.battery);
+
+  // The battery keeps the meter within the connection, regardless of its guide.
+  if (flow.gridImportWh > connectionWh) {
+    flow = greedyBattery(interval, {
+      floorWh: 0,
+      capWh: guide.battery?.capWh ?? capacityWh,
+      gridWh: connectionWh,
+    });
+  } else if (flow.gridExportWh > connectionWh) {
+    flow = greedyBattery(interval, {
+      floorWh: guide.battery?.floorWh ?? 0,
+      capWh: capacityWh,
+      gridWh: -connectionWh,
+    });
+  }
+
   let curtailedWh = 0;
   const limitWh = exportLimitW === undefined ? flow.gridExportWh : powerLimitWh(exportLimitW, durationMs);
   if (flow.gridExportWh > limitWh) {
@@ -70,6 +99,7 @@ export function stepHome(
     loadWh,
     pvWh: input.pvWh - curtailedWh,
     curtailedWh,
+    shortfallWh,
     importWh: flow.gridImportWh,
     exportWh: flow.gridExportWh - curtailedWh,
     lossWh: flow.lossWh,

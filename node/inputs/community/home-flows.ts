@@ -24,6 +24,7 @@ const HomeCounters = z.object({
   lossWh: wh,
   flexibleWh: wh.optional(),
   curtailedWh: wh.optional(),
+  shortfallWh: wh.optional(),
   /** The meter's totals; files of earlier releases lack them. */
   importRegisterWh: wh.optional(),
   exportRegisterWh: wh.optional(),
@@ -107,6 +108,7 @@ export function combineHomeLines(lines: readonly HomesLine[], initialWh: (member
       pvWh: after.pvWh - before.pvWh,
       flexibleWh: (after.flexibleWh ?? 0) - (before.flexibleWh ?? 0),
       curtailedWh: (after.curtailedWh ?? 0) - (before.curtailedWh ?? 0),
+      ...(after.shortfallWh && { shortfallWh: after.shortfallWh - (before.shortfallWh ?? 0) }),
       storedWh: after.storedWh,
       chargedWh: after.storedWh + after.lossWh - before.storedWh - before.lossWh,
     };

@@ -22,8 +22,9 @@ export function readOwnHome(
   locale: Locale,
 ): HomeModel | undefined {
   let model = readHomeModel(dataDir, feeds);
-  const { exportLimitW, tariffFile } = household ?? {};
+  const { exportLimitW, highImportCostMicroEurPerKwh, tariffFile } = household ?? {};
   if (exportLimitW !== undefined) model = { ...model, exportLimitW };
+  if (highImportCostMicroEurPerKwh !== undefined) model = { ...model, highImportCostMicroEurPerKwh };
   if (tariffFile === undefined) return model;
   const tariff = readSupplierTariff(resolve(dataDir, tariffFile), locale.currency);
   return { ...model, supplier: { tariff, ...locale }, scheme: tariff.incentive ?? model?.scheme };

@@ -274,6 +274,10 @@ export const NodeConfig = z.strictObject({
       exportLimitW: uint32.optional().meta({
         description: 'Largest export that the inverter allows, W; limits plans. Absent: the connection.',
       }),
+      highImportCostMicroEurPerKwh: uint32.optional().meta({
+        description:
+          'The largest gain that cars and water heaters give up to avoid a high import; 0: none. Absent: about 0.05 EUR per kWh.',
+      }),
       priceWeights: z.enum(['shipped', 'daily']).default('shipped').meta({
         description:
           'Wholesale forecast weights: built in, or refitted daily to the history in `feeds.prices` and later on-chain prices.',

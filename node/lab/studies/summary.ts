@@ -5,6 +5,7 @@ import { localeOf } from '../../chain/protocol/locale.ts';
 import type { ControllerTally } from '../../home/agent/controller/interface.ts';
 import type { SizingName } from '../../home/agent/sizing.ts';
 import { emptyKpis } from '../../home/analytics/kpi/empty-kpis.ts';
+import { createGridUseTally, type GridUse } from '../../home/analytics/kpi/grid-use.ts';
 import { type KpiTable, kpisOfTotals } from '../../home/analytics/kpi/kpi-table.ts';
 import { createReferenceBook } from '../../home/analytics/kpi/references.ts';
 import { addPayments, createFlowTally, noPayments } from '../../home/analytics/kpi/regulation.ts';
@@ -64,6 +65,8 @@ export interface MarketOnlySummary {
   outcome: Outcome | null;
   /** Missing in summaries of earlier releases. */
   regulator?: RegulatorReport;
+  /** Missing in summaries of earlier releases. */
+  gridUse?: GridUse;
   preset: string;
   seed: string;
   steps: number;
@@ -127,6 +130,7 @@ async function measureStudy(
   const totals = createRunTotals();
   const quality = emptyTradeQuality();
   const payments = noPayments();
+  const gridUse = createGridUseTally(genesis);
   const netPaid = new Map<number, bigint>();
   const sanctions: Sanction[] = [];
   const { steps, heldSteps } = exogenous;
@@ -166,6 +170,7 @@ async function measureStudy(
         tally?.add(settled, step);
         addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled));
         references.add(settled);
+        gridUse.add(settled);
         savings.add(settled, step);
         feeder?.add(settled);
         files?.add(settled, step);
@@ -185,6 +190,7 @@ async function measureStudy(
     netPaid,
     sanctions,
     effect,
+    gridUse: gridUse.result(),
     predictions: predicted.accuracy(),
     savings: savings.report(),
     grid: feeder?.finish(),
@@ -230,6 +236,7 @@ export async function summariseStudy(
     kind: 'market-only',
     outcome: withUnusedEnergy(outcomeOf(kpis, localeOf(genesis.policy)), savings.members),
     regulator: regulatorReportOf({ ...measured, genesis, customPolicy, steps, protectMembers }),
+    gridUse: measured.gridUse,
     preset: preset.name,
     seed,
     steps,

@@ -9,10 +9,12 @@ import { computeLocalShare, type EffectSource, includeExpelled } from './effect.
 import { feederLines } from './feeder.ts';
 import { kwhText } from './format.ts';
 import type { Outcome } from './outcome.ts';
+import { describeGridUse } from './peaks.ts';
 import { regulatorLines, smallAmountText } from './regulator.ts';
 import { describeStrategy } from './strategy.ts';
 
-export interface RunResult extends Pick<Summary, 'preset' | 'regulator' | 'controller' | 'feeder'> {
+export interface RunResult
+  extends Pick<Summary, 'preset' | 'regulator' | 'controller' | 'feeder' | 'gridUse'> {
   readonly outcome?: Outcome | null;
 }
 
@@ -79,6 +81,7 @@ export function resultLines(
   const sentences = [
     ...describeOutcome(result, includeExpelled(flows, result.regulator)),
     `Traded between members: ${parts.join(' and ') || 'nothing'}.`,
+    ...describeGridUse(result),
   ];
 
   return [

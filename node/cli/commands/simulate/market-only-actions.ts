@@ -12,6 +12,7 @@ import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
 import { priceText, withKwh } from '../../../outputs/reports/format.ts';
 import { outcomeLines } from '../../../outputs/reports/outcome.ts';
+import { describeGridUse } from '../../../outputs/reports/peaks.ts';
 import { policyLines } from '../../../outputs/reports/policy.ts';
 import { regulatorLines } from '../../../outputs/reports/regulator.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
@@ -71,6 +72,7 @@ function summaryLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
 function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   return [
     ...outcomeLines(summary.outcome),
+    ...describeGridUse(summary).map((line) => `  ${line}`),
     ...regulatorLines(summary.regulator),
     ...policyLines(summary.customPolicy),
     ...describeController(summary.controller),

@@ -9,7 +9,8 @@ import { incentiveSchema } from '../../../inputs/tariffs/schema.ts';
 import { supplierTermsForAgent } from '../../../inputs/tariffs/supplier.ts';
 
 export function privateTermsOf(genesis: Genesis, model: HomeModel = {}): PrivateTerms {
-  const { flexible, hasNoLoad, exportLimitW, scheme, start } = model;
+  const { flexible, hasNoLoad, exportLimitW, connectionLimitW, highImportCostMicroEurPerKwh, scheme, start } =
+    model;
   const startMsOf = (step: number) => calendarMs(genesis, step);
 
   return {
@@ -18,6 +19,8 @@ export function privateTermsOf(genesis: Genesis, model: HomeModel = {}): Private
     start,
     period: start ? undefined : (model.period ?? { fromMs: startMsOf(0), untilMs: Number.POSITIVE_INFINITY }),
     exportLimitW,
+    connectionLimitW,
+    highImportCostMicroEurPerKwh,
     ...supplierTermsForAgent(model, genesis),
     schemeRates:
       scheme === undefined ? undefined : memberIncentiveRates(incentiveSchema.parse(scheme), startMsOf),

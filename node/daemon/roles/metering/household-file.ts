@@ -19,6 +19,8 @@ export interface HomeDelivery {
   /** Excludes `curtailedWh`. */
   readonly pvWh: number;
   readonly curtailedWh: number;
+  /** What the connection did not let cars and water heaters charge in time; absent: 0. */
+  readonly shortfallWh?: number | undefined;
   /** At the end of the step. */
   readonly storedWh: number;
   /** The meter's totals; journals of earlier releases lack them. */

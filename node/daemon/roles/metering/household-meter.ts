@@ -180,6 +180,7 @@ export function createMeter(given: {
           storedWh,
           flexibleWh,
           curtailedWh,
+          ...(delivery.shortfallWh > 0 && { shortfallWh: delivery.shortfallWh }),
           importRegisterWh,
           exportRegisterWh,
         });

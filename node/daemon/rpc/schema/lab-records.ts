@@ -41,13 +41,26 @@ function nodeRecord() {
       }),
     ),
     deliveries: z
-      .array(z.strictObject({ step: uint32(), ...energies(), flexibleWh: uint(), curtailedWh: uint() }))
+      .array(
+        z.strictObject({
+          step: uint32(),
+          ...energies(),
+          flexibleWh: uint(),
+          curtailedWh: uint(),
+          shortfallWh: uint().optional(),
+        }),
+      )
       .describe('of a home that is simulated in the node'),
   });
 }
 
 function homesLine() {
-  const counters = { lossWh: uint(), flexibleWh: uint().optional(), curtailedWh: uint().optional() };
+  const counters = {
+    lossWh: uint(),
+    flexibleWh: uint().optional(),
+    curtailedWh: uint().optional(),
+    shortfallWh: uint().optional(),
+  };
   return z.strictObject({
     step: uint32(),
     homes: z.record(z.string(), z.strictObject({ ...energies(), ...counters })),

@@ -25,6 +25,7 @@ export function viewAt(clockMs: number, change: Partial<MarketView> = {}): Marke
 export const NO_LIMITS: MeterLimits = {
   exportWh: Number.POSITIVE_INFINITY,
   importWh: Number.POSITIVE_INFINITY,
+  connectionWh: Number.POSITIVE_INFINITY,
 };
 
 /** A step without incentives, microEUR/kWh. */

@@ -81,6 +81,8 @@ export interface CommunityFlows {
   members?: number;
   /** The highest net import of a step. */
   peakImportWh?: number;
+  /** The highest net export of a step. */
+  peakExportWh?: number;
   /** Agreed between members, by contract or auction. */
   tradedWh?: number;
   /** The members' net export, summed over the steps in which it is positive. */
@@ -107,7 +109,7 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
   const bills = createBillTotals();
   const stores = createStoreTally(genesis, models);
   const batteryGainsWh = new Map<number, number>();
-  const energy = { peakImportWh: 0, tradedWh: 0, gridExportWh: 0, expelledImportWh: 0 };
+  const energy = { peakImportWh: 0, peakExportWh: 0, tradedWh: 0, gridExportWh: 0, expelledImportWh: 0 };
   let chargedAheadWh = 0;
   let importWh = 0;
   let last: SettledStep | undefined;
@@ -133,6 +135,7 @@ export function createFlowTally(genesis: Genesis, models: readonly HomeModel[]):
       sum.feedIn += step.gridSellMicroEurPerKwh;
       sum.costNanoEur += communityCostNanoEur([step]) + expelled.costNanoEur;
       energy.peakImportWh = Math.max(energy.peakImportWh, gridImportWh);
+      energy.peakExportWh = Math.max(energy.peakExportWh, -netWh);
       energy.gridExportWh += Math.max(0, -netWh);
       energy.expelledImportWh += expelled.importWh;
       chargedAheadWh += expelled.storedWh;

@@ -48,6 +48,8 @@ export interface SettledStep {
 export interface HomeStep extends HouseholdFlows {
   /** At the end of the step. */
   readonly storedWh?: number;
+  /** What the connection did not let cars and water heaters charge in time; default 0. */
+  readonly shortfallWh?: number | undefined;
   /** Available in simulations only. */
   readonly standAlone?: StandAloneFlow | undefined;
   readonly offChain?: OffChain | undefined;

@@ -1,6 +1,7 @@
 /** Cars and water heaters of a home that runs continuously. They hold their power for five minutes at a time. */
 import { HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
-import { chargeFlexible, type FlexibleCalendar, type FlexibleLoad, flexibleLimits } from '../flexible.ts';
+import { powerLimitWh } from '../battery.ts';
+import { chargeWithin, type FlexibleCalendar, type FlexibleLoad, flexibleLimits } from '../flexible.ts';
 import { requireSnapshot } from '../snapshot.ts';
 import type { HomeState } from '../step.ts';
 
@@ -30,6 +31,15 @@ export interface ChargingSnapshot {
   readonly untilMs: number;
   readonly devices: readonly DeviceState[];
   readonly plan: readonly PlannedCharge[];
+  /** Cumulative energy that the connection did not let them charge in time; absent: 0. */
+  readonly shortfallWh?: number | undefined;
+}
+
+interface Charged {
+  readonly loads: readonly FlexibleLoad[];
+  readonly calendar: FlexibleCalendar;
+  /** The power that the connection leaves for the devices throughout an interval. */
+  findRoomW(startMs: number, untilMs: number): number;
 }
 
 const IDLE: DeviceState = { chargedWh: 0, owedWh: 0, blockWh: 0, nextOwedWh: 0, plannedWh: 0 };
@@ -42,31 +52,35 @@ const idleAt = (utcMs: number): ChargingSnapshot => ({
 
 /** Spreads the rest of a planned charge over the remaining time; without a plan, devices charge at once. */
 function nextBlock(
-  loads: readonly FlexibleLoad[],
-  calendar: FlexibleCalendar,
-  { untilMs: startMs, devices, plan }: ChargingSnapshot,
+  { loads, calendar, findRoomW }: Charged,
+  { untilMs: startMs, devices, plan, shortfallWh = 0 }: ChargingSnapshot,
 ): ChargingSnapshot {
   const untilMs = startMs + BLOCK_MS;
   const entry = plan.find((planned) => planned.fromMs <= startMs && startMs < planned.untilMs);
-  const next = loads.map((load, i): DeviceState => {
-    const before = devices[i] ?? IDLE;
-    const doneWh = entry && entry.fromMs <= startMs - BLOCK_MS ? before.plannedWh : 0;
-    const totalWh = entry?.chargeWh[i];
-    const wantedWh =
-      totalWh === undefined
-        ? undefined
-        : Math.ceil((totalWh - doneWh) / Math.ceil((entry!.untilMs - startMs) / BLOCK_MS));
-    const limits = flexibleLimits(load, calendar, startMs, untilMs);
-    const { chargedWh, owedWh } = chargeFlexible(limits, before.nextOwedWh, wantedWh);
-    return {
-      chargedWh: before.chargedWh + before.blockWh,
-      owedWh: before.nextOwedWh,
+  const before = loads.map((_, i) => devices[i] ?? IDLE);
+  const doneWh = before.map(({ plannedWh }) => (entry && entry.fromMs <= startMs - BLOCK_MS ? plannedWh : 0));
+  const wantedWh = entry?.chargeWh.map((totalWh, i) =>
+    Math.ceil((totalWh - (doneWh[i] ?? 0)) / Math.ceil((entry.untilMs - startMs) / BLOCK_MS)),
+  );
+
+  const block = chargeWithin(
+    powerLimitWh(findRoomW(startMs, untilMs), BLOCK_MS),
+    loads.map((load) => flexibleLimits(load, calendar, startMs, untilMs)),
+    before.map(({ nextOwedWh }) => ({ owedWh: nextOwedWh })),
+    wantedWh ?? null,
+  );
+
+  const next = block.devices.map(
+    ({ chargedWh, owedWh }, i): DeviceState => ({
+      chargedWh: before[i]!.chargedWh + before[i]!.blockWh,
+      owedWh: before[i]!.nextOwedWh,
       blockWh: chargedWh,
       nextOwedWh: owedWh,
-      plannedWh: entry ? doneWh + chargedWh : 0,
-    };
-  });
-  return { untilMs, devices: next, plan };
+      plannedWh: entry ? doneWh[i]! + chargedWh : 0,
+    }),
+  );
+  const missedWh = shortfallWh + block.shortfallWh;
+  return { untilMs, devices: next, plan, ...(missedWh > 0 && { shortfallWh: missedWh }) };
 }
 
 function checkCharging(saved: ChargingSnapshot): void {
@@ -75,6 +89,7 @@ function checkCharging(saved: ChargingSnapshot): void {
   const fields = Object.keys(IDLE) as (keyof DeviceState)[];
   const counters = [
     saved.untilMs / BLOCK_MS,
+    saved.shortfallWh ?? 0,
     ...saved.devices.flatMap((device) => fields.map((field) => device?.[field])),
     ...saved.plan.flatMap((entry) => [entry?.fromMs, entry?.untilMs].concat(entry?.chargeWh)),
   ];
@@ -82,12 +97,7 @@ function checkCharging(saved: ChargingSnapshot): void {
   requireSnapshot(counters.every(isCounter), 'a counter of its car or water heater is invalid');
 }
 
-export function createCharging(
-  loads: readonly FlexibleLoad[],
-  calendar: FlexibleCalendar,
-  startMs: number,
-  owed: HomeState['flexible'] = [],
-) {
+export function createCharging(home: Charged, startMs: number, owed: HomeState['flexible'] = []) {
   let state: ChargingSnapshot = {
     ...idleAt(startMs),
     devices: owed.map(({ owedWh }) => ({ ...IDLE, owedWh, nextOwedWh: owedWh })),
@@ -95,12 +105,12 @@ export function createCharging(
   return {
     /** The devices' total power, whole W. Instants must not go back before the current block. */
     wattsAt(utcMs: number): number {
-      while (utcMs >= state.untilMs) state = nextBlock(loads, calendar, state);
+      while (utcMs >= state.untilMs) state = nextBlock(home, state);
       return state.devices.reduce((watts, { blockWh }) => watts + (blockWh * HOUR_MS) / BLOCK_MS, 0);
     },
     /** For an instant of the current block: the cumulative charge, and the energy owed when the block began. */
     readAt: (utcMs: number) =>
-      loads.map((_, i) => {
+      home.loads.map((_, i) => {
         const { chargedWh, owedWh, blockWh } = state.devices[i] ?? IDLE;
         const partWh = Math.floor((blockWh * (utcMs - state.untilMs + BLOCK_MS)) / BLOCK_MS);
         return { chargedWh: chargedWh + partWh, owedWh };

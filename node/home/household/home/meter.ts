@@ -2,7 +2,7 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { type BatteryCommand, type BatteryLimits, batteryFlow } from '../battery.ts';
 import { type HouseholdOptions, type HouseholdWorld, homeBattery, homeCalendar } from '../options.ts';
-import { createPower, integratePower, SLOT_MS } from '../power.ts';
+import { createPower, type HourTrace, integratePower, SLOT_MS } from '../power.ts';
 import { checkSnapshot, requireSnapshot } from '../snapshot.ts';
 import type { HouseholdAttributes } from './attributes.ts';
 import { type ChargingSnapshot, createCharging, type PlannedCharge } from './charging.ts';
@@ -24,6 +24,8 @@ export interface HomeReading {
   readonly curtailedWh: number;
   /** By car or water heater: its cumulative charge, and the energy that it still needs. */
   readonly flexible: readonly { readonly chargedWh: number; readonly owedWh: number }[];
+  /** What the connection did not let them charge in time. */
+  readonly shortfallWh: number;
   readonly storedWh: number;
   /** Energy lost in the battery. */
   readonly lossWh: number;
@@ -65,12 +67,15 @@ interface Limits extends BatteryLimits {
   readonly capacity: number;
   /** Export limit per slot. */
   readonly mostExport: number;
+  readonly connectionW: number;
   readonly setPoint?: SetPoint | undefined;
 }
 
 function limitsOf({ floorWh, capWh, gridW, untilMs }: BatteryCommand, unbounded: Limits): Limits {
   const inside = (wh: number) => Math.max(0, Math.min(unbounded.cap, Math.floor(wh) * HOUR_MS));
-  const setPoint = gridW === undefined || untilMs === undefined ? undefined : { gridW, untilMs };
+  const carried = (watts: number) => Math.max(-unbounded.connectionW, Math.min(unbounded.connectionW, watts));
+  const setPoint =
+    gridW === undefined || untilMs === undefined ? undefined : { gridW: carried(gridW), untilMs };
   return { ...unbounded, floor: inside(floorWh), cap: inside(capWh), setPoint };
 }
 
@@ -147,7 +152,43 @@ function plainLimits(options: HouseholdOptions<unknown>): Limits {
   const { capacityWh, powerW, efficiencyBps } = homeBattery(options);
   const capacity = capacityWh * HOUR_MS;
   const mostExport = (options.model?.exportLimitW ?? Number.POSITIVE_INFINITY) * SLOT_MS;
-  return { throughput: powerW * SLOT_MS, floor: 0, cap: capacity, capacity, efficiencyBps, mostExport };
+  const connectionW = options.model?.connectionLimitW ?? Number.POSITIVE_INFINITY;
+  return {
+    throughput: powerW * SLOT_MS,
+    floor: 0,
+    cap: capacity,
+    capacity,
+    efficiencyBps,
+    mostExport,
+    connectionW,
+  };
+}
+
+/** The home's cars and water heaters, which hold a power that fits the connection beside the highest other load. */
+function createDevices<Attributes>(
+  options: HouseholdOptions<Attributes>,
+  world: HouseholdWorld<Attributes>,
+  hourAt: (index: number) => HourTrace,
+  startMs: number,
+) {
+  const { flexible: loads = [], connectionLimitW, start } = options.model ?? {};
+
+  const findRoomW = (fromMs: number, untilMs: number): number => {
+    let roomW = Number.POSITIVE_INFINITY;
+    if (connectionLimitW === undefined) return roomW;
+
+    for (let atMs = fromMs; atMs < untilMs; atMs += SLOT_MS) {
+      const { load, pv } = integratePower(hourAt, atMs, atMs + SLOT_MS);
+      roomW = Math.min(roomW, connectionLimitW - (load - pv) / SLOT_MS);
+    }
+    return roomW;
+  };
+
+  return createCharging(
+    { loads, calendar: homeCalendar(options, world), findRoomW },
+    startMs,
+    start?.stores.flexible,
+  );
 }
 
 export interface HomeMeter {
@@ -220,8 +261,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
   let untilMs = startMs - (startMs % SLOT_MS);
   /** Start of the slot that `slot` describes. */
   let slotMs = Number.NaN;
-  const owed = options.model?.start?.stores.flexible;
-  const charging = createCharging(devices, homeCalendar(options, world), untilMs, owed);
+  const charging = createDevices(options, world, hourAt, untilMs);
 
   const enter = (): void => {
     if (slotMs !== untilMs) {
@@ -245,7 +285,8 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
       }
       const { temperatureCentiC } = hourAt(Math.floor(untilMs / HOUR_MS));
       const flexible = charging.readAt(utcMs);
-      return { utcMs, ...figuresIn(slot, total, utcMs - untilMs), flexible, temperatureCentiC };
+      const { shortfallWh = 0 } = charging.snapshot();
+      return { utcMs, ...figuresIn(slot, total, utcMs - untilMs), flexible, shortfallWh, temperatureCentiC };
     },
     follow: charging.follow,
     bound(bounds) {

@@ -34,11 +34,11 @@ describe('cars and water heaters in a community file', () => {
     expect(readHomeModel(dir, { homeModel: HOME_MODEL_FILE })).toEqual(models[0]);
   });
 
-  it('warn that measured data may include them, and need room in the connection', () => {
-    const { warnings, plan } = load({ ev, connectionKw: 6 });
+  it('warn that measured data may include them, and keep to the connection', () => {
+    const { warnings, plan, models } = load({ ev, connectionKw: 6 });
     expect(warnings.join()).toContain('ev is added to the measured load');
-    expect(warnings.join()).toContain('power reaches up to 10.4 kW');
-    expect(plan.homes[0]!.connectionW).toBe(15_000);
+    expect(warnings.join()).not.toContain('raised');
+    expect([plan.homes[0]!.connectionW, models[0]!.connectionLimitW]).toEqual([6000, 6000]);
   });
 
   it.each([

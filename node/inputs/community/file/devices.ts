@@ -68,6 +68,14 @@ export const MemberDevices = z.strictObject({
   waterHeater: WaterHeater.optional().describe(
     'An electric hot-water tank, added to the load: {kwhPerDay: 4, kw: 1.2, litres: 80}.',
   ),
+  highImportCostPerKwh: z
+    .number()
+    .min(0)
+    .max(1000)
+    .optional()
+    .describe(
+      'The largest gain per kWh that ev and waterHeater give up to avoid a high import; default about 0.05 EUR.',
+    ),
 });
 type MemberDevices = z.infer<typeof MemberDevices>;
 

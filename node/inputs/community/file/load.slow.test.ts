@@ -62,6 +62,25 @@ describe('members', () => {
     expect(warnings.join()).toContain('raised from 2 to 3');
   });
 
+  it('keeps a connection that only scheduled devices or brief synthetic peaks would exceed', () => {
+    const ev = { from: '18:00', until: '07:00', kwhPerDay: 20, kw: 11 };
+    const { plan, models, warnings } = load([
+      { name: 'a', connectionKw: 7, load: A, ev, highImportCostPerKwh: 0 },
+      { name: 'b', connectionKw: 3, battery: { kwh: 15, kw: 7 } },
+    ]);
+    expect(plan.homes.map(({ connectionW }) => connectionW)).toEqual([7000, 3000]);
+    expect(models).toMatchObject([
+      { connectionLimitW: 7000, highImportCostMicroEurPerKwh: 0 },
+      { connectionLimitW: 3000, loadLimitW: 3000 },
+    ]);
+    expect(warnings.join()).not.toContain('raised');
+  });
+
+  it('holds devices to the stated connection where the load has raised it', () => {
+    const { plan, models } = load([{ name: 'a', connectionKw: 2, load: A, battery: { kwh: 10 } }]);
+    expect([plan.homes[0]!.connectionW, models[0]!.connectionLimitW]).toEqual([3000, 2000]);
+  });
+
   it('reports filled gaps', () => {
     const { models, warnings } = load([{ name: 'a', load: A }], { 'a.csv': meterCsv([2, 2, null, 2]) });
     expect(models[0]!.series!.loadWh).toEqual([2000, 2000, 2000, 2000]);

@@ -5,10 +5,11 @@ import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import { expectedLoadW } from '../../../home/forecast/load-profile.ts';
 import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../../../home/household/battery.ts';
 import { flexiblePowerW } from '../../../home/household/devices.ts';
-import { ratedThermal } from '../../../home/household/home/thermal.ts';
+import { applianceLimitW, ratedThermal } from '../../../home/household/home/thermal.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import type { Channel } from '../../meter-exports/series.ts';
+import { toMicro } from '../../tariffs/bands.ts';
 import { scaleOfCurrency } from '../../tariffs/currencies.ts';
 import { connectionSizeW, type Home, neededW } from '../community.ts';
 import { withAddedAssets } from './added-assets.ts';
@@ -34,6 +35,8 @@ interface Flows {
 
 /** Highest output of a PV system as a share of its rating: usual, and the most that is plausible. */
 const PV_PEAK = { usual: 0.85, most: 1.5 };
+/** The share of the synthetic appliances' highest power that a whole hour hardly ever needs. */
+const BRIEF_SHARE = 0.45;
 
 /**
  * The file splits losses evenly between charging and discharging, while `Battery` takes them all at charging. Both
@@ -94,24 +97,60 @@ function flowsOf(entry: MemberSection, energy: ChannelEnergy, steps: number, war
 const peakW = (wh: readonly number[], { stepMs }: StepGrid): number =>
   (wh.reduce((most, value) => Math.max(most, Math.abs(value)), 0) * HOUR_MS) / stepMs;
 
-/** The peak power through the meter without a battery. */
-function meterPeakW(
+/** The peak powers through the meter that no schedule can change. */
+function findFixedPeaks(
   home: Home,
   { loadWh, pvWh }: Flows,
   grid: StepGrid,
-  { flexible, added, typical, exportLimitW = Infinity }: HomeModel,
-): number {
+  { added, typical, exportLimitW = Infinity }: HomeModel,
+) {
   const beyond = (wh: number[], other: number[] | undefined) =>
     peakW(
       wh.map((value, step) => Math.max(0, value - (other?.[step] ?? 0))),
       grid,
     );
-  const level = Math.max(1, typical?.levels.appliances ?? 1);
-  const importW = loadWh ? beyond(loadWh, pvWh) : Math.ceil(level * neededW({ ...home, pvWp: 0 }));
-  const exportW = pvWh ? beyond(pvWh, loadWh) + (added?.pvWp ?? 0) : home.pvWp;
   const attributes = { ...home, heating: HEATING_TYPES[home.heating]! };
+
+  const level = Math.max(1, typical?.levels.appliances ?? 1);
+  const loadW = loadWh ? beyond(loadWh, pvWh) : Math.ceil(level * neededW({ ...home, pvWp: 0 }));
   const heatingW = added?.heating ? Math.ceil(ratedThermal(attributes, expectedLoadW).heatingW) : 0;
-  return Math.max(importW + heatingW + flexiblePowerW(flexible), Math.min(exportW, exportLimitW));
+  const exportW = pvWh ? beyond(pvWh, loadWh) + (added?.pvWp ?? 0) : home.pvWp;
+
+  return {
+    importW: loadW + heatingW,
+    exportW: Math.min(exportW, exportLimitW),
+    /** The part of `importW` that synthetic appliances reach only for minutes. */
+    briefW: loadWh ? 0 : BRIEF_SHARE * level * applianceLimitW(attributes),
+  };
+}
+
+/** The connection to register, and the limits that keep the home within a stated one. */
+function sizeConnection(
+  statedW: number | undefined,
+  { importW, exportW, briefW }: ReturnType<typeof findFixedPeaks>,
+  { flexible, battery }: HomeModel,
+  warn: Warn,
+): { connectionW: number } & Pick<HomeModel, 'connectionLimitW' | 'loadLimitW'> {
+  const fullW = Math.max(importW + flexiblePowerW(flexible), exportW) + (battery?.powerW ?? 0);
+  if (statedW === undefined) return { connectionW: connectionSizeW(fullW, USUAL_CONNECTION_W) };
+  if (fullW <= statedW) return { connectionW: statedW };
+
+  const limits = flexible || battery ? { connectionLimitW: statedW } : {};
+  const fixedW = Math.max(importW, exportW);
+  if (fixedW <= statedW) return { connectionW: statedW, ...limits };
+
+  // Residents do not run appliances together that would trip their breaker. A multiple of 60 W gives whole Wh.
+  if (Math.max(importW - briefW, exportW) <= statedW) {
+    return { connectionW: statedW, ...limits, loadLimitW: statedW - (statedW % 60) };
+  }
+
+  // The chain rejects readings above the connection, which would replace them with estimates.
+  const connectionW = connectionSizeW(fixedW, 0);
+  const kept = flexible || battery ? `; its scheduled devices still keep to ${statedW / 1000} kW` : '';
+  warn(
+    `power reaches up to ${(fixedW / 1000).toFixed(1)} kW, so connectionKw was raised from ${statedW / 1000} to ${connectionW / 1000}; if that is implausible, check the units${kept}`,
+  );
+  return { connectionW, ...limits };
 }
 
 interface MemberContext {
@@ -150,16 +189,12 @@ export function resolveMember(
   const flexible = flexibleOf(entry);
   const exportLimitW = entry.exportLimitKw === undefined ? undefined : fromKilo(entry.exportLimitKw);
   const typical = fitHome(entry, warnMember);
-  const flowW = meterPeakW(home, flows, grid, { flexible, added, typical, exportLimitW });
-  if (entry.connectionKw === undefined) {
-    home.connectionW = connectionSizeW(flowW + (battery?.powerW ?? 0), USUAL_CONNECTION_W);
-  } else if (flowW > home.connectionW) {
-    // The chain rejects readings above the connection, which would replace them with estimates.
-    home.connectionW = connectionSizeW(flowW, 0);
-    warnMember(
-      `power reaches up to ${(flowW / 1000).toFixed(1)} kW, so connectionKw was raised from ${entry.connectionKw} to ${home.connectionW / 1000}; if that is implausible, check the units`,
-    );
-  }
+
+  const peaks = findFixedPeaks(home, flows, grid, { added, typical, exportLimitW });
+  const statedW = entry.connectionKw === undefined ? undefined : home.connectionW;
+  const { connectionW, ...limits } = sizeConnection(statedW, peaks, { flexible, battery }, warnMember);
+  home.connectionW = connectionW;
+
   const series = { ...site.series, startMs: grid.startMs, stepMs: grid.stepMs, ...flows };
   const roof = describeRoof(entry, home);
   const supplier = privateSupplierOf(source.file, index);
@@ -174,6 +209,10 @@ export function resolveMember(
       roof,
       isNetMetered,
       exportLimitW,
+      ...limits,
+      ...(entry.highImportCostPerKwh !== undefined && {
+        highImportCostMicroEurPerKwh: toMicro(entry.highImportCostPerKwh),
+      }),
       supplier,
       added,
       ...(hasNoLoad && !added?.heating && { hasNoLoad }),

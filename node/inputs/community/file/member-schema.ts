@@ -87,7 +87,11 @@ const Building = z
 export const MemberSection = z
   .strictObject({
     name: label.describe('Unique, unless the members have numbers. It never appears on the chain.'),
-    connectionKw: kw.optional().describe('Grid connection, kW; default: large enough for the home.'),
+    connectionKw: kw
+      .optional()
+      .describe(
+        'Grid connection, kW, which the battery, ev and waterHeater keep; default: large enough for the home.',
+      ),
     exportLimitKw: z
       .number()
       .min(0)

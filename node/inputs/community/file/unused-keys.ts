@@ -96,6 +96,12 @@ function studyWarnings(file: CommunityFile): string[] {
       })),
       'without PV or a battery',
     ),
+    ...unused(
+      memberKeys(file, ({ highImportCostPerKwh, ev, waterHeater }) => ({
+        highImportCostPerKwh: highImportCostPerKwh !== undefined && !(ev ?? waterHeater),
+      })),
+      'without ev or waterHeater',
+    ),
   ];
 }
 

@@ -16,7 +16,8 @@ function dropUnfinishedLine(path: string): void {
 function lineOf(step: number, atMs: number, meters: readonly SimulatedMeter[]): string {
   const homes: HomesLine['homes'] = {};
   for (const { meterId, meter } of meters) {
-    const { loadWh, pvWh, storedWh, lossWh, curtailedWh, flexible, importWh, exportWh } = meter.readAt(atMs);
+    const { loadWh, pvWh, storedWh, lossWh, curtailedWh, shortfallWh, flexible, importWh, exportWh } =
+      meter.readAt(atMs);
     const flexibleWh = flexible.reduce((sum, { chargedWh }) => sum + chargedWh, 0);
     homes[meterId] = {
       loadWh,
@@ -27,6 +28,7 @@ function lineOf(step: number, atMs: number, meters: readonly SimulatedMeter[]): 
       exportRegisterWh: exportWh,
       ...(flexibleWh > 0 && { flexibleWh }),
       ...(curtailedWh > 0 && { curtailedWh }),
+      ...(shortfallWh > 0 && { shortfallWh }),
     };
   }
   return `${JSON.stringify({ step, homes } satisfies HomesLine)}\n`;

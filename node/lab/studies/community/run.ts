@@ -6,6 +6,7 @@ import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { restoreExpelled } from '../../../home/analytics/kpi/expelled.ts';
+import { tallyGridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import { type CommunityFlows, tallyFlows } from '../../../home/analytics/kpi/regulation.ts';
 import { communityStepOf, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
@@ -306,6 +307,7 @@ async function simulateNodes(
         metered,
         sanctions: data.sanctions,
       }),
+      gridUse: tallyGridUse(homes.genesis, settled),
       priceForecasts: references.priceForecasts,
       kpis: measured.kpis,
       outcome: withUnusedEnergy(outcomeOf(measured.kpis, localeOf(preset.policy)), savings.members),

@@ -59,6 +59,7 @@ export function createStudyMember(options: TraderOptions): StudyMember {
       return Object.assign(flow, {
         flexibleWh: result.loadWh - realised.loadWh,
         curtailedWh: result.curtailedWh,
+        shortfallWh: result.shortfallWh,
       });
     },
   };

@@ -218,6 +218,8 @@ function privateTermsOf({ genesis, exogenous, models, source }: StudyOptions, ho
     ...supplierTermsForAgent(model, genesis),
     flexible: model?.flexible,
     exportLimitW: model?.exportLimitW,
+    connectionLimitW: model?.connectionLimitW,
+    highImportCostMicroEurPerKwh: model?.highImportCostMicroEurPerKwh,
     start: model?.start,
     period: model?.start
       ? undefined

@@ -32,6 +32,7 @@ export interface HouseFlow extends HomeEnergy {
   /** The part of the load that cars and water heaters used, and PV that was not produced; default 0. */
   readonly flexibleWh?: number;
   readonly curtailedWh?: number;
+  readonly shortfallWh?: number;
 }
 
 /** Derives the battery's flow from load, PV and the meter's import minus export. */

@@ -20,6 +20,8 @@ export interface PoolLimits {
   curtail: number;
   /** Imports with idle devices. */
   imports: number;
+  /** Whether a connection may leave cars and heaters short. */
+  isCapped: boolean;
   /** In the order of the pool's kinds. */
   readonly stores: { need: number; max: number; slack: number }[];
 }
@@ -87,8 +89,11 @@ function addMember(limits: PoolLimits, pool: Pool, member: number, context: Limi
   const demandWh = powerWh + flexibleWh + (curtailWh > 0 ? curtailWh : -spillWh);
   const lessExportWh = Math.min(surplusWh, demandWh);
   const lessImportWh = Math.min(deficitWh, powerWh);
-  // A deadline takes precedence over the connection limit, as in the household model.
-  const importRoomWh = Math.max(flexibleWh, powerLimitWh(own.connectionW, stepMs) - netWh - surplusWh);
+  // Only a stated connection takes precedence over a deadline, as in the household model.
+  const importRoomWh = Math.max(
+    own.isCapped ? 0 : flexibleWh,
+    powerLimitWh(own.connectionW, stepMs) - netWh - surplusWh,
+  );
   const exportW = Math.min(own.connectionW, own.exportLimitW ?? own.connectionW);
   const exportRoomWh = Math.max(0, powerLimitWh(exportW, stepMs) + netWh - deficitWh);
   limits.spill += spillWh / 1000;
@@ -101,6 +106,7 @@ function addMember(limits: PoolLimits, pool: Pool, member: number, context: Limi
   limits.power += powerWh / 1000;
   limits.curtail += curtailWh / 1000;
   limits.imports += deficitWh / 1000;
+  limits.isCapped ||= own.isCapped;
 }
 
 export function limitsOf(pool: Pool, context: LimitContext, step: LimitStep): PoolLimits {
@@ -114,6 +120,7 @@ export function limitsOf(pool: Pool, context: LimitContext, step: LimitStep): Po
     power: 0,
     curtail: 0,
     imports: 0,
+    isCapped: false,
     stores: pool.kinds.map(() => ({ need: 0, max: 0, slack: 0 })),
   };
   for (const member of pool.members) addMember(limits, pool, member, context, step);

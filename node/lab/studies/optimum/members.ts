@@ -21,6 +21,8 @@ export interface OptimumMember {
   readonly battery: HomeBattery;
   readonly flexible: readonly FlexibleLoad[];
   readonly connectionW: number;
+  /** Whether a stated connection can hold back its cars and water heaters. */
+  readonly isCapped: boolean;
   readonly exportLimitW: number | undefined;
   readonly mayCurtail: boolean;
   /** Position in `suppliers`. */
@@ -39,7 +41,7 @@ export function optimumMembers({ homes, batteries, models, calendar, curtails }:
   const positions = new Map<string, number>();
   const isControlled = curtails ?? homes.some((_, m) => hasDevices({ ...models[m], battery: batteries[m] }));
   const members = homes.map(({ connectionW, pvWp }, m): OptimumMember => {
-    const { flexible = [], exportLimitW, supplier: own, series } = models[m] ?? {};
+    const { flexible = [], exportLimitW, connectionLimitW, supplier: own, series } = models[m] ?? {};
     const supplier = getOrInsert(
       positions,
       JSON.stringify(own ?? null),
@@ -48,7 +50,8 @@ export function optimumMembers({ homes, batteries, models, calendar, curtails }:
     return {
       battery: batteries[m]!,
       flexible,
-      connectionW,
+      connectionW: connectionLimitW ?? connectionW,
+      isCapped: connectionLimitW !== undefined && flexible.length > 0,
       exportLimitW,
       mayCurtail: isControlled && exportLimitW !== undefined,
       supplier,

@@ -99,8 +99,8 @@ export function poolDevices(
         a.battery.capacityWh - b.battery.capacityWh,
     );
   const splitsHomes = entries.filter(({ flexible }) => flexible.length > 0).length > MAX_FLEXIBLE.homes;
-  const staysWhole = ({ exportLimitW, flexible }: Entry) =>
-    metersMatter || exportLimitW !== undefined || (flexible.length > 0 && !splitsHomes);
+  const staysWhole = ({ exportLimitW, flexible, isCapped }: Entry) =>
+    metersMatter || isCapped || exportLimitW !== undefined || (flexible.length > 0 && !splitsHomes);
   const peaked = entries.filter(({ hasPeakCharge }) => hasPeakCharge);
   const whole = entries.filter((entry) => !entry.hasPeakCharge && staysWhole(entry));
   const split = entries.filter((entry) => !entry.hasPeakCharge && !staysWhole(entry));

@@ -39,6 +39,8 @@ export interface DispatchWindow<Step extends DispatchStep> {
 
 /** Per kWh: breaks ties in favour of carrying energy into the next window. */
 const CARRY_PREMIUM = 1e-5;
+/** Per kWh, above any price: a device goes short only if its connection leaves no other way. It is not part of the cost. */
+const SHORTFALL_PENALTY = 1e5;
 const NONE: Entries = [];
 /** In place of a row or column that is not needed. */
 const ABSENT = -1;
@@ -107,6 +109,9 @@ function addSinks(at: PoolStep, powerEntries: Entries): Entries | null {
 function addDevices(at: PoolStep): void {
   const { model, limits, storeRows, takesTurns } = at;
   const { power, internal, spill } = limits;
+  if (limits.isCapped)
+    for (const row of storeRows.slice(1)) model.column(SHORTFALL_PENALTY, Infinity, [row, 1]);
+
   const powerEntries = power > 0 && (takesTurns || internal > 0) ? [model.atMost(power), 1] : NONE;
   const consume = addSinks(at, powerEntries);
   if (consume === null) return;

@@ -16,6 +16,8 @@ export interface UncontrolledHome {
   readonly loadWh: number;
   readonly pvWh: number;
   readonly curtailedWh: number;
+  /** What the connection did not let cars and water heaters charge in time. */
+  readonly shortfallWh: number;
   readonly netImportWh: number;
   /** The supplier's bill, and the standing and peak charges in it. */
   readonly costNanoEur: bigint;
@@ -26,14 +28,14 @@ export function uncontrolled(
   { calendar, steps, wholesale }: PlanPeriod,
   { model, energy, supplier }: PlannedHome,
 ): UncontrolledHome {
-  const { battery = NO_BATTERY, flexible = [], exportLimitW } = model;
+  const { battery = NO_BATTERY, flexible = [], exportLimitW, connectionLimitW } = model;
   const durationMs = calendar.params.stepNominalMs;
-  const equipment = { battery, exportLimitW, durationMs };
+  const equipment = { battery, exportLimitW, connectionLimitW, durationMs };
   const [fromMs, untilMs] = [calendarMs(calendar, 0), calendarMs(calendar, steps)];
   const period = { offsetMs: offsetsOf(supplier), fromMs, untilMs };
   const bill = createSupplierBill({ ...supplier.terms, pricesAt: (step) => supplier.prices[step]! });
   const netWh = new Int32Array(steps);
-  const sums = { loadWh: 0, pvWh: 0, curtailedWh: 0, netImportWh: 0 };
+  const sums = { loadWh: 0, pvWh: 0, curtailedWh: 0, shortfallWh: 0, netImportWh: 0 };
   let state: HomeState = { storedWh: battery.initialWh, flexible: [] };
   for (let step = 0; step < steps; step++) {
     const startMs = fromMs + step * durationMs;
@@ -48,6 +50,7 @@ export function uncontrolled(
     sums.loadWh += flow.loadWh;
     sums.pvWh += flow.pvWh;
     sums.curtailedWh += flow.curtailedWh;
+    sums.shortfallWh += flow.shortfallWh;
     sums.netImportWh += netWh[step]!;
     bill.add(step, wholesale[step]!, netWh[step]!);
   }

@@ -1,9 +1,11 @@
 /** The costs of one community, in currency units and not rounded. Unchanged homes are computed once for all variants. */
+
 import { setImmediate } from 'node:timers/promises';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { supplierOf } from '../../../inputs/community/file/suppliers.ts';
 import { isEligible } from '../../../inputs/tariffs/italy.ts';
+import { describeShortfalls } from '../../../outputs/reports/peaks.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { hasDevices } from '../optimum/members.ts';
 import { type ControlledHome, controlled, type UncontrolledHome, uncontrolled } from './alone.ts';
@@ -156,7 +158,8 @@ export function evaluateNetted(
     isLowerBound: false,
   };
 
-  return { community, members, netted, sharedWh: settled.sharedWh, notices: paid?.notices ?? [] };
+  const notices = [...(paid?.notices ?? []), ...describeShortfalls(listShortMembers(members))];
+  return { community, members, netted, sharedWh: settled.sharedWh, notices };
 }
 
 /**
@@ -174,3 +177,7 @@ export function createEvaluator(period: PlanPeriod, today: LoadedCommunity, sign
     },
   };
 }
+
+/** The members whose connection leaves a car or water heater short, even if it charges at once. */
+export const listShortMembers = (members: readonly AloneMember[]) =>
+  members.flatMap(({ name, flows }) => (flows.shortfallWh > 0 ? { name, wh: flows.shortfallWh } : []));

@@ -9,6 +9,7 @@ import { list, paragraphs, reportDocument } from '../report/first-page/html.ts';
 import type { FirstPage, FirstPageVariant, SupplierPrices } from '../savings/first-page-types.ts';
 import { equipmentOf } from '../savings/members.ts';
 import { priceRange } from './basis.ts';
+import { listShortMembers } from './evaluate.ts';
 import type { Plan, PlanOption } from './plan.ts';
 import type { PricedSupplier } from './prices.ts';
 import {
@@ -84,6 +85,7 @@ export function buildFirstPage({ report, today: { members, community }, options,
       ownDevicesGain: row.uncontrolledCost - row.controlledAloneCost,
     })),
     bestSaving: saving.optimum,
+    shortfalls: listShortMembers(members),
     incentive: incentive === undefined ? undefined : [incentive, optimumIncentive!],
     variants: options.map(variantRow),
     basis,

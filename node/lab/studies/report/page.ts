@@ -22,6 +22,7 @@ import {
   drawTiers,
 } from '../../../outputs/reports/html/run-figures.ts';
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
+import { describeGridUse } from '../../../outputs/reports/peaks.ts';
 import { type RegulatorReport, regulatorSentences } from '../../../outputs/reports/regulator.ts';
 import { tabulateSanctions } from '../../../outputs/reports/sanctions.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
@@ -261,6 +262,7 @@ function leadSentences(input: RunInput): string[] {
     `All figures are for the run's ${periodText(summary)}.${counted}`,
     ...describeController(summary.controller),
     ...explainSeedLosses(summary),
+    ...describeGridUse(summary),
     ...(input.kind === 'run' ? describeStrategy(input.summary.strategy) : []),
     ...failed.map(
       ({ name, status, detail }) =>
@@ -313,7 +315,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
   const data = savings === undefined ? counted : withNames(counted, savings);
   // Only a community file names its members, and only its study is scaled to a year.
   const isStudy = savings?.members.some(({ id, name }) => id !== name);
-  const firstPage = savings && isStudy ? firstPageOf(savings) : undefined;
+  const firstPage = savings && isStudy ? firstPageOf(savings, input.summary) : undefined;
 
   const sections = [
     keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),

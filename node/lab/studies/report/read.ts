@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { StoredCheck } from '../../../outputs/reports/chain/check.ts';
 import type { ControllerReport } from '../../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../../outputs/reports/feeder.ts';
@@ -24,6 +25,7 @@ export interface RunSummary {
   outcome?: Outcome | null;
   /** Missing in summaries of earlier releases. */
   regulator?: RegulatorReport;
+  gridUse?: GridUse;
   /** Only simulations have it. */
   savings?: SavingsReport;
   strategy?: StrategyReport;

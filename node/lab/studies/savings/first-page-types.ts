@@ -3,6 +3,7 @@
  * units of `currency`, not rounded; a negative cost is income.
  */
 import type { LocalClimate } from '../../../inputs/community/climate/normals.ts';
+import type { PeakComparison } from '../../../outputs/reports/peaks.ts';
 
 /** Lowest and highest value; equal where there is only one. */
 export type Range = readonly [low: number, high: number];
@@ -119,6 +120,10 @@ export interface FirstPage {
   readonly grant?: number | undefined;
   /** Consumption, production or weather are modelled for at least one member. */
   readonly isSynthetic?: boolean | undefined;
+  /** Studies only. */
+  readonly peaks?: readonly PeakComparison[] | undefined;
+  /** What connections did not let cars and water heaters charge in time, by member. */
+  readonly shortfalls?: readonly { readonly name: string; readonly wh: number }[] | undefined;
   readonly variants?: readonly FirstPageVariant[] | undefined;
   /** Plans only. */
   readonly basis?: PlanBasis | undefined;

@@ -1,11 +1,12 @@
 /** The page for neighbours from a study's savings. */
+import { comparePeaks, listShortfalls, type PeakSource } from '../../../outputs/reports/peaks.ts';
 import type { FirstPage } from './first-page-types.ts';
 import type { SavingsReport } from './types.ts';
 
 const units = (nanoEur: string): number => Number(nanoEur) / 1e9;
 
 /** Undefined without members, and for the results of releases that did not record equipment and prices. */
-export function firstPageOf(savings: SavingsReport): FirstPage | undefined {
+export function firstPageOf(savings: SavingsReport, run: PeakSource = {}): FirstPage | undefined {
   const { name, currency, from, to, days, total, isSynthetic } = savings;
   if (!('days' in savings) || savings.members.length === 0) return undefined;
   const only = (nanoEur: string) => [units(nanoEur), units(nanoEur)] as const;
@@ -26,6 +27,8 @@ export function firstPageOf(savings: SavingsReport): FirstPage | undefined {
       ownDevicesGain: units(member.ownDevicesGainNanoEur),
     })),
     incentive: total.incentiveNanoEur === null ? undefined : only(total.incentiveNanoEur),
+    peaks: comparePeaks(run),
+    shortfalls: listShortfalls(run),
     grant: Math.max(0, -units(savings.fundChangeNanoEur)),
   };
 }

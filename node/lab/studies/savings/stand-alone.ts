@@ -25,7 +25,15 @@ interface StandAloneHome {
 
 type Equipment = Pick<
   TraderOptions,
-  'genesis' | 'battery' | 'dispatcher' | 'flexible' | 'exportLimitW' | 'period' | 'start' | 'deviceSteps'
+  | 'genesis'
+  | 'battery'
+  | 'dispatcher'
+  | 'flexible'
+  | 'exportLimitW'
+  | 'connectionLimitW'
+  | 'period'
+  | 'start'
+  | 'deviceSteps'
 >;
 
 /** Every month of a year has a step in this list. */
@@ -75,8 +83,8 @@ function startAlone(options: TraderOptions): TraderOptions {
 
 /** `planner` has the options of the member's own agent. Null: the home stays uncontrolled. */
 export function createStandAloneHome(home: Equipment, planner: TraderOptions | null): StandAloneHome {
-  const { genesis, battery, exportLimitW } = home;
-  const equipment = { battery, exportLimitW, durationMs: genesis.params.stepNominalMs };
+  const { genesis, battery, exportLimitW, connectionLimitW } = home;
+  const equipment = { battery, exportLimitW, connectionLimitW, durationMs: genesis.params.stepNominalMs };
   const limitsAt = createDeviceSteps(genesis, home);
   const planned =
     planner && createSimulatedHome({ ...startAlone(planner), deviceSteps: limitsAt, isAlone: true });

@@ -25,6 +25,7 @@ export interface HouseFlows {
   /** The part of the load used by cars and water heaters, and the PV energy curtailed by an export limit. */
   flexibleWh?: number;
   curtailedWh?: number;
+  shortfallWh?: number | undefined;
   standAlone?: StandAloneFlow | undefined;
   offChain?: OffChain | undefined;
 }

@@ -4,6 +4,7 @@ import { sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { TRADE_KINDS, type TradeKind } from '../../../chain/protocol/receipts.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import type { GridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
 import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
@@ -13,6 +14,7 @@ import type { FeederReport } from '../feeder.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type FigureForecast, listForecasts } from '../html/data.ts';
 import { type Outcome, outcomeLines } from '../outcome.ts';
+import { describeGridUse } from '../peaks.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
 import { type RegulatorReport, regulatorLines } from '../regulator.ts';
 import type { StrategyReport } from '../strategy.ts';
@@ -52,6 +54,8 @@ export interface Summary {
   ok: boolean;
   outcome: Outcome | null;
   regulator?: RegulatorReport;
+  /** Absent without a complete chain. */
+  gridUse?: GridUse;
   /** Mean absolute error of the chain's price prediction for the next step; null without a predicted price. */
   priceMaeMicroEurPerKwh: number | null;
   preset: string;
@@ -155,6 +159,7 @@ export interface SummaryInput {
   verdict: Verdict;
   outcome: Outcome | null;
   regulator?: RegulatorReport | undefined;
+  gridUse?: GridUse | undefined;
   kpis?: Pick<KpiTable, 'priceMaeMicroEurPerKwh'> | undefined;
   data: ChainData;
   blocksMined: number;
@@ -181,6 +186,7 @@ export function summarise(input: SummaryInput): Summary {
     ok: checks.every((check) => check.ok),
     outcome: input.outcome,
     ...(input.regulator && { regulator: input.regulator }),
+    ...(input.gridUse && { gridUse: input.gridUse }),
     priceMaeMicroEurPerKwh: priceMae === null ? null : Math.round(Number(priceMae)),
     ...(customPolicy && { customPolicy }),
     preset: input.preset,
@@ -286,6 +292,7 @@ export function summaryLines(summary: Summary): string[] {
     summary.meanBlockMs === null ? '' : `, one every ${(summary.meanBlockMs / 1000).toFixed(2)} s`;
   return [
     ...outcomeLines(summary.outcome),
+    ...describeGridUse(summary).map((line) => `  ${line}`),
     ...regulatorLines(summary.regulator),
     ...policyLines(summary.customPolicy),
     ...predictionLines(summary, currency),

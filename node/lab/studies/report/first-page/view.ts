@@ -10,6 +10,7 @@ import type {
 } from '../../savings/first-page-types.ts';
 import { listAssumptions } from './assumptions.ts';
 import { describeLeadingOption, optionTables } from './options.ts';
+import { listGridCautions, tabulatePeaks } from './peaks.ts';
 import { centsOf, createWriter, scaled, type TableView, type Writer, YEAR_DAYS } from './writer.ts';
 
 const NOTABLE_SHARE = 0.05;
@@ -265,11 +266,13 @@ export function firstPageView(page: FirstPage, language: Language): FirstPageVie
     cautions: [
       ...(page.basis?.missing ?? []).map((input) => say(input)),
       ...(hasOptions ? [] : losers),
+      ...listGridCautions(writer, page),
       ...seasonalSentences(writer, page),
       ...storedSentences(writer, page, total),
     ],
     tables: [
       ...optionTables(writer, variants),
+      ...tabulatePeaks(writer, page),
       hasOptions ? { ...table, title: say('todayTitle'), lead } : table,
     ],
     assumptions: {

@@ -34,6 +34,25 @@ export const DE: Words = {
     'Diese Mitglieder zeigen nur deshalb einen Verlust, weil ihr Speicher am Ende mehr noch ungenutzten Strom enthält: {names}.',
   possibleLosers: 'Mögliche Mehrkosten im Jahr durch die Gemeinschaft, höchstens: {names}.',
 
+  peaksTitle: 'Die höchste Netzbelastung',
+  peakCase: 'Alle Mitglieder zusammen',
+  importPeak: 'Höchster Bezug, kW',
+  exportPeak: 'Höchste Einspeisung, kW',
+  peakPlanned: 'Mit Planung',
+  peakUnplanned: 'Ohne Planung',
+  peakWithPolicy: 'Mit Regulierung',
+  peakWithoutPolicy: 'Ohne Regulierung',
+  peakEstimate: 'Schätzung',
+  peaksNote:
+    'Ohne Planung laden Autos und Boiler sofort, und jeder Speicher versorgt nur sein eigenes Haus. Die Werte sind Mittel über einen Zeitschritt; kurze Spitzen sind höher.',
+  importPeakName: 'den höchsten Netzbezug',
+  exportPeakName: 'die höchste Einspeisung',
+  planningRaises: 'Die Planung erhöht {peak} von {from} auf {to} kW.',
+  policyRaises: 'Die Regulierung erhöht {peak} von {from} auf {to} kW.',
+  bothRaises: 'Planung und Regulierung zusammen erhöhen {peak} von {from} auf {to} kW.',
+  shortfalls:
+    'Der Netzanschluss ist zu klein, um das Auto rechtzeitig zu laden oder das Wasser zu erwärmen. Diese Energie fehlt im Zeitraum und ist in den Kosten nicht enthalten: {names}.',
+
   membersTitle: 'Wer mitmacht und wer wie viel spart',
   member: 'Mitglied',
   equipment: 'Ausstattung',

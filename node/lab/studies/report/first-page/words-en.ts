@@ -32,6 +32,25 @@ export const EN = {
     'These members show a loss only because their batteries end fuller, with energy that they have not used yet: {names}.',
   possibleLosers: 'Might pay more than without the community, per year up to: {names}.',
 
+  peaksTitle: 'The highest load on the grid',
+  peakCase: 'All members together',
+  importPeak: 'Highest draw, kW',
+  exportPeak: 'Highest feed-in, kW',
+  peakPlanned: 'With planning',
+  peakUnplanned: 'Without planning',
+  peakWithPolicy: 'With the policy',
+  peakWithoutPolicy: 'Without the policy',
+  peakEstimate: 'estimate',
+  peaksNote:
+    'Without planning, cars and water heaters charge at once, and each battery serves only its own home. The figures are averages over one time step; brief peaks are higher.',
+  importPeakName: 'the highest draw from the grid',
+  exportPeakName: 'the highest feed-in',
+  planningRaises: 'Planning raises {peak} from {from} to {to} kW.',
+  policyRaises: 'The policy raises {peak} from {from} to {to} kW.',
+  bothRaises: 'Planning and the policy together raise {peak} from {from} to {to} kW.',
+  shortfalls:
+    'The grid connection is too small to charge the car or heat the water in time. This energy is missing in the period, and is not in the costs: {names}.',
+
   membersTitle: 'Who takes part, and what each saves',
   member: 'Member',
   equipment: 'Equipment',

@@ -34,6 +34,25 @@ export const IT: Words = {
     'Questi membri risultano in perdita solo perché alla fine la loro batteria contiene più energia non ancora usata: {names}.',
   possibleLosers: "Possibile spesa in più all'anno con la comunità, al massimo: {names}.",
 
+  peaksTitle: 'Il carico massimo sulla rete',
+  peakCase: 'Tutti i membri insieme',
+  importPeak: 'Prelievo massimo, kW',
+  exportPeak: 'Immissione massima, kW',
+  peakPlanned: 'Con pianificazione',
+  peakUnplanned: 'Senza pianificazione',
+  peakWithPolicy: 'Con la regolazione',
+  peakWithoutPolicy: 'Senza la regolazione',
+  peakEstimate: 'stima',
+  peaksNote:
+    'Senza pianificazione, auto e scaldacqua si caricano subito e ogni batteria serve solo la propria casa. I valori sono medie su un intervallo; i picchi brevi sono più alti.',
+  importPeakName: 'il prelievo massimo dalla rete',
+  exportPeakName: "l'immissione massima",
+  planningRaises: 'La pianificazione aumenta {peak} da {from} a {to} kW.',
+  policyRaises: 'La regolazione aumenta {peak} da {from} a {to} kW.',
+  bothRaises: 'Pianificazione e regolazione insieme aumentano {peak} da {from} a {to} kW.',
+  shortfalls:
+    "L'allacciamento alla rete è troppo piccolo per caricare l'auto o scaldare l'acqua in tempo. Questa energia manca nel periodo e non è inclusa nei costi: {names}.",
+
   membersTitle: 'Chi partecipa e quanto risparmia',
   member: 'Membro',
   equipment: 'Impianti',

@@ -1,0 +1,57 @@
+import { expect, it } from 'vitest';
+import { describeGridUse } from './peaks.ts';
+
+const gridUse = (importWh, unplannedWh, more = {}) => ({
+  stepHours: 0.25,
+  peaks: { importWh, exportWh: 500 },
+  unplannedPeaks: unplannedWh === null ? null : { importWh: unplannedWh, exportWh: 1000 },
+  ...more,
+});
+const flows = (peakImportWh) => ({ sharedWh: 1000, gridImportWh: 9000, peakImportWh, peakExportWh: 500 });
+const regulator = (withWh, withoutWh, more = {}) => ({
+  policy: 'mine',
+  effect: { withPolicy: flows(withWh), withoutPolicy: flows(withoutWh) },
+  ...more,
+});
+
+it('states both peaks as power, and nothing for an earlier release', () => {
+  expect(describeGridUse({ gridUse: gridUse(3000, 5000) })).toEqual([
+    'Peak import: 12.0 kW; without planning: 20.0 kW.',
+    'Peak export: 2.0 kW; without planning: 4.0 kW.',
+  ]);
+  expect(describeGridUse({ gridUse: gridUse(3000, null) })[0]).toBe('Peak import: 12.0 kW.');
+  expect(describeGridUse({})).toEqual([]);
+});
+
+it.each([
+  [gridUse(6000, 5000), undefined, ' Planning made it worse, from 20.0 to 24.0 kW.'],
+  [gridUse(5020, 5000), undefined, 'without planning: 20.0 kW.'],
+  [
+    gridUse(6000, 5000),
+    regulator(6000, 4000),
+    'without the policy: 16.0 kW. The policy made it worse, from 16.0 to 24.0 kW.',
+  ],
+  [
+    gridUse(4000, 5000),
+    regulator(4000, 6000),
+    'without the policy: 24.0 kW. Planning made it worse, from 20.0 to 24.0 kW.',
+  ],
+  [
+    gridUse(6000, 5000),
+    { policy: 'mine', effect: null },
+    ' Planning and the policy together made it worse, from 20.0 to 24.0 kW.',
+  ],
+  [
+    gridUse(4000, 5000),
+    regulator(4500, 4000, { metered: flows(0) }),
+    'estimated with the policy: 18.0 kW, and without: 16.0 kW. The policy made it worse in the estimate, from 16.0 to 18.0 kW.',
+  ],
+])('names what raised the peak (%#)', (use, policy, ending) => {
+  expect(describeGridUse({ gridUse: use, regulator: policy })[0].slice(-ending.length)).toBe(ending);
+});
+
+it('names the members whose devices went short, the largest amount first', () => {
+  const use = gridUse(0, 0, { shortfallsWh: { 'p-0000': 20, 'p-0001': 7000 } });
+  const savings = { members: [{ id: 'p-0001', name: 'Ada' }] };
+  expect(describeGridUse({ gridUse: use, savings })[2]).toContain('Ada (7.0 kWh), p-0000 (0.020 kWh)');
+});

@@ -1,0 +1,121 @@
+/** A run's highest import and export, compared with no planning and with no policy, and its devices' shortfalls. */
+
+import type { GridUse } from '../../home/analytics/kpi/grid-use.ts';
+import { confirmEffect, type EffectSource, isEstimate } from './effect.ts';
+import { kwhText } from './format.ts';
+
+/** A peak counts as higher beyond this share and power. A replayed home differs a little from its meter. */
+const LEAST_RISE = { share: 0.01, kw: 0.1 };
+const NAMED_MEMBERS = 5;
+
+export interface PeakSource {
+  /** Missing in summaries of earlier releases. */
+  readonly gridUse?: GridUse | undefined;
+  readonly regulator?: EffectSource | undefined;
+  /** Only simulations name their members. */
+  readonly savings?: { readonly members: readonly { id: string; name: string }[] } | undefined;
+}
+
+/** The peak in one direction, in kW. */
+export interface PeakComparison {
+  readonly direction: 'import' | 'export';
+  readonly kw: number;
+  readonly unplannedKw: number | null;
+  /** Null without a confirmed effect. */
+  readonly policy: { withKw: number; withoutKw: number; isEstimate: boolean } | null;
+  /** `both`: the run has a policy, and nothing tells its part from that of planning. */
+  readonly rises: readonly { cause: 'planning' | 'policy' | 'both'; fromKw: number; toKw: number }[];
+}
+
+function findRises(
+  { kw, unplannedKw, policy }: Omit<PeakComparison, 'rises'>,
+  hasPolicy: boolean,
+): PeakComparison['rises'] {
+  const changes: PeakComparison['rises'][number][] = [];
+
+  if (unplannedKw !== null && policy?.isEstimate === false) {
+    changes.push({ cause: 'planning', fromKw: unplannedKw, toKw: policy.withoutKw });
+  } else if (unplannedKw !== null) {
+    changes.push({ cause: hasPolicy ? 'both' : 'planning', fromKw: unplannedKw, toKw: kw });
+  }
+  if (policy !== null) changes.push({ cause: 'policy', fromKw: policy.withoutKw, toKw: policy.withKw });
+
+  return changes.filter(
+    ({ fromKw, toKw }) => toKw - fromKw > Math.max(LEAST_RISE.kw, LEAST_RISE.share * fromKw),
+  );
+}
+
+/** Import first. Empty for the results of earlier releases. */
+export function comparePeaks({ gridUse, regulator }: PeakSource): PeakComparison[] {
+  if (gridUse === undefined) return [];
+
+  const { peaks, unplannedPeaks, stepHours } = gridUse;
+  const toKw = (wh: number) => wh / stepHours / 1000;
+  const effect = confirmEffect(regulator);
+
+  return (['import', 'export'] as const).map((direction) => {
+    const key = direction === 'import' ? 'peakImportWh' : 'peakExportWh';
+    const [withWh, withoutWh] = [effect?.withPolicy[key], effect?.withoutPolicy[key]];
+    const figures = {
+      direction,
+      kw: toKw(peaks[`${direction}Wh`]),
+      unplannedKw: unplannedPeaks && toKw(unplannedPeaks[`${direction}Wh`]),
+      policy:
+        withWh === undefined || withoutWh === undefined
+          ? null
+          : { withKw: toKw(withWh), withoutKw: toKw(withoutWh), isEstimate: isEstimate(regulator!) },
+    };
+    return { ...figures, rises: findRises(figures, (regulator?.policy ?? 'none') !== 'none') };
+  });
+}
+
+const kwText = (kw: number): string => `${kw.toFixed(1)} kW`;
+
+const CAUSES = { planning: 'Planning', policy: 'The policy', both: 'Planning and the policy together' };
+
+function describePeak({ direction, kw, unplannedKw, policy, rises }: PeakComparison): string {
+  const parts = [kwText(kw)];
+  if (unplannedKw !== null) parts.push(`without planning: ${kwText(unplannedKw)}`);
+
+  if (policy?.isEstimate === false && policy.withKw === kw) {
+    parts.push(`without the policy: ${kwText(policy.withoutKw)}`);
+  } else if (policy !== null) {
+    const estimated = policy.isEstimate ? 'estimated ' : '';
+    parts.push(
+      `${estimated}with the policy: ${kwText(policy.withKw)}, and without: ${kwText(policy.withoutKw)}`,
+    );
+  }
+
+  const verdicts = rises.map(({ cause, fromKw, toKw }) => {
+    const estimated = cause === 'policy' && policy?.isEstimate ? ' in the estimate' : '';
+    return ` ${CAUSES[cause]} made it worse${estimated}, from ${fromKw.toFixed(1)} to ${kwText(toKw)}.`;
+  });
+  return `Peak ${direction}: ${parts.join('; ')}.${verdicts.join('')}`;
+}
+
+/** The largest first. */
+export function listShortfalls({ gridUse, savings }: PeakSource): { name: string; wh: number }[] {
+  return Object.entries(gridUse?.shortfallsWh ?? {})
+    .map(([member, wh]) => ({ name: savings?.members.find(({ id }) => id === member)?.name ?? member, wh }))
+    .sort((a, b) => b.wh - a.wh);
+}
+
+export function describeShortfalls(shortfalls: readonly { name: string; wh: number }[]): string[] {
+  if (shortfalls.length === 0) return [];
+
+  const named = shortfalls
+    .slice(0, NAMED_MEMBERS)
+    .map(
+      ({ name, wh }) =>
+        `${name.replace(/\p{Cc}/gu, ' ')} (${kwhText(wh, { decimals: wh < 100 ? 3 : 1 })} kWh)`,
+    );
+  const more = shortfalls.length > NAMED_MEMBERS ? `, and ${shortfalls.length - NAMED_MEMBERS} more` : '';
+  return [
+    `Shortfall: connectionKw left cars or water heaters short at ${named.join(', ')}${more}. The costs omit that energy. Raise connectionKw, or lower kwhPerDay.`,
+  ];
+}
+
+export const describeGridUse = (source: PeakSource): string[] => [
+  ...comparePeaks(source).map(describePeak),
+  ...describeShortfalls(listShortfalls(source)),
+];
