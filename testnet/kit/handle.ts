@@ -6,10 +6,11 @@ import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
 import { createClient } from '../../node/library/client.ts';
 import { combineStatuses } from '../../node/outputs/reports/chain/check.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { raceSignal } from '../checks/patient-call.ts';
 import { adminCall } from '../launcher/control.ts';
-import { listHomes } from '../launcher/locate.ts';
+import { listHomes, requireNode } from '../launcher/locate.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { advance } from '../network/advance.ts';
 import { MAX_FLIPS } from '../network/corrupt.ts';
@@ -95,6 +96,16 @@ function openNode(network: Network, { node: name, url, member }: NamedNode): Tes
     call: call as TestnetNode['call'],
     async subscribe(topic, onEvent, options) {
       start.signal.throwIfAborted();
+
+      // A light node would accept the subscription, and never send an event.
+      if (topic !== 'meter' && requireNode(testnet, name).roles.includes('light')) {
+        throw new WattmeshError({
+          code: 'LIGHT_DISABLED',
+          message: `${name} is a light node, which sends only meter events`,
+          remedy: `subscribe to ${topic} on a full node, such as ${testnet.manifest.nodes[0]!.name}`,
+        });
+      }
+
       const client = createClient(url);
       setMaxListeners(0, start.signal);
       start.signal.addEventListener('abort', client.close);

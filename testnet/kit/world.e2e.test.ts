@@ -1,5 +1,5 @@
 /** A test states readings, prices and contracts. The roof runs the only full node; the other homes are light. */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { build } from '../testing/daemon.ts';
@@ -46,6 +46,10 @@ it('bills what a test has set, also after restarts and in a copy', async () => {
   expect(net.node('café').name).toBe('n03');
   expect(() => net.node('Cellar')).toThrow('unknown testnet node "Cellar"');
 
+  const meterEvents = [];
+  await net.node('Café').subscribe('meter', ({ data }) => meterEvents.push(data));
+  await expect(net.node('Café').subscribe('newBlock', () => {})).rejects.toThrow('light node');
+
   // 6 kW for a quarter of an hour.
   await expect(net.setMeter('Roof', { exportWh: 1501 })).rejects.toMatchObject(refusal('USAGE', '1500 Wh'));
   await net.setMeter('Roof', { exportWh: 1500 });
@@ -61,6 +65,7 @@ it('bills what a test has set, also after restarts and in a copy', async () => {
 
   expect((await net.advance({ toStep: step })).settledStep).toBeGreaterThanOrEqual(step);
   expect(await net.node('Roof').call('tx_get', { id })).toMatchObject({ blockHeight: expect.any(Number) });
+  expect(meterEvents).toContainEqual(expect.objectContaining({ importWh: 333 }));
   const bill = await readStatement(net, 'Café', step);
   expect(bill.lines.map(({ amountNanoEur }) => amountNanoEur).sort()).toEqual(['-72000000', '-7920000']);
   await expect(net.contract({ ...terms, step })).rejects.toMatchObject(refusal('USAGE', 'has begun'));
@@ -94,6 +99,17 @@ it('bills what a test has set, also after restarts and in a copy', async () => {
     expect(readings, name).toMatchObject([{ importWh, exportWh, substituted: false }]);
   }
   expect(listFailures(await copy.check())).toEqual([]);
+
+  // The oracles now read another price than the test has set.
+  const planted = await copy.setPrice({ microEurPerKwh: 77_777 });
+  const path = join(copy.dir, 'manifest.json');
+  writeFileSync(path, readFileSync(path, 'utf8').replace(': 77777', ': 77778'));
+  await copy.advance({ toStep: planted.step });
+
+  const verdict = await copy.check();
+  expect(listFailures(verdict)).toMatchObject([{ detail: expect.stringContaining('reported 77778') }]);
+  await copy.close();
+  expect(existsSync(join(verdict.logs, 'nodes/n01/node.log'))).toBe(true);
 });
 
 it('mines exactly, reports events and keeps the logs of a failure, under fake timers', async () => {
