@@ -25,9 +25,11 @@ const hasGain = ({ sharing }: Settlement): boolean =>
 
 /** The steps in which one undisturbed home with an agent exported what another imported. */
 function listTradableSteps(evidence: MarketEvidence): number[] {
+  // An agent cannot foresee readings that a test has set.
+  const stated = new Set(evidence.manifest.stated?.meters.map(({ member }) => member));
   const traders = new Set(
     evidence.nodes.flatMap(({ node, config: { household } }) =>
-      node.member === null || household === null || household.trading === false
+      node.member === null || household === null || household.trading === false || stated.has(node.member)
         ? []
         : accountName(node.member),
     ),
