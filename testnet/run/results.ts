@@ -172,15 +172,20 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   const patience = { signal: run.startOptions.signal, restartLimitMs, readToken: run.readToken };
   const evidence = await gatherEvidence({ manifest, fromStep: 0, steps, stopped }, addresses, patience);
   const books = await readBooks(run, evidence, createPatientCalls(patience, REPLAY_LIMIT_MS));
+
+  // The nodes compute their statements while this process computes the findings.
+  const [amounts, { kpis, ...findings }] = await Promise.all([
+    checkAmounts(books, { addresses, callAt: books.callAt, priceFile: findPriceFile(run) }),
+    collectFindings(run, books),
+  ]);
   const checks = [
     finished,
     ...judgeRun({ ...evidence, finality, audit: books.audit, wasLaunched }),
-    ...(await checkAmounts(books, { addresses, callAt: books.callAt, priceFile: findPriceFile(run) })),
+    ...amounts,
   ];
 
   const { data, verification } = evidence;
   const nodes = verification.nodes.map(({ isRead: _, finalHeight: __, ...node }) => node);
-  const { kpis, ...findings } = await collectFindings(run, books);
   const { mined, stale, propagationMs } = measureMining(evidence);
 
   const summary = summarise({
