@@ -156,9 +156,49 @@ describe('an allocation', () => {
     expect(await close()).toMatchObject({ code: 5, err: expect.stringContaining('checkTotals: false') });
   });
 
+  it('stops the close for supply at night beside a roof that exports less than its home imports', async () => {
+    const { at, file, edit, close, addColumn } = springLane();
+    addColumn('flat', 'Shared (kWh)', (kwh, hour) => (hour < 5 ? kwh / 2 : 0));
+    addColumn('shop', 'Export (kWh)', (_, hour) => (hour === 12 ? 0.5 : 0));
+    edit({ fileChoices: [RECEIVED], members: file.members.slice(1) });
+    for (const month of ['04', '05']) rmSync(at(`d/roof-2026-${month}.csv`));
+
+    expect(await close()).toMatchObject({ code: 5, err: expect.stringContaining('"Flat" received') });
+  });
+
+  it('stops the close for a surplus of zeros, however small the consumers are beside the plant', async () => {
+    const { edit, close, addColumn } = springLane();
+    addColumn('roof', 'Large export (kWh)', (kwh) => 20 * kwh);
+    addColumn('roof', 'Left (kWh)', () => 0);
+    edit({
+      fileChoices: [
+        { files: 'roof-2026-04.csv', exportColumn: 'Large export (kWh)', surplusColumn: 'Left (kWh)' },
+      ],
+    });
+
+    expect(await close()).toMatchObject({ code: 5, err: expect.stringContaining('"Roof" supplied') });
+  });
+
+  it('stops the close if the consumers received far less than was supplied, until that is accepted', async () => {
+    const { edit, close, addColumn } = springLane();
+    const roof = { files: 'roof-2026-04.csv', suppliedColumn: 'Shared (kWh)' };
+    addColumn('roof', 'Shared (kWh)', (kwh) => 0.75 * kwh);
+    addColumn('flat', 'Shared (kWh)', (_, hour) => (hour === 12 ? 0.2 : 0));
+
+    edit({ fileChoices: [RECEIVED, roof] });
+    expect(await close()).toMatchObject({
+      code: 5,
+      err: expect.stringMatching(/"Roof" supplied.*checkTotals: false/),
+    });
+
+    // Three quarters of 1,650 kWh, at 0.16.
+    edit({ fileChoices: [RECEIVED, { ...roof, checkTotals: false }] });
+    expect((await close()).amounts[0]).toBe(-198);
+  });
+
   it('stops the close for a column of zeros, although no plant is a member', async () => {
     const { at, file, edit, close, addColumn } = withZeros();
-    addColumn('shop', 'Export (kWh)', (_, hour) => (hour === 12 ? 0.5 : 0));
+    addColumn('shop', 'Export (kWh)', (_, hour) => (hour === 12 ? 0.1 : 0));
     edit({ members: file.members.slice(1) });
     for (const month of ['04', '05']) rmSync(at(`d/roof-2026-${month}.csv`));
 

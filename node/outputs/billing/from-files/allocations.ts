@@ -33,8 +33,10 @@ type Side = (typeof SIDES)[number];
 /** Rounding, substitute values and a clock that is an hour off explain less than this part of an allocation. */
 const MAX_EXCESS_SHARE = 0.25;
 const MIN_EXCESS_WH = 5000;
-/** Imports below this share of the supplied energy are the plants' own use. */
+/** Imports below this share of a plant's energy are its own use. */
 const STANDBY_SHARE = 0.05;
+/** Less export in a month is a meter's noise. */
+const MIN_PLANT_WH = 5000;
 
 /** Hours, or the longest usual interval of any series, because day totals say nothing about the hour. */
 function listWindows(series: readonly Series[], { startMs, endMs }: Period): Period[] {
@@ -70,19 +72,22 @@ interface Claim {
 
 /** What the books hold of the other side of the sharing. */
 interface Counterparts {
-  /** Whether a member exports more than it imports. */
   readonly hasPlant: boolean;
+  readonly hasConsumer: boolean;
+  /** Whether other members have received allocations, and far less than was supplied. */
+  readonly isUnreceived: boolean;
   /** Their energy of the month, as a share of all allocations. */
   readonly share: number;
 }
 
 /** Whether meters that are billed elsewhere would explain an excess. */
-function fitsOutsiders(claim: Claim, { hasPlant, share }: Counterparts, timeZone: string): boolean {
+function fitsOutsiders(claim: Claim, counterparts: Counterparts, timeZone: string): boolean {
   const { side, windows, claimedWh, restsWh, excessesWh } = claim;
+  const { hasPlant, hasConsumer, isUnreceived, share } = counterparts;
 
   // A column that the portal has filled with zeros allocates all that the meter measured, and so does a swapped one at night.
   const isWhole = sum(excessesWh.filter((_, i) => restsWh[i]! <= 0)) > sum(excessesWh) / 2;
-  if (side === 'supplied') return !isWhole || share < STANDBY_SHARE;
+  if (side === 'supplied') return isWhole ? !hasConsumer && share < STANDBY_SHARE : !isUnreceived;
 
   // Day totals do not show when the energy came.
   if (windows.some(({ startMs, endMs }) => endMs - startMs > HOUR_MS)) return !isWhole;
@@ -99,8 +104,19 @@ const sumHeld = (flows: readonly Flow[], window: Period): number =>
 const select = (flows: readonly Flow[], channels: readonly string[]): Flow[] =>
   flows.filter(({ channel }) => channels.includes(channel));
 
-const isPlant = ({ flows }: BilledMember, month: Period): boolean =>
-  sumHeld(select(flows, ['export', 'pv']), month) > sumHeld(select(flows, ['import', 'load']), month);
+const sumExport = ({ flows }: BilledMember, month: Period): number =>
+  sumHeld(select(flows, ['export', 'pv']), month);
+
+/** A prosumer is both a plant and a consumer, so that the verdict does not depend on the season. */
+const isPlant = (member: BilledMember, month: Period): boolean => sumExport(member, month) >= MIN_PLANT_WH;
+
+const isConsumer = (member: BilledMember, month: Period): boolean =>
+  sumHeld(select(member.flows, ['import', 'load']), month) > STANDBY_SHARE * sumExport(member, month);
+
+const sumReceived = ({ flows }: BilledMember, month: Period): number =>
+  sumBy(select(flows, ['import', 'load']), ({ allocation, span }) =>
+    measureHeld(allocation?.received, span, month, 0),
+  );
 
 function checkSide(
   { side, own, source, verb }: Side,
@@ -130,11 +146,18 @@ function checkSide(
     ),
   );
 
-  // If no such meter measured anything, the other side of the community is billed elsewhere.
+  const allocatedWh = sum(claimedWh.flat());
+  const consumers = members.filter((member) => isConsumer(member, month));
+  const receivers = consumers.filter((member) => sumReceived(member, month) > 0);
+  const isShort =
+    sumBy(members, (member) => sumReceived(member, month)) < (1 - MAX_EXCESS_SHARE) * allocatedWh;
   const counterparts = {
     hasPlant: members.some((member) => isPlant(member, month)),
-    share: sumHeld(sources, month) / sum(claimedWh.flat()),
+    hasConsumer: consumers.length > 0,
+    share: sumHeld(sources, month) / allocatedWh,
   };
+
+  // If no such meter measured anything, the other side of the community is billed elsewhere.
   const isElsewhere = counterparts.share === 0;
   const coveredShares = windows.map((window, i) => {
     const totalWh = sumBy(claimedWh, (byWindow) => byWindow[i]!);
@@ -152,7 +175,9 @@ function checkSide(
     const aboveOwnWh = claimedWh[k]!.map((wh, i) => Math.max(0, wh - sumMetered(flows, windows[i]!)));
     const restsWh = claimedWh[k]!.map((wh, i) => sumHeld(flows, windows[i]!) - wh);
     const claim = { side, windows, claimedWh: claimedWh[k]!, restsWh, excessesWh: excesses };
-    const isExplicable = sum(aboveOwnWh) < limitWh && fitsOutsiders(claim, counterparts, timeZone);
+    const isUnreceived = isShort && receivers.some((other) => other !== member);
+    const isExplicable =
+      sum(aboveOwnWh) < limitWh && fitsOutsiders(claim, { ...counterparts, isUnreceived }, timeZone);
 
     const { startMs } = windows[excesses.indexOf(Math.max(...excesses))]!;
     const text = `"${member.entry.name}" ${side} ${kwhText(totalWh)} kWh by the grid operator's allocation, but ${kwhText(excessWh)} kWh of that exceed what all meters ${verb} or its own measured at the time, as at ${minuteText(startMs, timeZone)}`;
@@ -171,5 +196,5 @@ export const findImpossibleAllocations = (
 
 export function describeRemedy({ side }: ImpossibleAllocation): string {
   const [rest, part] = side === 'received' ? ['residual', 'received'] : ['surplus', 'supplied'];
-  return `download its file again once the operator has allocated the month, or remove ${rest}Column and ${part}Column from its fileChoices to share by the key. If meters outside these books take part, add checkTotals: false there`;
+  return `check that its allocation is read from the right column, download its file again once the operator has allocated the month, or remove ${rest}Column and ${part}Column from its fileChoices to share by the key. If meters outside these books take part, add checkTotals: false there`;
 }
