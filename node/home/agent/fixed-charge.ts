@@ -24,7 +24,11 @@ export function fixCharge(control: Control, step: number, plan: Forecast, asked:
   const chargeWh = Math.max(-Math.min(powerWh, spareWh), Math.min(powerWh, asked.chargeWh)) || 0;
 
   // With the set-point at the meter's limit, the energy does not depend on the home's load or PV.
-  const gridWh = chargeWh < 0 ? -asked.exportWh : asked.importWh;
+  const limitWh = chargeWh < 0 ? -asked.exportWh : asked.importWh;
+
+  // The reserve follows the real load instead, because a load below its forecast would export it.
+  const usesReserve = reserveWh > 0 && chargeWh < 0 && storedBeforeWh + chargeWh < reserveWh;
+  const gridWh = usesReserve ? 0 : limitWh;
   const fixed = { floorWh: 0, capWh: battery.capacityWh, gridWh, chargeWh };
   Object.assign(bookingOf(control, step), { fixed, netLoadWh, basis: null, offeredWh: 0, expectedWh: 0 });
 
