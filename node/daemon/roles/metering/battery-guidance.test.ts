@@ -76,6 +76,8 @@ describe('battery set-points', () => {
     ['stay within the connection', { gridWh: 9000, netLoadWh: 6000 }, 8000],
     ['export beside PV', { gridWh: -7000, netLoadWh: -4000 }, -7000],
     ['ask no more than the load and the battery', { gridWh: 7000, netLoadWh: 2200 }, 5200],
+    ['let a battery rest under any load', { gridWh: 8000, netLoadWh: 500, chargeWh: 0, capWh: 0 }, 8000],
+    ['charge a fixed energy under any load', { gridWh: 8000, netLoadWh: 500, chargeWh: 1000 }, 8000],
   ])('%s', (_, guide, gridW) => {
     const commands = [];
     const guidance = createBatteryGuidance({

@@ -48,7 +48,7 @@ type Command = BatteryCommand & { readonly gridW: number; readonly untilMs: numb
 
 /** Spreads the energy still due over the time left. While the meter is silent, only bounds are sent. */
 function computeSetPoint(
-  { floorWh, capWh, gridWh = 0, netLoadWh = 0 }: BatteryGuide,
+  { floorWh, capWh, gridWh = 0, netLoadWh = 0, chargeWh }: BatteryGuide,
   { progress, leftMs }: { progress: Progress | null; leftMs: number },
   { genesis, home, exportLimitW = home.connectionW }: GuidanceOptions,
 ): Omit<Command, 'untilMs'> {
@@ -56,7 +56,10 @@ function computeSetPoint(
 
   // The set-point is power at the meter, where the home's own flow adds to the battery's.
   const ownW = Math.max(0, (Math.sign(gridWh) * netLoadWh * HOUR_MS) / genesis.params.stepNominalMs);
-  const maxPowerW = Math.min(home.connectionW, home.batteryPowerW + Math.ceil(ownW));
+  const plannedW = Math.min(home.connectionW, home.batteryPowerW + Math.ceil(ownW));
+
+  // A battery that must rest or charge would serve any load above the set-point.
+  const maxPowerW = chargeWh !== undefined && chargeWh >= 0 ? home.connectionW : plannedW;
 
   const dueW = ((gridWh * (1 - progress.unseenShare) - progress.deliveredWh) * HOUR_MS) / leftMs;
   const mostErrorW = MAX_ERROR_SHARE * Math.abs(dueW);
