@@ -229,11 +229,22 @@ describe('a strategy that does not answer', () => {
     expect(faultsOf(first)).toHaveLength(2);
     expect(switchedOff).toEqual([]);
     expect(faultsOf(driver.receive(proposalOf({ number: 2 })))).toHaveLength(1);
-    expect(switchedOff).toEqual(['3 consecutive calls took longer than 100 ms']);
+    expect(switchedOff).toEqual(['3 consecutive calls of respond took longer than 100 ms']);
     const after = driver.receive(proposalOf({ number: 3 }));
     expect(reasonsOf(after)).toEqual(['reject: the fallback rejects']);
     driver.hear(intentOf(BUYER));
     expect(driver.untilSent()).toMatchObject({ type: 'propose', priceMicroEurPerKwh: 195_000 });
+  });
+
+  it('is disabled if one function always hangs, although another answers in between', () => {
+    const { strategy, switchedOff } = load(pluginOf({ respond: HANG }), 1000);
+    const rng = createRng(1n);
+
+    for (let round = 0; round < 3; round++) {
+      expect(strategy.choosePartners({}, [], rng)).toEqual([]);
+      expect(() => strategy.respond({}, {}, rng)).toThrow('no response');
+    }
+    expect(switchedOff).toHaveLength(1);
   });
 
   it('can exit only its own thread', () => {

@@ -14,7 +14,7 @@ import type { PluginAnswer, PluginCall, PluginKind, PluginThreadData } from './m
 const LOAD_MS = 10_000;
 /** Timeout for reloading a file; the reload runs in the background until the next call. */
 const RELOAD_MS = 2000;
-/** Consecutive timeouts before the plug-in is disabled. */
+/** Consecutive timeouts of one method before the plug-in is disabled. */
 const MAX_MISSED = 3;
 const MEMORY_MB = 128;
 
@@ -120,7 +120,7 @@ export function loadPlugin(options: PluginOptions) {
   const url = pathToFileURL(path).href;
   const start = () => startThread(url, workerUrl, options);
   let thread: Thread | null = start();
-  let timeouts = 0;
+  const timeouts = new Map<string, number>();
   const stop = (): void => {
     thread?.end();
     thread = null;
@@ -136,20 +136,24 @@ export function loadPlugin(options: PluginOptions) {
   }
   const name = loaded.name ?? basename(path);
 
-  const onTimeout = (): never => {
+  const onTimeout = (method: string): never => {
     stop();
-    if (++timeouts < MAX_MISSED) thread = start();
-    else options.onSwitchedOff(`${MAX_MISSED} consecutive calls took longer than ${answerMs} ms`);
+    const missed = (timeouts.get(method) ?? 0) + 1;
+    timeouts.set(method, missed);
+
+    if (missed < MAX_MISSED) thread = start();
+    else
+      options.onSwitchedOff(`${MAX_MISSED} consecutive calls of ${method} took longer than ${answerMs} ms`);
     throw options.timeoutError();
   };
 
   const ask = (method: string, args: readonly unknown[], rng: Rng): unknown => {
     const running = thread!;
-    if (!running.isLoaded && load(running, options, reloadMs) === null) onTimeout();
+    if (!running.isLoaded && load(running, options, reloadMs) === null) onTimeout(method);
 
     running.send({ method, args, seed: [rng.below(2 ** 32), rng.below(2 ** 32)] });
-    const answer = running.wait(answerMs) ?? onTimeout();
-    timeouts = 0;
+    const answer = running.wait(answerMs) ?? onTimeout(method);
+    timeouts.delete(method);
 
     if (answer.type === 'value') return answer.value;
     throw new Error(answer.type === 'threw' ? answer.message : answer.type);
