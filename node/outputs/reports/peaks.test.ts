@@ -50,6 +50,16 @@ it.each([
   expect(describeGridUse({ gridUse: use, regulator: policy })[0].slice(-ending.length)).toBe(ending);
 });
 
+it.each([
+  [1, undefined, 'Planning and the controller together made'],
+  [1, regulator(6000, 6000), 'Planning and the controller together made'],
+  [1, { policy: 'mine', effect: null }, 'Planning, the controller and the policy together made'],
+  [0, undefined, 'Planning made'],
+])('names a controller that changed %i proposals (%#)', (changed, policy, cause) => {
+  const source = { gridUse: gridUse(6000, 5000), regulator: policy, controller: { changed } };
+  expect(describeGridUse(source)[0]).toContain(`. ${cause} it worse, from 20.0 to 24.0 kW.`);
+});
+
 it('names the members whose devices went short, the largest amount first', () => {
   const use = gridUse(0, 0, { shortfallsWh: { 'p-0000': 20, 'p-0001': 7000 } });
   const savings = { members: [{ id: 'p-0001', name: 'Ada' }] };

@@ -8,10 +8,20 @@ import { kwhText } from './format.ts';
 const LEAST_RISE = { share: 0.01, kw: 0.1 };
 const NAMED_MEMBERS = 5;
 
+/** Causes are named together where no run tells their parts apart. */
+const CAUSES = {
+  planning: 'Planning',
+  policy: 'The policy',
+  both: 'Planning and the policy together',
+  controlled: 'Planning and the controller together',
+  all: 'Planning, the controller and the policy together',
+};
+
 export interface PeakSource {
   /** Missing in summaries of earlier releases. */
   readonly gridUse?: GridUse | undefined;
   readonly regulator?: EffectSource | undefined;
+  readonly controller?: { readonly changed: number } | undefined;
   /** Only simulations name their members. */
   readonly savings?: { readonly members: readonly { id: string; name: string }[] } | undefined;
 }
@@ -23,20 +33,23 @@ export interface PeakComparison {
   readonly unplannedKw: number | null;
   /** Null without a confirmed effect. */
   readonly policy: { withKw: number; withoutKw: number; isEstimate: boolean } | null;
-  /** `both`: the run has a policy, and nothing tells its part from that of planning. */
-  readonly rises: readonly { cause: 'planning' | 'policy' | 'both'; fromKw: number; toKw: number }[];
+  readonly rises: readonly { cause: keyof typeof CAUSES; fromKw: number; toKw: number }[];
 }
 
 function findRises(
   { kw, unplannedKw, policy }: Omit<PeakComparison, 'rises'>,
-  hasPolicy: boolean,
+  { regulator, controller }: PeakSource,
 ): PeakComparison['rises'] {
+  const hasPolicy = (regulator?.policy ?? 'none') !== 'none';
+  const [homes, withPolicy] = controller?.changed
+    ? (['controlled', 'all'] as const)
+    : (['planning', 'both'] as const);
   const changes: PeakComparison['rises'][number][] = [];
 
   if (unplannedKw !== null && policy?.isEstimate === false) {
-    changes.push({ cause: 'planning', fromKw: unplannedKw, toKw: policy.withoutKw });
+    changes.push({ cause: homes, fromKw: unplannedKw, toKw: policy.withoutKw });
   } else if (unplannedKw !== null) {
-    changes.push({ cause: hasPolicy ? 'both' : 'planning', fromKw: unplannedKw, toKw: kw });
+    changes.push({ cause: hasPolicy ? withPolicy : homes, fromKw: unplannedKw, toKw: kw });
   }
   if (policy !== null) changes.push({ cause: 'policy', fromKw: policy.withoutKw, toKw: policy.withKw });
 
@@ -46,7 +59,8 @@ function findRises(
 }
 
 /** Import first. Empty for the results of earlier releases. */
-export function comparePeaks({ gridUse, regulator }: PeakSource): PeakComparison[] {
+export function comparePeaks(source: PeakSource): PeakComparison[] {
+  const { gridUse, regulator } = source;
   if (gridUse === undefined) return [];
 
   const { peaks, unplannedPeaks, stepHours } = gridUse;
@@ -65,13 +79,11 @@ export function comparePeaks({ gridUse, regulator }: PeakSource): PeakComparison
           ? null
           : { withKw: toKw(withWh), withoutKw: toKw(withoutWh), isEstimate: isEstimate(regulator!) },
     };
-    return { ...figures, rises: findRises(figures, (regulator?.policy ?? 'none') !== 'none') };
+    return { ...figures, rises: findRises(figures, source) };
   });
 }
 
 const kwText = (kw: number): string => `${kw.toFixed(1)} kW`;
-
-const CAUSES = { planning: 'Planning', policy: 'The policy', both: 'Planning and the policy together' };
 
 function describePeak({ direction, kw, unplannedKw, policy, rises }: PeakComparison): string {
   const parts = [kwText(kw)];

@@ -49,6 +49,8 @@ export const DE: Words = {
   exportPeakName: 'die höchste Einspeisung',
   planningRaises: 'Die Planung erhöht {peak} von {from} auf {to} kW.',
   policyRaises: 'Die Regulierung erhöht {peak} von {from} auf {to} kW.',
+  controlledRaises: 'Planung und Steuerprogramm zusammen erhöhen {peak} von {from} auf {to} kW.',
+  allRaises: 'Planung, Steuerprogramm und Regulierung zusammen erhöhen {peak} von {from} auf {to} kW.',
   bothRaises: 'Planung und Regulierung zusammen erhöhen {peak} von {from} auf {to} kW.',
   shortfalls:
     'Der Netzanschluss ist zu klein, um das Auto rechtzeitig zu laden oder das Wasser zu erwärmen. Diese Energie fehlt im Zeitraum und ist in den Kosten nicht enthalten: {names}.',

@@ -47,6 +47,8 @@ export const EN = {
   exportPeakName: 'the highest feed-in',
   planningRaises: 'Planning raises {peak} from {from} to {to} kW.',
   policyRaises: 'The policy raises {peak} from {from} to {to} kW.',
+  controlledRaises: 'Planning and the control program together raise {peak} from {from} to {to} kW.',
+  allRaises: 'Planning, the control program and the policy together raise {peak} from {from} to {to} kW.',
   bothRaises: 'Planning and the policy together raise {peak} from {from} to {to} kW.',
   shortfalls:
     'The grid connection is too small to charge the car or heat the water in time. This energy is missing in the period, and is not in the costs: {names}.',

@@ -49,6 +49,9 @@ export const IT: Words = {
   exportPeakName: "l'immissione massima",
   planningRaises: 'La pianificazione aumenta {peak} da {from} a {to} kW.',
   policyRaises: 'La regolazione aumenta {peak} da {from} a {to} kW.',
+  controlledRaises: 'Pianificazione e programma di controllo insieme aumentano {peak} da {from} a {to} kW.',
+  allRaises:
+    'Pianificazione, programma di controllo e regolazione insieme aumentano {peak} da {from} a {to} kW.',
   bothRaises: 'Pianificazione e regolazione insieme aumentano {peak} da {from} a {to} kW.',
   shortfalls:
     "L'allacciamento alla rete è troppo piccolo per caricare l'auto o scaldare l'acqua in tempo. Questa energia manca nel periodo e non è inclusa nei costi: {names}.",
