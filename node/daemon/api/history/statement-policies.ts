@@ -53,11 +53,12 @@ export function createPolicyHistory(queries: Queries, start = AT_GENESIS): Polic
           if (ordered === undefined || kindOf(ordered.body) !== 'policy') continue;
           waiting.push(payloadOf(ordered.body, 'policy'));
         } else if (kind === 'policy-in-force') {
-          // Of several for one step the last applies. Before version 7, each of the others has a receipt too.
+          // Of several for one step the last applies. Before version 7, each of the others has a receipt too,
+          // and a repeated receipt also replaces a policy for another step that came in between.
           const isDue = ({ fromStep }: Scheduled): boolean => fromStep === action.fromStep;
-          const entry = waiting.findLast(isDue);
+          const entry = waiting.findLast(isDue) ?? enacted.findLast(isDue);
           if (entry === undefined) {
-            if (!enacted.some(isDue)) unknownFromStep = Math.min(unknownFromStep, action.fromStep);
+            unknownFromStep = Math.min(unknownFromStep, action.fromStep);
             continue;
           }
 
