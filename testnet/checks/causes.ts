@@ -16,6 +16,7 @@ import {
   isInBlockGap,
   type Sent,
 } from '../../node/outputs/reports/chain/lost.ts';
+import { getOrInsert } from '../../node/platform/util/maps.ts';
 import type { Evidence } from './evidence.ts';
 import { listActivities } from './records.ts';
 
@@ -40,6 +41,8 @@ export interface Excuse {
   text: string;
   /** An injected fault or the chain itself left nothing to observe. Otherwise the transaction was only hindered. */
   isTotal: boolean;
+  /** It is a delay that is still in effect, so the sender has had no undisturbed chance since. */
+  isLasting?: boolean;
 }
 
 /** `sender` names the node that sent it, where the parties do not. */
@@ -104,6 +107,11 @@ export function listDuring(disturbances: readonly NodeDisturbance[], span: Span)
   );
 }
 
+/** A command has stopped or paused the node, and it has not returned. */
+export function isAbsent({ stopped }: Evidence, { node, cause, untilMs }: NodeDisturbance): boolean {
+  return stopped.includes(node.name) && untilMs === null && (cause === 'down' || cause === 'stalled');
+}
+
 /** Whether it can part full nodes for long enough to fork the chain. */
 export function canFork({ node, cause, sizeMs = Infinity }: NodeDisturbance): boolean {
   return !isLight(node) && cause !== 'meter' && sizeMs >= LEAST_DELAY_MS;
@@ -159,20 +167,21 @@ function isLargeEnough({ genesis, data }: MarketEvidence, given: Case, disturban
 }
 
 /** Whether the fault of a node that did not send the transaction can have kept it from the chain. */
-function reachesOthers(
-  evidence: MarketEvidence,
-  given: Case,
-  { node, cause, fromMs, untilMs }: NodeDisturbance,
-): boolean {
+function reachesOthers(evidence: MarketEvidence, given: Case, disturbance: NodeDisturbance): boolean {
+  const { node, cause, fromMs } = disturbance;
   const { loss, span, owners, hasDetours } = given;
   if (isLight(node) || cause === 'meter') return false;
 
   // A miner's links or clock can fork the chain for everybody.
   const isMiner = node.roles.includes('miner');
-  if (hasDetours || (isMiner && (cause === 'links' || cause === 'clock'))) return true;
+  if (isMiner && (cause === 'links' || cause === 'clock')) return true;
+
+  // The full nodes that a stop cuts off record that themselves.
+  const isStopped = cause === 'down' && isAbsent(evidence, disturbance);
+  if (hasDetours && (!isStopped || owners.some(isLight))) return true;
 
   // A light node depends on the full node that it follows, until it finds another.
-  if (evidence.stopped.includes(node.name) && untilMs === null && cause === 'down') {
+  if (isStopped) {
     const { finalityDepth, spacingMs } = evidence.genesis.params;
     return owners.some(isLight) && span.fromMs <= fromMs + REDIAL_DEPTHS * finalityDepth * spacingMs;
   }
@@ -184,7 +193,7 @@ function reachesOthers(
 }
 
 function weigh(evidence: MarketEvidence, given: Case, disturbance: NodeDisturbance): Excuse | null {
-  const { node, cause, sizeMs, untilMs } = disturbance;
+  const { node, cause, sizeMs } = disturbance;
   const { stopped, interrupted = [] } = evidence;
   const isOwn = given.owners.some(({ name }) => name === node.name);
 
@@ -194,13 +203,20 @@ function weigh(evidence: MarketEvidence, given: Case, disturbance: NodeDisturban
   // A node cannot tell a pause, or meters that were killed, from a machine that lags.
   const process = { stalled: node.name, meter: METERS }[cause as string];
   const isInjected = process === undefined || [...stopped, ...interrupted].includes(process);
-  const cutsOff =
-    isOwn || given.hasDetours || (node.roles.includes('miner') && (cause === 'links' || cause === 'clock'));
+  const isOfLine = cause === 'links' || cause === 'clock';
+  const cutsOff = isOwn || (isOfLine && (given.hasDetours || node.roles.includes('miner')));
 
-  const isAbsent =
-    stopped.includes(node.name) && untilMs === null && (cause === 'down' || cause === 'stalled');
-  const text = isAbsent ? `${node.name} was stopped` : describeDisturbance(node.name, disturbance);
-  return { text, isTotal: isInjected && cutsOff && sizeMs === undefined };
+  // A faster clock turns a delay into a new disturbance of another size.
+  const isLasting =
+    isOfLine &&
+    evidence.disturbances.some(
+      (each) => each.node.name === node.name && each.cause === cause && each.untilMs === null && each.sizeMs,
+    );
+
+  const text = isAbsent(evidence, disturbance)
+    ? `${node.name} was stopped`
+    : describeDisturbance(node.name, disturbance);
+  return { text, isTotal: isInjected && cutsOff && sizeMs === undefined, isLasting };
 }
 
 /** The weightiest disturbance that explains the loss; null if none was observed. */
@@ -230,7 +246,9 @@ export function findDisturbance(evidence: MarketEvidence, loss: Loss): Excuse | 
   const excuses = during
     .sort((a, b) => isOwn(b) - isOwn(a))
     .flatMap((each) => weigh(evidence, given, each) ?? []);
-  return excuses.find(({ isTotal }) => isTotal) ?? excuses[0] ?? null;
+  return (
+    excuses.find(({ isTotal }) => isTotal) ?? excuses.find(({ isLasting }) => isLasting) ?? excuses[0] ?? null
+  );
 }
 
 /** A sanction, a disturbance or a gap between blocks; null if none of them explains why it is not in the chain. */
@@ -251,4 +269,36 @@ export function describeExcess(observed: number, excuses: readonly Excuse[]): st
     hindered.length > Math.max(1, observed) &&
     `${hindered.length} of ${total} are missing and only excused: ${countCauses(hindered)}`
   );
+}
+
+/** A transaction that is in a block, or missing with an excuse. */
+export interface Attempt {
+  /** Names its sender, as in "the orders of n02". */
+  group: string;
+  step: number;
+  /** Null: it is in a block. */
+  excuse: Excuse | null;
+}
+
+/**
+ * A lasting delay cannot excuse one sender for good. This finds one with most of its attempts excused in that way, and no
+ * success since. After a fault that has ended, a broken sender fails without an excuse.
+ */
+export function findUnprovenSender(attempts: readonly Attempt[]): string | false {
+  const groups = new Map<string, Attempt[]>();
+  for (const attempt of attempts) getOrInsert(groups, attempt.group, () => []).push(attempt);
+
+  for (const [group, own] of groups) {
+    const arrived = own.filter(({ excuse }) => excuse === null);
+    const delayed = own.filter(({ excuse }) => excuse?.isLasting && !excuse.isTotal);
+    if (arrived.some(({ step }) => delayed.every((lost) => lost.step < step))) continue;
+
+    const excess = describeExcess(
+      arrived.length,
+      delayed.flatMap(({ excuse }) => excuse ?? []),
+    );
+    if (excess) return `of ${group}, ${excess}`;
+  }
+
+  return false;
 }

@@ -1,6 +1,7 @@
 /** Reads over RPC what the checks of a testnet judge. It is plain data, so tests can record it and plant faults in it. */
 import type { RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { type ChainData, collectFrom, type NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { type Expired, findMissing } from '../../node/outputs/reports/chain/lost.ts';
 import { askOutboxes, type Inclusions, type Outboxes, searchBlocks } from './outboxes.ts';
@@ -19,7 +20,7 @@ export interface Subject {
   interrupted?: readonly string[];
   /** An attacker had a miner's key. */
   wasAttacked?: boolean;
-  /** Final heights are compared from this chain time on. */
+  /** The chain time at which a watch began. Final heights are compared from then on. */
   sinceMs?: number;
   /** The market is read at least up to this block, on which the nodes have agreed; default: the final one. */
   height?: number | undefined;
@@ -52,6 +53,17 @@ const NO_DATA: ChainData = {
   prosumers: [],
   complete: false,
 };
+
+/** For checks that need the whole chain. Where all full nodes have pruned it, no evidence should exist. */
+export function skipIfPruned({ verification }: Evidence, checks: readonly Check[]): Check[] {
+  const full = verification.nodes.filter(({ isLight }) => !isLight);
+  const isPruned = full.length > 0 && full.every(({ fromHeight }) => fromHeight);
+  const skip = 'every running full node has pruned its first blocks, and this check needs all';
+
+  return checks.map((check) =>
+    isPruned && check.status === 'inconclusive' ? concludeCheck(check.name, { skip }) : check,
+  );
+}
 
 async function readChain(
   source: { url: string; call: RpcCall },

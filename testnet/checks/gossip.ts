@@ -10,7 +10,7 @@ import { type Check, concludeCheck } from '../../node/outputs/reports/chain/chec
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
-import { isLight, listDuring, type MarketEvidence, type Span } from './causes.ts';
+import { isAbsent, isLight, listDuring, type MarketEvidence, type Span } from './causes.ts';
 import { listActivities } from './records.ts';
 
 const NAME = 'gossip carries blocks and transactions to every full node';
@@ -20,11 +20,24 @@ const MISSED = { authors: 4, senders: 3 };
 /** A shorter delay leaves gossip ahead of synchronisation. */
 const HARMLESS_DELAY_MS = 1000;
 
+/** In finality depths: how far the timestamps of an attacker's blocks, and their rivals', may lie outside its attack. */
+const ATTACK_DEPTHS = 2;
+
 type Topic = keyof typeof MISSED;
 
 interface Listener {
   name: string;
   periods: readonly HeardGossip[];
+}
+
+/** An attacker hands its blocks to one node, in a miner's name, so the others may get them without gossip. */
+function listAttacks(evidence: MarketEvidence): Span[] {
+  const { finalityDepth, spacingMs } = evidence.genesis.params;
+  const marginMs = ATTACK_DEPTHS * finalityDepth * spacingMs;
+
+  return listActivities(evidence)
+    .flatMap(({ activity }) => activity.history?.attacks ?? [])
+    .map(({ fromMs, untilMs }) => ({ fromMs: fromMs - marginMs, untilMs: (untilMs ?? Infinity) + marginMs }));
 }
 
 /** By account name, the times within which its blocks or readings were sent and should have arrived. */
@@ -61,15 +74,17 @@ function listSilences({ periods }: Listener, topic: Topic, account: number): Spa
 const contains = (outer: Span, inner: Span): boolean =>
   outer.fromMs <= inner.fromMs && inner.untilMs <= outer.untilMs;
 
-/** A third node matters where it may have been the only way between the two. */
+/** A third node matters where it may have been the only way between the two. Whom a stop cuts off records that itself. */
 function isCalm(evidence: MarketEvidence, ends: readonly string[], span: Span): boolean {
   const during = listDuring(evidence.disturbances, span);
   const hasDetours = during.some(({ isBypassed }) => isBypassed);
 
-  return during.every(({ node, cause, sizeMs = Infinity }) => {
+  return during.every((disturbance) => {
+    const { node, cause, sizeMs = Infinity } = disturbance;
     if (cause === 'meter' || sizeMs < HARMLESS_DELAY_MS) return true;
     if (ends.includes(node.name)) return false;
-    return isLight(node) || !(hasDetours || cause === 'links' || cause === 'clock');
+    if (isLight(node) || isAbsent(evidence, disturbance)) return true;
+    return !(hasDetours || cause === 'links' || cause === 'clock');
   });
 }
 
@@ -99,6 +114,9 @@ export function checkGossip(evidence: MarketEvidence): Check {
     history?.gossip.length ? { name: node.name, periods: history.gossip } : [],
   );
   const messages = listMessages(evidence);
+  const attacks = listAttacks(evidence);
+  const isUnattacked = (span: Span): boolean =>
+    attacks.every(({ fromMs, untilMs }) => span.untilMs < fromMs || untilMs < span.fromMs);
   const deaf: { node: string; text: string }[] = [];
 
   for (const source of manifest.nodes.filter(({ member }) => member !== null)) {
@@ -106,7 +124,7 @@ export function checkGossip(evidence: MarketEvidence): Check {
       ['authors', 'blocks'],
       ['senders', 'readings'],
     ] as const) {
-      const sent = messages[topic].get(accountName(source.member!)) ?? [];
+      const sent = messages[topic].get(accountName(source.member!))?.filter(isUnattacked) ?? [];
       const others = listeners.filter(({ name }) => name !== source.name);
       const missed = others.map((listener) => listMissed(evidence, { source, topic, sent }, listener));
 

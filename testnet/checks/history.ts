@@ -4,7 +4,15 @@ import { type Check, concludeCheck } from '../../node/outputs/reports/chain/chec
 import { countCauses, isReissued } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { DEFECTS, describeExcess, type Excuse, findExcuse, type MarketEvidence } from './causes.ts';
+import {
+  type Attempt,
+  DEFECTS,
+  describeExcess,
+  type Excuse,
+  findExcuse,
+  findUnprovenSender,
+  type MarketEvidence,
+} from './causes.ts';
 import type { OutboxRow } from './outboxes.ts';
 import { listActivities } from './records.ts';
 
@@ -136,7 +144,7 @@ export function checkWrites(evidence: MarketEvidence): Check {
     ({ id, step, closesAtMs }) => mined.has(id) || (step < steps && closesAtMs <= clockMs),
   );
 
-  const reasons: Excuse[] = [];
+  const attempts: Attempt[] = [];
   for (const each of decided) {
     const isMined = mined.has(each.id);
     const reason = isMined ? null : findReason(evidence, each);
@@ -144,7 +152,9 @@ export function checkWrites(evidence: MarketEvidence): Check {
       isMined || reason !== null ? null : 'accepted in time, but no block holds it and nothing explains that';
     const fault = findFalseFate(evidence, each, isMined) ?? unexplained;
 
-    if (reason !== null) reasons.push(reason);
+    // Contracts are signed close to their deadline, so a delay may cost all of them while orders arrive.
+    const group = `the ${each.kind === 'contract' ? 'order' : each.kind}s of ${each.node}`;
+    attempts.push({ group, step: each.step, excuse: reason });
     if (fault !== null)
       broken.push({
         node: each.node,
@@ -152,6 +162,7 @@ export function checkWrites(evidence: MarketEvidence): Check {
       });
   }
 
+  const reasons = attempts.flatMap(({ excuse }) => excuse ?? []);
   const inBlocks = decided.filter(({ id }) => mined.has(id)).length;
   const writes = accepted.filter(({ method }) => method !== undefined).length;
   const summary = [
@@ -167,7 +178,10 @@ export function checkWrites(evidence: MarketEvidence): Check {
       broken.map(({ text }) => text),
       MAX_SHOWN,
     ),
-    unread: outboxes.problems[0] ?? problems[0] ?? describeExcess(inBlocks, reasons),
+    unread:
+      outboxes.problems[0] ??
+      problems[0] ??
+      (describeExcess(inBlocks, reasons) || findUnprovenSender(attempts)),
     skip:
       accepted.length > 0 ? summary : 'no client sent a transaction, and no outbox with one could be read',
     nodes: broken.map(({ node }) => node),

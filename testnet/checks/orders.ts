@@ -6,7 +6,14 @@ import type { ChainData } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses } from '../../node/outputs/reports/chain/lost.ts';
 import { NO_CHAIN } from '../../node/outputs/reports/chain/verdict.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { DEFECTS, describeExcess, type Excuse, findExcuse, type MarketEvidence } from './causes.ts';
+import {
+  DEFECTS,
+  describeExcess,
+  type Excuse,
+  findExcuse,
+  findUnprovenSender,
+  type MarketEvidence,
+} from './causes.ts';
 import { type Activity, listActivities } from './records.ts';
 
 const NAME = 'what the agents decided to order reached a block';
@@ -57,7 +64,7 @@ export function checkOrders(evidence: MarketEvidence): Check {
   );
   const reached = decided.length - absent.length;
 
-  const causes: Excuse[] = [];
+  const excuses = new Map<Decision, Excuse>();
   const failures: { node: string; text: string }[] = [];
   for (const decision of absent) {
     const parties = [decision.member, decision.partner ?? []].flat();
@@ -69,8 +76,15 @@ export function checkOrders(evidence: MarketEvidence): Check {
 
     const text = `${decision.kind} of step ${decision.step} (${refusal ?? 'no reason was recorded'})`;
     if (cause === null) failures.push({ node: decision.record.node.name, text });
-    else causes.push(cause);
+    else excuses.set(decision, cause);
   }
+
+  const causes = [...excuses.values()];
+  const attempts = decided.map((each) => ({
+    group: `the orders of ${each.record.node.name}`,
+    step: each.step,
+    excuse: excuses.get(each) ?? null,
+  }));
 
   for (const { node, activity } of homes) {
     const failed = activity.refused.find(({ code }) => code === 'AGENT_FAILED');
@@ -92,7 +106,7 @@ export function checkOrders(evidence: MarketEvidence): Check {
         failures.map(({ node, text }) => `${node}'s ${text}`),
         3,
       )}`,
-    unread: problems[0] ?? describeExcess(reached, causes),
+    unread: problems[0] ?? (describeExcess(reached, causes) || findUnprovenSender(attempts)),
     skip: decided.length === 0 ? idle : summary,
     nodes: failures.map(({ node }) => node),
   });

@@ -337,6 +337,74 @@ it.each([
   expect(judge(hearNone, cause).get(GOSSIP).status).toBe(status);
 });
 
+describe('a node that hears no block', () => {
+  const deaf = deafen('authors', [0, 2, 3]);
+
+  it.each([
+    ['during an attack on another node', 'passed', 0],
+    ['long before an attack', 'failed', 900],
+  ])('%s has %s', (_, status, seconds) => {
+    const attack = (seen) => {
+      const fromMs = seen.manifest.timeMs + 1000 * seconds;
+      historyOf(seen, 2).attacks = [{ fromMs, untilMs: fromMs + 200_000 }];
+    };
+    expect(judge(deaf, attack).get(GOSSIP).status).toBe(status);
+  });
+});
+
+it('a stopped full node that cuts nobody off excuses nobody else', () => {
+  const deadLeaf = [disturb(FULL, 'links', BYPASSED), stop(2, 0)];
+  expect(judge(silence, ...deadLeaf).get(READINGS).status).toBe('failed');
+  expect(judge(deafen('authors', [0, 3]), ...deadLeaf).get(GOSSIP).status).toBe('failed');
+
+  expect(judge(silence, disturb(1, 'links'), ...deadLeaf).get(READINGS).status).toBe('passed');
+});
+
+it('a slow link does not hide one home whose orders or writes all fail, unless it has ended', () => {
+  const slow = (untilMs) => (seen) =>
+    seen.nodes[1].activity.disturbances.push({ cause: 'links', sizeMs: 500, fromMs: 0, untilMs });
+  const fail = (seen) => {
+    seen.nodes[1].activity.decided = [1, 2, 3].map((step) => ({ kind: 'order', step, energyWh: 77_777 }));
+    acknowledge({ status: 'expired' })(seen);
+    const { entries } = seen.outboxes.read[1];
+    seen.outboxes.read[1].entries = [entries.at(-1), { ...entries.at(-1), id: 'cc' }];
+  };
+
+  for (const name of [ORDERS, WRITES]) {
+    expect(judge(slow(null)).get(name).status).toBe('passed');
+    expect(judge(fail, slow(Number.MAX_SAFE_INTEGER)).get(name).status).toBe('passed');
+    expect(judge(fail, slow(null)).get(name)).toMatchObject({
+      status: 'inconclusive',
+      detail: expect.stringContaining('of n02'),
+    });
+  }
+});
+
+it('leaves out the steps before the whole network was started again, but not before a restart of one node', () => {
+  const silenceEarly = set((seen) => linesOfN02(seen).slice(0, 2), { substituted: true });
+  const restart = (indexes) => (seen) => {
+    seen.sinceMs = seen.manifest.timeMs + 50_000;
+    for (const index of indexes) seen.nodes[index].startsMs.push(seen.sinceMs);
+  };
+
+  expect(judge(silenceEarly, restart([...FULL, 4])).get(READINGS).status).toBe('passed');
+  expect(judge(silenceEarly, restart([1])).get(READINGS).status).toBe('failed');
+});
+
+it('skips the checks of the chain only if every full node has pruned it', () => {
+  const prune = (indexes) => (seen) => {
+    for (const index of indexes) seen.verification.nodes[index].fromHeight = 20;
+    const lists = ['blocks', 'orders', 'trades', 'settlements', 'feederChecks'].map((name) => [name, []]);
+    Object.assign(seen.data, { complete: false }, Object.fromEntries(lists));
+    seen.audit = null;
+  };
+
+  const { checks, get } = judge(prune(FULL));
+  expect(checks.filter(({ ok }) => !ok)).toEqual([]);
+  expect(get(WRITES)).toMatchObject({ status: 'skipped', detail: expect.stringContaining('pruned') });
+  expect(judge(prune([0, 1, 2])).get(WRITES).status).toBe('inconclusive');
+});
+
 describe('evidence that could not be read', () => {
   it.each([
     [set(observation, { accounts: null }), 'no final transaction is lost'],

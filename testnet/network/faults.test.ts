@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { parseOffset } from '../../node/cli/commands/testnet/fault-actions.ts';
 import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
-import { clearStopMark, markStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import {
+  clearStopMark,
+  listAttacks,
+  markAttack,
+  markStopped,
+} from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
@@ -19,6 +24,7 @@ import {
   connect,
   halves,
   healLinks,
+  listCutOff,
   partition,
   partitionSets,
   revertChanges,
@@ -199,4 +205,37 @@ describe('clock offsets', () => {
   it.each(['', '-14s', '1.5s', '25h', 'soon', '14 s'])('rejects "%s"', (text) => {
     expect(() => parseOffset(text)).toThrow(codeOf('USAGE'));
   });
+});
+
+it('a stop in a line cuts off the others only if it parts the miners', async () => {
+  const names = testnet.manifest.nodes.map(({ name }) => name);
+  const stopOne = (name: string): string[] => {
+    markStopped(nodeFolder(testnet.dir, name));
+    const cutOff = listCutOff(testnet);
+    clearStopMark(nodeFolder(testnet.dir, name));
+    return cutOff;
+  };
+
+  await healLinks(testnet);
+  expect(stopOne('n02')).toEqual([]);
+
+  const full = testnet.manifest.nodes.flatMap(({ name, roles }) => (roles.includes('light') ? [] : name));
+  const line = full.slice(1).map((name, i) => [full[i], name]);
+  await connect(testnet, [...line, ...names.flatMap((name) => (full.includes(name) ? [] : [[name, 'n03']]))]);
+  expect(stopOne('n01')).toEqual([]);
+  expect(stopOne('n02')).toEqual(names.filter((name) => name !== 'n02'));
+  await healLinks(testnet);
+});
+
+it("keeps the times of the attacks in their target's folder", () => {
+  const folder = nodeFolder(testnet.dir, 'n01');
+  expect(listAttacks(folder)).toEqual([]);
+
+  markAttack(folder, 'from', 1000.5);
+  markAttack(folder, 'until', 2000);
+  markAttack(folder, 'from', 3000);
+  expect(listAttacks(folder)).toEqual([
+    { fromMs: 1000, untilMs: 2000 },
+    { fromMs: 3000, untilMs: null },
+  ]);
 });

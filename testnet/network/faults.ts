@@ -49,9 +49,20 @@ export async function imposeFaults(
   await call('dev_setClockSkew', { skewMs: skewsMs[name] ?? 0 });
 }
 
-/** Updates every running node; returns the unresponsive ones, which are updated on resume or start. */
-async function imposeEverywhere(testnet: Testnet): Promise<string[]> {
-  const names = [...runningNodes(testnet.dir, testnet.manifest).keys()];
+/** The nodes that have a cut, and no way round it to every miner that runs. */
+export function listCutOff(testnet: Testnet): string[] {
+  const cut = Object.entries(readFaults(testnet.dir).links).filter(([, rules]) =>
+    rules.some(({ drop }) => drop),
+  );
+  const connected = cut.length === 0 ? [] : listConnected(testnet);
+  const absent = listStopped(testnet.dir, testnet.manifest.nodes);
+  return cut.flatMap(([name]) => (connected.includes(name) || absent.includes(name) ? [] : name));
+}
+
+/** Updates every running node, or only some; returns the unresponsive ones, which are updated on resume or start. */
+export async function imposeEverywhere(testnet: Testnet, only?: readonly string[]): Promise<string[]> {
+  const running = [...runningNodes(testnet.dir, testnet.manifest).keys()];
+  const names = running.filter((name) => only?.includes(name) ?? true);
   const paused = listStopped(testnet.dir, testnet.manifest.nodes);
   const connected = listConnected(testnet);
   const outcomes = await Promise.allSettled(

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Faults, faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import {
+  clearCorruptionMark,
   clearStopMark,
   listStopped,
   markCorrupted,
@@ -103,19 +104,33 @@ export function listExited({ dir, manifest }: Testnet): string[] {
   return names.filter((name) => !known.has(name));
 }
 
+/** A node that leaves may cut others off, and joins them again on its return. They record that as their own fault. */
+async function updateCutOff(
+  testnet: Testnet,
+  before: readonly string[],
+  change: 'left' | 'returned',
+): Promise<void> {
+  const after = faults.listCutOff(testnet);
+  const [more, fewer] = change === 'left' ? [after, before] : [before, after];
+  const changed = more.filter((name) => !fewer.includes(name));
+  if (changed.length > 0) await faults.imposeEverywhere(testnet, changed);
+}
+
 /** The mark comes first, so that nobody takes the exit for a crash. */
-function prepareStop({ testnet, down, paused, idle }: State, name: string): void {
+async function prepareStop({ testnet, down, paused, idle }: State, name: string): Promise<void> {
   if (!hasProcess(testnet, name)) throw notRunning(name);
 
+  const cutOff = faults.listCutOff(testnet);
   markStopped(processFolder(testnet.dir, name));
   down.add(name);
   paused.delete(name);
   idle.delete(name);
+  await updateCutOff(testnet, cutOff, 'left');
 }
 
 async function stopNode(state: State, name: string): Promise<void> {
   const { testnet } = state;
-  prepareStop(state, name);
+  await prepareStop(state, name);
 
   // A signal would end the other nodes of its process too.
   const record = runningNodes(testnet.dir, testnet.manifest).get(name)!;
@@ -127,9 +142,11 @@ async function startNode(state: State, name: string, resync: boolean): Promise<s
   const { testnet, report } = state;
   if (listExited(testnet).includes(name)) report({ fault: 'exit', text: `${name} had exited`, node: name });
 
+  const folder = processFolder(testnet.dir, name);
+  const cutOff = faults.listCutOff(testnet);
   const launch = (): Promise<string> =>
     retry(state, 'PORT_BUSY', () => startDownNode(testnet, name, state.start));
-  const url = await launch().catch((error: unknown) => {
+  const url = await launch().catch(async (error: unknown) => {
     const isDamaged =
       error instanceof WattmeshError && String(error.details.logLines).includes('STORE_DAMAGED');
     if (!resync || !isDamaged) throw error;
@@ -138,14 +155,19 @@ async function startNode(state: State, name: string, resync: boolean): Promise<s
       fault: null,
       text: `${name} reported an unusable database; moved to ${moveDatabaseAway(testnet, name)}`,
     });
-    return launch();
+
+    // The node has now recorded its loss, and its new database has no damage.
+    const restarted = await launch();
+    clearCorruptionMark(folder);
+    return restarted;
   });
 
-  clearStopMark(processFolder(testnet.dir, name));
+  clearStopMark(folder);
   state.down.delete(name);
 
   const { links, skewsMs } = readFaults(testnet.dir);
   if (name in links || name in skewsMs) await insist(state, [name]);
+  await updateCutOff(testnet, cutOff, 'returned');
   report({ fault: null, text: `start ${name}` });
   return url;
 }
@@ -164,7 +186,7 @@ function createProcessFaults(
 
   return {
     async kill(node) {
-      prepareStop(state, node);
+      await prepareStop(state, node);
       const record = await killNode(testnet, node);
       report({ fault: 'kill', text: `kill ${node}`, node });
       return record;
@@ -176,13 +198,17 @@ function createProcessFaults(
     start: (node, options) => startNode(state, node, options?.resync ?? false),
     async pause(node) {
       const wasRunning = listRunning(testnet).some(({ name }) => name === node);
+      const cutOff = faults.listCutOff(testnet);
       faults.pauseNode(testnet, node);
       if (wasRunning) paused.add(node);
+      await updateCutOff(testnet, cutOff, 'left');
       report({ fault: 'pause', text: `pause ${node}`, node });
     },
     async resume(node) {
       paused.delete(node);
+      const cutOff = faults.listCutOff(testnet);
       await retry(state, 'RPC_TIMEOUT', () => faults.resumeNode(testnet, node));
+      await updateCutOff(testnet, cutOff, 'returned');
       report({ fault: null, text: `resume ${node}` });
     },
     async corrupt(node, options) {

@@ -2,7 +2,7 @@
 
 import { openSteps, stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
-import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { listStopped, markAttack } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
@@ -307,6 +307,8 @@ export function startWatch(parts: NetworkParts): Watch {
       if (fault !== null) state.finalBeforeFault ??= ledger.countFinal().transactions;
       if (fault === 'pause' || node === METERS) state.interrupted.add(node!);
       if (fault === 'corrupt') ledger.onDamage(node!);
+      if (fault === 'attack') markAttack(processFolder(testnet.dir, node!), 'from', clock.nowMs());
+      if (fault === 'attack-over') markAttack(processFolder(testnet.dir, node!), 'until', clock.nowMs());
       if (fault === 'exit') state.exits.push(describeExit(testnet, node!));
     },
     async waitOneTip({ names: wanted, limitMs }) {

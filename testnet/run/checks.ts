@@ -6,7 +6,7 @@ import { type ProofAudit, proofCheck } from '../../node/outputs/reports/chain/kp
 import { meanBlockMsOf } from '../../node/outputs/reports/chain/summary.ts';
 import { settlementCheck } from '../../node/outputs/reports/chain/verdict.ts';
 import { canFork, describeDisturbance, type MarketEvidence } from '../checks/causes.ts';
-import type { Evidence } from '../checks/evidence.ts';
+import { type Evidence, skipIfPruned } from '../checks/evidence.ts';
 import { checkFinality, type FinalityEvidence } from '../checks/finality.ts';
 import { judgeEvidence, prepareEvidence } from '../checks/judge.ts';
 import { measurePropagationMs } from '../checks/records.ts';
@@ -71,9 +71,11 @@ export function judgeRun(evidence: RunEvidence): Check[] {
   return [
     checkFinality(finality),
     ...judgeEvidence(market),
-    settlementCheck(data, steps),
-    startCheck({ genesis: market.genesis, steps }, nodes, data, wasLaunched),
-    proofCheck(audit),
-    checkStaleRate(market, maxStaleBps === undefined ? null : maxStaleBps / BPS_ONE),
+    ...skipIfPruned(evidence, [
+      settlementCheck(data, steps),
+      startCheck({ genesis: market.genesis, steps }, nodes, data, wasLaunched),
+      proofCheck(audit),
+      checkStaleRate(market, maxStaleBps === undefined ? null : maxStaleBps / BPS_ONE),
+    ]),
   ];
 }

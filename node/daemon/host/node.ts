@@ -177,6 +177,7 @@ function startJournal(
   const history = watchHistory(journal, core, {
     isLight: isLight(config),
     isCorrupted: wasCorrupted(folder.root),
+    hasCheckpoint: config.chain.checkpoint !== undefined,
   });
   stack.push({ name: 'journal', stop }, { name: 'history', stop: history.stop });
   return { ...journal, ...faults, history };

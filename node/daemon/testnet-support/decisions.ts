@@ -1,12 +1,28 @@
-/** Records what a testnet's agent decided and what was refused, for the check that its orders reached a block. */
+/** Records what a testnet's agent decided, negotiated and was refused, for the checks of its orders and negotiation. */
 import { listParties } from '../../chain/market/parties.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../chain/protocol/codec.ts';
 import type { AgentRecorder } from '../roles/member/options.ts';
+import type { Talk } from '../rpc/schema/lab-activity.ts';
 import type { Journal } from './journal.ts';
 
+type Decision = Parameters<AgentRecorder['onTalks']>[0][number];
+
+export function describeTalk({ step, kind, account }: Decision): Talk {
+  return { step, kind, ...(account !== null && { partner: accountName(account) }) };
+}
+
 export function recordDecisions(journal: Journal): AgentRecorder {
+  let nextStep = 0;
+
   return {
+    onTalks(decisions, openStep) {
+      if (openStep <= nextStep) return;
+
+      const closed = decisions.filter(({ step }) => step >= nextStep && step < openStep);
+      if (closed.length > 0) journal.note({ event: 'talked', talks: closed.map(describeTalk) });
+      nextStep = openStep;
+    },
     onDecided(account, body) {
       const kind = kindOf(body) === 'order' ? 'order' : 'contract';
       const partner = listParties(body).find((party) => party !== accountName(account));

@@ -86,17 +86,18 @@ function noteWrite(journal: Journal, { chain: { rules }, outbox }: Core, method:
   journal.note({ event: 'acknowledged', write: { id, method, step, acceptedMs, held: held ?? null } });
 }
 
-/** `isCorrupted`: a command has damaged this node's chain database. */
+/** `isCorrupted`: a command has damaged this node's chain database. `hasCheckpoint`: it may skip blocks. */
 export function watchHistory(
   journal: Journal,
   core: Core,
-  { isLight, isCorrupted }: { isLight: boolean; isCorrupted: boolean },
+  { isLight, isCorrupted, hasCheckpoint }: Record<'isLight' | 'isCorrupted' | 'hasCheckpoint', boolean>,
 ): HistoryWatch {
+  const marks = { ...(isCorrupted && { isCorrupted }), ...(hasCheckpoint && { hasCheckpoint }) };
   let notedHeight: number | undefined;
   const noteFinal = (height: number): void => {
     if (height === notedHeight) return;
     notedHeight = height;
-    journal.note({ event: 'final', height, atMs: chainClock.wallMs(), ...(isCorrupted && { isCorrupted }) });
+    journal.note({ event: 'final', height, atMs: chainClock.wallMs(), ...marks });
   };
 
   // Noted before the node can fetch from its peers what it has lost.

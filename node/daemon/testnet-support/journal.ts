@@ -14,6 +14,7 @@ import type {
   DecidedTrade,
   Disturbance,
   HeardGossip,
+  Talk,
 } from '../rpc/schema/lab-activity.ts';
 
 /** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
@@ -22,11 +23,13 @@ export type JournalEntry =
   | { event: 'alive'; atMs: number }
   /** From all disturbances but the lasting ones. */
   | { event: 'recovered'; atMs: number; lasting?: string[] }
-  | { event: 'final'; atMs: number; height: number; isCorrupted?: boolean }
+  | { event: 'final'; atMs: number; height: number; isCorrupted?: boolean; hasCheckpoint?: boolean }
   | { event: 'acknowledged'; write: AcknowledgedWrite }
   | { event: 'heard'; gossip: HeardGossip }
   | ({ event: 'disturbed' } & Disturbance)
   | { event: 'decided'; trade: DecidedTrade }
+  /** The negotiation of steps whose orders have closed. */
+  | { event: 'talked'; talks: Talk[] }
   | { event: 'refused'; refusal: { kind: TransactionKind; step: number; code: string; parties?: string[] } }
   | { event: 'tip'; hash: string; atMs: number; blocksMined: number; blocksStale: number }
   | {
@@ -98,6 +101,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     heard: z.object({ gossip: z.object({ untilMs: z.number() }) }),
     disturbed: z.object({ cause: z.string(), fromMs: z.number(), untilMs: z.number().nullable() }),
     decided: z.object({ trade: ofStep }),
+    talked: z.object({ talks: z.array(ofStep) }),
     refused: z.object({ refusal: ofStep }),
     tip: z.object({ hash: z.string(), atMs: z.number(), blocksMined: z.int(), blocksStale: z.int() }),
     expired: z.object({ transaction: ofStep }),

@@ -1,18 +1,39 @@
-/** Files in a process's folder say that a command stopped, paused or corrupted it, which tells that from a defect. */
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+/** Files in a process's folder say that a command stopped, paused, corrupted or attacked it, which tells that from a defect. */
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { METERS, processFolder } from '../../inputs/community/folder.ts';
 
 const MARK = 'stopped';
 const CORRUPTED = 'corrupted';
+const ATTACKED = 'attacked';
 
-/** The mark stays, because a node may meet the damage at any later start. */
+/** The mark stays as long as the database, because a node may meet the damage at any later start. */
 export function markCorrupted(folder: string): void {
   writeFileSync(join(folder, CORRUPTED), '');
 }
 
 export function wasCorrupted(folder: string): boolean {
   return existsSync(join(folder, CORRUPTED));
+}
+
+export function clearCorruptionMark(folder: string): void {
+  rmSync(join(folder, CORRUPTED), { force: true });
+}
+
+/** Not in the journal, which has one writer, and whose unknown entries an earlier release takes for damage. */
+export function markAttack(folder: string, edge: 'from' | 'until', chainMs: number): void {
+  appendFileSync(join(folder, ATTACKED), `${edge} ${Math.floor(chainMs)}\n`);
+}
+
+/** An attack without an end is still going on. */
+export function listAttacks(folder: string): { fromMs: number; untilMs: number | null }[] {
+  const path = join(folder, ATTACKED);
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+
+  return [...text.matchAll(/from (\d+)\n(?:until (\d+)\n)?/g)].map(([, from, until]) => ({
+    fromMs: Number(from),
+    untilMs: until === undefined ? null : Number(until),
+  }));
 }
 
 export function markStopped(folder: string): void {

@@ -23,7 +23,8 @@ async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void>
   const { url } = net.node(target.name);
 
   // Blocks signed with a stolen key may briefly win against honest ones, but no final block may change.
-  context.watch.onFault({ fault: 'attack', text: `attack ${target.name}` });
+  const attack = { text: `attack ${target.name}`, node: target.name };
+  context.watch.onFault({ fault: 'attack', ...attack });
   const reports = await runByzantinePeer({
     target: { p2p: await peerAddress(manifest, target), rpc: url },
     honest: net.nodes.filter(({ name }) => name !== target.name && context.names.includes(name)),
@@ -33,7 +34,7 @@ async function attackOne(net: ScenarioNet, context: ChaosContext): Promise<void>
     seed: context.seed,
     signal: context.signal,
     log: context.log,
-  });
+  }).finally(() => context.watch.onFault({ fault: 'attack-over', ...attack }));
 
   const height = await context.topHeight();
   for (const report of reports) {

@@ -27,6 +27,8 @@ export interface Witness {
   name: string;
   member: number | null;
   isLight: boolean;
+  /** Its journal shows neither a start from a checkpoint nor a corruption. */
+  isWhole?: boolean;
   call: RpcCall;
 }
 

@@ -7,6 +7,8 @@ import { type Check, concludeCheck, type Findings } from '../../../node/outputs/
 import type { NodeAddress } from '../../../node/outputs/reports/chain/collect.ts';
 import { NO_CHAIN } from '../../../node/outputs/reports/chain/verdict.ts';
 import type { MarketEvidence } from '../causes.ts';
+import { skipIfPruned } from '../evidence.ts';
+import { listActivities } from '../records.ts';
 import { startAuctionAudit } from './auction.ts';
 import { type Gap, visitBlocks, type Witness } from './blocks.ts';
 import { auditNegotiation } from './negotiation.ts';
@@ -32,10 +34,9 @@ export interface Sources {
 }
 
 /** Nodes on another chain than most are left to the check of the final block. */
-function listWitnesses(
-  { manifest, verification }: MarketEvidence,
-  { addresses, callAt }: Sources,
-): Witness[] {
+function listWitnesses(evidence: MarketEvidence, { addresses, callAt }: Sources): Witness[] {
+  const { manifest, verification } = evidence;
+  const whole = listActivities(evidence).filter(({ activity }) => activity.history?.mayHaveGap === false);
   const read = verification.nodes.filter(({ isRead }) => isRead);
   const countHolders = (hash: string | null): number => read.filter((node) => node.hash === hash).length;
   const [usual] = read.flatMap(({ hash }) => hash ?? []).sort((a, b) => countHolders(b) - countHolders(a));
@@ -46,6 +47,7 @@ function listWitnesses(
       name,
       member: manifest.nodes.find((node) => node.name === name)?.member ?? null,
       isLight,
+      isWhole: whole.some(({ node }) => node.name === name),
       call: callAt(addresses.find((address) => address.name === name)!.url),
     }));
 }
@@ -104,6 +106,8 @@ export async function checkAmounts(evidence: MarketEvidence, sources: Sources): 
     concludeCheck(NAMES.statements, { ...unsettled, ...(await statements.finish()), ...refused, ...unread }),
     concludeCheck(NAMES.oracles, { ...oracles.finish(), ...unread }),
     concludeCheck(NAMES.auction, { ...auction.finish(), ...refused, ...unread }),
-    concludeCheck(NAMES.negotiation, { ...auditNegotiation(evidence), ...(!data.complete && unread) }),
+    ...skipIfPruned(evidence, [
+      concludeCheck(NAMES.negotiation, { ...auditNegotiation(evidence), ...(!data.complete && unread) }),
+    ]),
   ];
 }

@@ -5,6 +5,7 @@
 import { orderWindow } from '../../../node/chain/market/windows.ts';
 import { accountName } from '../../../node/chain/protocol/accounts.ts';
 import type { Talk } from '../../../node/daemon/rpc/schema/lab-activity.ts';
+import { nameStrategy } from '../../../node/inputs/config/strategy-name.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import { type Excuse, findDisturbance, findExcuse, type MarketEvidence } from '../causes.ts';
 import { listActivities } from '../records.ts';
@@ -31,21 +32,33 @@ interface Market {
   negotiators: ReadonlyMap<string, Negotiator>;
 }
 
-function listNegotiators({ genesis, nodes, steps }: MarketEvidence): Negotiator[] {
-  return nodes.flatMap(({ node, config: { household }, activity, startsMs }) => {
-    if (node.member === null || household === null || activity?.talks === undefined) return [];
-    if (household.trading === false || household.negotiation === 'off') return [];
+function listNegotiators({ genesis, nodes, absent, steps }: MarketEvidence): Negotiator[] {
+  const running = nodes.map(({ node, activity, config, startsMs }) => {
+    return { node, activity, strategy: nameStrategy(config), restartsMs: startsMs.slice(1) };
+  });
 
-    // The log is lost at a restart, and drops its oldest entries.
+  // The journal of an earlier release holds no talks.
+  const recorded = absent.filter(({ activity }) => activity.talks?.length);
+  const stopped = recorded.map(({ node, activity }) => {
+    const restartsMs = activity.disturbances.flatMap(
+      ({ cause, untilMs }) => (cause === 'down' && untilMs) || [],
+    );
+    return { node, activity, strategy: activity.negotiation ?? 'custom', restartsMs };
+  });
+
+  return [...running, ...stopped].flatMap(({ node, activity, strategy, restartsMs }) => {
+    if (node.member === null || strategy === 'off' || activity?.talks === undefined) return [];
+
+    // An earlier release loses the log at a restart, and only the latest entries are served.
     const isLogged = (step: number): boolean =>
       step >= (activity.talks![0]?.step ?? 0) &&
-      startsMs.slice(1).every((ms) => ms < orderWindow(genesis, step).fromMs);
+      restartsMs.every((ms) => ms < orderWindow(genesis, step).fromMs);
 
     return {
       node: node.name,
       member: accountName(node.member),
       zone: node.home!.neighbourhood,
-      isDefault: household.negotiation === 'concession' && !household.strategyFile,
+      isDefault: strategy === 'default',
       talks: activity.talks.filter(({ step }) => step < steps),
       orderedSteps: new Set(
         activity.decided.flatMap(({ kind, step }) => (kind === 'order' && isLogged(step) ? step : [])),
@@ -162,7 +175,7 @@ export function auditNegotiation(evidence: MarketEvidence): Findings {
     failure: contracts.length + signed.length === 0 && describeMissedChances(market),
     skip:
       all.length === 0
-        ? 'no running node reports an agent that negotiates'
+        ? 'no node reports an agent that negotiates'
         : proposals === 0
           ? 'no member found a partner to propose to'
           : `${proposals} unanswered proposals, too few of them undisturbed`,

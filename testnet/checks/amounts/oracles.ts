@@ -11,7 +11,13 @@ import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { getOrInsert } from '../../../node/platform/util/maps.ts';
 import { deriveSeed } from '../../../node/platform/util/rng.ts';
-import { describeExcess, type Excuse, findDisturbance, type MarketEvidence } from '../causes.ts';
+import {
+  type Attempt,
+  describeExcess,
+  findDisturbance,
+  findUnprovenSender,
+  type MarketEvidence,
+} from '../causes.ts';
 import { listActivities } from '../records.ts';
 import { type Block, parseAccount } from './blocks.ts';
 
@@ -26,7 +32,9 @@ type PriceOf = (step: number) => number | null | undefined;
 interface Oracle {
   number: number;
   node: string;
-  /** Steps in which it could report, and those of them in which it did not. */
+  /** In all steps. */
+  reports: number;
+  /** The judged steps in which it could report, and those of them in which it did not. */
   due: number;
   missed: number;
   firstMissed: number | null;
@@ -43,8 +51,8 @@ interface Tally {
   evidence: MarketEvidence;
   oracles: readonly Oracle[];
   priceOf: PriceOf;
-  /** For the reports that are missing although the oracle was only hindered. */
-  excuses: Excuse[];
+  /** The reports of the judged steps, and those that are missing with an excuse. */
+  attempts: Attempt[];
 }
 
 export interface OracleAudit {
@@ -90,6 +98,7 @@ function listDescribedOracles(evidence: MarketEvidence): Oracle[] {
       listOracles(node).map((number) => ({
         number,
         node: node.name,
+        reports: 0,
         due: 0,
         missed: 0,
         firstMissed: null,
@@ -99,26 +108,32 @@ function listDescribedOracles(evidence: MarketEvidence): Oracle[] {
 }
 
 /** A report of a price that is unknown here must at least equal the other oracles'. */
-function judgeStep({ evidence, oracles, priceOf, excuses }: Tally, step: number, open: OpenStep): void {
+function judgeStep({ evidence, oracles, priceOf, attempts }: Tally, step: number, open: OpenStep): void {
   const reports = oracles.flatMap(({ number }) => open.prices.get(number) ?? []).sort((a, b) => a - b);
   const described = findStatedPrice(evidence.manifest.stated, step) ?? priceOf(step);
   const expected = described === undefined ? reports[Math.floor(reports.length / 2)] : described;
 
   // A file that is unknown here may have ended.
   const hasPrice =
-    expected === undefined ? oracles.every(({ due, missed }) => due === missed) : expected !== null;
-  const isDue = hasPrice && step >= evidence.fromStep && open.blocks >= LEAST_BLOCKS;
+    expected === undefined ? oracles.every((oracle) => oracle.reports === 0) : expected !== null;
+  const isJudged = step >= evidence.fromStep;
+  const isDue = hasPrice && isJudged && open.blocks >= LEAST_BLOCKS;
 
   for (const oracle of oracles) {
     const reported = open.prices.get(oracle.number);
+    const group = `the reports of oracle-${oracle.number} on ${oracle.node}`;
     if (reported !== undefined) {
-      oracle.due++;
+      oracle.reports++;
+      if (isJudged) {
+        oracle.due++;
+        attempts.push({ group, step, excuse: null });
+      }
       if (reported !== expected)
         oracle.wrong ??= `reported ${reported} microEUR/kWh for step ${step}, not ${expected ?? 'nothing'}`;
     } else if (isDue) {
       const excuse = findDisturbance(evidence, { kind: 'observation', step, sender: oracle.node });
       if (excuse === null) noteMiss(oracle, step);
-      else if (!excuse.isTotal) excuses.push(excuse);
+      else attempts.push({ group, step, excuse });
     }
   }
 }
@@ -129,14 +144,14 @@ function noteMiss(oracle: Oracle, step: number): void {
   oracle.firstMissed ??= step;
 }
 
-function describeFault({ due, missed, firstMissed, wrong }: Oracle): string | null {
-  const isSilent = missed > 0 && (missed === due || missed > 1 + MISSED_SHARE * due);
+function describeFault({ reports, due, missed, firstMissed, wrong }: Oracle): string | null {
+  const isSilent = missed > 0 && (reports === 0 || missed > 1 + MISSED_SHARE * due);
   return (
     wrong ?? (isSilent ? `reported nothing in ${missed} of ${due} steps, first in step ${firstMissed}` : null)
   );
 }
 
-function conclude({ evidence, oracles, priceOf, excuses }: Tally): Findings {
+function conclude({ evidence, oracles, priceOf, attempts }: Tally): Findings {
   const { manifest, genesis } = evidence;
   const quorum = rulesOfVersion(genesisVersion(genesis)).toleratesMissingOracle ? 2 : MIN_REPORTS;
   if (genesis.oracles.length < quorum) {
@@ -144,8 +159,14 @@ function conclude({ evidence, oracles, priceOf, excuses }: Tally): Findings {
   }
 
   const faulty = oracles.filter((oracle) => describeFault(oracle) !== null);
-  const reports = oracles.reduce((sum, { due, missed }) => sum + due - missed, 0);
-  const usual = manifest.prices === null ? 'the simulated prices' : 'the price file';
+  const reports = oracles.reduce((sum, oracle) => sum + oracle.reports, 0);
+  const excuses = attempts.flatMap(({ excuse }) => excuse ?? []);
+
+  // The oracles use the same generator and the same reader.
+  const usual =
+    manifest.prices === null
+      ? 'the simulated prices, which are taken as given'
+      : 'the price file, whose parsing and averaging are taken as given';
   const source = manifest.stated?.prices.length ? `the prices that were set, or ${usual}` : usual;
   const compared = priceOf(0) === undefined ? 'each other; the price file cannot be read here' : source;
 
@@ -155,7 +176,7 @@ function conclude({ evidence, oracles, priceOf, excuses }: Tally): Findings {
     failure: faulty
       .map((oracle) => `oracle-${oracle.number} on ${oracle.node} ${describeFault(oracle)}`)
       .join('; '),
-    unread: describeExcess(reports, excuses),
+    unread: describeExcess(attempts.length - excuses.length, excuses) || findUnprovenSender(attempts),
     skip:
       oracles.length === 0
         ? 'the oracles have settings of their own'
@@ -170,7 +191,7 @@ export async function startOracleAudit(
   priceFile: string | undefined,
 ): Promise<OracleAudit> {
   const priceOf = await openDescribedPrices(evidence, priceFile);
-  const tally: Tally = { evidence, priceOf, oracles: listDescribedOracles(evidence), excuses: [] };
+  const tally: Tally = { evidence, priceOf, oracles: listDescribedOracles(evidence), attempts: [] };
   const open = new Map<number, OpenStep>();
   const openStep = (step: number) => getOrInsert(open, step, () => ({ blocks: 0, prices: new Map() }));
   let isReplaced = false;

@@ -268,6 +268,44 @@ it('an oracle may miss one step, or be down, but a lagging machine does not excu
   ).toBe('inconclusive');
 });
 
+it('a slow link does not hide one silent oracle, nor do reports from before the judged steps', async () => {
+  const silenceFrom = (first) => dropReports(({ account, step }) => account === 'oracle-0' && step >= first);
+  const slow = disturb(1, { cause: 'links', sizeMs: 500 });
+  const late = { evidence: (evidence) => Object.assign(evidence, { fromStep: 3 }) };
+
+  expect((await judge(slow)).oracles.status).toBe('passed');
+  for (const plants of [[silenceFrom(0)], [silenceFrom(3), late]]) {
+    expect((await judge(slow, ...plants)).oracles).toMatchObject({
+      status: 'inconclusive',
+      detail: expect.stringContaining('oracle-0'),
+    });
+  }
+  expect((await judge(silenceFrom(3), late)).oracles.detail).toContain('nothing in 3 of 3 steps');
+});
+
+it('proposals that never arrived still count after their senders have stopped', async () => {
+  const stops = ['n01', 'n02', 'n03', 'n04', 'n05'].map(stop);
+  expect((await judge(...stops)).negotiation.status).toBe('passed');
+  expect((await judge(keepTalks('intent', 'propose'), ...stops)).negotiation.status).toBe('failed');
+});
+
+it.each([
+  [false, 'failed'],
+  [true, 'passed'],
+])('a light home without its statements, where a gap is %s, has %s', async (mayHaveGap, status) => {
+  const forget = {
+    evidence({ nodes, verification }) {
+      verification.nodes[1].isLight = true;
+      nodes[1].activity.history = { mayHaveGap };
+    },
+    prosumer_getStatement(_, node) {
+      if (node === 'n02')
+        throw new WattmeshError({ code: 'HISTORY_NOT_KEPT', message: 'gone', remedy: 'none' });
+    },
+  };
+  expect((await judge(forget)).statements.status).toBe(status);
+});
+
 it('proposals that never arrive are inconclusive on slow lines, and skipped in a partition', async () => {
   const judgeBeside = async (disturbance) =>
     (await judge(keepTalks('intent', 'propose'), disturb(0, disturbance))).negotiation.status;

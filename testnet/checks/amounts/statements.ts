@@ -72,11 +72,13 @@ async function askStatement(books: Books, { call }: Witness, account: Account): 
   }
 }
 
-/** A full node that still has the first block has no reason to leave out a step. */
-async function hasPruned({ isLight, call }: Witness): Promise<boolean> {
+/** A full node that has the first block has every step. A light node stores its statement before it prunes. */
+async function mayLackSteps({ isLight, isWhole, call }: Witness): Promise<boolean> {
+  if (isLight) return !isWhole;
+
   try {
-    if (!isLight) await call('chain_getBlock', { height: 1 });
-    return isLight;
+    await call('chain_getBlock', { height: 1 });
+    return false;
   } catch (error) {
     if (error instanceof WattmeshError && error.code === 'HISTORY_NOT_KEPT') return true;
     throw error;
@@ -88,7 +90,7 @@ async function auditStatement(books: Books, node: Witness, account: Account): Pr
   const stated = await askStatement(books, node, account);
 
   const isCut = stated === null || stated.fromStep !== fromStep;
-  const mayBeCut = isCut && (await hasPruned(node));
+  const mayBeCut = isCut && (await mayLackSteps(node));
   if (stated === null && mayBeCut) return;
 
   const difference =

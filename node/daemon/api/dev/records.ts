@@ -2,7 +2,6 @@
 
 import { resolve } from 'node:path';
 import { deliveryStartMs, stepAt } from '../../../chain/market/windows.ts';
-import { accountName } from '../../../chain/protocol/accounts.ts';
 import { copyForPublic, copyForTestnet } from '../../../inputs/community/file/testnet-copy.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
 import { parseHomeLines, readHomesText, type StepRange } from '../../../inputs/community/home-flows.ts';
@@ -10,11 +9,13 @@ import { readHomeModel } from '../../../inputs/community/model-file.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { readRunningFile } from '../../../inputs/config/running-file.ts';
+import { nameStrategy } from '../../../inputs/config/strategy-name.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { Talk } from '../../rpc/schema/lab-activity.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import { describeTalk } from '../../testnet-support/decisions.ts';
 import { readDescription } from '../../testnet-support/description.ts';
 import { listDisturbances } from '../../testnet-support/disturbances.ts';
 import { listRollbacks } from '../../testnet-support/history.ts';
@@ -24,7 +25,7 @@ import {
   type JournalContent,
   MAX_TIPS,
 } from '../../testnet-support/journal.ts';
-import { listStopped } from '../../testnet-support/stop-marks.ts';
+import { listAttacks, listStopped } from '../../testnet-support/stop-marks.ts';
 import { readProcessState } from '../../testnet-support/survey.ts';
 
 type HomeModel = NonNullable<ReturnType<typeof readHomeModel>>;
@@ -38,6 +39,7 @@ const METERS_LIMIT_MS = 60_000;
 /** Keep a response within its size limit. An outbox keeps no more settled entries either. */
 const MAX_WRITES = 4096;
 const MAX_GOSSIP_PERIODS = 1000;
+const MAX_TALKS = 4096;
 
 function withholdPrivate(model: HomeModel): {
   model: HomeModel;
@@ -97,12 +99,17 @@ function readRecord(
   };
 }
 
+/** `name` is that of a stopped node; undefined: this node. */
+function findFolder({ dataDir, config }: NodeAccess, name: string | undefined): string {
+  return name === undefined ? dataDir : processFolder(resolve(dataDir, config.lab!), name);
+}
+
 function readHistory(
-  { core }: NodeAccess,
+  access: NodeAccess,
   entries: JournalContent['entries'],
-  fromStep: number,
+  { fromStep, node }: Params<'lab_getActivity'>,
 ): Result<'lab_getActivity'>['history'] {
-  const fromMs = fromStep === 0 ? 0 : deliveryStartMs(core.chain.rules.genesis, fromStep);
+  const fromMs = fromStep === 0 ? 0 : deliveryStartMs(access.core.chain.rules.genesis, fromStep);
   const writes = entries.flatMap((entry) => (entry.event === 'acknowledged' ? entry.write : []));
   const gossip = entries.flatMap((entry) => (entry.event === 'heard' ? entry.gossip : []));
 
@@ -110,6 +117,10 @@ function readHistory(
     ...listRollbacks(entries),
     writes: writes.filter(({ step }) => step >= fromStep).slice(-MAX_WRITES),
     gossip: gossip.filter(({ untilMs }) => untilMs >= fromMs).slice(-MAX_GOSSIP_PERIODS),
+    attacks: listAttacks(findFolder(access, node)),
+    mayHaveGap: entries.some(
+      (entry) => entry.event === 'final' && (entry.isCorrupted || entry.hasCheckpoint),
+    ),
   };
 }
 
@@ -133,24 +144,27 @@ async function readStoppedJournal(access: NodeAccess, name: string): Promise<Jou
   return { ...content, entries: [...content.entries, { event: 'disturbed', cause, fromMs, untilMs: null }] };
 }
 
-/** `name` is that of a stopped node; undefined: this node. */
-function hasOwnPrices({ dataDir, config: own }: NodeAccess, name: string | undefined): boolean {
-  const path = name && dataFolder(processFolder(resolve(dataDir, own.lab!), name)).config;
-  const { oracle, roles, feeds } = path ? readNodeConfig({ path, env: {}, settings: [] }).config : own;
+function readSettings(access: NodeAccess, name: string | undefined): NodeAccess['config'] {
+  if (name === undefined) return access.config;
+  return readNodeConfig({ path: dataFolder(findFolder(access, name)).config, env: {}, settings: [] }).config;
+}
+
+function hasOwnPrices(access: NodeAccess, name: string | undefined): boolean {
+  const { oracle, roles, feeds } = readSettings(access, name);
   if (oracle === null) return roles.includes('oracle');
   if (feeds.dayAhead !== undefined) return true;
 
-  const { manifest } = readDescription(dataDir, own.lab);
+  const { manifest } = readDescription(access.dataDir, access.config.lab);
   if (feeds.prices !== null) return feeds.prices !== manifest.prices?.file;
   return feeds.seed !== String(deriveSeed(BigInt(manifest.seed), 'weather'));
 }
 
-function listTalks({ agent }: NodeAccess): Talk[] {
-  return (agent?.negotiations() ?? []).map(({ step, kind, account }) => ({
-    step,
-    kind,
-    ...(account !== null && { partner: accountName(account) }),
-  }));
+/** A running agent's log lacks the steps before its start, and a stopped node has only its journal. */
+function listTalks(access: NodeAccess, entries: JournalContent['entries'], name: string | undefined): Talk[] {
+  const logged = name === undefined ? (access.agent?.negotiations() ?? []).map(describeTalk) : [];
+  const steps = new Set(logged.map(({ step }) => step));
+  const recorded = entries.flatMap((entry) => (entry.event === 'talked' ? entry.talks : []));
+  return [...recorded.filter(({ step }) => !steps.has(step)), ...logged];
 }
 
 function readActivity(
@@ -167,8 +181,10 @@ function readActivity(
     decided: entries.flatMap((entry) => (entry.event === 'decided' ? entry.trade : [])).filter(isServed),
     refused: entries.flatMap((entry) => (entry.event === 'refused' ? entry.refusal : [])).filter(isServed),
     disturbances: listDisturbances(entries),
-    ...(range.steps > 0 && { history: readHistory(access, entries, range.fromStep) }),
-    ...(range.node === undefined && { talks: listTalks(access).filter(isServed) }),
+    ...(range.steps > 0 && { history: readHistory(access, entries, range) }),
+    talks: listTalks(access, entries, range.node).filter(isServed).slice(-MAX_TALKS),
+    ...(range.node !== undefined &&
+      range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),
     ...(range.steps > 0 && { hasOwnPrices: hasOwnPrices(access, range.node) }),
     isFull,
   };

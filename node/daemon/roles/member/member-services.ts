@@ -3,7 +3,7 @@
 import { genesisRoot } from '../../../chain/consensus/genesis.ts';
 import { isProven } from '../../../chain/core/light/proven-state.ts';
 import type { Core } from '../../../chain/core/node.ts';
-import { calendarStepAt, readingWindow, stepAt } from '../../../chain/market/windows.ts';
+import { calendarStepAt, openSteps, readingWindow, stepAt } from '../../../chain/market/windows.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
 import { intentTopic } from '../../../chain/protocol/negotiation-wire.ts';
@@ -189,6 +189,7 @@ export function createMemberServices(options: MemberServicesOptions): MemberServ
         const view = viewOf(core, account, notice);
         if (expulsion.isExpelled()) view.suspendedUntilStep = Number.POSITIVE_INFINITY;
         out.push(...signAll(agent.step({ type: 'tip', nowMs: ports.nowMs(), view, news })));
+        options.recorder?.onTalks(agent.negotiations(), openSteps(genesis, core.clockMs()).first);
       }
 
       // Also reveals manual orders, even on a node without a household.

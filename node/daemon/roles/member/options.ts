@@ -10,6 +10,7 @@ import type {
   TransactionKind,
 } from '../../../chain/protocol/types.ts';
 import type { ControllerLink } from '../../../home/agent/controller/interface.ts';
+import type { NegotiationDecision } from '../../../home/agent/negotiation/decisions.ts';
 import type { NegotiationStrategy } from '../../../home/agent/negotiation/interface.ts';
 import type { OutlookOptions } from '../../../home/agent/outlook.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
@@ -36,6 +37,8 @@ export interface MemberKeys {
 export interface AgentRecorder {
   /** An order or contract, before it is sealed, signed or sent. */
   onDecided(account: number, body: TransactionBody): void;
+  /** At each tip: the agent's log, and the first step whose orders are still open. */
+  onTalks(decisions: readonly NegotiationDecision[], openStep: number): void;
   onRefused(refusal: { kind: TransactionKind; step: number; code: string }): void;
 }
 

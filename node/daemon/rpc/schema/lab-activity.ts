@@ -66,6 +66,11 @@ function history() {
     reports: uint32().describe('the number of final heights that it recorded'),
     rollbacks: z.array(rollback()).describe('the times at which its final height fell'),
     gossip: z.array(gossip()).describe('what reached it by gossip, in periods of one step'),
+    attacks: z
+      .array(z.strictObject({ fromMs: ms(), untilMs: ms().nullable() }))
+      .optional()
+      .describe("the times in which a scenario attacked it with a miner's key"),
+    mayHaveGap: z.boolean().optional().describe('it has had a checkpoint, or a command damaged its database'),
   });
 }
 
@@ -105,7 +110,11 @@ export const labActivityMethods = {
         talks: z
           .array(talk())
           .optional()
-          .describe("the agent's latest negotiation decisions since its start, without their terms"),
+          .describe("the agent's latest negotiation decisions, without their terms"),
+        negotiation: z
+          .enum(['default', 'custom', 'off'])
+          .optional()
+          .describe("of a stopped node: its agent's strategy"),
         hasOwnPrices: z
           .boolean()
           .optional()
