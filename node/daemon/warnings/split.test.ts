@@ -15,7 +15,7 @@ const fixed = {
 describe('warnings during a split', () => {
   it('name the split, and not the price feed', () => {
     const remedy = 'heal the split: wattmesh testnet heal';
-    expect(explainSplit([{ drop: true, peers: ['a', 'b'] }], [stale, fixed])).toEqual([
+    expect(explainSplit([{ name: 'partition', drop: true, peers: ['a', 'b'] }], [stale, fixed])).toEqual([
       {
         code: 'NETWORK_SPLIT',
         message: 'the network is split: a partition cuts this node off from 2 nodes',
@@ -31,8 +31,14 @@ describe('warnings during a split', () => {
     ]);
   });
 
+  it('are unchanged by a line or ring', () => {
+    expect(explainSplit([{ name: 'topology', drop: true, peers: ['a'] }], [stale])).toEqual([stale]);
+  });
+
   it('are unchanged by slow links', () => {
-    expect(explainSplit([{ drop: false, swallow: false, peers: ['*'] }], [stale])).toEqual([stale]);
+    expect(explainSplit([{ name: 'slow', drop: false, swallow: false, peers: ['*'] }], [stale])).toEqual([
+      stale,
+    ]);
   });
 });
 
@@ -42,7 +48,7 @@ it('advises waiting for finality only shortly after a split has healed', () => {
   const stalled = { code: 'FINALITY_STALLED', message: 'not final', remedy: 'start the miners' } as const;
   expect(explain([], [stalled])).toEqual([stalled]);
 
-  explain([{ drop: true, peers: ['a'] }], []);
+  explain([{ name: 'partition', drop: true, peers: ['a'] }], []);
   nowMs = 60_000;
   expect(explain([], [stalled])[0]!.remedy).toContain('a split has just healed');
 

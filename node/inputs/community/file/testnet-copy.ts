@@ -33,6 +33,7 @@ export const TESTNET_FIELDS = {
     'battery',
     'ev',
     'waterHeater',
+    'highImportCostPerKwh',
     'home',
   ],
   pv: ['kwp', 'addKwp', 'tilt', 'azimuth', 'kwhPerKwp'],
