@@ -196,7 +196,9 @@ it('gives a restarted light node its state although no block follows', async () 
   const node = await openLight(createMemoryStore(new Map(lightRecords)));
   expect(claimedWork(node.core.chain)).toBeLessThan(claimedWork(peer.core.chain));
   const answers = [serving(peer)];
-  await syncTo(node, TIP + 1, async (...request) => answers.pop()?.(...request) ?? null);
+  const followsOnce = async (protocol, bytes) =>
+    (protocol === 'follow' ? answers.pop() : serving(peer))?.(protocol, bytes) ?? null;
+  await syncTo(node, TIP + 1, followsOnce);
   const marketOf = ({ core: { chain } }: Opened) => chain.execution(chain.tip()).state.market();
   expect(marketOf(node)).toEqual(marketOf(peer));
   expect(claimedWork(node.core.chain)).toBe(nodes[TIP]!.work);
