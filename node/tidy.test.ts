@@ -62,7 +62,7 @@ const MAY_IMPORT: Record<string, string> = {
   'testnet/launcher':
     'community config feeds files market p2p reports rpc setup storage store testnet-support testnet/setup time',
   'testnet/checks':
-    'accounting community config feeds household market reports rpc simulation time testnet/setup',
+    'accounting community config feeds household market reports rpc simulation testnet/setup time',
   'testnet/network':
     'community config files market p2p reports rpc testnet-support testnet/checks testnet/launcher',
   'testnet/run':

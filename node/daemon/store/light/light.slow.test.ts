@@ -100,8 +100,8 @@ const ownIds = (light: LightCore, height: number) =>
 
 /** The member's view as plain data: functions compare by identity. */
 function marketView(core: Parameters<typeof viewOf>[0]) {
-  const view = viewOf(core, MEMBER);
-  return { ...view, isNetted: [0, 1, 100].map((step) => view.isNetted(step)) };
+  const { findCreditNanoEur, isNetted, ...view } = viewOf(core, MEMBER);
+  return { ...view, credit: findCreditNanoEur(), isNetted: [0, 1, 100].map((step) => isNetted(step)) };
 }
 
 describe('a light node', () => {
