@@ -9,7 +9,6 @@ const [PEER, MINER, HOME] = ['n01', 'n04', 'n05'];
 const AWAY = [MINER, HOME];
 const PRUNING = { chain: { keepBlocks: 64, billing: false } };
 const WAIT = { timeout: 120_000, interval: 250 };
-const FIRST_STEP = { id: 'p-0004', fromStep: 0, toStep: 0 };
 let net: Awaited<ReturnType<typeof startTestnet>>;
 
 beforeAll(async () => {
@@ -31,7 +30,7 @@ const untilSync = (name, expected) =>
   }, WAIT);
 
 /** Follows the maintenance guide: a copy of the home's folder, with the old database in its place. */
-async function readOldStatement() {
+async function readOldStatement(params) {
   await net.stop(HOME);
   const copy = join(net.dir, 'copy');
   cpSync(folder(HOME), copy, { recursive: true });
@@ -40,7 +39,7 @@ async function readOldStatement() {
   renameSync(join(copy, old), join(copy, 'headers'));
 
   const daemon = await startDaemon(copy, { settings: ['review=true', 'mining.enabled=false'] });
-  return daemon.call('prosumer_getStatement', FIRST_STEP).finally(() => daemon.stop());
+  return daemon.call('prosumer_getStatement', params).finally(() => daemon.stop());
 }
 
 it('catches up on a line of 56 kbit/s', async () => {
@@ -56,8 +55,12 @@ it('catches up on a line of 56 kbit/s', async () => {
 });
 
 it('says that its peers have pruned the blocks, and continues from a checkpoint', async () => {
-  await net.advance({ steps: 2 });
-  const { lines } = await call(HOME, 'prosumer_getStatement', FIRST_STEP);
+  const { step } = await net.setMeter(HOME, { importWh: 500 });
+  await net.advance({ toStep: step + 1 });
+  const earlier = { id: 'p-0004', fromStep: step, toStep: step };
+  const { lines } = await call(HOME, 'prosumer_getStatement', earlier);
+  expect(lines).not.toEqual([]);
+
   await net.partition([[HOME]]);
   const order = { side: 'buy', energyWh: 100, limitMicroEurPerKwh: 100_000 };
   const { id } = await call(HOME, 'market_submitOrder', order);
@@ -104,6 +107,5 @@ it('says that its peers have pruned the blocks, and continues from a checkpoint'
   while ((await call(HOME, 'tx_get', { id: next.id })).status === 'pending') await net.advance({ blocks: 1 });
   expect((await call(MINER, 'tx_get', { id: next.id })).blockHeight).toBeGreaterThan(height);
 
-  expect(lines).not.toEqual([]);
-  expect((await readOldStatement()).lines).toEqual(lines);
+  expect((await readOldStatement(earlier)).lines).toEqual(lines);
 });

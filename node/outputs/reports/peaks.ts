@@ -3,13 +3,14 @@
 import type { GridUse } from '../../home/analytics/kpi/grid-use.ts';
 import { confirmEffect, type EffectSource, isEstimate } from './effect.ts';
 import { kwhText } from './format.ts';
+import type { PeakCause, PeakComparison } from './peak-types.ts';
 
 /** A peak counts as higher beyond this share and power. A replayed home differs a little from its meter. */
 const LEAST_RISE = { share: 0.01, kw: 0.1 };
 const NAMED_MEMBERS = 5;
 
 /** Causes are named together where no run tells their parts apart. */
-const CAUSES = {
+const CAUSES: Record<PeakCause, string> = {
   planning: 'Planning',
   policy: 'The policy',
   both: 'Planning and the policy together',
@@ -24,16 +25,6 @@ export interface PeakSource {
   readonly controller?: { readonly changed: number } | undefined;
   /** Only simulations name their members. */
   readonly savings?: { readonly members: readonly { id: string; name: string }[] } | undefined;
-}
-
-/** The peak in one direction, in kW. */
-export interface PeakComparison {
-  readonly direction: 'import' | 'export';
-  readonly kw: number;
-  readonly unplannedKw: number | null;
-  /** Null without a confirmed effect. */
-  readonly policy: { withKw: number; withoutKw: number; isEstimate: boolean } | null;
-  readonly rises: readonly { cause: keyof typeof CAUSES; fromKw: number; toKw: number }[];
 }
 
 function findRises(

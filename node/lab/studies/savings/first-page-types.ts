@@ -3,7 +3,7 @@
  * units of `currency`, not rounded; a negative cost is income.
  */
 import type { LocalClimate } from '../../../inputs/community/climate/normals.ts';
-import type { PeakComparison } from '../../../outputs/reports/peaks.ts';
+import type { PeakComparison } from '../../../outputs/reports/peak-types.ts';
 
 /** Lowest and highest value; equal where there is only one. */
 export type Range = readonly [low: number, high: number];

@@ -41,7 +41,18 @@ export const PRIVATE_FILE_FIELDS = {
   $schema: 'SECRET.json',
   description: 'SECRET',
   period: { from: '2026-06-01', to: '2026-06-02' },
-  feeder: { file: 'SECRET-feeder.json' },
+  feeder: {
+    lines: [
+      {
+        from: 'transformer',
+        to: 'SECRET bus',
+        metres: 50,
+        ohmPerKm: 0.4,
+        reactanceOhmPerKm: 0.08,
+        maxAmperes: 100,
+      },
+    ],
+  },
   weather: { file: 'SECRET-weather.json' },
   billing: { issuer: { address: 'SECRET', iban }, smtp: { host: 'SECRET.example', user: 'SECRET' } },
   fileChoices: [{ layout: 'SECRET', stamp: 'end' }],
@@ -78,7 +89,7 @@ export function writeMarkedCommunity(dir: string): string {
     },
     { name: 'Guarded 2', load, pv: { ...data, kwp: 3 }, creditLimit: 500, neighbourhood: 'North' },
     { name: 'Guarded 3', export: exported, pv: data },
-  ];
+  ].map((member) => ({ ...member, bus: PRIVATE_MEMBER_FIELDS.bus }));
   const terms = {
     name: 'Test Lane',
     timeZone: 'UTC',
