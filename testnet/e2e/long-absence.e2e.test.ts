@@ -29,14 +29,14 @@ const untilSync = (name, expected) =>
     return health;
   }, WAIT);
 
-/** Follows the maintenance guide: a copy of the home's folder, with the old database in its place. */
+/** Follows the maintenance guide: a copy of the miner's folder, with the old database in its place. */
 async function readOldStatement(params) {
-  await net.stop(HOME);
+  await net.stop(MINER);
   const copy = join(net.dir, 'copy');
-  cpSync(folder(HOME), copy, { recursive: true });
-  rmSync(join(copy, 'headers'), { recursive: true });
-  const old = readdirSync(copy).find((name) => name.startsWith('headers.until-'));
-  renameSync(join(copy, old), join(copy, 'headers'));
+  cpSync(folder(MINER), copy, { recursive: true });
+  rmSync(join(copy, 'chain'), { recursive: true });
+  const old = readdirSync(copy).find((name) => name.startsWith('chain.until-'));
+  renameSync(join(copy, old), join(copy, 'chain'));
 
   const daemon = await startDaemon(copy, { settings: ['review=true', 'mining.enabled=false'] });
   return daemon.call('prosumer_getStatement', params).finally(() => daemon.stop());
