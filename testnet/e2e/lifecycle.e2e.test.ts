@@ -1,7 +1,7 @@
 /** Small testnets under a user's mistakes: copies, closed pipes, half-done starts and forgotten processes. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, statSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
@@ -11,7 +11,7 @@ import { inspectTestnet, listTestnets } from '../launcher/inventory.ts';
 import { currentTestnet } from '../launcher/locate.ts';
 import { birthOf } from '../launcher/processes.ts';
 import type { TestnetStatus } from '../launcher/status.ts';
-import { build, launchWattmesh, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { build, launchWattmesh, spawnDaemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { ask, makeTestnetHome } from '../testing/testnet.ts';
 
 const SMALL = ['--miners', '1', '--prosumers', '1', '--warm-up-days', '0'];
@@ -98,6 +98,19 @@ it('stops a node that was started by hand', async () => {
 
   expect((await wattmesh('testnet', 'down')).out).toBe('Stopped the testnet; nothing left running.\n');
   expect((await daemon.exit).code).toBe(0);
+});
+
+it('cleans up after a SIGTERM that arrives while a miner starts', async () => {
+  const folder = nodeFolder(dir, 'n01');
+  const { child, exit } = spawnDaemon(folder);
+
+  // The node announces itself before its mining thread is ready.
+  const watcher = watch(folder, () => readRunningFile(folder)?.pid === child.pid && child.kill('SIGTERM'));
+  const { code } = await exit;
+  watcher.close();
+
+  expect(code).toBe(0);
+  expect(existsSync(join(folder, 'running.json'))).toBe(false);
 });
 
 it('gets meter readings in a folder that has moved', async () => {

@@ -16,6 +16,13 @@ import type { Journal } from '../testnet-support/journal.ts';
 import type { PeerSide } from './peer-handlers.ts';
 import type { Runtime } from './runtime.ts';
 
+export interface NodeControl {
+  /** Logs the error that ends the process, with its stack, to the node's log. */
+  logFatal(error: unknown): void;
+  /** Waits for a start that is under way. */
+  stop(): Promise<void>;
+}
+
 export interface StartOptions {
   dataDir: string;
   workerUrl: URL;
@@ -27,6 +34,8 @@ export interface StartOptions {
   settings?: readonly string[];
   /** Progress of a node that waits for its admission or its checkpoint. */
   onWaiting?: (message: string) => void;
+  /** Called before the node first opens its ports. From then on, ending the process without `stop` leaves traces. */
+  onOpening?: (node: NodeControl) => void;
   /** Called when an operator requests a shutdown. */
   onShutdown: () => void;
   /** Called on a fatal error, after the node has stopped. */
@@ -41,6 +50,7 @@ export interface Assembly {
   log: Logger;
   stack: { name: string; stop: () => unknown }[];
   unwind: () => Promise<void>;
+  onOpening: () => void;
   /** Stops all parts and assembles them again from the data folder, in the same process. */
   restart: (reason?: 'checkpoint') => void;
 }

@@ -12,7 +12,8 @@ import { isEndedLink } from '../../platform/p2p/stream-errors.ts';
 import { followLauncher } from '../../platform/time/launcher-link.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { escapeControls } from '../../platform/util/terminal-text.ts';
-import { type RunningNode, startNode } from './node.ts';
+import type { NodeControl } from './assembly.ts';
+import { startNode } from './node.ts';
 
 /** Exit codes of the daemon; the command line documents them. */
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
@@ -57,7 +58,7 @@ export async function main(): Promise<void> {
     return;
   }
 
-  const nodes = new Map<string, RunningNode>();
+  const nodes = new Map<string, NodeControl>();
   let isStopping = false;
   const stop = async (code: number): Promise<void> => {
     if (isStopping) return;
@@ -104,7 +105,9 @@ export async function main(): Promise<void> {
 
     const workerUrl = new URL('./miner-worker.mjs', import.meta.url);
     for (const dataDir of dataDirs) {
-      const node = await startNode({
+      if (isStopping) return;
+
+      await startNode({
         dataDir,
         workerUrl,
         pagesDir: fileURLToPath(new URL('./dashboard', import.meta.url)),
@@ -115,9 +118,9 @@ export async function main(): Promise<void> {
           void stopNode(dataDir, EXIT.failed);
         },
         onWaiting: (message) => printNote(`${message}\n`),
+        onOpening: (node) => nodes.set(dataDir, node),
         onShutdown: () => void stopNode(dataDir, EXIT.ok),
       });
-      nodes.set(dataDir, node);
       if (process.stderr.isTTY) printAddresses(dataDir);
     }
   } catch (error) {

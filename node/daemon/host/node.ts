@@ -47,7 +47,14 @@ import { openStatedObservations } from '../testnet-support/stated-prices.ts';
 import { clearStopMark, wasCorrupted } from '../testnet-support/stop-marks.ts';
 import { startReporter } from './abandoned.ts';
 import { createAccess, type Served } from './access.ts';
-import { type Assembly, isLight, type LiveNode, type StartOptions, wallMs } from './assembly.ts';
+import {
+  type Assembly,
+  isLight,
+  type LiveNode,
+  type NodeControl,
+  type StartOptions,
+  wallMs,
+} from './assembly.ts';
 import { holdBilledMonths } from './billing-hold.ts';
 import { startFromCheckpoint } from './checkpoint-start.ts';
 import { takeTurns } from './first-blocks.ts';
@@ -62,12 +69,9 @@ import { createRuntime, type Runtime } from './runtime.ts';
 import { serveRpc } from './serve.ts';
 import { startVersionGuard } from './version-guard.ts';
 
-export interface RunningNode {
+export interface RunningNode extends NodeControl {
   /** The URL of the first start. With port 0, a restart after a deep fork changes it. */
   readonly url: string;
-  /** Logs the error that ends the process, with its stack, to the node's log. */
-  logFatal(error: unknown): void;
-  stop(): Promise<void>;
 }
 
 /**
@@ -97,7 +101,15 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
   };
 
   const restarts = createRestarts(() => assembly, assemble);
-  const assembly: Assembly = { options, folder, config, keys, log, stack, unwind, restart: restarts.restart };
+  const { restart, stop } = restarts;
+  const control: NodeControl = { stop, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
+
+  let hasOpened = false;
+  const onOpening = (): void => {
+    if (!hasOpened) options.onOpening?.(control);
+    hasOpened = true;
+  };
+  const assembly: Assembly = { options, folder, config, keys, log, stack, unwind, restart, onOpening };
 
   try {
     if (awaitsAdmission(folder)) {
@@ -108,8 +120,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
       });
     }
 
-    const url = await restarts.start();
-    return { url, stop: restarts.stop, logFatal: (err) => log.fatal({ err }, 'fatal process error') };
+    return { ...control, url: await restarts.start() };
   } catch (error) {
     log.fatal({ err: error }, 'the node cannot start');
     await unwind();
@@ -276,6 +287,7 @@ async function startParts(node: LiveNode, parts: Served): Promise<string> {
   const runtime = node.runtime();
   stack.push({ name: 'runtime', stop: () => runtime.stop() });
 
+  node.assembly.onOpening();
   await network.start();
   stack.push({ name: 'network', stop: () => network.stop() });
   stack.push({ name: 'light nodes', stop: () => node.side.stop() });
