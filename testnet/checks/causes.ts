@@ -29,6 +29,8 @@ const CROSSINGS = 8;
 const STALL_FACTOR = 2;
 /** Agents and oracles act close to their deadlines, and miners race, so a delay of this size can cost them. */
 const LEAST_DELAY_MS = 100;
+/** In block spacings: the time that a transaction needs to reach the miners and enter their next templates. */
+const LEAST_SPACINGS = 2;
 /** In finality depths: the time in which a light node replaces a full peer that has closed its connection. */
 const REDIAL_DEPTHS = 2;
 
@@ -152,13 +154,33 @@ interface Case {
   stalledMs: number;
 }
 
-function isLargeEnough({ genesis, data }: MarketEvidence, given: Case, disturbance: Disturbance): boolean {
-  const { cause, fromMs, untilMs, sizeMs } = disturbance;
+/** Whether a transaction that was sent at `sentMs` could not count on reaching the last block of its window. */
+export function isSentTooLate(
+  { genesis, data }: MarketEvidence,
+  sentMs: number,
+  closesAtMs: number,
+): boolean {
+  const lastChanceMs = data.blocks.findLast(({ marketClockMs }) => marketClockMs < closesAtMs)?.timestampMs;
+  return (lastChanceMs ?? 0) - sentMs < LEAST_SPACINGS * genesis.params.spacingMs;
+}
+
+function isMeterTooLate(evidence: MarketEvidence, step: number, { fromMs, untilMs }: Disturbance): boolean {
+  const arrivedMs = untilMs ?? Infinity;
+
+  // Without any measurement from within the step, the node has nothing to report.
+  if (arrivedMs - fromMs >= evidence.genesis.params.stepMs) return true;
+
+  // Otherwise it waits for the measurement of the step's end, for up to half of the window.
+  const window = readingWindow(evidence.genesis, step);
+  return fromMs < window.fromMs && isSentTooLate(evidence, arrivedMs, window.untilMs);
+}
+
+function isLargeEnough(evidence: MarketEvidence, given: Case, disturbance: Disturbance): boolean {
+  const { genesis, data } = evidence;
+  const { cause, sizeMs } = disturbance;
   const { loss } = given;
 
-  // Any measurement from within the step can close it.
-  if (cause === 'meter')
-    return loss.kind === 'reading' && (untilMs ?? Infinity) - fromMs >= genesis.params.stepMs;
+  if (cause === 'meter') return loss.kind === 'reading' && isMeterTooLate(evidence, loss.step, disturbance);
   if (sizeMs === undefined) return true;
   if (loss.kind !== 'reading') return sizeMs >= LEAST_DELAY_MS;
 

@@ -11,6 +11,7 @@ import {
   type Excuse,
   findExcuse,
   findUnprovenSender,
+  isSentTooLate,
   type MarketEvidence,
 } from './causes.ts';
 import type { OutboxRow } from './outboxes.ts';
@@ -20,8 +21,6 @@ const WRITES = 'every acknowledged transaction is in a block, or has a confirmed
 const FINAL_HEIGHTS = 'no node with an intact store takes back a final block';
 
 const NO_HISTORY = 'the nodes run a release that records no answers';
-/** In block spacings: the time that a transaction needs to reach the miners and enter their next templates. */
-const LEAST_SPACINGS = 2;
 const MAX_SHOWN = 3;
 
 interface Accepted extends Omit<OutboxRow, 'status' | 'settled' | 'code'> {
@@ -92,7 +91,7 @@ function findRefusal(evidence: MarketEvidence, { kind, step, account }: Accepted
 
 /** Why a transaction whose window has closed is in no block; null if nothing confirms a reason. */
 function findReason(evidence: MarketEvidence, accepted: Accepted): Excuse | null {
-  const { genesis, manifest, data, inclusions } = evidence;
+  const { manifest, inclusions } = evidence;
   const { id, step, account, node, method, fate, acceptedMs, closesAtMs } = accepted;
   const kind = accepted.kind as TransactionKind;
   const confirm = (text: string): Excuse => ({ text, isTotal: true });
@@ -107,9 +106,7 @@ function findReason(evidence: MarketEvidence, accepted: Accepted): Excuse | null
   const refusal = findRefusal(evidence, accepted);
   if (refusal !== undefined) return confirm(refusal);
 
-  const lastChanceMs =
-    data.blocks.findLast(({ marketClockMs }) => marketClockMs < closesAtMs)?.timestampMs ?? 0;
-  if (lastChanceMs - acceptedMs < LEAST_SPACINGS * genesis.params.spacingMs)
+  if (isSentTooLate(evidence, acceptedMs, closesAtMs))
     return confirm('its window closed right after it was sent');
 
   return findExcuse(evidence, { kind, step, parties: [account], sender: node, receivedMs: acceptedMs });

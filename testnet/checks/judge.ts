@@ -41,11 +41,11 @@ export function prepareEvidence(evidence: Evidence): MarketEvidence {
 
 /** A client may send too late, so its transactions are left to `checkWrites`. */
 function checkExpired(evidence: MarketEvidence): Check {
-  const { genesis, data, missing } = evidence;
+  const { genesis, data, missing, fromStep } = evidence;
   const writes = listActivities(evidence).flatMap(({ activity }) => activity.history?.writes ?? []);
   const ids = new Set(writes.map(({ id }) => id));
 
-  const expired = missing.filter(({ id }) => !ids.has(id));
+  const expired = missing.filter(({ id, step }) => step >= fromStep && !ids.has(id));
   return lostCheck(genesis, data.blocks, expired, (each) => findDisturbance(evidence, each)?.text ?? null);
 }
 

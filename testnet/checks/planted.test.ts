@@ -225,6 +225,20 @@ describe('a loss', () => {
     expect(judge(silence, cause).get(READINGS).status).toBe(status);
   });
 
+  // Step 0 ends at 36 s, and the last block of its window is mined at 50.7 s.
+  it.each([
+    [35, 46.9, 'passed'],
+    [35, 46.5, 'failed'],
+    [37, 48, 'failed'],
+  ])('with a meter that was silent from %d to %d s has %s', (fromSeconds, untilSeconds, status) => {
+    const firstLine = set((seen) => linesOfN02(seen)[0], { substituted: true });
+    const expire = ({ missing }) => missing.push({ id: 'aa', kind: 'reading', step: 0, parties: ['p-0001'] });
+
+    const { get } = judge(firstLine, expire, disturb(1, 'meter', { fromSeconds, untilSeconds }));
+
+    expect([get(READINGS).status, get(LOST).status]).toEqual([status, status]);
+  });
+
   it('before a stop is not excused by it', () => {
     const closingSeconds = ({ data, manifest: { timeMs } }) =>
       (data.blocks.find(({ marketClockMs }) => marketClockMs >= timeMs + 48_000).timestampMs - timeMs) / 1000;
@@ -389,6 +403,10 @@ it('leaves out the steps before the whole network was started again, but not bef
 
   expect(judge(silenceEarly, restart([...FULL, 4])).get(READINGS).status).toBe('passed');
   expect(judge(silenceEarly, restart([1])).get(READINGS).status).toBe('failed');
+
+  const expire = ({ missing }) => missing.push({ id: 'aa', kind: 'reading', step: 0, parties: ['p-0001'] });
+  expect(judge(expire, restart([...FULL, 4])).get(LOST).status).toBe('passed');
+  expect(judge(expire).get(LOST).status).toBe('failed');
 });
 
 it('skips the checks of the chain only if every full node has pruned it', () => {
