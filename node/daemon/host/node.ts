@@ -226,7 +226,7 @@ async function assemble(assembly: Assembly): Promise<string> {
       file: openHousehold(assembly, journal),
       model: readOwnHome(folder.root, config, localeOf(chain.document.genesis.policy)),
       sealed: openSealedOrders(chain.document.genesis, folder.sealed),
-      recorder: journal ? recordDecisions(journal) : undefined,
+      recorder: journal ? recordDecisions(journal, chain.document.genesis) : undefined,
       core: chain.core,
       network: () => network,
       submit: (transaction) => runtime.submit(transaction),

@@ -1,7 +1,10 @@
 /** Records what a testnet's agent decided, negotiated and was refused, for the checks of its orders and negotiation. */
 import { listParties } from '../../chain/market/parties.ts';
+import { orderWindow } from '../../chain/market/windows.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../chain/protocol/codec.ts';
+import type { Genesis } from '../../chain/protocol/types.ts';
+import { chainClock } from '../../platform/time/clock.ts';
 import type { AgentRecorder } from '../roles/member/options.ts';
 import type { Talk } from '../rpc/schema/lab-activity.ts';
 import type { Journal } from './journal.ts';
@@ -12,7 +15,7 @@ export function describeTalk({ step, kind, account }: Decision): Talk {
   return { step, kind, ...(account !== null && { partner: accountName(account) }) };
 }
 
-export function recordDecisions(journal: Journal): AgentRecorder {
+export function recordDecisions(journal: Journal, genesis: Genesis): AgentRecorder {
   let nextStep = 0;
 
   return {
@@ -28,6 +31,11 @@ export function recordDecisions(journal: Journal): AgentRecorder {
       const partner = listParties(body).find((party) => party !== accountName(account));
       const { energyWh } = payloadOf(body, kind);
       journal.note({ event: 'decided', trade: { kind, step: body.step, energyWh, partner } });
+
+      // A node that syncs again from an old block sees past steps as open. Their orders have expired when they are signed.
+      const { fromMs, untilMs } = orderWindow(genesis, body.step);
+      if (chainClock.wallMs() > untilMs + (untilMs - fromMs))
+        journal.note({ event: 'refused', refusal: { kind, step: body.step, code: 'TX_EXPIRED' } });
     },
     onRefused: (refusal) => journal.note({ event: 'refused', refusal }),
   };
