@@ -63,8 +63,8 @@ class InOrder extends BaseSequencer {
 
 /** These timeouts only end a test that hangs. */
 const PATIENT = { testTimeout: 600_000, hookTimeout: 600_000 };
-/** Beside a testnet, a low-priority test may get a twentieth of a core. */
-const LOW_PRIORITY = { testTimeout: 2_400_000, hookTimeout: 2_400_000 };
+/** Beside a testnet, a low-priority test may get only a fiftieth of a core, so it must set no timeout of its own. */
+const LOW_PRIORITY = { testTimeout: 4_800_000, hookTimeout: 4_800_000 };
 
 /**
  * Files share their modules, because loading them anew took a fifth of the time. The V8 flags save CPU time in garbage

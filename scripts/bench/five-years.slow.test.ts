@@ -14,7 +14,7 @@ const community = loadVariant(PATH, {
   creditLimit: CREDIT_LIMIT_EUR,
 });
 
-describe('two months of a founded community', { timeout: 600_000 }, () => {
+describe('two months of a founded community', () => {
   it('locks out no member while bills are paid, and bills the joiner instead of the leaver', async () => {
     const { problems, years } = await runYears({ community, months: 2, isPaying: true, replay: true });
     expect(problems).toEqual([]);

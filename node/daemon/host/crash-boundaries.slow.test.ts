@@ -24,7 +24,7 @@ let life: RecordedRun;
 beforeAll(async () => {
   await installHasher();
   life = await recordRun({ blocks: BLOCKS, seed: 1n });
-}, 300_000);
+});
 
 const figures = { trials: 0, damaged: 0, killedInRecovery: 0, lostBatches: 0 };
 
@@ -144,7 +144,7 @@ describe('a crash at any boundary', () => {
     expect(life.boundaries.some(({ pending }) => pending.length > 2)).toBe(true);
   });
 
-  it('is recovered from, and nothing that was synced is lost', { timeout: 3_600_000 }, async () => {
+  it('is recovered from, and nothing that was synced is lost', async () => {
     for (const [i, boundary] of life.boundaries.entries()) {
       for (const mode of IS_FULL ? MODES : [MODES[i % 3]!]) {
         const rng = createRng(deriveSeed(BigInt(i), mode));

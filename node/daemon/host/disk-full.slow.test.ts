@@ -22,7 +22,7 @@ import { readChain } from '../store/chain/open-chain.ts';
 import { createManualMiner, type RecordedRun, recordRun, type WorldBlock } from './testing/crash-world.ts';
 import { createTestPeer, SILENT, startTestNode, until } from './testing/node.ts';
 
-const GENEROUS_MS = 60_000;
+const GENEROUS_MS = 600_000;
 let life: RecordedRun;
 let path: WorldBlock[];
 beforeAll(async () => {

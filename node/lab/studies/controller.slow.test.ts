@@ -30,7 +30,7 @@ let files = 0;
 function load(functions: string) {
   const path = join(bundle.folder, `controller-${files++}.mjs`);
   writeFileSync(path, `export default { name: 'mine', ${functions} };`);
-  return loadController({ path, seed: '1', workerUrl: bundle.workerUrl });
+  return loadController({ path, seed: '1', workerUrl: bundle.workerUrl, answerMs: 600_000 });
 }
 
 /** Runs the controller in the first home, or in all. */

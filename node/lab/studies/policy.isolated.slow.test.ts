@@ -86,7 +86,7 @@ describe.each([
     expect(savings.slice(0, 3)).toEqual([-6, 4, 2]);
     expect(summary.outcome!.fundChangeNanoEur).toBe('0');
     expect(summary.savings.warnings.join()).toContain('the fund was empty');
-  }, 120_000);
+  });
 });
 
 it('suspends trading for exactly the given steps', async () => {
@@ -122,46 +122,38 @@ describe('expelling the importers', () => {
   it.each([
     ['market-only', () => summariseStudy(studyCommunity(study), study, signal)],
     ['full', simulateTwice],
-  ])(
-    'wins nothing in a %s simulation',
-    async (_, simulate) => {
-      decide.mockImplementation(({ step, members }) => ({
-        expulsions: step > 0 ? [] : members.slice(3).map(({ id }) => ({ member: id })),
-      }));
-      const { date, regulator } = await simulate();
-      const { withPolicy, withoutPolicy } = regulator!.effect!;
+  ])('wins nothing in a %s simulation', async (_, simulate) => {
+    decide.mockImplementation(({ step, members }) => ({
+      expulsions: step > 0 ? [] : members.slice(3).map(({ id }) => ({ member: id })),
+    }));
+    const { date, regulator } = await simulate();
+    const { withPolicy, withoutPolicy } = regulator!.effect!;
 
-      expect(date).toBe('2025-01-15');
-      expect(withPolicy.expelledImportWh).toBeGreaterThan(0.1 * withoutPolicy.gridImportWh);
-      expect(withPolicy.gridImportWh / withoutPolicy.gridImportWh).toBeCloseTo(1, 1);
-      expect(withPolicy.costNanoEur / withoutPolicy.costNanoEur).toBeCloseTo(1, 1);
-    },
-    240_000,
-  );
+    expect(date).toBe('2025-01-15');
+    expect(withPolicy.expelledImportWh).toBeGreaterThan(0.1 * withoutPolicy.gridImportWh);
+    expect(withPolicy.gridImportWh / withoutPolicy.gridImportWh).toBeCloseTo(1, 1);
+    expect(withPolicy.costNanoEur / withoutPolicy.costNanoEur).toBeCloseTo(1, 1);
+  });
 });
 
 describe('incentives in a policy', () => {
   it.each([
     ['market-only', () => marketOnly(8)],
     ['full', () => full(5)],
-  ] as const)(
-    'are charged from the first steps of a %s simulation',
-    async (_, simulate) => {
-      decide.mockImplementation(() => ({}));
-      onStart.mockImplementationOnce(({ upcoming }) => ({
-        incentives: upcoming
-          .slice(1)
-          .map(({ step }) => ({ step, importLevyPerKwh: 0.05, exportLevyPerKwh: 0.05 })),
-      }));
-      const { summary, files } = await simulate();
-      const rows = parse<Record<string, string>>(files['prosumer_stats.csv']!, { columns: true, bom: true });
-      const levied = rows.reduce((sum, row) => sum + BigInt(row.levy_nano_eur!), 0n);
-      expect(levied).toBeGreaterThan(0n);
-      expect(JSON.stringify(summary.regulator)).toContain(`"leviesNanoEur":"${levied}"`);
-      expect(summary.outcome!.fundChangeNanoEur).toBe(String(levied));
-    },
-    120_000,
-  );
+  ] as const)('are charged from the first steps of a %s simulation', async (_, simulate) => {
+    decide.mockImplementation(() => ({}));
+    onStart.mockImplementationOnce(({ upcoming }) => ({
+      incentives: upcoming
+        .slice(1)
+        .map(({ step }) => ({ step, importLevyPerKwh: 0.05, exportLevyPerKwh: 0.05 })),
+    }));
+    const { summary, files } = await simulate();
+    const rows = parse<Record<string, string>>(files['prosumer_stats.csv']!, { columns: true, bom: true });
+    const levied = rows.reduce((sum, row) => sum + BigInt(row.levy_nano_eur!), 0n);
+    expect(levied).toBeGreaterThan(0n);
+    expect(JSON.stringify(summary.regulator)).toContain(`"leviesNanoEur":"${levied}"`);
+    expect(summary.outcome!.fundChangeNanoEur).toBe(String(levied));
+  });
 
   it('that repeat, come late or come early lose only the steps that never fit', async () => {
     const incentives = [1, 10, 54, 200].map((step) => ({ step, importLevyPerKwh: 0.2 }));

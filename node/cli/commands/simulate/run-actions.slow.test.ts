@@ -20,7 +20,6 @@ import { fromHex, toHex } from '../../../platform/util/bytes.ts';
 
 const SEED = '42';
 const STEPS = 2;
-const LIMIT_MS = 300_000;
 
 let home: string;
 beforeAll(async () => {
@@ -79,79 +78,67 @@ describe('the community of a simulation', () => {
 });
 
 describe('the books of a simulation', () => {
-  it(
-    // `testnet/e2e/simulate.e2e.test.ts` checks that the same seed gives the same books.
-    'are others for another seed',
-    async () => {
-      const first = await books();
-      const other = await simulate('43', 1);
-      expect(other.summary.simulation.traceHash).not.toBe(first.summary.simulation.traceHash);
-      expect(other.files['prosumer_stats.csv']).not.toBe(first.files['prosumer_stats.csv']);
-    },
-    LIMIT_MS,
-  );
+  // `testnet/e2e/simulate.e2e.test.ts` checks that the same seed gives the same books.
+  it('are others for another seed', async () => {
+    const first = await books();
+    const other = await simulate('43', 1);
+    expect(other.summary.simulation.traceHash).not.toBe(first.summary.simulation.traceHash);
+    expect(other.files['prosumer_stats.csv']).not.toBe(first.files['prosumer_stats.csv']);
+  });
 
-  it(
-    'settle every step on one final chain of real work, with nothing left over',
-    async () => {
-      const { summary, files } = await books();
-      expect(summary.checks.filter((check) => !check.ok)).toEqual([]);
-      expect(summary.checks.map((check) => check.name)).toContain('every block executed again on one node');
-      expect(summary.nodes.map((node) => node.verified)).toEqual([true, ...Array(11).fill(false)]);
-      expect(new Set(summary.nodes.map((node) => `${node.hash} ${node.stateRoot}`)).size).toBe(1);
-      expect(summary.priceByStep.map(({ step }) => step)).toEqual([0, 1]);
-      const { simulation, blocks, blocksMined } = summary;
-      expect([simulation.residualWh, simulation.residualNanoEur]).toEqual([0, '0']);
-      expect(blocks).toBeGreaterThan(12);
-      expect(blocksMined).toBeGreaterThanOrEqual(blocks);
-      // A block at the minimum difficulty takes 4 096 hashes on average, and at least one.
-      expect(simulation.hashes).toBeGreaterThan(1000 * blocksMined);
-      const rows = (name: string) =>
-        files[name]!.trimEnd()
-          .split('\n')
-          .slice(1)
-          .map((line) => line.split(','));
-      expect(rows('prosumer_stats.csv')).toHaveLength(12 * STEPS);
-      // This run knows the flows behind the meters.
-      const stats = parse<Record<string, string>>(files['prosumer_stats.csv']!, { columns: true });
-      for (const row of stats) {
-        expect([row.pv_generation_wh, row.load_wh, row.battery_level_wh].join()).toMatch(/^\d+,\d+,\d+$/);
-      }
-      const saved = stats.reduce((sum, row) => sum + BigInt(row.saving_nano_eur!), 0n);
-      expect(summary.outcome).toMatchObject({ basis: 'own-home', savingsNanoEur: String(saved) });
-      expect(rows('blockchain_stats.csv')).toHaveLength(STEPS);
-      const hashes = [...files['blockchain_stats.csv']!.matchAll(/\b[0-9a-f]{64}\b/g)].map(([hash]) => hash);
-      expect(hashes).toHaveLength(STEPS);
-      for (const hash of hashes) expect(hash).toMatch(/^000/);
-    },
-    LIMIT_MS,
-  );
+  it('settle every step on one final chain of real work, with nothing left over', async () => {
+    const { summary, files } = await books();
+    expect(summary.checks.filter((check) => !check.ok)).toEqual([]);
+    expect(summary.checks.map((check) => check.name)).toContain('every block executed again on one node');
+    expect(summary.nodes.map((node) => node.verified)).toEqual([true, ...Array(11).fill(false)]);
+    expect(new Set(summary.nodes.map((node) => `${node.hash} ${node.stateRoot}`)).size).toBe(1);
+    expect(summary.priceByStep.map(({ step }) => step)).toEqual([0, 1]);
+    const { simulation, blocks, blocksMined } = summary;
+    expect([simulation.residualWh, simulation.residualNanoEur]).toEqual([0, '0']);
+    expect(blocks).toBeGreaterThan(12);
+    expect(blocksMined).toBeGreaterThanOrEqual(blocks);
+    // A block at the minimum difficulty takes 4 096 hashes on average, and at least one.
+    expect(simulation.hashes).toBeGreaterThan(1000 * blocksMined);
+    const rows = (name: string) =>
+      files[name]!.trimEnd()
+        .split('\n')
+        .slice(1)
+        .map((line) => line.split(','));
+    expect(rows('prosumer_stats.csv')).toHaveLength(12 * STEPS);
+    // This run knows the flows behind the meters.
+    const stats = parse<Record<string, string>>(files['prosumer_stats.csv']!, { columns: true });
+    for (const row of stats) {
+      expect([row.pv_generation_wh, row.load_wh, row.battery_level_wh].join()).toMatch(/^\d+,\d+,\d+$/);
+    }
+    const saved = stats.reduce((sum, row) => sum + BigInt(row.saving_nano_eur!), 0n);
+    expect(summary.outcome).toMatchObject({ basis: 'own-home', savingsNanoEur: String(saved) });
+    expect(rows('blockchain_stats.csv')).toHaveLength(STEPS);
+    const hashes = [...files['blockchain_stats.csv']!.matchAll(/\b[0-9a-f]{64}\b/g)].map(([hash]) => hash);
+    expect(hashes).toHaveLength(STEPS);
+    for (const hash of hashes) expect(hash).toMatch(/^000/);
+  });
 });
 
 describe('the books of a configured simulation', () => {
-  it(
-    'have the days, the steps and the neighbourhoods of the file',
-    async () => {
-      const config = `{
+  it('have the days, the steps and the neighbourhoods of the file', async () => {
+    const config = `{
         "hours": 0.5, "step_minutes": 15, "date": "2024-01-31",
         "community": {
           "num_prosumers": 10, "num_neighbourhoods": 2,
           "neighbourhoods_pool": {"Borgo Nuovo": [45, 45.01, 7, 7.01], "Riva": [45.1, 45.11, 7, 7.01]}
         }
       }`;
-      const given = { preset: 'demo', config, steps: undefined, seed: SEED };
-      const { summary, files } = await simulateCommunity(given, new AbortController().signal);
-      expect(summary.checks.filter((check) => !check.ok)).toEqual([]);
-      expect([summary.steps, summary.nodes.length]).toEqual([2, 10]);
-      const [header, ...rows] = files['prosumer_stats.csv']!.trimEnd().split('\n');
-      // Cells before the first quoted one hold no commas.
-      const column = (name: string) => rows.map((row) => row.split(',')[header!.split(',').indexOf(name)]);
-      expect(new Set(column('neighbourhood'))).toEqual(new Set(['Borgo Nuovo', 'Riva']));
-      expect(rows).toHaveLength(20);
-      expect(files['prosumer_stats.csv']).toContain('2024-01-30T23:15:00.000Z');
-    },
-    LIMIT_MS,
-  );
+    const given = { preset: 'demo', config, steps: undefined, seed: SEED };
+    const { summary, files } = await simulateCommunity(given, new AbortController().signal);
+    expect(summary.checks.filter((check) => !check.ok)).toEqual([]);
+    expect([summary.steps, summary.nodes.length]).toEqual([2, 10]);
+    const [header, ...rows] = files['prosumer_stats.csv']!.trimEnd().split('\n');
+    // Cells before the first quoted one hold no commas.
+    const column = (name: string) => rows.map((row) => row.split(',')[header!.split(',').indexOf(name)]);
+    expect(new Set(column('neighbourhood'))).toEqual(new Set(['Borgo Nuovo', 'Riva']));
+    expect(rows).toHaveLength(20);
+    expect(files['prosumer_stats.csv']).toContain('2024-01-30T23:15:00.000Z');
+  });
 });
 
 describe('a simulated node', () => {

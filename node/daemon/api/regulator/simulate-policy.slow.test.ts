@@ -7,7 +7,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
   beforeAll(async () => {
     fixture = await createFixture(11, { version });
     await fixture.run(150_000);
-  }, 120_000);
+  });
 
   describe('regulator_simulatePolicy', () => {
     it('reproduces the chain when nothing changes', async () => {

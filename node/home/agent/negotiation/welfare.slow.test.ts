@@ -7,7 +7,6 @@ import { type Outcome, runMarket, type Scenario, STANDARD } from './testing/mark
 
 /** Baseline: 100 prosumers matched at random (the same values, costs and energies). */
 const RANDOM_BILATERAL = 0.74;
-const TIMEOUT_MS = 120_000;
 
 const markets = new Map<string, Outcome>();
 
@@ -32,17 +31,13 @@ describe('welfare of 100 truthful prosumers over 10 seeds', () => {
   it.each([
     ['the public prices of six earlier steps', { pastSteps: 6 }],
     ['nothing but the tariff', { pastSteps: 0 }],
-  ])(
-    'is near the optimum when they know %s',
-    (_name, variant) => {
-      const outcomes = runs(10, variant);
-      expect(negotiated(outcomes)).toBeGreaterThanOrEqual(0.85);
-      expect(Math.min(...outcomes.map((outcome) => outcome.negotiated))).toBeGreaterThan(RANDOM_BILATERAL);
-      expect(withAuction(outcomes)).toBeGreaterThanOrEqual(0.95);
-      expect(mostMessages(outcomes)).toBeLessThanOrEqual(60);
-    },
-    TIMEOUT_MS,
-  );
+  ])('is near the optimum when they know %s', (_name, variant) => {
+    const outcomes = runs(10, variant);
+    expect(negotiated(outcomes)).toBeGreaterThanOrEqual(0.85);
+    expect(Math.min(...outcomes.map((outcome) => outcome.negotiated))).toBeGreaterThan(RANDOM_BILATERAL);
+    expect(withAuction(outcomes)).toBeGreaterThanOrEqual(0.95);
+    expect(mostMessages(outcomes)).toBeLessThanOrEqual(60);
+  });
 });
 
 describe('welfare under other circumstances, 5 seeds each', () => {
@@ -54,16 +49,12 @@ describe('welfare under other circumstances, 5 seeds each', () => {
     ['intents of two more neighbourhoods', { otherZones: 2 }],
     ['nobody sees the blocks', { readsBlocks: false }],
     ['everybody has the tariff as limit', { limits: 'tariff' as const }],
-  ])(
-    '%s',
-    (_name, variant) => {
-      const outcomes = runs(5, variant);
-      expect(negotiated(outcomes)).toBeGreaterThanOrEqual(0.85);
-      expect(withAuction(outcomes)).toBeGreaterThanOrEqual(0.95);
-      expect(mostMessages(outcomes)).toBeLessThanOrEqual(60);
-    },
-    TIMEOUT_MS,
-  );
+  ])('%s', (_name, variant) => {
+    const outcomes = runs(5, variant);
+    expect(negotiated(outcomes)).toBeGreaterThanOrEqual(0.85);
+    expect(withAuction(outcomes)).toBeGreaterThanOrEqual(0.95);
+    expect(mostMessages(outcomes)).toBeLessThanOrEqual(60);
+  });
 });
 
 describe('the shipped strategies over 8 seeds', () => {
@@ -71,7 +62,7 @@ describe('the shipped strategies over 8 seeds', () => {
   beforeAll(() => {
     for (const [name, strategy] of Object.entries(NEGOTIATION_STRATEGIES))
       results.set(name, runs(8, { strategy }));
-  }, TIMEOUT_MS);
+  });
 
   it('default to the best one, alone and with the auction', () => {
     const [[, best], ...others] = [...results] as [[string, Outcome[]], ...[string, Outcome[]][]];

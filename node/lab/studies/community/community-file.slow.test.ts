@@ -33,7 +33,7 @@ it.each([15, 30, 60])('builds a genesis of %i-minute steps with ten miners and n
   expect(buildGenesis(parseManifest(JSON.stringify(manifest), 'manifest.json'))).toEqual(genesis);
 });
 
-it('settles the measured energy of the households alone', { timeout: 120_000 }, async () => {
+it('settles the measured energy of the households alone', async () => {
   const community = loadCommunity(writeCommunity(MEMBERS, FILES, { stepMinutes: 30 }));
   const given = { preset: 'demo', seed: '1', steps: undefined, community };
   const { files, summary } = await simulateCommunity(given, new AbortController().signal);
@@ -90,7 +90,7 @@ async function simulateFlows(members: object[], files: Record<string, string>, t
     .map((row) => Number(row.import_wh) - Number(row.export_wh));
 }
 
-it('lets a battery cancel the flow at the main meter', { timeout: 120_000 }, async () => {
+it('lets a battery cancel the flow at the main meter', async () => {
   const members = [
     { name: 'Flat', load: source('a.csv') },
     { name: 'Store', load: null, connectionKw: 20, battery: { kwh: 200, kw: 10, initialKwh: 200 } },
@@ -100,7 +100,7 @@ it('lets a battery cancel the flow at the main meter', { timeout: 120_000 }, asy
   expect(flowsWh).toEqual([-3000, -100, -2000, -1000]);
 });
 
-it('lets a battery charge for a published price peak', { timeout: 120_000 }, async () => {
+it('lets a battery charge for a published price peak', async () => {
   const members = [
     { name: 'Flat', load: source('a.csv') },
     { name: 'Store', load: null, battery: { kwh: 2, kw: 2, roundTripEfficiency: 1, initialKwh: 0 } },

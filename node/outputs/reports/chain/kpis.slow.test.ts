@@ -8,7 +8,6 @@ import { type ProofAudit, proofCheck } from './kpis-proofs.ts';
 import type { FlowsOf } from './steps.ts';
 
 const STEPS = 6;
-const LIMIT_MS = 120_000;
 
 /** `kpis.csv` by key. */
 let rows: Map<string, { value: string; note: string }>;
@@ -22,7 +21,7 @@ beforeAll(async () => {
       return [key, { value, note: note.join(',') }];
     }),
   );
-}, LIMIT_MS);
+});
 
 describe('the figures of a simulated chain', () => {
   it('match the bonuses due with those paid by a solvent fund, to the nanoEUR', () => {
