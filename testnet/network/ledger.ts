@@ -1,4 +1,5 @@
 /** Records the nodes' reports and detects invariant violations. Pure: the observer supplies all input. */
+import { accountName } from '../../node/chain/protocol/accounts.ts';
 import { getOrInsert } from '../../node/platform/util/maps.ts';
 
 export interface BlockRef {
@@ -11,7 +12,12 @@ export interface SeenTransaction {
   kind: string;
   /** The sender: `p-0003`, `oracle-0`, `regulator`. */
   account: string;
+  /** Of a contract, whose sender is the seller. */
+  buyer?: string | undefined;
 }
+
+/** As a node lists it. */
+type ListedTransaction = SeenTransaction & { payload?: { buyer?: unknown } };
 
 /** A violated invariant. */
 export interface Violation {
@@ -50,9 +56,9 @@ export interface Ledger {
   /** The hash that a node last reported at a height. */
   hashAt(node: string, height: number): string | undefined;
   onView(node: string, view: ChainView): void;
-  onPending(transactions: readonly SeenTransaction[]): void;
+  onPending(transactions: readonly ListedTransaction[]): void;
   /** The contents of a block; asked for once per hash of `missingBodies`. */
-  onBody(hash: string, transactions: readonly SeenTransaction[]): void;
+  onBody(hash: string, transactions: readonly ListedTransaction[]): void;
   /** Marks a node's disk as deliberately corrupted: it may lose final blocks, but not finalise others. */
   onDamage(node: string): void;
   /** Blocks named by a node whose contents are unknown, oldest first. */
@@ -146,8 +152,19 @@ export function createLedger(confirmationDepth: number): Ledger {
   };
 }
 
-function ensureRecord({ transactions }: State, { id, kind, account }: SeenTransaction): TransactionRecord {
-  return getOrInsert(transactions, id, () => ({ id, kind, account, best: 'pending', blocks: new Set() }));
+function ensureRecord(
+  { transactions }: State,
+  { id, kind, account, payload }: ListedTransaction,
+): TransactionRecord {
+  const buyer = typeof payload?.buyer === 'number' ? accountName(payload.buyer) : undefined;
+  return getOrInsert(transactions, id, () => ({
+    id,
+    kind,
+    account,
+    buyer,
+    best: 'pending',
+    blocks: new Set(),
+  }));
 }
 
 /** Raises the status of a block and of its transactions, if they are known. */
@@ -255,7 +272,7 @@ function account(state: State, reference: string): Accounts | null {
     blocks: state.standings.size,
   };
 
-  for (const { id, kind, account: sender, best, blocks } of state.transactions.values()) {
+  for (const { id, kind, account: sender, buyer, best, blocks } of state.transactions.values()) {
     const isIn = [...blocks].some((hash) => main.has(hash));
     if (best === 'final') accounts.final++;
     if (RANK[best] >= RANK.confirmed) accounts.confirmed++;
@@ -267,7 +284,7 @@ function account(state: State, reference: string): Accounts | null {
     const held = locateBlocks(state, blocks);
     if (best === 'final') accounts.finalLost.push({ id, ...held });
     if (RANK[best] >= RANK.confirmed) accounts.confirmedLost.push({ id, ...held });
-    accounts.outside.push({ id, kind, account: sender, wasIncluded: blocks.size > 0, ...held });
+    accounts.outside.push({ id, kind, account: sender, buyer, wasIncluded: blocks.size > 0, ...held });
   }
 
   return accounts;

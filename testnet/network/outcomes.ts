@@ -23,15 +23,19 @@ async function outcomeAt({ url }: NodeAddress, id: string): Promise<Outcome> {
   }
 }
 
-/** Queries the owner's node first and, if `anybody` is set, the others until one knows the transaction. */
+/** Queries the owners' nodes first and, if `anybody` is set, the others until one knows the transaction. */
 export async function outcomeOf(
   transaction: SeenTransaction,
   parts: { addresses: readonly NodeAddress[]; nodes: readonly ManifestNode[]; anybody: boolean },
 ): Promise<Outcome> {
+  // The party that signs last submits a contract, and a partition can keep it from the other.
+  const accounts = [transaction.account, ...(transaction.buyer === undefined ? [] : [transaction.buyer])];
+  const names = accounts.map((account) => findOwner(account, parts.nodes)?.name);
+
   // A light node knows only some of its member's transactions.
   const full = parts.addresses.filter(({ isLight }) => !isLight);
-  const owner = full.filter(({ name }) => name === findOwner(transaction.account, parts.nodes)?.name);
-  const asked = parts.anybody || owner.length === 0 ? new Set([...owner, ...full]) : owner;
+  const owners = full.filter(({ name }) => names.includes(name));
+  const asked = parts.anybody || owners.length < accounts.length ? new Set([...owners, ...full]) : owners;
 
   let unknown: Outcome = 'silent';
   for (const address of asked) {
