@@ -1,4 +1,6 @@
 /** Long faults, injected from outside into nodes in network namespaces. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import {
@@ -103,8 +105,13 @@ describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout
       node.start(
         `p2p.seeds=${JSON.stringify(seeds)}`,
         `p2p.allowedPeers=${JSON.stringify(listNeighbours(node).map((other) => other.peerId()))}`,
-        'household=null',
       );
+
+    // An agent's own orders could conflict with the test's.
+    for (const { dataDir } of nodes) {
+      const path = join(dataDir, 'node.json');
+      writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), household: null }));
+    }
 
     // The light node's seed is down at first.
     await start(home);
