@@ -112,15 +112,18 @@ export function planDials(parts: PlanParts, census: Census): DialPlan {
 
   const candidates = listCandidates(parts, census);
   const dials = new Set(candidates.filter(({ peerId }) => peerId !== null && census.silent.has(peerId)));
+
+  // A silent peer may complete every handshake and fall silent again, so a node without another does not count on it.
+  const uncounted = census.fullPeers === 0 ? dials.size : 0;
   const fillUp = (size: number, entries: readonly BookEntry[]): void => {
-    for (const entry of entries) if (dials.size < size) dials.add(entry);
+    for (const entry of entries) if (dials.size - uncounted < size) dials.add(entry);
   };
   fillUp(missingFull, candidates.filter(mayBeFull));
   // A second connection to a silent light node would count as no additional peer if the first recovers.
   const others = candidates.filter(({ peerId }) => peerId === null || !links.isSilent(peerId));
   fillUp(missing, others);
 
-  const isSearching = census.fullPeers === 0 && dials.size === 0 && !promising.some(isUntried);
+  const isSearching = census.fullPeers === 0 && dials.size === uncounted && !promising.some(isUntried);
   const [trial] = isSearching ? others.filter(isUnknown).sort(byPromise) : [];
   return { dials: [...dials].slice(0, free), trial };
 }
