@@ -61,10 +61,16 @@ class InOrder extends BaseSequencer {
   }
 }
 
+/** Sets one limit for `expect.poll`, `vi.waitFor` and our own waits. Vitest's second is too short on a busy machine. */
+const waitAtMost = (timeout: number) => ({
+  expect: { poll: { timeout } },
+  env: { WATTMESH_TEST_WAIT_MS: String(timeout) },
+});
+
 /** These timeouts only end a test that hangs. */
 const PATIENT = { testTimeout: 600_000, hookTimeout: 600_000 };
 /** Beside a testnet, a low-priority test may get only a fiftieth of a core, so it must set no timeout of its own. */
-const LOW_PRIORITY = { testTimeout: 4_800_000, hookTimeout: 4_800_000 };
+const LOW_PRIORITY = { testTimeout: 4_800_000, hookTimeout: 4_800_000, ...waitAtMost(1_800_000) };
 
 /**
  * Files share their modules, because loading them anew took a fifth of the time. The V8 flags save CPU time in garbage
@@ -175,8 +181,7 @@ export default defineConfig({
     projects: PROJECTS.map((test) => ({ extends: true, test })),
     coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },
     setupFiles: ['scripts/testing/setup.ts'],
-    // The default of one second is too short on a busy machine.
-    expect: { poll: { timeout: 60_000 } },
+    ...waitAtMost(60_000),
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

@@ -1,7 +1,7 @@
 /** `vi.waitFor` has no setting for its timeout of one second, so it gets that of `expect.poll` here. */
 import { vi } from 'vitest';
 
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = Number(process.env.WATTMESH_TEST_WAIT_MS);
 const { waitFor } = vi;
 
 vi.waitFor = (check, options) =>

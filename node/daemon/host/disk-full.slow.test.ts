@@ -22,7 +22,6 @@ import { readChain } from '../store/chain/open-chain.ts';
 import { createManualMiner, type RecordedRun, recordRun, type WorldBlock } from './testing/crash-world.ts';
 import { createTestPeer, SILENT, startTestNode, until } from './testing/node.ts';
 
-const GENEROUS_MS = 600_000;
 let life: RecordedRun;
 let path: WorldBlock[];
 beforeAll(async () => {
@@ -73,7 +72,7 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
   node.runtime.dispatch({ type: 'setMining', on: true });
   const found = find(path[10]!.node.timestampMs);
   node.runtime.dispatch({ type: 'mined', ...found });
-  await until('the node notices', () => store.waiting() !== null, GENEROUS_MS);
+  await until('the node notices', () => store.waiting() !== null);
   expect(health()).toMatchObject({ live: true, ready: false });
   expect(health().checks).toContainEqual({
     name: 'disk',
@@ -88,8 +87,8 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
   expect([node.published, node.fatal]).toEqual([[], []]);
 
   setFull(false);
-  await until('the node goes on', () => store.waiting() === null, GENEROUS_MS);
-  await until('the own block is announced', () => node.published.length === 1, GENEROUS_MS);
+  await until('the node goes on', () => store.waiting() === null);
+  await until('the own block is announced', () => node.published.length === 1);
   const own = node.core.chain.tip();
   expect([own.height, own.author]).toEqual([11, 0]);
   expect(toHex(blockId(node.published[0]!.signedHeader.header))).toBe(own.idHex);
@@ -99,7 +98,6 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
   await until(
     'sync brings what was not taken in',
     () => node.core.chain.tip() === node.core.chain.node(life.tip.idHex),
-    GENEROUS_MS,
   );
   expect(node.fatal).toEqual([]);
   await node.stop();

@@ -44,8 +44,6 @@ export interface IntactFolder {
   records: ReadonlyMap<string, Uint8Array>;
 }
 
-const HEAL_LIMIT_MS = 60_000;
-
 /** Writes a recorded run into a LevelDB with several tables and a log. */
 export async function createIntactFolder(life: RecordedRun): Promise<IntactFolder> {
   const dir = await mkdtemp(join(tmpdir(), 'wattmesh-specimen-'));

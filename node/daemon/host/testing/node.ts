@@ -132,7 +132,8 @@ export async function settle(): Promise<void> {
 }
 
 /** Waits for a condition; `what` names it in the timeout error. */
-export async function until(what: string, isTrue: () => boolean, limitMs = 60_000): Promise<void> {
+export async function until(what: string, isTrue: () => boolean): Promise<void> {
+  const limitMs = Number(process.env.WATTMESH_TEST_WAIT_MS ?? 60_000);
   const end = performance.now() + limitMs;
   while (!isTrue()) {
     if (performance.now() > end) throw new Error(`${what}: not within ${limitMs} ms`);
