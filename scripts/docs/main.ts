@@ -7,6 +7,7 @@ import { join, relative, sep } from 'node:path';
 import { cliPage } from './cli.ts';
 import { configPage } from './config.ts';
 import { errorsPage } from './errors.ts';
+import { figuresPage } from './figures.ts';
 import { manPage } from './man.ts';
 import { metricsPage } from './metrics.ts';
 import { openRpcFile, rpcPage } from './rpc.ts';
@@ -28,6 +29,7 @@ export async function referencePages(root: string): Promise<Map<string, string>>
     ['docs/reference/community.schema.json', `${JSON.stringify(communityJsonSchema(), null, 2)}\n`],
     ['docs/reference/errors.md', errorsPage()],
     ['docs/reference/metrics.md', metricsPage()],
+    ['docs/reference/figures.md', figuresPage()],
     ['docs/reference/config.md', configPage()],
     ['docs/reference/cli.md', await cliPage()],
     ['docs/reference/wattmesh.1', await manPage()],

@@ -2,7 +2,7 @@
 
 import { getOrInsert } from '../../platform/util/maps.ts';
 import type { Purchases } from '../market/prediction/realised.ts';
-import { levyNanoEur, rewardsNanoEur } from '../market/sharing/savings.ts';
+import { rewardsNanoEur } from '../market/sharing/savings.ts';
 import {
   type ClearingReceipt,
   type FeederCheck,
@@ -12,10 +12,11 @@ import {
   TRADE_KINDS,
   type Trade,
 } from '../protocol/receipts.ts';
+import { addLinePayments, addTradePayments, noPayments, type Payments } from './payments.ts';
 import { poolPurchase, tradePurchase } from './purchases.ts';
 
 /** Sums over one step; those of several blocks or steps add up. */
-export interface Totals {
+export interface Totals extends Payments {
   trades: number;
   p2pWh: number;
   auctionWh: number;
@@ -35,9 +36,8 @@ export interface Totals {
   /** Energy bought by members, and its cost: price, fee and penalty, less their bonus. */
   purchasedWh: number;
   paidNanoEur: bigint;
-  feesNanoEur: bigint;
-  bonusesNanoEur: bigint;
-  penaltiesNanoEur: bigint;
+  /** What the fund kept of trades between members, under trade reduction. */
+  marginNanoEur: bigint;
 }
 
 export interface StepDigest extends Totals {
@@ -68,9 +68,8 @@ export function zeroTotals(): Totals {
     lineResidualWh: 0,
     purchasedWh: 0,
     paidNanoEur: 0n,
-    feesNanoEur: 0n,
-    bonusesNanoEur: 0n,
-    penaltiesNanoEur: 0n,
+    marginNanoEur: 0n,
+    ...noPayments(),
   };
 }
 
@@ -120,12 +119,10 @@ export function digestReceipts(receipts: Receipts): BlockDigest {
 }
 
 function addTrade(totals: StepDigest, trade: Trade): void {
-  const { energyWh, feeNanoEur, buyerBonusNanoEur, sellerBonusNanoEur, penaltyNanoEur } = trade;
   totals.trades++;
-  totals[TIER_FIELDS[trade.kind]!] += energyWh;
-  totals.feesNanoEur += feeNanoEur;
-  totals.bonusesNanoEur += buyerBonusNanoEur + sellerBonusNanoEur;
-  totals.penaltiesNanoEur += penaltyNanoEur;
+  totals[TIER_FIELDS[trade.kind]!] += trade.energyWh;
+  if (TRADE_KINDS[trade.kind] !== 'GRID_BUY') totals.marginNanoEur += trade.penaltyNanoEur;
+  addTradePayments(totals, trade);
   addPurchase(totals, tradePurchase(trade));
 }
 
@@ -162,12 +159,9 @@ function addSettlements(receipts: Receipts, at: (step: number) => StepDigest): v
 }
 
 function addSharing(totals: Totals, line: SettlementLine, sharing: Sharing): void {
-  const rewards = rewardsNanoEur(line);
   totals.nettedBoughtWh += sharing.nettedBoughtWh;
   totals.nettedSoldWh += sharing.nettedSoldWh;
-  totals.feesNanoEur += sharing.chargesNanoEur;
-  totals.bonusesNanoEur += rewards;
-  totals.penaltiesNanoEur += levyNanoEur(line);
+  addLinePayments(totals, line);
   addPurchase(totals, poolPurchase(sharing));
-  if (line.importWh > line.exportWh) totals.paidNanoEur -= rewards;
+  if (line.importWh > line.exportWh) totals.paidNanoEur -= rewardsNanoEur(line);
 }

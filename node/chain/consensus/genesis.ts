@@ -15,6 +15,7 @@ import { upgradeState } from '../market/upgrade.ts';
 import { type Violation, violation } from '../market/violation.ts';
 import { connectionLimitWh } from '../market/windows.ts';
 import { NOBODY } from '../protocol/accounts.ts';
+import { MIN_MINERS } from '../protocol/authorities.ts';
 import { blockId } from '../protocol/codec.ts';
 import { Receipts } from '../protocol/receipts.ts';
 import { isAcceptableKey } from '../protocol/signing.ts';
@@ -35,9 +36,6 @@ import {
 import { BASE_VERSION, genesisVersion, isKnownVersion, rulesOfVersion } from '../protocol/versions.ts';
 import { NO_CONFLICTS } from './conflicts.ts';
 import { FLOOR_TARGET, isBelowTarget } from './target.ts';
-
-/** Minimum number of miners outside development. */
-export const MIN_MINERS = 10;
 
 export function genesisRoot(genesis: GenesisValue): Uint8Array {
   return Genesis.hashTreeRoot(genesis);

@@ -1,17 +1,19 @@
 /** Handlers of `community_*`. */
 
 import { residualWh, type Totals } from '../../chain/accounting/digest.ts';
+import type { NodeFigures } from '../../chain/accounting/figures.ts';
 import { totalBalanceNanoEur } from '../../chain/market/ledger.ts';
 import { deliveryStartMs } from '../../chain/market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../../chain/protocol/accounts.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../../chain/protocol/units.ts';
+import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
 import { firstHeightAt } from './history/branch.ts';
-import { combine, outcomeOf } from './history/sums.ts';
+import { combine, outcomeOf, type Sums } from './history/sums.ts';
 import type { View } from './history/view.ts';
 import { clampToStoredSteps, openView } from './history/view.ts';
 import { getOverview } from './overview.ts';
@@ -28,11 +30,33 @@ async function sumSteps(view: View, fromStep: number, toStep: number) {
 
   const { nextToSettle } = view.state.market();
   const settled = toStep < nextToSettle ? sums : await until(Math.max(fromStep, nextToSettle));
+  return { sums, residualWh: residualWh(settled.market) };
+}
+
+function computeFigures(sums: Sums, chainName: Uint8Array): NodeFigures {
+  const { market, posted, netImportWh } = sums;
+  const outcome = outcomeOf(sums);
+  const relabelledWh = usesSeedLabels(chainName) ? market.auctionWh : 0;
+
   return {
-    totals: sums.market,
-    netImportWh: sums.netImportWh,
-    outcome: outcomeOf(sums),
-    residualWh: residualWh(settled.market),
+    meteredSavingNanoEur: outcome.savingNanoEur,
+    meteredStandAloneNanoEur: outcome.standAloneNanoEur,
+    settledCostNanoEur: outcome.costNanoEur,
+    meteredWorseOff: outcome.membersWorseOff,
+    sharedWh: outcome.sharedWh,
+    meteredLocalShare: netImportWh === 0 ? null : outcome.sharedWh / netImportWh,
+    boughtContractWh: market.p2pWh + relabelledWh,
+    boughtAuctionWh: market.auctionWh - relabelledWh,
+    nettedWh: outcome.nettedWh,
+    boughtGridWh: market.gridBuyWh,
+    soldGridWh: market.gridSellWh,
+    feesOnTradesNanoEur: moneyToJson(market.feesOnTradesNanoEur),
+    sharingChargesNanoEur: moneyToJson(market.sharingChargesNanoEur),
+    leviesNanoEur: moneyToJson(market.leviesNanoEur),
+    penaltiesNanoEur: moneyToJson(market.penaltiesNanoEur + posted.penalty),
+    rewardsNanoEur: moneyToJson(market.rewardsNanoEur + posted.reward),
+    bonusesNanoEur: moneyToJson(market.bonusesNanoEur),
+    refundsNanoEur: moneyToJson(market.refundsNanoEur),
   };
 }
 
@@ -100,26 +124,27 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
       const { nextToSettle } = state.market();
       const { fromStep, toStep } = clampToStoredSteps(view, params);
       const blocks = await blocksPerMiner(access, view, params);
-      const { totals, netImportWh, outcome, residualWh } = await sumSteps(view, fromStep, toStep);
+      const { sums, residualWh } = await sumSteps(view, fromStep, toStep);
+      const { market: totals, netImportWh, sharedWh } = sums;
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
 
       return {
         fromStep,
         toStep,
         settledSteps: Math.max(0, Math.min(toStep + 1, nextToSettle) - fromStep),
-        outcome,
+        figures: computeFigures(sums, genesisOf(access).name),
+        outcome: outcomeOf(sums),
         trades: totals.trades,
         energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },
         importWh: totals.importWh,
         exportWh: totals.exportWh,
         residualWh,
         localShareBps: localShareBps(totals),
-        meteredLocalShareBps:
-          netImportWh === 0 ? null : Math.floor((outcome.sharedWh * BPS_ONE) / netImportWh),
+        meteredLocalShareBps: netImportWh === 0 ? null : Math.floor((sharedWh * BPS_ONE) / netImportWh),
         communityPriceMicroEurPerKwh: communityPrice(totals),
-        feesNanoEur: moneyToJson(totals.feesNanoEur),
-        bonusesNanoEur: moneyToJson(totals.bonusesNanoEur),
-        penaltiesNanoEur: moneyToJson(totals.penaltiesNanoEur),
+        feesNanoEur: moneyToJson(totals.feesOnTradesNanoEur + totals.sharingChargesNanoEur),
+        bonusesNanoEur: moneyToJson(totals.bonusesNanoEur + totals.rewardsNanoEur),
+        penaltiesNanoEur: moneyToJson(totals.penaltiesNanoEur + totals.leviesNanoEur + totals.marginNanoEur),
         balances: readBalances(state),
         blocksPerMiner: blocks,
         asOf: view.asOf,

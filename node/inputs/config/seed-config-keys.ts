@@ -1,10 +1,10 @@
 /** The keys of the Prosumers project's configuration file, with meaning, unit, default and effect in Wattmesh. */
+import { MIN_MINERS } from '../../chain/protocol/authorities.ts';
 import { NEIGHBOURHOODS } from '../../chain/protocol/presets/neighbourhoods.ts';
 import { MAX_MEMBERS, MAX_MINERS, MAX_ZONES } from '../../chain/protocol/types.ts';
 
 /** Maximum tiers of one kind in a policy. */
 export const MAX_TIERS = 8;
-export const MIN_MINERS = 10;
 /** Leading hex zeros of a block hash at the minimum difficulty. */
 export const FLOOR_HEX_ZEROS = 3;
 /** One more would take a simulated day over three billion hashes. */

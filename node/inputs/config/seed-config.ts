@@ -1,4 +1,5 @@
 /** The configuration file of the Prosumers project (`config.json`), read into this project's units. */
+import { MIN_MINERS } from '../../chain/protocol/authorities.ts';
 import type { CommunityRanges } from '../../chain/protocol/presets/interface.ts';
 import type { Neighbourhood } from '../../chain/protocol/presets/neighbourhoods.ts';
 import { MAX_MEMBERS, MAX_MINERS, MAX_ZONES, type Policy } from '../../chain/protocol/types.ts';
@@ -8,7 +9,7 @@ import { editDistance } from '../../platform/util/edit-distance.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { COMMUNITY_TIME_ZONE, HOUR_MS, MAX_RUN_STEPS } from '../../platform/util/time.ts';
 import { findLongString, isObject, LONG_STRING, linesOfKeys } from './json-text.ts';
-import { MAX_TIERS, MICRO_DEG, MIN_MINERS, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
+import { MAX_TIERS, MICRO_DEG, SEED_CONFIG_KEYS } from './seed-config-keys.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
 const MAX_UINT16 = 65_535;

@@ -1,5 +1,6 @@
 /** Runs a market-only study and summarises it without keeping its steps. */
 
+import { noPayments } from '../../chain/accounting/payments.ts';
 import { stepsPerDay } from '../../chain/market/windows.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { ControllerTally } from '../../home/agent/controller/interface.ts';
@@ -8,7 +9,7 @@ import { emptyKpis } from '../../home/analytics/kpi/empty-kpis.ts';
 import { createGridUseTally, type GridUse } from '../../home/analytics/kpi/grid-use.ts';
 import { type KpiTable, kpisOfTotals } from '../../home/analytics/kpi/kpi-table.ts';
 import { createReferenceBook } from '../../home/analytics/kpi/references.ts';
-import { addPayments, createFlowTally, noPayments } from '../../home/analytics/kpi/regulation.ts';
+import { addPayments, createFlowTally } from '../../home/analytics/kpi/regulation.ts';
 import { createRunTotals } from '../../home/analytics/kpi/run-totals.ts';
 import { recordSanctions, type Sanction } from '../../home/analytics/kpi/sanctions.ts';
 import { labelKpis } from '../../home/analytics/kpi/seed-labels.ts';

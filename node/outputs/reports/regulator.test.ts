@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { noPayments } from '../../chain/accounting/payments.ts';
 import { SEED_POLICY } from '../../chain/protocol/presets/seed-policy.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
-import { noPayments } from '../../home/analytics/kpi/regulation.ts';
 import { objectiveChanges, regulatorLines, regulatorReportOf } from './regulator.ts';
 
 // Objective numbers: docs/protocol.md.

@@ -1,17 +1,13 @@
 /** The regulator's payments in a run, and the effect of its policy. */
 
+import { noPayments, type Payments } from '../../chain/accounting/payments.ts';
 import { OBJECTIVES } from '../../chain/market/regulator.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { Genesis, Policy } from '../../chain/protocol/types.ts';
 import { genesisVersion, rulesOfVersion } from '../../chain/protocol/versions.ts';
 import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures.ts';
-import {
-  addPayments,
-  type CommunityFlows,
-  noPayments,
-  type RegulatorPayments,
-} from '../../home/analytics/kpi/regulation.ts';
+import { addPayments, type CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
 import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import { type EffectSource, explainEffect, type PolicyEffect, tabulateEffect } from './effect.ts';
@@ -19,9 +15,12 @@ import type { PolicyReport } from './policy.ts';
 import { describeSanctions, mergeSanctions } from './sanctions.ts';
 import { tableLines } from './terminal/table.ts';
 
+/** Levies and penalties go into the fund; the others come out of it. */
+type FundPayment = `${'levies' | 'penalties' | 'rewards' | 'bonuses' | 'refunds'}NanoEur`;
+
 export interface RegulatorReport extends EffectSource {
   /** Decimal nanoEUR. */
-  payments: RegulatorPayments<string>;
+  payments: Record<FundPayment, string>;
   /** Steps from a suspension's cause to its start; absent without suspensions. */
   suspensionDelay?: { leastSteps: number; mostSteps: number; isDecreed: boolean };
   /** With the run's number of steps. Absent without sanctions, and in summaries of earlier releases. */
@@ -32,7 +31,7 @@ export interface RegulatorReport extends EffectSource {
 
 /** The regulator's totals, and by member what it paid to the regulator less what it received. */
 interface Paid {
-  payments: RegulatorPayments;
+  payments: Payments;
   netPaid?: ReadonlyMap<number, bigint>;
 }
 
@@ -168,7 +167,7 @@ export function regulatorSentences(report: RegulatorReport | undefined): string[
   const imposed = sanctions ? describeSanctions(sanctions.items, sanctions.steps) : [];
   if (policy === 'none' && Object.values(payments).every((amount) => amount === '0')) return imposed;
 
-  const amount = (key: keyof RegulatorPayments) => smallAmountText(payments[key]);
+  const amount = (key: FundPayment) => smallAmountText(payments[key]);
   const paid = `Collected ${amount('leviesNanoEur')} ${currency} in levies and ${amount('penaltiesNanoEur')} in penalties; paid ${amount('rewardsNanoEur')} in rewards, ${amount('bonusesNanoEur')} in bonuses and ${amount('refundsNanoEur')} in refunds.`;
   return [
     ...explainEffect(report),

@@ -1,8 +1,8 @@
 /** Runs the founding commands and prints their results. */
 
 import { resolve } from 'node:path';
-import { MIN_MINERS } from '../../../chain/consensus/genesis.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
+import { MIN_MINERS } from '../../../chain/protocol/authorities.ts';
 import { type AcceptOptions, acceptFounding } from '../../../daemon/setup/founding/accept.ts';
 import { type BuildOptions, buildFounding } from '../../../daemon/setup/founding/build.ts';
 import { createRequest } from '../../../daemon/setup/founding/request.ts';

@@ -120,7 +120,11 @@ async function computeSums(
   const history = await policiesAt(accumulator, node, policyHeights);
   const { members, linesOf } = await readEntries(queries, node, history);
   for (const member of members()) {
-    for (const line of linesOf(member)) memberSums(at(line.step), member).amountNanoEur += line.amountNanoEur;
+    for (const { step, kind, amountNanoEur } of linesOf(member)) {
+      memberSums(at(step), member).amountNanoEur += amountNanoEur;
+      if (kind === 'reward') at(step).posted.reward += amountNanoEur;
+      if (kind === 'penalty') at(step).posted.penalty -= amountNanoEur;
+    }
   }
 
   for (const [step, part] of (await queries.walk.digest(node)).steps) addTotals(at(step).market, part);

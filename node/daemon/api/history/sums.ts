@@ -25,6 +25,8 @@ export interface Sums {
   nettedWh: number;
   /** Per member and step, import less export where that is positive. Estimated readings are left out, as in `sharedWh`. */
   netImportWh: number;
+  /** What a regulator posted to named members, in the step of the booking, as on their statements. */
+  posted: Record<'reward' | 'penalty', bigint>;
   members: Record<number, MemberSums>;
 }
 
@@ -33,6 +35,7 @@ export const zeroSums = (): Sums => ({
   sharedWh: 0,
   nettedWh: 0,
   netImportWh: 0,
+  posted: { reward: 0n, penalty: 0n },
   members: {},
 });
 
@@ -66,6 +69,7 @@ export function combine(a: Sums, b: Sums, sign: 1 | -1): Sums {
     sharedWh: a.sharedWh + sign * b.sharedWh,
     nettedWh: a.nettedWh + sign * b.nettedWh,
     netImportWh: a.netImportWh + sign * b.netImportWh,
+    posted: combineFields(a.posted, b.posted, sign),
     members,
   };
 }

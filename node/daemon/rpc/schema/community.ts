@@ -1,15 +1,25 @@
 import * as z from 'zod';
+import { FIGURES, NODE_FIGURE_KEYS, type NodeFigures } from '../../../chain/accounting/figures.ts';
 import { accountName, accountParam, asOf, bps, ms, nanoEur, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF } from './samples.ts';
 import { tiersWh } from './shared.ts';
 
+function figures() {
+  const fields = NODE_FIGURE_KEYS.map((key) => {
+    const { name, unit } = FIGURES[key];
+    return [key, (unit === 'nanoEUR' ? nanoEur() : z.number()).nullable().describe(name)];
+  });
+  return z.strictObject(Object.fromEntries(fields)) as unknown as z.ZodType<NodeFigures, NodeFigures>;
+}
+
 function kpis() {
   return z.strictObject({
     fromStep: uint32(),
     toStep: uint32().describe('last step counted'),
     settledSteps: uint32(),
+    figures: figures().optional().describe('defined in figures.md; null: unknown; absent on older nodes'),
     outcome: outcome().optional().describe('over the settled steps of the range'),
     trades: uint32(),
     energy: tiersWh(),
@@ -29,9 +39,11 @@ function kpis() {
       .int()
       .nullable()
       .describe('Wh-weighted mean purchase price over all tiers; null: no purchases'),
-    feesNanoEur: nanoEur(),
-    bonusesNanoEur: nanoEur(),
-    penaltiesNanoEur: nanoEur(),
+    feesNanoEur: nanoEur().describe('network fees plus sharing charges'),
+    bonusesNanoEur: nanoEur().describe('bonuses plus rewards, without posted rewards'),
+    penaltiesNanoEur: nanoEur().describe(
+      "penalties, levies and the auction's margin, without posted penalties",
+    ),
     balances: z.strictObject({
       membersNanoEur: nanoEur(),
       aggregatorNanoEur: nanoEur(),

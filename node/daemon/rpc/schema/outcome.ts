@@ -4,7 +4,7 @@ import { nanoEur, uint, uint32 } from './common.ts';
 
 export function outcome() {
   return z.strictObject({
-    savingNanoEur: nanoEur().nullable().describe('stand-alone cost minus cost'),
+    savingNanoEur: nanoEur().nullable().describe('the metered saving: stand-alone cost minus cost'),
     standAloneNanoEur: nanoEur()
       .nullable()
       .describe(

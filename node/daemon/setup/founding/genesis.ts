@@ -1,6 +1,7 @@
 /** Checks the requests and derives the genesis. `build` and `accept` both run this. */
 
-import { createGenesisBlock, createGenesisState, MIN_MINERS } from '../../../chain/consensus/genesis.ts';
+import { createGenesisBlock, createGenesisState } from '../../../chain/consensus/genesis.ts';
+import { MIN_MINERS } from '../../../chain/protocol/authorities.ts';
 import { blockId } from '../../../chain/protocol/codec.ts';
 import { genesisFromJson } from '../../../chain/protocol/genesis-file.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';

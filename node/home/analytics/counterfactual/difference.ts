@@ -1,5 +1,6 @@
 /** Compares two replays of one chain. */
-import { KPI_CATALOGUE, type KpiKey, type KpiTable, kpisOf } from '../kpi/kpi-table.ts';
+import { FIGURES } from '../../../chain/accounting/figures.ts';
+import { type KpiKey, type KpiTable, kpisOf } from '../kpi/kpi-table.ts';
 import type { ChainReplay } from './replay.ts';
 import type { MemberTally, PolicySuspension, Tally } from './tally.ts';
 
@@ -84,7 +85,7 @@ function countMembers(tally: Tally, isMeant: (member: MemberTally) => boolean): 
 function kpiPairs(tables: Pair<KpiTable>): KpiPair[] {
   return POLICY_KPIS.map((key) => ({
     key,
-    unit: KPI_CATALOGUE[key].unit,
+    unit: FIGURES[key].unit,
     actual: tables.actual[key],
     simulated: tables.simulated[key],
   }));

@@ -1,5 +1,6 @@
 /** Every KPI of a run in one table with stable keys. */
 
+import { KPI_FIGURES } from '../../../chain/accounting/kpi-figures.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import { sumBigints } from '../../../platform/util/sums.ts';
 import type { MemberBill } from './bills.ts';
@@ -32,94 +33,12 @@ import {
   welfareEfficiency,
 } from './welfare-kpis.ts';
 
-/**
- * Unit of every KPI, in the order of a report. Sums in Wh and nanoEUR are exact (bigint); counts, shares (1 is all)
- * and ratios are numbers. `better` says which way is an improvement, null where neither is.
- */
-export const KPI_CATALOGUE = {
-  steps: { unit: 'count', better: null },
-  members: { unit: 'count', better: null },
-  loadWh: { unit: 'Wh', better: null },
-  pvWh: { unit: 'Wh', better: null },
-  importWh: { unit: 'Wh', better: null },
-  exportWh: { unit: 'Wh', better: null },
-  ownUseWh: { unit: 'Wh', better: 'higher' },
-  dischargedWh: { unit: 'Wh', better: null },
-  boughtContractWh: { unit: 'Wh', better: null },
-  boughtAuctionWh: { unit: 'Wh', better: null },
-  boughtGridWh: { unit: 'Wh', better: null },
-  soldGridWh: { unit: 'Wh', better: null },
-  conservationErrorWh: { unit: 'Wh', better: 'lower' },
-  selfConsumptionShare: { unit: 'share', better: 'higher' },
-  selfSufficiencyShare: { unit: 'share', better: 'higher' },
-  renewableShare: { unit: 'share', better: 'higher' },
-  p2pShare: { unit: 'share', better: 'higher' },
-  localShare: { unit: 'share', better: 'higher' },
-  deviationRatio: { unit: 'ratio', better: 'lower' },
-  peakWh: { unit: 'Wh', better: 'lower' },
-  peakReductionShare: { unit: 'share', better: 'higher' },
-  peakToAverageRatio: { unit: 'ratio', better: 'lower' },
-  powerFlatnessRatio: { unit: 'ratio', better: 'lower' },
-  membersCostNanoEur: { unit: 'nanoEUR', better: 'lower' },
-  communityCostNanoEur: { unit: 'nanoEUR', better: 'lower' },
-  gridOnlyCostNanoEur: { unit: 'nanoEUR', better: null },
-  withoutBatteryCostNanoEur: { unit: 'nanoEUR', better: null },
-  storedWh: { unit: 'Wh', better: null },
-  storedValueNanoEur: { unit: 'nanoEUR', better: null },
-  communitySavingsNanoEur: { unit: 'nanoEUR', better: 'higher' },
-  networkFeesNanoEur: { unit: 'nanoEUR', better: null },
-  fundInNanoEur: { unit: 'nanoEUR', better: null },
-  fundOutNanoEur: { unit: 'nanoEUR', better: null },
-  participationShare: { unit: 'share', better: 'higher' },
-  savingsEqualityShare: { unit: 'share', better: 'higher' },
-  savingsJainShare: { unit: 'share', better: 'higher' },
-  purchasePriceQoeShare: { unit: 'share', better: 'higher' },
-  salePriceQoeShare: { unit: 'share', better: 'higher' },
-  purchasePriceMinMaxRatio: { unit: 'ratio', better: 'higher' },
-  salePriceMinMaxRatio: { unit: 'ratio', better: 'higher' },
-  leastSavingNanoEur: { unit: 'nanoEUR', better: 'higher' },
-  savingP05NanoEur: { unit: 'nanoEUR', better: 'higher' },
-  savingP25NanoEur: { unit: 'nanoEUR', better: 'higher' },
-  savingP50NanoEur: { unit: 'nanoEUR', better: 'higher' },
-  savingP75NanoEur: { unit: 'nanoEUR', better: 'higher' },
-  savingP95NanoEur: { unit: 'nanoEUR', better: 'higher' },
-  greatestSavingNanoEur: { unit: 'nanoEUR', better: null },
-  welfareEfficiencyShare: { unit: 'share', better: 'higher' },
-  valueTappingShare: { unit: 'share', better: 'higher' },
-  priceOfRegulationNanoEur: { unit: 'nanoEUR', better: 'lower' },
-  negotiationMessagesPerKwh: { unit: '1/kWh', better: 'lower' },
-  negotiationBytesPerKwh: { unit: 'B/kWh', better: 'lower' },
-  negotiationRoundsPerKwh: { unit: '1/kWh', better: 'lower' },
-  negotiationSecondsPerKwh: { unit: 's/kWh', better: 'lower' },
-  bonusCoverageShare: { unit: 'share', better: 'higher' },
-  manipulationGainRatio: { unit: 'ratio', better: 'lower' },
-  priceMaeMicroEurPerKwh: { unit: 'microEUR/kWh', better: 'lower' },
-  priceRmseMicroEurPerKwh: { unit: 'microEUR/kWh', better: 'lower' },
-  priceRmaeRatio: { unit: 'ratio', better: 'lower' },
-  pricePinballMicroEurPerKwh: { unit: 'microEUR/kWh', better: 'lower' },
-  tamperDetectionShare: { unit: 'share', better: 'higher' },
-  proofBytes: { unit: 'B', better: 'lower' },
-  proofCheckMs: { unit: 'ms', better: 'lower' },
-  standAloneCostNanoEur: { unit: 'nanoEUR', better: null },
-  membersSavingsNanoEur: { unit: 'nanoEUR', better: 'higher' },
-  membersWorseOff: { unit: 'count', better: 'lower' },
-  standAloneStoredWh: { unit: 'Wh', better: null },
-  sharedWh: { unit: 'Wh', better: 'higher' },
-  sharedAgreedWh: { unit: 'Wh', better: null },
-  soldAheadExportedWh: { unit: 'Wh', better: null },
-  nettedWh: { unit: 'Wh', better: null },
-  resoldWh: { unit: 'Wh', better: 'lower' },
-  tradingSteps: { unit: 'count', better: null },
-  ownDevicesGainNanoEur: { unit: 'nanoEUR', better: 'higher' },
-  schemeIncentiveNanoEur: { unit: 'nanoEUR', better: 'higher' },
-} as const satisfies Record<string, { unit: string; better: 'higher' | 'lower' | null }>;
-
-export type KpiKey = keyof typeof KPI_CATALOGUE;
+export type KpiKey = keyof typeof KPI_FIGURES;
 
 /** The keys in the order of a report. */
-export const KPI_KEYS = Object.keys(KPI_CATALOGUE) as KpiKey[];
+export const KPI_KEYS = Object.keys(KPI_FIGURES) as KpiKey[];
 
-/** Null where a KPI is undefined for the run, or needs a reference that was not given. */
+/** Sums in Wh and nanoEUR are bigints. Null: undefined for the run, or in need of a reference that was not given. */
 export type KpiTable = Record<KpiKey, number | bigint | null>;
 
 /** External references for a run. Each is optional; without it, its KPIs are null. */
@@ -175,7 +94,7 @@ export function kpisOfTotals(totals: RunTotals, references: KpiReferences): KpiT
     standAloneStoredWh:
       references.standAloneStoredWh === undefined ? null : BigInt(references.standAloneStoredWh),
   };
-  // In catalogue order, regardless of the order of the groups above.
+  // In the table's order, regardless of the order of the groups above.
   return Object.fromEntries(KPI_KEYS.map((key) => [key, table[key]])) as KpiTable;
 }
 

@@ -1,6 +1,6 @@
 /** The regulator's revenue and spending in a run, and the metered flows that measure its effect. */
 import { indexTrades, sumMemberPayments } from '../../../chain/accounting/member-step.ts';
-import { levyNanoEur } from '../../../chain/market/sharing/savings.ts';
+import { addLinePayments, addTradePayments, type Payments } from '../../../chain/accounting/payments.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
@@ -16,46 +16,21 @@ import { communityStepOf } from './settled-step.ts';
 import { sharingKpis } from './sharing-kpis.ts';
 import { createStoreTally, type StoreTally } from './stores.ts';
 
-/** Levies and penalties go into the fund; the others come out of it. */
-export interface RegulatorPayments<Amount = bigint> {
-  leviesNanoEur: Amount;
-  penaltiesNanoEur: Amount;
-  /** Announced rewards, the tariff's incentive on shared energy, and a policy file's rewards. */
-  rewardsNanoEur: Amount;
-  bonusesNanoEur: Amount;
-  refundsNanoEur: Amount;
-}
-
-export function noPayments(): RegulatorPayments {
-  return {
-    leviesNanoEur: 0n,
-    penaltiesNanoEur: 0n,
-    rewardsNanoEur: 0n,
-    bonusesNanoEur: 0n,
-    refundsNanoEur: 0n,
-  };
-}
-
 /** `netPaid` sums, by member, what it paid to the regulator less what it received. */
 export function addPayments(
-  sum: RegulatorPayments,
+  sum: Payments,
   { lines, trades }: Pick<SettledStep, 'lines' | 'trades'>,
   netPaid?: Map<number, bigint>,
 ): void {
+  for (const trade of trades) addTradePayments(sum, trade);
+  for (const line of lines) addLinePayments(sum, line);
+  if (netPaid === undefined) return;
+
   const tradesOf = indexTrades(trades);
   for (const line of lines) {
     const { bonusNanoEur, penaltyNanoEur } = sumMemberPayments(line, tradesOf(line.member));
-    const { sharing, incentives, policyRewardNanoEur = 0n } = line;
-    const rewardsNanoEur =
-      (sharing?.incentiveNanoEur ?? 0n) + (incentives?.rewardNanoEur ?? 0n) + policyRewardNanoEur;
-    sum.leviesNanoEur += levyNanoEur(line);
-    sum.penaltiesNanoEur += penaltyNanoEur - levyNanoEur(line);
-    sum.rewardsNanoEur += rewardsNanoEur;
-    sum.bonusesNanoEur += bonusNanoEur - rewardsNanoEur;
-    sum.refundsNanoEur += sharing?.refundNanoEur ?? 0n;
-
-    const netNanoEur = penaltyNanoEur - bonusNanoEur - (sharing?.refundNanoEur ?? 0n);
-    netPaid?.set(line.member, (netPaid.get(line.member) ?? 0n) + netNanoEur);
+    const netNanoEur = penaltyNanoEur - bonusNanoEur - (line.sharing?.refundNanoEur ?? 0n);
+    netPaid.set(line.member, (netPaid.get(line.member) ?? 0n) + netNanoEur);
   }
 }
 

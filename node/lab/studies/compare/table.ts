@@ -1,10 +1,11 @@
 /** The table of a comparison: every measure of every scheme with its confidence interval, and paired differences. */
 
+import { FIGURES, type FigureKey } from '../../../chain/accounting/figures.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { SizingName } from '../../../home/agent/sizing.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
-import { KPI_CATALOGUE, KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
+import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import { type Summary, summarise, summarisePairs } from '../../../home/analytics/kpi/statistics.ts';
 import { numberText } from '../../../outputs/charts/text.ts';
 import { periodText } from '../../../outputs/reports/closing.ts';
@@ -31,69 +32,41 @@ interface Measure {
 
 const share = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
 
-/** Measures beyond the KPIs: trades between members versus the tariff without penalties, including fees and bonuses. */
-const TRADE_MEASURES: readonly Measure[] = [
-  {
-    key: 'tradesGoodForBothShare',
-    unit: 'share',
-    better: 'higher',
-    of: ({ quality }) => share(quality.goodForBoth, quality.trades),
-  },
-  {
-    key: 'tradesGoodForSellerShare',
-    unit: 'share',
-    better: 'higher',
-    of: ({ quality }) => share(quality.goodForSeller, quality.trades),
-  },
-  {
-    key: 'tradesGoodForBuyerShare',
-    unit: 'share',
-    better: 'higher',
-    of: ({ quality }) => share(quality.goodForBuyer, quality.trades),
-  },
-  {
-    key: 'energyGoodForBothShare',
-    unit: 'share',
-    better: 'higher',
-    of: ({ quality }) => share(quality.goodForBothWh, quality.energyWh),
-  },
-];
-
 const savingsWithStores = ({ bills, storeGainsNanoEur = [] }: SchemeResult): bigint[] =>
   bills.map(({ savingsNanoEur }, i) => savingsNanoEur + (storeGainsNanoEur[i] ?? 0n));
 
-/** What a regulator is judged by. Savings count the energy in members' stores at both ends of the run. */
-const EFFECT_MEASURES: readonly Measure[] = [
-  {
-    key: 'gridImportWh',
-    unit: 'Wh',
-    better: 'lower',
-    of: ({ kpis, expelledImportWh = 0 }) => Number(kpis.importWh) + expelledImportWh - Number(kpis.sharedWh),
-  },
-  {
-    key: 'meteredLocalShare',
-    unit: 'share',
-    better: 'higher',
-    of: ({ kpis, expelledImportWh = 0 }) =>
-      share(Number(kpis.sharedWh), Number(kpis.importWh) + expelledImportWh),
-  },
-  {
-    key: 'savingsWithStoresNanoEur',
-    ...KPI_CATALOGUE.membersSavingsNanoEur,
-    of: (result) => Number(savingsWithStores(result).reduce((sum, saving) => sum + saving, 0n)),
-  },
-  {
-    key: 'membersWorseOffWithStores',
-    ...KPI_CATALOGUE.membersWorseOff,
-    of: (result) => savingsWithStores(result).filter((saving) => saving < 0n).length,
-  },
+function defineMeasure(key: FigureKey, of: Measure['of']): Measure {
+  const { unit, better } = FIGURES[key];
+  return { key, unit, better, of };
+}
+
+const TRADE_MEASURES = [
+  defineMeasure('tradesGoodForBothShare', ({ quality }) => share(quality.goodForBoth, quality.trades)),
+  defineMeasure('tradesGoodForSellerShare', ({ quality }) => share(quality.goodForSeller, quality.trades)),
+  defineMeasure('tradesGoodForBuyerShare', ({ quality }) => share(quality.goodForBuyer, quality.trades)),
+  defineMeasure('energyGoodForBothShare', ({ quality }) => share(quality.goodForBothWh, quality.energyWh)),
+];
+
+/** What a regulator is judged by. */
+const EFFECT_MEASURES = [
+  defineMeasure(
+    'gridImportWh',
+    ({ kpis, expelledImportWh = 0 }) => Number(kpis.importWh) + expelledImportWh - Number(kpis.sharedWh),
+  ),
+  defineMeasure('meteredLocalShare', ({ kpis, expelledImportWh = 0 }) =>
+    share(Number(kpis.sharedWh), Number(kpis.importWh) + expelledImportWh),
+  ),
+  defineMeasure('savingsWithStoresNanoEur', (result) =>
+    Number(savingsWithStores(result).reduce((sum, saving) => sum + saving, 0n)),
+  ),
+  defineMeasure(
+    'membersWorseOffWithStores',
+    (result) => savingsWithStores(result).filter((saving) => saving < 0n).length,
+  ),
 ];
 
 const MEASURES: readonly Measure[] = [
-  ...KPI_KEYS.map((key): Measure => {
-    const { unit, better } = KPI_CATALOGUE[key];
-    return { key, unit, better, of: ({ kpis }) => (kpis[key] === null ? null : Number(kpis[key])) };
-  }),
+  ...KPI_KEYS.map((key) => defineMeasure(key, ({ kpis }) => (kpis[key] === null ? null : Number(kpis[key])))),
   ...TRADE_MEASURES,
   ...EFFECT_MEASURES,
 ];

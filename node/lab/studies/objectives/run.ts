@@ -1,9 +1,10 @@
 /** Runs a community's agents under one policy, in the market-only study. */
 
+import { noPayments } from '../../../chain/accounting/payments.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { Receipts } from '../../../chain/protocol/receipts.ts';
 import { kpisOfTotals } from '../../../home/analytics/kpi/kpi-table.ts';
-import { addPayments, createFlowTally, noPayments } from '../../../home/analytics/kpi/regulation.ts';
+import { addPayments, createFlowTally } from '../../../home/analytics/kpi/regulation.ts';
 import { createRunTotals } from '../../../home/analytics/kpi/run-totals.ts';
 import { communityStepOf } from '../../../home/analytics/kpi/settled-step.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';

@@ -1,8 +1,9 @@
 /** The HTML report: one offline file with a summary, figures and metrics. Figures also display without script. */
 
+import { FIGURES } from '../../../chain/accounting/figures.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
-import { KPI_CATALOGUE, KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
+import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { escapeText, numberText } from '../../../outputs/charts/text.ts';
 import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
@@ -183,7 +184,7 @@ function kpiRows(input: ReportInput): KpiRow[] {
   return KPI_KEYS.filter((kpi) => kpi in kpis).map((kpi) => ({
     kpi,
     value: String(kpis[kpi] ?? ''),
-    unit: KPI_CATALOGUE[kpi].unit,
+    unit: FIGURES[kpi].unit,
   }));
 }
 

@@ -1,9 +1,9 @@
 /** The KPIs of a finished run, computed from its chain's receipts and its household data. */
 
+import { FIGURES } from '../../../chain/accounting/figures.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import {
-  KPI_CATALOGUE,
   KPI_KEYS,
   type KpiReferences,
   type KpiTable,
@@ -74,7 +74,7 @@ export function runKpis(
 export function kpisCsv({ kpis, quality }: RunKpis): string {
   const share = (part: number) => (quality.trades === 0 ? null : part / quality.trades);
   const rows = [
-    ...KPI_KEYS.map((key) => [key, kpis[key], KPI_CATALOGUE[key].unit] as const),
+    ...KPI_KEYS.map((key) => [key, kpis[key], FIGURES[key].unit] as const),
     ['tradesGoodForBothShare', share(quality.goodForBoth), 'share'] as const,
     ['tradesGoodForSellerShare', share(quality.goodForSeller), 'share'] as const,
     ['tradesGoodForBuyerShare', share(quality.goodForBuyer), 'share'] as const,

@@ -7,7 +7,7 @@ import { isLackOfSpace } from '../../../../platform/storage/retrying-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
 
 /** Increase it when `RunningTotals` or the way it is summed changes: older records are then recomputed. */
-const FORMAT = 2;
+const FORMAT = 3;
 
 /** Returns null if the totals must be recomputed. */
 export async function readTotals<T>(store: Store, { height, id }: HeaderNode): Promise<T | null> {
