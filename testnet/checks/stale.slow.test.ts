@@ -41,6 +41,20 @@ describe('the rate of stale blocks', () => {
     expect([0, 54, 57].map(isOk)).toEqual([true, true, false]);
   });
 
+  it('allows for the quick blocks of the start, and for nothing at a steady pace', () => {
+    const isOk = (blockTimesMs, stale) =>
+      staleCheck({ mined: 100, stale, propagationMs: 250, meanBlockMs: 1500, blockTimesMs }, null).ok;
+    const times = (timeOf) => Array.from({ length: 71 }, (_, height) => timeOf(height));
+
+    // 250 ms in 1.5 s predicts 13.9 %: 16.9 % + 11.2 % of 100 blocks is 28.2.
+    const steady = times((height) => 1500 * height);
+    expect([28, 29].map((stale) => isOk(steady, stale))).toEqual([true, false]);
+
+    // Ten blocks in 0.3 s each predict 52.8 %, and sixty in 1.7 s 12.4 %, together 18.2 %: 21.2 % + 12.3 % is 33.4.
+    const quickStart = times((height) => (height <= 10 ? 300 * height : 1700 * height - 14_000));
+    expect([33, 34].map((stale) => isOk(quickStart, stale))).toEqual([true, false]);
+  });
+
   it('is not checked without measurements', () => {
     const none = { mined: 200, stale: 0, propagationMs: null, meanBlockMs: 5000 };
     expect(staleCheck(none, MAX).ok).toBe(false);

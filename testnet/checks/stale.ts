@@ -14,6 +14,26 @@ export interface StaleFigures {
   /** Mean time to the other full nodes, and between blocks; null: not measured. */
   propagationMs: number | null;
   meanBlockMs: number | null;
+  /** The timestamps of the final blocks, in order. Without them, the pace counts as steady. */
+  blockTimesMs?: readonly number[];
+}
+
+const FIRST_STRETCH_BLOCKS = 10;
+
+/**
+ * Miners begin at the lowest difficulty, so the first blocks come several times faster and fork more often. The mean
+ * spacing hides that in a short run. This predicts each stretch of blocks by its own pace, and doubles their length.
+ */
+function predictByPace(propagationMs: number, timesMs: readonly number[]): number {
+  const spans = timesMs.length - 1;
+  let rate = 0;
+
+  for (let from = 0; from < spans; from = 2 * from + FIRST_STRETCH_BLOCKS) {
+    const to = Math.min(2 * from + FIRST_STRETCH_BLOCKS, spans);
+    const spacingMs = Math.max(1, (timesMs[to]! - timesMs[from]!) / (to - from));
+    rate += (staleRateAt(propagationMs, spacingMs) * (to - from)) / spans;
+  }
+  return rate;
 }
 
 /**
@@ -25,7 +45,7 @@ export interface StaleFigures {
  * `exemption` says why the prediction may not apply to this run.
  */
 export function staleCheck(
-  { mined, stale, propagationMs, meanBlockMs }: StaleFigures,
+  { mined, stale, propagationMs, meanBlockMs, blockTimesMs = [] }: StaleFigures,
   maxRate: number | null,
   exemption?: string,
 ): Check {
@@ -39,7 +59,8 @@ export function staleCheck(
 
   const explained = staleRateAt(propagationMs, meanBlockMs);
   const chance = (rate: number) => STANDARD_ERRORS * Math.sqrt((rate * (1 - rate)) / mined);
-  const high = Math.min(maxRate ?? 1, explained + TOLERANCE);
+  const withStart = Math.max(explained, predictByPace(propagationMs, blockTimesMs));
+  const high = Math.min(maxRate ?? 1, withStart + TOLERANCE);
   const low = maxRate === null ? 0 : Math.max(0, explained - TOLERANCE);
 
   const seen = stale / mined;

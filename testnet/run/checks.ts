@@ -26,6 +26,7 @@ export function measureMining({ nodes, data }: Evidence): StaleFigures {
     stale: nodes.reduce((sum, { blocksStale }) => sum + blocksStale, 0),
     propagationMs: measurePropagationMs(nodes),
     meanBlockMs: meanBlockMsOf(data.blocks),
+    blockTimesMs: data.blocks.map(({ timestampMs }) => timestampMs),
   };
 }
 
