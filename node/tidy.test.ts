@@ -56,7 +56,7 @@ const MAY_IMPORT: Record<string, string> = {
     'access agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports roles rpc storage store',
   studies:
     'accounting agent analytics charts community config consensus crypto feeder feeds files forecast household market p2p reports roles simulation tables tariffs time',
-  library: 'agent community consensus market proofs roles rpc studies',
+  library: 'agent community consensus feeds market proofs roles rpc studies',
   dashboard: 'accounting billing charts consensus market rpc',
   'testnet/setup': 'community config feeds files p2p setup',
   'testnet/launcher':

@@ -2,7 +2,6 @@
 import type { Argv } from 'yargs';
 import { holdsUser } from '../platform/util/addresses.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
-import { MAX_RUN_STEPS } from '../platform/util/time.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { defaultDataDir } from './paths.ts';
 
@@ -28,9 +27,10 @@ export const TESTNET_DIR_OPTION = {
   describe: 'Testnet directory (default: most recently started)',
 } as const;
 
-export const SEED_CONFIG_OPTION = {
-  type: 'string',
-  describe: 'Prosumers project config file (see docs/guides/seed-config.md)',
+export const VERBOSE_OPTION = {
+  type: 'boolean',
+  default: false,
+  describe: 'Print every figure, check and file instead of the short summary',
 } as const;
 
 export interface NodeOptions {
@@ -80,13 +80,7 @@ export function checkSeed(seed: string): string {
   throw usageError(`invalid seed "${seed}"`, 'use a non-negative integer, for example --seed 42');
 }
 
-/** Returns `steps` unchanged. Throws USAGE unless it is undefined or a possible length of a run. */
-export function checkSteps(steps: number | undefined): number | undefined {
-  if (steps === undefined || (Number.isInteger(steps) && steps >= 1 && steps <= MAX_RUN_STEPS)) return steps;
-  throw usageError(`invalid --steps ${steps}`, `use an integer from 1 to ${MAX_RUN_STEPS}`);
-}
-
-/** Like `checkSteps`, for a count without a maximum. */
+/** Returns `count` unchanged. Throws USAGE unless it is undefined or a large enough integer. */
 export function checkCount(count: number | undefined, option: string, least = 1): number | undefined {
   if (count === undefined || (Number.isInteger(count) && count >= least)) return count;
   throw usageError(`invalid ${option} ${count}`, `use an integer of at least ${least}`);

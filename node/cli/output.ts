@@ -40,3 +40,7 @@ export function printError(error: unknown): void {
   const [...lines] = errorLines(error);
   for (const line of lines) printNote(line.startsWith('error:') ? colorsOf(process.stderr).red(line) : line);
 }
+
+export function printWarning(text: string): void {
+  printNote(`warning: ${text}`);
+}

@@ -1,5 +1,6 @@
 /** Command-line options shared by the commands that read meter exports. */
 import type { Argv } from 'yargs';
+import { spellFlag } from '../inputs/community/run-option-lists.ts';
 import { CHANNELS } from '../inputs/meter-exports/series.ts';
 import type { ProfileSource } from '../inputs/meter-exports/source.ts';
 import { PROFILE_UNITS } from '../inputs/meter-exports/units.ts';
@@ -26,7 +27,7 @@ const READ_KEYS = [
 ] as const;
 export type ProfileReadOptions = Pick<ProfileSource, (typeof READ_KEYS)[number]>;
 
-export const profileFlag = (key: string): string => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
+export const profileFlag = (key: string): string => `--${spellFlag(key)}`;
 
 const REPEATABLE = [
   'update',

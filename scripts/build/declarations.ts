@@ -9,12 +9,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isolatedDeclarationSync } from 'rolldown/experimental';
-import { rpcDeclarations } from './rpc-declarations.ts';
+import { optionDeclarations, rpcDeclarations } from './rpc-declarations.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const OUT = join(ROOT, 'dist/types');
 const ENTRIES = ['node/library/index.ts', 'testnet/kit/index.ts'];
 const RPC_TYPES = 'node/library/rpc-types.ts';
+const OPTION_TYPES = 'node/library/option-types.ts';
 const IMPORT = /(^(?:import|export) .*from |^import |\bimport\()['"]([^'"]+)['"]/gm;
 
 const declarationOf = (source: string) => source.replace(/\.ts$/, '.d.ts');
@@ -49,6 +50,7 @@ function inferDeclaration(source: string, outDir: string): string {
 /** Only a module with an unannotated export needs the compiler. */
 function declare(source: string, scratch: string): string {
   if (source === RPC_TYPES) return rpcDeclarations();
+  if (source === OPTION_TYPES) return optionDeclarations();
   const { code, errors } = isolatedDeclarationSync(source, readFileSync(join(ROOT, source), 'utf8'));
   return errors.length === 0 ? code : inferDeclaration(source, scratch);
 }

@@ -1,7 +1,9 @@
-/** Writes out the types of node/library/rpc-types.ts from the RPC schemas, with their descriptions. */
+/** Writes out the types of rpc-types.ts and option-types.ts in node/library/ from their schemas, with descriptions. */
 import * as z from 'zod';
 import { METHODS } from '../../node/daemon/rpc/schema/methods.ts';
 import { TOPIC_DATA } from '../../node/daemon/rpc/schema/rpc.ts';
+import { listOptions } from '../../node/inputs/community/run-option-lists.ts';
+import { buildOptionSchema } from '../../node/inputs/community/run-option-schema.ts';
 
 type Schema = z.core.JSONSchema.JSONSchema;
 
@@ -50,4 +52,16 @@ export function rpcDeclarations(): string {
     `/** Event data of each subscription topic. */\nexport interface RpcEvents ${block(events)}`,
     '',
   ].join('\n');
+}
+
+export function optionDeclarations(): string {
+  const declare = (type: string, taker: 'simulate' | 'startTestnet') => {
+    const fields = listOptions(taker).map((option) => [
+      option.name,
+      buildOptionSchema(option).optional().describe(option.describe),
+    ]);
+    return `export interface ${type} ${typeOf(z.toJSONSchema(z.object(Object.fromEntries(fields))))}\n`;
+  };
+
+  return declare('SimulateRunOptions', 'simulate') + declare('TestnetRunOptions', 'startTestnet');
 }

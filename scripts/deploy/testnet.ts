@@ -2,8 +2,9 @@
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import yargs from 'yargs';
 import { readDescription } from '../../node/cli/commands/testnet/description.ts';
-import { withDescriptionOptions } from '../../node/cli/commands/testnet/description-options.ts';
+import { withRunFlags } from '../../node/cli/run-flags.ts';
 import type { Manifest } from '../../node/inputs/community/manifest.ts';
+import { listOptions, spellFlag } from '../../node/inputs/community/run-option-lists.ts';
 import { shellWord } from '../../node/platform/util/shell-word.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { planTestnet } from '../../testnet/setup/description.ts';
@@ -25,11 +26,8 @@ export interface ComposeTestnet {
   context: string;
 }
 
-/** yargs has this method, but its types do not. */
-const declared = withDescriptionOptions(yargs([]).help(false).version(false)) as unknown as {
-  getOptions(): { key: object };
-};
-export const DESCRIPTION_FLAGS: readonly string[] = Object.keys(declared.getOptions().key);
+const OPTIONS = listOptions('testnet folder');
+export const DESCRIPTION_FLAGS: readonly string[] = OPTIONS.map(({ name }) => spellFlag(name));
 
 const DEFAULT_FOLDERS: ComposeFolders = { out: 'testnet/deploy/compose', root: '.' };
 
@@ -46,17 +44,13 @@ export async function readComposeTestnet(
       throw error ?? usageError(message, 'See: wattmesh testnet run --help');
     },
   );
-  const description = await readDescription(await withDescriptionOptions(parser).parseAsync());
+  const description = await readDescription(await withRunFlags(parser, 'testnet folder').parseAsync());
   const manifest = await planTestnet(description, { timeMs: 0 });
 
   const fromOut = (path: string) => relative(resolve(out), resolve(path)).split(sep).join('/');
-  const fileFlags = [
-    'config',
-    'community',
-    'controller',
-    'prices',
-    ...(manifest.policyFile ? ['policy'] : []),
-  ];
+  const fileFlags = OPTIONS.filter(
+    ({ name, file }) => file && (name !== 'policy' || manifest.policyFile),
+  ).map(({ name }) => spellFlag(name));
   const mounts: string[] = [];
   const words = new Map<string, string>();
   for (const [flag, given] of Object.entries(flags)) {

@@ -1,55 +1,18 @@
 /** The types of `wattmesh/testnet`: docs/guides/test-kit.md. Every name here is a compatibility promise. */
 import type { Client } from '../../node/library/client.ts';
+import type { TestnetRunOptions } from '../../node/library/option-types.ts';
 import type { Signal } from '../../node/library/simulate-options.ts';
 
-/** The options of `wattmesh testnet run`, in camel case, and `agents`, `nodeSettings`, `from` and `signal`. */
-export interface TestnetOptions {
-  /** Default: demo. */
-  preset?: string | undefined;
+/** The options of `wattmesh testnet run` in camel case, except those for its output. These differ or are new. */
+export interface TestnetOptions extends Omit<TestnetRunOptions, 'community'> {
   /** Path of a community file, or its content. Paths in that content are relative to the working directory. */
   community?: string | object | undefined;
-  /** Path of a configuration file of the Prosumers project. */
-  config?: string | undefined;
-  /** Default: 42. */
-  seed?: number | string | undefined;
-  /** Default: 10. A chain with fewer is for development. */
-  miners?: number | undefined;
-  /** Homes on light nodes, besides the miners. */
-  prosumers?: number | undefined;
-  /** False: the homes report readings, and only the caller places orders. */
-  agents?: boolean | undefined;
-  nodesPerProcess?: number | undefined;
-  /** A built-in objective, or the path of a policy file. */
-  policy?: string | undefined;
-  /** Path of a controller file, and the names or IDs of the homes that run it (default: all). */
-  controller?: string | undefined;
-  controllerMember?: string[] | undefined;
-  protectMembers?: boolean | undefined;
-  /** Path of a price file. */
-  prices?: string | undefined;
-  /** These override what is detected in it. */
-  zone?: string | undefined;
-  priceColumn?: string | undefined;
-  priceUnit?: 'EUR/MWh' | 'EUR/kWh' | 'ct/kWh' | undefined;
-  priceTimeZone?: string | undefined;
-  priceTimeFormat?: string | undefined;
-  priceDateOrder?: 'dmy' | 'mdy' | 'ymd' | undefined;
-  priceDecimalMark?: 'point' | 'comma' | undefined;
-  priceSheet?: string | undefined;
-  /** YYYY-MM-DD */
-  date?: string | undefined;
-  startHour?: number | undefined;
-  warmUpDays?: number | undefined;
   /** The steps that price and meter files must cover. The network does not stop there. */
   steps?: number | undefined;
   /** By node: settings that override those of its `node.json`, such as `{ n03: { chain: { keepBlocks: 64 } } }`. */
   nodeSettings?: Readonly<Record<string, object>> | undefined;
   /** A new or empty folder, which is kept. Default: a temporary one, which `close` deletes unless a wait or check failed. */
   dir?: string | undefined;
-  /** Default: free ports. */
-  portBase?: number | undefined;
-  /** False: starts a testnet that seems too large for this machine. */
-  sizeCheck?: boolean | undefined;
   /** The highest rate of the clock. Default: as fast as the nodes keep up. */
   speed?: number | undefined;
   /** The clock never stands, and `advance` only waits. */

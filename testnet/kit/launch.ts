@@ -25,7 +25,7 @@ import { createWorld } from './world.ts';
 const BACKDATE_MS = 7 * DAY_MS;
 
 function reopen(dir: string): Promise<Opened> {
-  return openTestnet({ dir, preset: undefined, seed: undefined, portBase: undefined, fresh: false });
+  return openTestnet({ dir, fresh: false });
 }
 
 async function applySettings(opened: Opened, { nodeSettings = {} }: TestnetOptions): Promise<Opened> {
@@ -46,7 +46,7 @@ async function openNetwork(
   dir: string,
   signal: AbortSignal,
 ): Promise<{ network: Network; opened: Opened }> {
-  const { from, portBase, realTime, speed = Number.POSITIVE_INFINITY } = options;
+  const { from, realTime, speed = Number.POSITIVE_INFINITY } = options;
   const start = { ...startBase(signal), bound: true, isPrivate: true, onProgress: () => {} };
 
   if (from === undefined) {
@@ -55,8 +55,6 @@ async function openNetwork(
       ...(await loadDescription(options, signal)),
       ...clock,
       dir,
-      portBase,
-      sizeCheck: options.sizeCheck,
       fresh: true,
     }).then((created) => applySettings(created, options));
     return { opened, network: ownNetwork(opened.testnet, { start, pacing: realTime ? null : { speed } }) };

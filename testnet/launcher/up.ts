@@ -7,15 +7,10 @@ import { requirePreset } from '../../node/inputs/community/configured.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { type Manifest, portsOf } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import type { RunOptions } from '../../node/inputs/community/run-option-lists.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
-import {
-  describeChanges,
-  listGivenSettings,
-  listSettings,
-  planTestnet,
-  type TestnetDescription,
-} from '../setup/description.ts';
+import { describeGivenChanges, planTestnet, type TestnetDescription } from '../setup/description.ts';
 import { holdsCommunity, writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, type PortRange, reservePorts } from '../setup/ports.ts';
 import { fitToMachine, type SizeOptions } from '../setup/resources.ts';
@@ -38,10 +33,9 @@ import {
 /** Grace period for a node to shut down before it is killed. */
 export const STOP_GRACE_MS = 10_000;
 
-export interface UpOptions extends TestnetDescription, SizeOptions {
-  /** Undefined: a new folder under the state directory. */
-  dir: string | undefined;
-  portBase: number | undefined;
+type LaunchOptions = Omit<RunOptions<'testnet up'>, keyof TestnetDescription>;
+
+export interface UpOptions extends TestnetDescription, LaunchOptions, SizeOptions {
   /** The first node's JSON-RPC port; absent or 0: one of the range. */
   rpcPort?: number | undefined;
   /** The user's own devices, `NODE=PAYLOAD[:DEVICE]` each. */
@@ -117,7 +111,7 @@ async function createTestnet(options: UpOptions): Promise<Opened> {
 async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions): Promise<Opened> {
   if (options.fresh) throw exists(dir, 'already contains a testnet');
 
-  const changes = describeChanges(listSettings(manifest), await listGivenSettings(options, manifest));
+  const changes = await describeGivenChanges(options, manifest);
   if (changes.length > 0) {
     throw exists(dir, `contains a testnet that was created with another ${changes.join(', ')}`);
   }
@@ -127,6 +121,8 @@ async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions
   if (!isDeepStrictEqual(withOwnMeters(manifest, options.meters ?? []), manifest)) {
     throw exists(dir, 'contains a testnet that was created without this --meter');
   }
+  if (options.portBase !== undefined && options.portBase !== manifest.nodes[0]!.rpcPort)
+    options.warn?.('--port-base has no effect on an existing testnet, which keeps its ports');
 
   const running = runningNodes(dir, manifest);
   const down = manifest.nodes.filter((node) => !running.has(node.name));

@@ -18,29 +18,26 @@ import {
 } from '../../node/inputs/community/manifest.ts';
 import { type PolicyChoice, requirePolicySupport } from '../../node/inputs/community/policy-choice.ts';
 import { loadRunPrices } from '../../node/inputs/community/prices.ts';
-import { chooseStart, type RunStart } from '../../node/inputs/community/run-start.ts';
+import {
+  type DerivedName,
+  pickStoredOptions,
+  type RunOptions,
+  spellFlag,
+} from '../../node/inputs/community/run-option-lists.ts';
+import { chooseStart } from '../../node/inputs/community/run-start.ts';
 import type { PriceReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 
-export interface TestnetDescription extends PolicyChoice, RunStart {
-  /** Default: the existing testnet's preset, or `demo`; `polito-2025` if a configuration is given. */
-  preset: string | undefined;
+type LoadedName = 'config' | 'community' | 'controller' | 'seed' | 'protectMembers';
+
+/** The options that describe a testnet, with their files loaded. */
+export interface TestnetDescription extends Omit<RunOptions<'testnet folder'>, LoadedName>, PolicyChoice {
   /** Text of a configuration file that overrides the preset; null or omitted: none. */
   config?: string | null;
   community?: LoadedCommunity | null;
   controller?: ControllerChoice | undefined;
-  seed: string | undefined;
-  prices?: string | undefined;
+  seed?: string | undefined;
   priceOptions?: PriceReadOptions;
-  steps?: number | undefined;
-  /** Light nodes per process; defaults to the preset's value. */
-  nodesPerProcess?: number | undefined;
-  /** Households on light nodes; undefined: as many as the preset has. */
-  prosumers?: number | undefined;
-  /** Default: as many as the preset has. Fewer than ten make a development chain. */
-  miners?: number | undefined;
-  /** False: the homes report readings, but place no orders or contracts of their own. */
-  agents?: boolean | undefined;
   /** Runs a new testnet's warm-up, and returns the members' home models. Without it, batteries start empty. */
   prepareHomes?: (manifest: Manifest) => Promise<LoadedCommunity['models']>;
 }
@@ -85,7 +82,7 @@ export async function planTestnet(
   description: TestnetDescription,
   { timeMs, protocol, keepsCalendar = false, oneOracleKey }: ChainOrigin,
 ): Promise<Manifest> {
-  const { config = null, objective, protectMembers, policyFile } = description;
+  const { config = null, objective, policyFile } = description;
   const chain = {
     preset: choosePreset(description),
     config,
@@ -100,11 +97,10 @@ export async function planTestnet(
   requirePolicySupport(description, preset);
 
   return createManifest({
+    ...pickStoredOptions(description),
     ...chain,
-    agents: description.agents,
     controller: description.controller,
     objective,
-    protectMembers,
     policyFile: policyFile && resolve(policyFile),
     warmUpDays: description.prepareHomes && warmUpDays,
     date,
@@ -122,71 +118,65 @@ function listControlled(choice: ControllerChoice | undefined): string | undefine
   return choice && (choice.members?.map(accountName).join(',') ?? 'all');
 }
 
+type Settings = Record<string, unknown>;
+
 /** What a testnet was created with, by option. */
-export function listSettings(manifest: Manifest) {
+export function listSettings(manifest: Manifest): Settings {
   const { community, prices, nodes } = manifest;
   const lightNodes = nodes.filter(({ roles }) => roles.includes('light')).length;
 
-  return {
-    '--preset': manifest.preset,
-    '--config': manifest.config,
-    '--community': community && JSON.stringify(copyForTestnet(community)),
-    '--seed': manifest.seed,
-    '--prosumers': lightNodes,
-    '--miners': presetOf(manifest).community.miners,
-    '--nodes-per-process': lightNodes === 0 ? undefined : manifest.nodesPerProcess,
-    '--policy': manifest.policyFile ?? manifest.objective,
-    '--controller': manifest.controller?.file,
-    '--controller-member': listControlled(manifest.controller),
-    '--protect-members': manifest.protectMembers ?? true,
-    '--warm-up-days': manifest.warmUpDays ?? 0,
-    '--start-hour': manifest.startHour,
-    '--prices': prices && JSON.stringify(Object.entries({ ...prices, date: 0, fromMs: 0 }).sort()),
-    '--date': manifest.date ?? prices?.date,
+  const derived: Record<DerivedName, unknown> = {
+    preset: manifest.preset,
+    config: manifest.config,
+    community: community && JSON.stringify(copyForTestnet(community)),
+    seed: manifest.seed,
+    prosumers: lightNodes,
+    nodesPerProcess: lightNodes === 0 ? undefined : manifest.nodesPerProcess,
+    policy: manifest.policyFile ?? manifest.objective,
+    controller: manifest.controller?.file,
+    controllerMember: listControlled(manifest.controller),
+    prices: prices && JSON.stringify(Object.entries({ ...prices, date: 0, fromMs: 0 }).sort()),
   };
+  const { miners } = presetOf(manifest).community;
+  const implied = { miners, agents: true, protectMembers: true, warmUpDays: 0, date: prices?.date };
+  return { ...derived, ...implied, ...pickStoredOptions(manifest) };
 }
-type Settings = ReturnType<typeof listSettings>;
 
-/** The settings that a description states, as `listSettings` would give them for the `existing` testnet. */
-export async function listGivenSettings(
+/** Names each setting that a description states, and that the `existing` testnet does not have. */
+export async function describeGivenChanges(
   description: TestnetDescription,
   existing: Manifest,
-): Promise<Partial<Settings>> {
+): Promise<string[]> {
   const { policyFile, community } = description;
   const prices =
     description.prices === undefined ? null : await loadRunPrices(presetOf(existing), description);
-  const asked = listSettings({ ...existing, community: community?.plan, prices: prices?.source ?? null });
+  const loaded = listSettings({ ...existing, community: community?.plan, prices: prices?.source ?? null });
 
-  const given = {
-    '--preset': description.preset,
-    '--config': description.config,
-    '--community': asked['--community'],
-    '--seed': description.seed,
-    '--prosumers': description.prosumers,
-    '--miners': description.miners,
-    '--nodes-per-process': description.nodesPerProcess,
-    '--policy': policyFile === undefined ? description.objective : resolve(policyFile),
-    '--controller': description.controller?.file,
-    '--controller-member': listControlled(description.controller),
-    '--protect-members': description.protectMembers,
-    '--warm-up-days': description.warmUpDays,
-    '--start-hour': description.startHour,
-    '--prices': asked['--prices'],
-    '--date': description.date ?? prices?.source.date,
-  } satisfies Record<keyof Settings, unknown>;
-  return Object.fromEntries(Object.entries(given).filter(([, value]) => value != null));
+  const held = listSettings(existing);
+  const asked: Settings = {
+    ...description,
+    community: loaded.community,
+    prices: loaded.prices,
+    policy: policyFile === undefined ? description.objective : resolve(policyFile),
+    controller: description.controller?.file,
+    controllerMember: listControlled(description.controller),
+    date: description.date ?? prices?.source.date,
+  };
+  const stated = Object.keys({ ...held, ...pickStoredOptions(description) }).filter(
+    (name) => asked[name] != null,
+  );
+  return describeChanges(held, { ...held, ...Object.fromEntries(stated.map((name) => [name, asked[name]])) });
 }
 
 /** Their values are whole documents. */
-const UNQUOTED = new Set(['--config', '--community', '--prices']);
+const UNQUOTED = new Set(['config', 'community', 'prices']);
 
-/** Names each asked setting that differs, with the value that the testnet has: `--seed (42, not 7)`. */
-export function describeChanges(held: Record<string, unknown>, asked: Record<string, unknown>): string[] {
-  return Object.keys(asked)
-    .filter((option) => !isDeepStrictEqual(held[option], asked[option]))
-    .map((option) =>
-      UNQUOTED.has(option)
-        ? option
-        : `${option} (${held[option] ?? 'unset'}, not ${asked[option] ?? 'unset'})`,
-    );
+/** Names each setting that differs, with the value that the testnet has: `--seed (42, not 7)`. */
+export function describeChanges(held: Settings, asked: Settings): string[] {
+  return Object.keys({ ...held, ...asked })
+    .filter((name) => !isDeepStrictEqual(held[name], asked[name]))
+    .map((name) => {
+      const values = UNQUOTED.has(name) ? '' : ` (${held[name] ?? 'unset'}, not ${asked[name] ?? 'unset'})`;
+      return `--${spellFlag(name)}${values}`;
+    });
 }

@@ -130,10 +130,10 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
 
   const list = (testnet: Manifest) => ({
     ...listSettings(testnet),
-    '--genesis-time': new Date(testnet.timeMs).toISOString(),
-    '--protocol': testnet.protocol,
+    genesisTime: new Date(testnet.timeMs).toISOString(),
+    protocol: testnet.protocol,
     // It decides which nodes a process folder holds; other folders follow it.
-    ...(!(isProcess && stored) && { '--nodes-per-process': undefined }),
+    ...(!(isProcess && stored) && { nodesPerProcess: undefined }),
   });
 
   const changes = describeChanges(list(existing), list(manifest));

@@ -15,7 +15,8 @@ import { CommunityPlan } from './file/plan.ts';
 import { StoredDevice } from './model-file.ts';
 import { chooseProtection, type PolicyChoice } from './policy-choice.ts';
 import { equipHomes, hasDevices } from './preset-devices.ts';
-import { LAST_HOUR, MAX_WARM_UP_DAYS, type RunStart } from './run-start.ts';
+import { pickStoredOptions, STORED_OPTIONS, type StoredOptions } from './run-option-lists.ts';
+import { buildOptionFields } from './run-option-schema.ts';
 import { drawSeedLoad } from './seed-load.ts';
 import { fitQuotas, Quotas } from './size.ts';
 import { Stated } from './stated.ts';
@@ -74,16 +75,9 @@ export const Manifest = z.strictObject({
   objective: z.string().optional(),
   policyFile: z.string().optional(),
   controller: ControllerChoice.optional(),
-  /** The regulator's setting; absent: on. */
-  protectMembers: z.boolean().optional(),
-  /** See `RunStart`. The warm-up's result is in each node's home model. */
-  warmUpDays: count.max(MAX_WARM_UP_DAYS).optional(),
+  // An absent `protectMembers` means on, and absent `warmUpDays` none. The warm-up's result is in the home models.
+  ...buildOptionFields<StoredOptions>(STORED_OPTIONS),
   date: z.iso.date().optional(),
-  startHour: count.max(LAST_HOUR).optional(),
-  /** Number of miners in the genesis; absent: that of the preset or configuration. */
-  miners: z.int().min(1).optional(),
-  /** False: the homes report readings, but place no orders or contracts of their own. */
-  agents: z.boolean().optional(),
   /** Absent: no test has set a reading or a price. */
   stated: Stated.optional(),
   /** Absent: the members fit the preset's quotas. */
@@ -113,9 +107,9 @@ export function isDevelopment({ miners = MIN_MINERS }: Pick<Manifest, 'miners'>)
 }
 
 export interface ManifestOptions
-  extends PolicyChoice,
-    RunStart,
-    Pick<Manifest, 'miners' | 'agents' | 'controller'> {
+  extends Omit<PolicyChoice, 'protectMembers'>,
+    StoredOptions,
+    Pick<Manifest, 'controller'> {
   preset: string;
   /** Protocol version of the genesis; default: the preset's newest. */
   protocol?: number | undefined;
@@ -271,12 +265,7 @@ export function createManifest(options: ManifestOptions): Manifest {
     ...(options.objective && { objective: options.objective }),
     ...(options.controller && { controller: options.controller }),
     ...(options.policyFile && { policyFile: options.policyFile }),
-    ...(protectMembers !== undefined && { protectMembers }),
-    ...(options.warmUpDays ? { warmUpDays: options.warmUpDays } : {}),
-    ...(options.date !== undefined && { date: options.date }),
-    ...(options.startHour !== undefined && { startHour: options.startHour }),
-    ...(options.miners !== undefined && { miners: options.miners }),
-    ...(options.agents === false && { agents: false }),
+    ...pickStoredOptions({ ...options, protectMembers, warmUpDays: options.warmUpDays || undefined }),
     ...(quotas && { quotas }),
     seed: options.seed,
     timeMs: options.timeMs,

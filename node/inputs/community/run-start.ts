@@ -8,6 +8,7 @@ import { localDateAt, localDayStartUtcMs } from '../../platform/time/local-time.
 import { usageError } from '../../platform/util/usage-error.ts';
 import { FIRST_YEAR } from '../config/seed-config.ts';
 import { CONFIGURED_PRESET } from './configured.ts';
+import { checkRange } from './run-option-lists.ts';
 
 export interface RunStart {
   /** Days that the homes run, market-only, before step 0. Absent: none, so batteries start empty. */
@@ -18,15 +19,7 @@ export interface RunStart {
   readonly startHour?: number | undefined;
 }
 
-/** The warm-up takes its days from the week of history that simulated homes have. */
-export const MAX_WARM_UP_DAYS = 7;
-export const LAST_HOUR = 23;
 const LAST_YEAR = 2099;
-
-function checkRange(value: number | undefined, option: string, most: number): void {
-  if (value === undefined || (Number.isInteger(value) && value >= 0 && value <= most)) return;
-  throw usageError(`invalid ${option} ${value}`, `use a whole number from 0 to ${most}`);
-}
 
 /** Throws DATE_INVALID, USAGE. */
 function checkDate(date: string): void {
@@ -40,8 +33,8 @@ export function chooseStart(
   { warmUpDays, date, startHour, prices }: RunStart & { readonly prices?: string | undefined },
   run: { preset: string; config: string | null; community?: object | null | undefined },
 ): RunStart {
-  checkRange(warmUpDays, '--warm-up-days', MAX_WARM_UP_DAYS);
-  checkRange(startHour, '--start-hour', LAST_HOUR);
+  checkRange('warmUpDays', warmUpDays);
+  checkRange('startHour', startHour);
   if (date !== undefined) checkDate(date);
 
   // Beside a community file, the date only selects the day in a price file.

@@ -52,10 +52,10 @@ import type { SavingsReport, StudyProgress } from './savings/types.ts';
 
 export interface MarketOnlyOptions {
   /** Undefined: the preset's study default. */
-  forecast: 'own' | 'perfect' | undefined;
-  sizing: SizingName | undefined;
-  battery: DispatcherName | undefined;
-  replay: boolean;
+  forecast?: 'own' | 'perfect' | undefined;
+  sizing?: SizingName | undefined;
+  battery?: DispatcherName | undefined;
+  replay?: boolean | undefined;
   /** Default: true. */
   optimum?: boolean | undefined;
 }

@@ -18,6 +18,7 @@ import {
 import { planThreads } from '../../../lab/studies/compare/threads.ts';
 import { ruleOf } from '../../../lab/studies/market/community.ts';
 import { jsonText, makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
+import { loadStudyInput } from '../../../library/study-input.ts';
 import { periodText } from '../../../outputs/reports/closing.ts';
 import { notebookFigures } from '../../../outputs/reports/html/figures.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
@@ -26,9 +27,9 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
+import { PRINTED } from './arguments.ts';
 import type { CompareArguments } from './compare-options.ts';
 import { reduceInlining } from './engine-flags.ts';
-import { loadSimulateInput } from './input.ts';
 
 const MOST_SEEDS = 10_000;
 
@@ -40,7 +41,7 @@ function seedsOf({ seeds, firstSeed }: CompareArguments): string[] {
 }
 
 async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
-  const input = await loadSimulateInput(args);
+  const input = await loadStudyInput(args, PRINTED);
   const rules = [...new Set(args.rules)].map(ruleOf);
   const policies = [...new Set(args.policies)];
   if ((rules.length === 0 && args.rule === undefined) || policies.length === 0) {
@@ -52,15 +53,10 @@ async function choiceOf(args: CompareArguments): Promise<CompareChoice> {
   return {
     ...input,
     seeds: seedsOf(args),
-    steps: args.steps,
     rules,
     policies,
     file: args.rule === undefined ? null : await loadRuleFile(args.rule),
-    forecast: args.forecast,
     pricing: args.pricing ?? null,
-    protocol: args.protocol,
-    sizing: args.sizing,
-    battery: args.battery,
   };
 }
 

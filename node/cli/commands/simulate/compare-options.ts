@@ -1,13 +1,8 @@
 /** The options of `wattmesh simulate compare`; implemented in compare-actions.ts. */
 
 import type { Argv } from 'yargs';
-import { COMMUNITY_OPTION } from '../../community-option.ts';
-import { withDetailGroups } from '../../option-groups.ts';
 import { type ArgumentsOf, checkSeed } from '../../options.ts';
-import { PROTECT_MEMBERS_OPTION } from '../../policy-option.ts';
-import { START_OPTIONS } from '../../start-options.ts';
-import { PROSUMERS_OPTION } from './prosumers-option.ts';
-import { PROTOCOL_OPTION } from './protocol-option.ts';
+import { withRunFlags } from '../../run-flags.ts';
 
 /** Splits a comma-separated list. */
 function listOf(text: string): string[] {
@@ -17,20 +12,10 @@ function listOf(text: string): string[] {
     .filter((name) => name !== '');
 }
 
-const GROUPS = {
-  Community: ['preset', 'config', 'community', 'prosumers', ...Object.keys(START_OPTIONS)],
-  "Members' behaviour": ['forecast', 'pricing', 'sizing', 'battery'],
-};
+const BEHAVIOUR = "Members' behaviour";
 
 export function withCompareOptions(y: Argv) {
-  return withDetailGroups(y, GROUPS)
-    .option('preset', { type: 'string', describe: 'Community preset (default: turin-100)' })
-    .option('community', COMMUNITY_OPTION)
-    .option('prosumers', PROSUMERS_OPTION)
-    .option('protocol', PROTOCOL_OPTION)
-    .options(START_OPTIONS)
-    .option('protect-members', PROTECT_MEMBERS_OPTION)
-    .option('config', { type: 'string', describe: 'Prosumers project config file' })
+  return withRunFlags(y, 'simulate compare', { 'Market only': BEHAVIOUR })
     .option('rules', {
       type: 'string',
       default: 'kda,pairwise-midpoint,trade-reduction,mid-market-rate',
@@ -49,26 +34,10 @@ export function withCompareOptions(y: Argv) {
       coerce: checkSeed,
       describe: 'First random seed',
     })
-    .option('steps', {
-      type: 'number',
-      describe: 'Market steps per community (default: from the preset)',
-    })
-    .option('forecast', {
-      choices: ['own', 'perfect'] as const,
-      describe: 'Member forecast mode (default: own; polito-2025: perfect)',
-    })
     .option('pricing', {
       choices: ['zero-intelligence', 'truthful', 'seed'] as const,
+      group: `${BEHAVIOUR}:`,
       describe: 'Limit pricing strategy (default: from the preset)',
-    })
-    .option('sizing', {
-      choices: ['hedged', 'point'] as const,
-      describe:
-        'Order sizing: hedged against forecast errors, or the point forecast (default: from the preset; point with perfect forecasts)',
-    })
-    .option('battery', {
-      choices: ['look-ahead', 'greedy'] as const,
-      describe: 'Battery control: day-ahead planning, or self-consumption first (default: from the preset)',
     })
     .option('out', {
       type: 'string',

@@ -6,7 +6,8 @@ import { jsonText } from '../../../lab/studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../lab/studies/market/prediction-accuracy.ts';
 import { simulateMarket } from '../../../lab/studies/market/simulate.ts';
 import { describeGainsOverNetted, savingsLines } from '../../../lab/studies/savings/text.ts';
-import type { MarketOnlyOptions, MarketOnlySummary } from '../../../lab/studies/summary.ts';
+import type { MarketOnlySummary } from '../../../lab/studies/summary.ts';
+import { loadStudyInput } from '../../../library/study-input.ts';
 import { periodText, resultLines } from '../../../outputs/reports/closing.ts';
 import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
@@ -22,12 +23,10 @@ import { describeIdleController } from '../../controller-actions.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import { printPolicyWarnings } from '../../policy-actions.ts';
+import { PRINTED, type SimulateArguments } from './arguments.ts';
 import { writeEffectChart } from './effect-chart.ts';
 import { limitHeapGrowth, reduceInlining } from './engine-flags.ts';
-import { loadSimulateInput, type SimulateArguments } from './input.ts';
 import { withProgress } from './progress.ts';
-
-export type MarketOnlyArguments = SimulateArguments & MarketOnlyOptions;
 
 /** A longer study gains more from fully optimised code than it spends on compiling it. */
 const MAX_SHORT_STEPS = 3000;
@@ -101,12 +100,12 @@ function closingLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
 }
 
 /** `simulate run --market-only`. Throws OUT_FOLDER, PRESET_UNKNOWN, CONFIG_*, PRICE_*, USAGE. */
-export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
+export async function runMarketOnly(args: SimulateArguments): Promise<void> {
   // By default V8 lets garbage grow to several times the live heap, which only long runs reach.
   setFlagsFromString('--heap-growing-percent=40');
   // Little survives a scavenge, so helper threads cost more CPU time than they save.
   setFlagsFromString('--no-parallel-scavenge');
-  const input = await loadSimulateInput(args);
+  const input = await loadStudyInput(args, PRINTED);
   const steps = args.steps ?? defaultSteps(input.community, Number.POSITIVE_INFINITY);
   if (steps === undefined || steps <= MAX_SHORT_STEPS) reduceInlining();
   else limitHeapGrowth();
@@ -114,7 +113,7 @@ export async function runMarketOnly(args: MarketOnlyArguments): Promise<void> {
   const isPreset = input.community === null;
   const startedMs = performance.now();
   const { summary, paths } = await withInterrupt((signal) =>
-    withProgress((onProgress) => simulateMarket({ ...args, ...input, onProgress, effect: true }, signal)),
+    withProgress((onProgress) => simulateMarket({ ...input, onProgress, effect: true }, signal)),
   );
   paths.push(...(await writeEffectChart(args.out, summary)));
 

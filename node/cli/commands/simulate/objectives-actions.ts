@@ -7,7 +7,6 @@ import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { checkSteps } from '../../options.ts';
 import { printJson, printLine, printNote } from '../../output.ts';
 import type { ObjectivesArguments } from './objectives-options.ts';
 
@@ -15,8 +14,7 @@ const DEFAULT_PATIENCE = 0.5;
 const LEAST_SEEDS = 2;
 const MOST_SEEDS = 1000;
 
-function checked({ seeds, firstSeed, patience, steps }: ObjectivesArguments): string[] {
-  checkSteps(steps);
+function checked({ seeds, firstSeed, patience }: ObjectivesArguments): string[] {
   if (!Number.isInteger(seeds) || seeds < LEAST_SEEDS || seeds > MOST_SEEDS) {
     throw usageError(`invalid --seeds ${seeds}`, `use an integer from ${LEAST_SEEDS} to ${MOST_SEEDS}`);
   }

@@ -12,15 +12,15 @@ import { type Network, ownNetwork } from '../../../../testnet/network/network.ts
 import { runTestnet } from '../../../../testnet/run/run.ts';
 import type { RunOutput } from '../../../../testnet/run/watch.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
+import type { RunOptions } from '../../../inputs/community/run-option-lists.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { escapeControls } from '../../../platform/util/terminal-text.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { defaultSteps } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
-import { printJson, printLine, printNote } from '../../output.ts';
+import { printJson, printLine, printNote, printWarning } from '../../output.ts';
 import { connectStudy, readDescription } from './description.ts';
-import type { DescriptionArguments } from './description-options.ts';
 import { describeOthers } from './inventory-actions.ts';
 
 /** About two minutes of wall time. */
@@ -28,25 +28,11 @@ const MAX_DEFAULT_STEPS = 24;
 const DEFAULT_SPEED = 8;
 const SPEED_RANGE = { least: 0.1, most: 16 };
 
-/** Arguments from which `run` and `up` create a testnet. */
-export interface LaunchArguments extends DescriptionArguments {
-  dir: string | undefined;
-  'port-base': number | undefined;
-  'size-check': boolean;
-}
-
 async function upOptions(
-  args: LaunchArguments,
+  args: RunOptions<'testnet up'>,
   more: Pick<UpOptions, 'fresh' | 'meters' | 'speed'>,
 ): Promise<UpOptions> {
-  return {
-    ...(await readDescription(args)),
-    dir: args.dir,
-    portBase: args['port-base'],
-    sizeCheck: args['size-check'],
-    warn: (text) => printNote(`warning: ${text}`),
-    ...more,
-  };
+  return { ...(await readDescription(args)), warn: printWarning, ...more };
 }
 
 /** Startup progress on stderr: updated in place on a terminal, otherwise one line per completed stage. */
@@ -79,14 +65,10 @@ function runOutput(json: boolean): RunOutput {
   };
 }
 
-interface ClockArguments {
-  speed: number | undefined;
-  'real-time': boolean;
-  keep: boolean;
-}
+type RunArguments = RunOptions<'testnet run'> & { keep: boolean; verbose: boolean; json: boolean };
 
 /** The highest rate of the run's clock; undefined for real time. Throws USAGE. */
-function chooseSpeed({ speed, keep, 'real-time': isRealTime }: ClockArguments): number | undefined {
+function chooseSpeed({ speed, keep, realTime: isRealTime }: RunArguments): number | undefined {
   if (speed === undefined) return keep || isRealTime ? undefined : DEFAULT_SPEED;
 
   if (keep || isRealTime) {
@@ -99,13 +81,7 @@ function chooseSpeed({ speed, keep, 'real-time': isRealTime }: ClockArguments): 
   throw usageError(`invalid --speed ${speed}`, `use a number from ${least} to ${most}`);
 }
 
-export async function run(
-  args: LaunchArguments &
-    ClockArguments & {
-      verbose: boolean;
-      json: boolean;
-    },
-): Promise<void> {
+export async function run(args: RunArguments): Promise<void> {
   const options = await upOptions(args, { speed: chooseSpeed(args), fresh: true });
   options.steps ??= defaultSteps(options.community ?? null, MAX_DEFAULT_STEPS);
   const output = { ...runOutput(args.json), isVerbose: args.verbose };
@@ -126,7 +102,7 @@ export async function run(
 }
 
 export async function up(
-  args: LaunchArguments & { json: boolean; meter?: string[] | undefined },
+  args: RunOptions<'testnet up'> & { json: boolean; meter?: string[] | undefined },
 ): Promise<void> {
   await withInterrupt(async (signal) => {
     const options = await upOptions(args, { fresh: false, meters: args.meter });

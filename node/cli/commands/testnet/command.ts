@@ -2,32 +2,18 @@
 
 import type { Argv } from 'yargs';
 import { LOG_LEVELS } from '../../../../testnet/launcher/log-lines.ts';
+import { listOptions } from '../../../inputs/community/run-option-lists.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { JSON_OPTION, withTestnetOptions } from '../../options.ts';
-import { VERBOSE_OPTION } from '../../start-options.ts';
-import type { LaunchArguments } from './actions.ts';
-import { describesTestnet, withDescriptionOptions } from './description-options.ts';
+import { JSON_OPTION, VERBOSE_OPTION, withTestnetOptions } from '../../options.ts';
+import { withRunFlags } from '../../run-flags.ts';
 import { faultCommands, NODE_NAME } from './faults.ts';
 import { folderCommand } from './folder.ts';
 import { reportCommand } from './report.ts';
 
-function withLaunchOptions<T>(y: Argv<T>): Argv<T & LaunchArguments> {
-  return withDescriptionOptions(y)
-    .option('dir', {
-      type: 'string',
-      describe: 'Testnet directory (default: a new one in the state directory)',
-    })
-    .option('size-check', {
-      type: 'boolean',
-      default: true,
-      group: 'Processes:',
-      describe: 'Refuse a testnet that seems too large for this machine; --no-size-check only warns',
-    })
-    .option('port-base', {
-      type: 'number',
-      group: 'Processes:',
-      describe: 'First port of the range to use (default: a free range)',
-    });
+/** Whether an option was given that shapes the testnet. */
+function describesTestnet(args: Record<string, unknown>): boolean {
+  const stored = listOptions('testnet folder').filter(({ stored }) => stored !== 'none');
+  return [...stored.map(({ name }) => name), 'meter', 'portBase'].some((name) => args[name] !== undefined);
 }
 
 function runCommand(y: Argv): Argv {
@@ -35,22 +21,12 @@ function runCommand(y: Argv): Argv {
     'run',
     'Start a testnet, trade, verify every node and shut down',
     (options) =>
-      withLaunchOptions(options)
+      withRunFlags(options, 'testnet run')
         .option('verbose', VERBOSE_OPTION)
         .option('keep', {
           type: 'boolean',
           default: false,
           describe: 'Leave the nodes running at the end; keeps real time',
-        })
-        .option('speed', {
-          type: 'number',
-          requiresArg: true,
-          describe: 'Run the clock at up to this many times real time (default: 8)',
-        })
-        .option('real-time', {
-          type: 'boolean',
-          default: false,
-          describe: 'Use the system clock, so that real meters and other nodes can join',
         })
         .option('json', { type: 'boolean', default: false, describe: 'Print the summary as JSON' })
         .example('$0 testnet run', 'Run the demo: 12 nodes, 24 steps, about 2 minutes')
@@ -65,7 +41,7 @@ function upCommand(y: Argv): Argv {
     'up',
     'Start a testnet in the background, or restart its stopped nodes',
     (options) =>
-      withLaunchOptions(options)
+      withRunFlags(options, 'testnet up')
         .describe(
           'dir',
           'Testnet directory (default: a new one; without options, the most recent if it runs)',

@@ -6,7 +6,7 @@ import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { type ArgumentsOf, checkAddress, checkCount, JSON_OPTION } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { withDescriptionOptions } from './description-options.ts';
+import { withRunFlags } from '../../run-flags.ts';
 
 const P2P_PORT = 4001;
 const RPC_PORT = 8645;
@@ -111,7 +111,7 @@ const HOST_OPTIONS = {
 } as const;
 
 function withFolderOptions(y: Argv) {
-  return withDescriptionOptions(y)
+  return withRunFlags(y, 'testnet folder')
     .option('genesis-time', {
       type: 'string',
       demandOption: true,

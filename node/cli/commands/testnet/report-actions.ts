@@ -9,16 +9,16 @@ import { loadRunPrices } from '../../../inputs/community/prices.ts';
 import { pickReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { makeOutFolder } from '../../../lab/studies/market/files.ts';
 import { startCompanionStudy } from '../../../lab/studies/objectives/companion.ts';
+import { checkPolicy, loadCommunityOption } from '../../../library/run-files.ts';
 import type { Summary } from '../../../outputs/reports/chain/summary.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { loadCommunityOption } from '../../community-option.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress, checkCount } from '../../options.ts';
-import { printJson, printLine, printNote } from '../../output.ts';
-import { checkPolicyOption, printPolicyWarnings } from '../../policy-actions.ts';
+import { printJson, printLine, printNote, printWarning } from '../../output.ts';
+import { printPolicyWarnings } from '../../policy-actions.ts';
 import { writeReport } from '../report/actions.ts';
 
 interface ReportArguments {
@@ -49,7 +49,7 @@ function chooseTarget({ url, dir: given, out, policy, prices }: ReportArguments)
     checkAddress(url, 'omit them: the report only reads');
     if (!/^https?:\/\//.test(url) || !URL.canParse(url))
       throw usageError(`invalid --url ${url}`, 'use http://HOST:PORT');
-    const { policyFile } = checkPolicyOption(policy);
+    const { policyFile } = checkPolicy(policy);
     return { url, out: out ?? 'testnet-report', policyFile: policyFile && resolve(policyFile), prices };
   }
 
@@ -133,7 +133,8 @@ export async function report(args: ReportArguments): Promise<void> {
   const steps = checkCount(args.steps, '--steps');
   const waitSeconds = checkCount(args.waitSeconds, '--wait-seconds', 0);
   const target = chooseTarget(args);
-  const copy = await loadCommunityOption({ community: args.community, prices: args.prices });
+  if (Array.isArray(args.community)) throw usageError('--community is given more than once', 'give one file');
+  const copy = await loadCommunityOption({ community: args.community, prices: args.prices }, printWarning);
   const dir = makeOutFolder(target.out);
 
   const summary = await withInterrupt((signal) =>

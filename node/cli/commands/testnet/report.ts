@@ -1,7 +1,6 @@
 /** Declares `wattmesh testnet report`; implemented in report-actions.ts. */
 import type { Argv } from 'yargs';
-import { withTestnetOptions } from '../../options.ts';
-import { VERBOSE_OPTION } from '../../start-options.ts';
+import { VERBOSE_OPTION, withTestnetOptions } from '../../options.ts';
 
 export function reportCommand(y: Argv): Argv {
   return y.command(

@@ -178,14 +178,14 @@ function withFeeder(community: LoadedCommunity, source: CommunitySource): Loaded
 }
 
 /** With its feeder. Throws USAGE for an unknown name, FEEDER_FILE, and as `loadCommunity`. */
-export function loadVariant(path: string, name = TODAY, run: RunOptions = {}): LoadedCommunity {
-  const open = openCommunity(path, run);
+export function loadVariant(given: string | object, name = TODAY, run: RunOptions = {}): LoadedCommunity {
+  const open = openCommunity(given, run);
   if (name === TODAY) return withFeeder(open.today, open.source);
   const { variants = [] } = open.source.file;
   const index = variants.findIndex((variant) => nameKey(variant.name) === nameKey(name));
   if (index < 0) {
     const names = [TODAY, ...variants.map((variant) => variant.name)].map((each) => `"${each}"`);
-    throw usageError(`${path} has no variant "${name}"`, `use one of: ${names.join(', ')}`);
+    throw usageError(`${given} has no variant "${name}"`, `use one of: ${names.join(', ')}`);
   }
   const variant = resolveVariant(open, variants[index]!, ['variants', index]);
   const warnings = [...open.today.warnings, ...variant.warnings];

@@ -54,10 +54,10 @@ export interface CompareChoice extends CommunityOptions {
   readonly file: RuleFile | null;
   readonly onPolicyReport?: (report: SchemePolicyReport) => void;
   /** Undefined: the preset's study default. */
-  readonly forecast: 'own' | 'perfect' | undefined;
+  readonly forecast?: 'own' | 'perfect' | undefined;
   readonly pricing: PricingName | null;
-  readonly sizing: SizingName | undefined;
-  readonly battery: DispatcherName | undefined;
+  readonly sizing?: SizingName | undefined;
+  readonly battery?: DispatcherName | undefined;
 }
 
 export interface Scheme {

@@ -155,9 +155,9 @@ export function pricingOf({ preset }: StudiedCommunity, name: PricingName | null
 
 /** A study's assumptions about its members; undefined: the preset's value, else the node default. */
 export interface StudyKnowledge {
-  readonly forecast: 'own' | 'perfect' | undefined;
-  readonly sizing: SizingName | undefined;
-  readonly battery: DispatcherName | undefined;
+  readonly forecast?: 'own' | 'perfect' | undefined;
+  readonly sizing?: SizingName | undefined;
+  readonly battery?: DispatcherName | undefined;
 }
 export type DispatcherName = StudyBattery['dispatcher'];
 

@@ -88,7 +88,7 @@ export interface StudyOptions {
    */
   readonly standAlone?: false | StandAloneFlow[][] | undefined;
   /** Executes every block again as a node would, and compares state roots once a day and at the end. */
-  readonly replay: boolean;
+  readonly replay?: boolean | undefined;
   /** Called for every settled step, in order. */
   readonly onStep: (step: SettledStep) => void;
   /**

@@ -93,12 +93,12 @@ export function rowOf(
 
 /** The communities of the experiment, one per seed: the model, or the homes of a preset. */
 export interface ObjectivesStudy extends RunStart {
-  preset: string | undefined;
+  preset?: string | undefined;
   /** Text of a configuration file. */
   config: string | null;
   protocol?: number | undefined;
   seeds: string[];
-  steps: number | undefined;
+  steps?: number | undefined;
   protectMembers?: boolean | undefined;
   patience: number;
   onProgress(line: string): void;

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { drawCommunity } from '../../../lab/studies/market/drawn-community.ts';
-import { loadSimulateInput } from './input.ts';
+import { drawCommunity } from '../lab/studies/market/drawn-community.ts';
+import { loadStudyInput } from './study-input.ts';
 
-const load = (prosumers: number) =>
-  loadSimulateInput({ preset: undefined, steps: undefined, out: '', json: false, prosumers });
+const load = (prosumers: number) => loadStudyInput({ prosumers }, { warn() {}, note() {} });
 
 describe('--prosumers of a simulation', () => {
   it('counts the miners, and keeps the first homes', async () => {
