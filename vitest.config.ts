@@ -21,7 +21,7 @@ const PROCESSES = withSuffix('.{e2e,long}');
 /** Need a whole testnet: `sharedTestnet()` or their own. */
 const TESTNETS = withSuffix('.testnet');
 /** These start a testnet of their own. Two run at a time, and the first two start together, before either has a step. */
-const OWN_TESTNETS = ['remote-report', 'real-input', 'main-meter', 'orphans'].map(
+const OWN_TESTNETS = ['remote-report', 'real-input', 'orphans'].map(
   (name) => `testnet/e2e/${name}.testnet.test.ts`,
 );
 /** An hour of fault injection, for `npm run test:chaos`. */

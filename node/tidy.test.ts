@@ -28,7 +28,7 @@ const MAY_IMPORT: Record<string, string> = {
   'meter-exports': 'tables time',
   charts: '',
   crypto: '',
-  storage: 'files',
+  storage: 'files time',
   p2p: 'crypto time',
   miner: 'time',
   metering: 'files storage time',

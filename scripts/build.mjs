@@ -54,6 +54,7 @@ const PROGRAMS = {
   'price-worker': 'node/daemon/roles/member/price-worker.ts',
   'exogenous-worker': 'node/lab/studies/market/exogenous-worker.ts',
   'compare-worker': 'node/lab/studies/compare/worker.ts',
+  'hosted-meters': 'node/lab/simulation/meters/hosted.ts',
   'testnet-owner': 'testnet/kit/owner-thread.ts',
   'holiday-program': 'node/inputs/tariffs/holiday-program.ts',
 };

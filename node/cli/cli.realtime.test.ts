@@ -174,6 +174,7 @@ describe('the command line', () => {
     [['testnet', 'up', '--zone', 'NORD'], '--zone needs --prices'],
     [['testnet', 'run', '--steps', '0'], 'invalid --steps 0'],
     [['testnet', 'run', '--steps', '1000001'], 'invalid --steps 1000001'],
+    [['testnet', 'run', '--single-process', '--keep'], '--single-process cannot be used with --keep'],
     [['testnet', 'run', '--speed', '0'], 'invalid --speed 0'],
     [['testnet', 'run', '--speed', '2', '--keep'], '--speed cannot be used with --keep'],
     [['testnet', 'logs', '--level', 'loud'], 'Choices: "trace"'],

@@ -14,7 +14,7 @@ let net: Awaited<ReturnType<typeof startTestnet>>;
 beforeAll(async () => {
   await build();
   const nodeSettings = { n01: PRUNING, n02: PRUNING, n03: PRUNING };
-  net = await startTestnet({ miners: 4, prosumers: 1, nodesPerProcess: 1, agents: false, nodeSettings });
+  net = await startTestnet({ miners: 4, prosumers: 1, singleProcess: true, agents: false, nodeSettings });
 });
 afterAll(() => net?.close());
 

@@ -17,7 +17,9 @@ export interface TestnetOptions extends Omit<TestnetRunOptions, 'community'> {
   speed?: number | undefined;
   /** The clock never stands, and `advance` only waits. */
   realTime?: boolean | undefined;
-  /** Continues a copy of the folder that `save` wrote. Only `dir`, `speed`, `nodeSettings` and `signal` go with it. */
+  /** All nodes share one process, and the clock jumps over idle time. `pause` is refused, and `kill` tears no write. */
+  singleProcess?: boolean | undefined;
+  /** Continues a copy of the folder that `save` wrote. Only `dir`, `speed`, `singleProcess`, `nodeSettings` and `signal` go with it. */
   from?: string | undefined;
   /** Aborts the start and every wait. */
   signal?: Signal | undefined;
@@ -74,14 +76,14 @@ export interface ScenarioNet {
   throttle(name: string, options: { kbitPerSecond: number }): Promise<void>;
   /** Removes every link fault. */
   heal(): Promise<void>;
-  /** SIGKILL. A home that shares its process is stopped instead. */
+  /** SIGKILL. A home that shares its process is stopped instead. With `singleProcess`, it resets the node's connections and closes its store. */
   kill(name: string): Promise<void>;
   /** A clean shutdown. */
   stop(name: string): Promise<void>;
   /** Stops the node and flips a bit in some bytes of its database; default: one. */
   corrupt(name: string, options?: { bytes?: number }): Promise<void>;
   start(name: string): Promise<void>;
-  /** Freezes the node with its connections open. */
+  /** Freezes the node with its connections open. With `singleProcess`, it rejects with NODE_SHARED. */
   pause(name: string): Promise<void>;
   resume(name: string): Promise<void>;
   /** Sets the node's clock ahead, or behind if negative; 0 resets it. */

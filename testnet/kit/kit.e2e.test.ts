@@ -1,4 +1,4 @@
-/** The test kit on small networks of real processes. */
+/** The test kit on small networks of real nodes. */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -38,7 +38,7 @@ function hashFolder(dir) {
 
 it('moves time on request, and continues two copies from a saved folder', async () => {
   const listeners = process.listenerCount('SIGINT');
-  const net = await start({ miners: 1, prosumers: 2 });
+  const net = await start({ miners: 1, prosumers: 2, singleProcess: true });
   expect(process.listenerCount('SIGINT')).toBe(listeners);
   expect(existsSync(join(process.env.XDG_STATE_HOME, 'wattmesh/current-testnet'))).toBe(false);
 
@@ -49,7 +49,7 @@ it('moves time on request, and continues two copies from a saved folder', async 
 
   await net.save(saved);
   const content = hashFolder(saved);
-  const copies = await Promise.all([start({ from: saved }), start({ from: saved })]);
+  const copies = await Promise.all([start({ from: saved, singleProcess: true }), start({ from: saved })]);
   // The clock stood during all of these starts.
   for (const each of [net, ...copies]) expect((await readInfo(each)).hash).toBe(hash);
 
@@ -108,7 +108,14 @@ it('gives a restarted miner the transactions that it missed', async () => {
 
 it('keeps a line, a throttle and a black hole across a restart, until it is healed', async () => {
   const nodeSettings = { n04: { log: { level: 'debug' } } };
-  const net = await start({ miners: 3, prosumers: 1, agents: false, warmUpDays: 0, nodeSettings });
+  const net = await start({
+    miners: 3,
+    prosumers: 1,
+    agents: false,
+    warmUpDays: 0,
+    nodeSettings,
+    singleProcess: true,
+  });
   const names = new Map();
   for (const { name } of net.nodes) names.set((await net.node(name).call('node_info')).peerId, name);
   const listPeers = async (name) =>
@@ -159,6 +166,7 @@ it('leaves no process after its caller is killed, not even a paused one', async 
 it.each([
   [{ miner: 1 }, 'miner'],
   [{ realTime: true, speed: 2 }, 'speed cannot be used with realTime'],
+  [{ realTime: true, singleProcess: true }, 'singleProcess cannot be used with realTime'],
   [{ from: 'saved', seed: 1 }, 'seed cannot be used with from'],
 ])('refuses the options %j', async (options, message) => {
   await expect(startTestnet(options)).rejects.toMatchObject({

@@ -24,8 +24,8 @@ import { createWorld } from './world.ts';
 /** Chain time never passes real time. This leaves room for 50,000 steps of the demo. */
 const BACKDATE_MS = 7 * DAY_MS;
 
-function reopen(dir: string): Promise<Opened> {
-  return openTestnet({ dir, fresh: false });
+function reopen(dir: string, singleProcess?: boolean): Promise<Opened> {
+  return openTestnet({ dir, singleProcess, fresh: false });
 }
 
 async function applySettings(opened: Opened, { nodeSettings = {} }: TestnetOptions): Promise<Opened> {
@@ -46,7 +46,7 @@ async function openNetwork(
   dir: string,
   signal: AbortSignal,
 ): Promise<{ network: Network; opened: Opened }> {
-  const { from, realTime, speed = Number.POSITIVE_INFINITY } = options;
+  const { from, realTime, singleProcess, speed = Number.POSITIVE_INFINITY } = options;
   const start = { ...startBase(signal), bound: true, isPrivate: true, onProgress: () => {} };
 
   if (from === undefined) {
@@ -57,7 +57,10 @@ async function openNetwork(
       dir,
       fresh: true,
     }).then((created) => applySettings(created, options));
-    return { opened, network: ownNetwork(opened.testnet, { start, pacing: realTime ? null : { speed } }) };
+    return {
+      opened,
+      network: ownNetwork(opened.testnet, { start, pacing: realTime ? null : { speed, singleProcess } }),
+    };
   }
 
   const startMs = readClock(findTestnet(from).dir);
@@ -65,8 +68,11 @@ async function openNetwork(
     throw usageError(`${from} has no saved chain time`, 'pass a folder that net.save() wrote');
 
   await copyTestnet(from, dir);
-  const opened = await applySettings(await reopen(dir), options);
-  return { opened, network: ownNetwork(opened.testnet, { start, pacing: { speed, startMs } }) };
+  const opened = await applySettings(await reopen(dir, singleProcess), options);
+  return {
+    opened,
+    network: ownNetwork(opened.testnet, { start, pacing: { speed, startMs, singleProcess } }),
+  };
 }
 
 async function save(network: Network, target: string): Promise<void> {

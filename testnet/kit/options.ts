@@ -16,20 +16,21 @@ const OWN_FIELDS = {
   signal: z.instanceof(AbortSignal),
 } satisfies Record<'community' | Exclude<keyof TestnetOptions, keyof TestnetRunOptions>, z.ZodType>;
 
-const WITH_FROM = ['from', 'dir', 'speed', 'nodeSettings', 'signal'];
+const WITH_FROM = ['from', 'dir', 'speed', 'singleProcess', 'nodeSettings', 'signal'];
 
 /** Throws USAGE. */
 export function checkTestnetOptions(options: TestnetOptions): void {
   checkRunOptions('startTestnet', options, OWN_FIELDS);
 
   const isGiven = ([name, value]: [string, unknown]): boolean =>
-    name === 'realTime' ? value === true : value !== undefined;
+    name === 'realTime' || name === 'singleProcess' ? value === true : value !== undefined;
   const given = Object.entries(options)
     .filter(isGiven)
     .map(([name]) => name);
 
   const conflicts = [
     ['realTime', 'speed'],
+    ['realTime', 'singleProcess'],
     ...given.filter((name) => !WITH_FROM.includes(name)).map((name) => ['from', name]),
   ];
   const pair = conflicts.find((names) => names.every((name) => given.includes(name)));

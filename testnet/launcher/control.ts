@@ -38,6 +38,8 @@ import { stopUnverifiedNodes } from './unverified-stop.ts';
 const KILL_LIMIT_MS = 5000;
 const POLL_MS = 100;
 const END_LIMIT_MS = 15_000;
+/** A slot ends in its turn, in a process that may be busy with all other nodes. */
+const SLOT_LIMIT_MS = 120_000;
 /** This many nodes stop within one grace period. */
 const NODES_PER_GRACE = 50;
 
@@ -50,10 +52,12 @@ export function notRunning(name: string): WattmeshError {
   });
 }
 
-/** Other nodes in the process of a node. */
+/** Other nodes that a signal to this node would reach. */
 export function sharersOf({ dir, manifest }: Testnet, name: string): string[] {
   const running = runningNodes(dir, manifest);
-  const pid = running.get(name)?.pid;
+  const { pid, slot } = running.get(name) ?? {};
+  if (slot !== undefined) return [];
+
   return [...running].flatMap(([other, record]) => (other !== name && record.pid === pid ? [other] : []));
 }
 
@@ -84,8 +88,8 @@ async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRe
 }
 
 /**
- * Sends SIGKILL and waits for the exit; a node that shares its process shuts down gracefully instead. Throws
- * NODE_UNKNOWN, NODE_NOT_RUNNING.
+ * Sends SIGKILL and waits for the exit; a light node that shares its process shuts down gracefully instead, and a
+ * single-process testnet imitates the kill. Throws NODE_UNKNOWN, NODE_NOT_RUNNING.
  */
 export async function killNode(testnet: Testnet, name: string): Promise<ProcessRecord> {
   if (name !== METERS) requireNode(testnet, name);
@@ -93,7 +97,7 @@ export async function killNode(testnet: Testnet, name: string): Promise<ProcessR
 
   const record = readNodeProcess(testnet.dir, name);
   if (record === null || !signalProcess(record, 'SIGKILL')) throw notRunning(name);
-  await waitForExit([record], KILL_LIMIT_MS);
+  await waitForExit([record], record.slot === undefined ? KILL_LIMIT_MS : SLOT_LIMIT_MS);
   return record;
 }
 

@@ -32,6 +32,8 @@ const MAX_GRACE_MS = 30_000;
 /** A repeated start may take this many times as long as the one before. */
 const RETRY_MARGIN = 1.5;
 const MAX_STARTS = 5;
+/** On a jumping clock, each miner's first turn waits for a slice of hashing and for the link delay. */
+const JUMPING_TURN_RATE = 4;
 
 /** How long after the genesis time mining may begin: half of the time for the first step's orders must be left. */
 function graceMs(manifest: Manifest): number {
@@ -87,14 +89,14 @@ async function connectAll(testnet: Testnet, ports: PortRange, options: StartOpti
 /** Starts the miners at the genesis time or, if that has passed, now. */
 export async function releaseMiners(
   { dir, manifest }: Testnet,
-  { signal, onNote, pacer }: StartOptions,
+  { signal, onNote, pacer, singleProcess }: StartOptions,
 ): Promise<void> {
   const waitMs = Math.max(0, manifest.timeMs - Date.now());
   const when = waitMs < 1000 ? 'now' : `in ${Math.round(waitMs / 1000)} s`;
   onNote?.(`Nodes and meters are connected: mining starts ${when}`);
 
   while (Date.now() < manifest.timeMs) await delay(manifest.timeMs - Date.now(), undefined, { signal });
-  pacer?.setMaxRate(1);
+  pacer?.setMaxRate(singleProcess ? JUMPING_TURN_RATE : 1);
 
   const miners = manifest.nodes.filter(({ roles }) => roles.includes('miner'));
   await startMining(

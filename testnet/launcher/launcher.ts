@@ -15,6 +15,7 @@ import type { PortRange } from '../setup/ports.ts';
 import { tailOf } from './log-lines.ts';
 import type { Pacer } from './pacer.ts';
 import { isRunning, type ProcessRecord, spawnProcess, yieldToOthers } from './processes.ts';
+import type { SingleProcess } from './single-process.ts';
 import { type Testnet, writeNodeProcess } from './state.ts';
 
 const POLL_MS = 50;
@@ -37,6 +38,8 @@ export interface StartOptions {
   isPrivate?: boolean | undefined;
   /** The clock of the nodes and meters; absent: real time. */
   pacer?: Pacer | undefined;
+  /** The process that all nodes and meters share; absent: they get their own. */
+  singleProcess?: SingleProcess | undefined;
   signal: AbortSignal;
   /** Timeouts for one node to start and for all nodes to become ready. */
   startLimitMs: number;
@@ -58,13 +61,13 @@ export function outputPath(root: string): string {
   return join(root, 'output.log');
 }
 
-function crashed(name: string, root: string, how: string): WattmeshError {
+function crashed(name: string, root: string, how: string, output = outputPath(root)): WattmeshError {
   const { log } = dataFolder(root);
   return new WattmeshError({
     code: 'NODE_CRASHED',
     message: `node ${name} exited during startup (${how})`,
     remedy: `read its log: ${log}`,
-    details: { node: name, log, logLines: tailOf(name, [log, outputPath(root)], CRASH_LINES) },
+    details: { node: name, log, logLines: tailOf(name, [log, output], CRASH_LINES) },
   });
 }
 
@@ -115,16 +118,38 @@ const PACED_YOUNG_HEAP_MB = 8;
 
 const isLight = ({ roles }: ManifestNode): boolean => roles.includes('light');
 
+function listSettings(nodes: readonly ManifestNode[], { holdsMiners }: StartOptions): string[] {
+  return holdsMiners && nodes.some(({ roles }) => roles.includes('miner')) ? ['mining.enabled=false'] : [];
+}
+
+async function startInSlots(
+  testnet: Testnet,
+  nodes: readonly ManifestNode[],
+  options: StartOptions,
+  { admit }: SingleProcess,
+): Promise<StartedNode[]> {
+  const slots = await Promise.all(
+    nodes.map((node) => admit({ name: node.name, settings: listSettings([node], options) })),
+  );
+
+  const started: StartedNode[] = [];
+  for (const [i, { record, child }] of slots.entries()) {
+    started.push(await waitForAnswer(testnet, nodes[i]!, { options, process: record, child }));
+  }
+  return started;
+}
+
 /** Starts the process of some nodes and waits until all of them answer. */
 async function startProcess(
   testnet: Testnet,
   nodes: readonly ManifestNode[],
   options: StartOptions,
 ): Promise<StartedNode[]> {
+  if (options.singleProcess) return startInSlots(testnet, nodes, options, options.singleProcess);
+
   const roots = nodes.map(({ name }) => nodeFolder(testnet.dir, name));
   const folders = roots.flatMap((root) => ['--data-dir', root]);
-  const isHeld = options.holdsMiners && nodes.some(({ roles }) => roles.includes('miner'));
-  const settings = isHeld ? ['--set', 'mining.enabled=false'] : [];
+  const settings = listSettings(nodes, options).flatMap((setting) => ['--set', setting]);
 
   const { record, child, release } = await spawnProcess({
     script: options.nodeScript,
@@ -170,7 +195,8 @@ async function waitForAnswer(
     }
 
     if (child.exitCode !== null || child.signalCode !== null || !isRunning(record)) {
-      throw crashed(node.name, root, await describeExit(child));
+      if (isRunning({ ...record, slot: undefined })) throw crashed(node.name, root, 'with an error');
+      throw crashed(node.name, root, await describeExit(child), outputPath(record.slot ? testnet.dir : root));
     }
     if (performance.now() > endMs) throw tooSlow(node.name, root, options.startLimitMs);
     await delay(POLL_MS);

@@ -27,7 +27,7 @@ export function hasMeters({ nodes }: Testnet['manifest']): boolean {
 /** Starts it, unless it runs or no node of the testnet reads a simulated meter. */
 export async function startMeters(
   { dir, manifest }: Testnet,
-  options: Pick<StartOptions, 'nodeScript' | 'bound' | 'pacer'>,
+  options: Pick<StartOptions, 'nodeScript' | 'bound' | 'pacer' | 'singleProcess'>,
 ): Promise<ProcessRecord | null> {
   const running = runningMeters(dir);
   if (running !== null || !hasMeters(manifest)) return running;
@@ -37,6 +37,9 @@ export async function startMeters(
   rmSync(join(folder, METERS_CONNECTED_FILE), { force: true });
 
   clearStopMark(folder);
+  if (options.singleProcess)
+    return (await options.singleProcess.admit({ name: METERS, settings: [] })).record;
+
   const args = ['meters', 'simulate', '--testnet', dir, '--state', folder];
   const { record, release } = await spawnProcess({
     script: join(dirname(options.nodeScript), 'cli.mjs'),

@@ -6,6 +6,7 @@ import type { ChildProcess } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { chainMsAt, type Pace, readMachineMs } from '../../node/platform/time/clock.ts';
 import type { PaceMessage, PaceReport } from '../../node/platform/time/launcher-link.ts';
+import { allowJumps, JUMP_ROUND_MS } from './jump-control.ts';
 import { createPaceControl } from './pace-control.ts';
 
 /** Real ms: the shortest round, how far ahead a pace is published, and how long it lasts. */
@@ -17,6 +18,8 @@ const FULL_ROUND_RATE = 8;
 const MIN_SCALE = 0.1;
 /** A process that is silent for this long is taken to be paused, and holds the clock no longer. */
 const SILENCE_MS = 10_000;
+/** Only the process of a single-process testnet knows its time, so it is awaited for longer. */
+const BUSY_SILENCE_MS = 60_000;
 
 export interface PacerOptions {
   /** The chain time at which the clock stands until `setMaxRate`. */
@@ -27,6 +30,8 @@ export interface PacerOptions {
   readonly hasFaults: () => boolean;
   /** A process that is known to be paused holds the clock for one round at most. */
   readonly isPaused?: (pid: number) => boolean;
+  /** For a single-process testnet, whose clock jumps: the highest rate that its links allow at the moment. */
+  readonly limitJumps?: (() => number) | undefined;
   /** Default: 10 s. */
   readonly silenceMs?: number;
 }
@@ -38,6 +43,8 @@ export interface Pacer {
   setMaxRate(rate: number): void;
   /** Miners build no block above this height; undefined: no limit. It reaches them with the next pace. */
   setLastHeight(height: number | undefined): void;
+  /** A jumping clock slows down at this chain time, so that it does not overshoot a goal between two polls. */
+  setGoal(chainMs: number | undefined): void;
   /** Stops the clock, and resolves once every process has stopped it too. */
   stand(): Promise<void>;
   nowMs(): number;
@@ -78,7 +85,7 @@ function takeReport(follower: Follower, report: PaceReport | null): void {
 function sendPace(
   follower: Follower,
   message: PaceMessage,
-  { silenceMs = SILENCE_MS, isPaused }: PacerOptions,
+  { limitJumps, silenceMs = limitJumps ? BUSY_SILENCE_MS : SILENCE_MS, isPaused }: PacerOptions,
 ): Promise<PaceReport | null> {
   return new Promise((resolve) => {
     const endMs = readMachineMs() + silenceMs;
@@ -103,6 +110,7 @@ interface State {
   pace: Pace;
   maxRate: number;
   lastHeight: number | undefined;
+  goalMs: number | undefined;
   /** The latest chain time in a report. */
   reportedMs: number;
   /** A standing pace has reached all processes. `waiting` are called when it has. */
@@ -135,13 +143,24 @@ async function runRounds(state: State): Promise<void> {
 
     // Starting and stopping do not wait for the end of the round.
     const isSteady = state.isStanding === (state.maxRate === 0);
+    const roundMs = pace.jumps && pace.rate > 0 ? JUMP_ROUND_MS : ROUND_MS * scaleRound(pace.rate);
     await new Promise<void>((resolve) => {
       state.endRound = resolve;
-      setTimeout(resolve, isSteady ? Math.max(0, ROUND_MS * scaleRound(pace.rate) - responseMs) : 0);
+      setTimeout(resolve, isSteady ? Math.max(0, roundMs - responseMs) : 0);
     });
 
-    const rate = chooseRate({ responseMs, reports, maxRate: state.maxRate, hasFaults: options.hasFaults() });
-    state.pace = continuePace(pace, rate, { realMs: readMachineMs(), systemMs: Date.now() });
+    const now = { realMs: readMachineMs(), systemMs: Date.now() };
+    if (options.limitJumps) {
+      state.pace = allowJumps({ ...state, maxRate: Math.min(state.maxRate, options.limitJumps()) }, now);
+    } else {
+      const rate = chooseRate({
+        responseMs,
+        reports,
+        maxRate: state.maxRate,
+        hasFaults: options.hasFaults(),
+      });
+      state.pace = continuePace(pace, rate, now);
+    }
     state.isStanding &&= state.pace.rate === 0;
   }
 
@@ -154,9 +173,16 @@ export function startPacer(options: PacerOptions): Pacer {
   const state: State = {
     options,
     followers,
-    pace: { realMs: readMachineMs(), chainMs: startMs, rate: 0, untilMs: startMs },
+    pace: {
+      realMs: readMachineMs(),
+      chainMs: startMs,
+      rate: 0,
+      untilMs: startMs,
+      ...(options.limitJumps && { jumps: true }),
+    },
     maxRate: 0,
     lastHeight: undefined,
+    goalMs: undefined,
     reportedMs: startMs,
     isStanding: true,
     waiting: [],
@@ -167,7 +193,7 @@ export function startPacer(options: PacerOptions): Pacer {
   const rounds = runRounds(state);
   let releasedMs: number | null = null;
 
-  const nowMs = (): number => chainMsAt(state.pace, readMachineMs());
+  const nowMs = (): number => (state.pace.jumps ? state.reportedMs : chainMsAt(state.pace, readMachineMs()));
   const setMaxRate = (rate: number): void => {
     if ((rate === 0) !== (state.maxRate === 0)) state.endRound();
     state.maxRate = rate;
@@ -192,6 +218,9 @@ export function startPacer(options: PacerOptions): Pacer {
     setMaxRate,
     setLastHeight(height) {
       state.lastHeight = height;
+    },
+    setGoal(chainMs) {
+      state.goalMs = chainMs;
     },
     async stand() {
       setMaxRate(0);

@@ -5,9 +5,10 @@ import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'no
 import { setPriority } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { requestEnding } from '../../node/daemon/testnet-support/slots.ts';
 import { GATE_VARIABLE } from '../../node/platform/files/launch-gate.ts';
 import { PACED_VARIABLE } from '../../node/platform/time/launcher-link.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { assert, WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Pacer } from './pacer.ts';
 import { acquireLock, isLockHeld } from './process-lock.ts';
 
@@ -16,6 +17,8 @@ export interface ProcessRecord {
   pid: number;
   /** `BOOT_ID:START_TICKS` from /proc or, on other systems, `lock:PATH` of a file that the process keeps locked. */
   birth: string;
+  /** In a single-process testnet: the record describes only this slot of the process, and signals reach only that. */
+  slot?: string | undefined;
 }
 
 const POLL_MS = 50;
@@ -57,7 +60,8 @@ export function ownRecord(folder: string): ProcessRecord {
 }
 
 /** Whether exactly this process still runs. */
-export function isRunning({ pid, birth }: ProcessRecord): boolean {
+export function isRunning({ pid, birth, slot }: ProcessRecord): boolean {
+  if (slot !== undefined && !existsSync(slot)) return false;
   return birth.startsWith(LOCK_PREFIX) ? isLockHeld(birth.slice(LOCK_PREFIX.length)) : birthOf(pid) === birth;
 }
 
@@ -72,6 +76,12 @@ export function signalProcess(record: ProcessRecord, signal: NodeJS.Signals): bo
   }
 
   if (!isRunning(record)) return false;
+  if (record.slot !== undefined) {
+    assert(signal !== 'SIGSTOP', 'a slot is never paused');
+    if (signal !== 'SIGCONT') requestEnding(record.slot, signal === 'SIGKILL' ? 'kill' : 'stop');
+    return true;
+  }
+
   try {
     process.kill(record.pid, signal);
     return true;

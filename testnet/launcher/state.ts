@@ -27,7 +27,7 @@ const TestnetState = z.object({
 export type TestnetState = z.infer<typeof TestnetState>;
 
 /** `process.json` in a node's data folder: the process that was started last. */
-const NodeProcess = z.object({ ...Process.shape, startedMs: z.int() });
+const NodeProcess = z.object({ ...Process.shape, slot: z.string().optional(), startedMs: z.int() });
 export type NodeProcess = z.infer<typeof NodeProcess>;
 
 /** Null if the record is missing or invalid, or was copied from another testnet's folder. */

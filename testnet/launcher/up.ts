@@ -20,6 +20,7 @@ import { defaultTestnetsFolder, rememberTestnet } from './locate.ts';
 import { runningMeters, startMeters, waitForMeters } from './meters.ts';
 import { withOwnMeters } from './own-meters.ts';
 import { ownRecord, stopProcesses } from './processes.ts';
+import { requireJumpingClock } from './single-process.ts';
 import {
   clockPath,
   faultsPath,
@@ -132,6 +133,7 @@ async function reopenTestnet(dir: string, manifest: Manifest, options: UpOptions
 
 /** Creates the testnet's files, or reads the existing ones. */
 export async function openTestnet(options: UpOptions): Promise<Opened> {
+  if (options.singleProcess) requireJumpingClock();
   if (options.preset !== undefined) requirePreset(options.preset);
   if (options.dir === undefined) return createTestnet(options);
 

@@ -52,6 +52,9 @@ function readFigures(pid: number): ProcessFigures | null {
 
 function groupByRole({ dir, manifest }: Testnet): RoleGroup[] {
   const running = runningNodes(dir, manifest);
+  const shared = [...running.values()].find(({ slot }) => slot !== undefined);
+  if (shared) return [{ role: 'all', count: running.size, names: [...running.keys()], pids: [shared.pid] }];
+
   const group = (role: 'full' | 'light'): RoleGroup => {
     const isLight = role === 'light';
     const nodes = manifest.nodes.filter(
@@ -143,7 +146,12 @@ export async function usageSince(
   return before === null || after === null ? null : usageBetween(groupByRole(testnet), before, after);
 }
 
-const ROLE_NAMES = { full: 'full nodes', light: 'light nodes', homes: 'simulated homes' } as const;
+const ROLE_NAMES = {
+  full: 'full nodes',
+  light: 'light nodes',
+  homes: 'simulated homes',
+  all: 'nodes and their meters',
+} as const;
 
 /** Human-readable lines; none if the usage is unknown. */
 export function usageLines(usage: Usage | null): string[] {

@@ -1,8 +1,8 @@
 /** Moves a testnet's time until a goal is reached, and waits until the nodes hold the result. */
-import { stepAt } from '../../node/chain/market/windows.ts';
+import { readingWindow, stepAt } from '../../node/chain/market/windows.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
-import { readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { hasSlowLinks, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -81,6 +81,8 @@ interface Target {
   isReached(leader: Tip): Promise<boolean> | boolean;
   /** No block is mined above it. */
   lastHeight?: number | undefined;
+  /** The chain time from which the next blocks may reach it. */
+  nearMs: number;
 }
 
 async function defineTarget(parts: NetworkParts, genesis: Genesis, goal: ChainGoal): Promise<Target> {
@@ -91,11 +93,18 @@ async function defineTarget(parts: NetworkParts, genesis: Genesis, goal: ChainGo
 
     // Several miners may tie at that height, and only a further block decides between them.
     const isExact = (await countMiners(parts)) === 1;
-    return { isReached: ({ info }) => info.height >= height, lastHeight: isExact ? height : undefined };
+    return {
+      isReached: ({ info }) => info.height >= height,
+      lastHeight: isExact ? height : undefined,
+      nearMs: parts.clock.nowMs() + (goal.blocks * genesis.params.spacingMs) / 2,
+    };
   }
 
   const step = 'steps' in goal ? (await locateTip(genesis, from)).settledStep + goal.steps : goal.settledStep;
-  return { isReached: (leader) => hasSettled(genesis, leader, step) };
+  return {
+    isReached: (leader) => hasSettled(genesis, leader, step),
+    nearMs: readingWindow(genesis, step).untilMs,
+  };
 }
 
 /** The other limits count chain time. The returned function throws TESTNET_STALLED once that has stood for too long. */
@@ -117,7 +126,7 @@ function choosePollMs(parts: NetworkParts): number {
 
 async function runUntil(parts: NetworkParts, { params }: Genesis, target: Target): Promise<void> {
   const { clock } = parts;
-  const { isReached, lastHeight } = target;
+  const { isReached, lastHeight, nearMs } = target;
   const checkClock = guardClock(parts);
   let last = { height: -1, atMs: 0 };
 
@@ -142,7 +151,7 @@ async function runUntil(parts: NetworkParts, { params }: Genesis, target: Target
     }
 
     checkClock();
-    clock.run(undefined, lastHeight);
+    clock.run(undefined, lastHeight, nearMs);
     return false;
   };
 
@@ -178,9 +187,7 @@ async function awaitFollowers(parts: NetworkParts, lastHeight: number | undefine
 
   // A standing clock must show the same tip everywhere, also if blocks were mined meanwhile.
   await clock.stand();
-  const isSlowed = Object.values(readFaults(parts.testnet.dir).links)
-    .flat()
-    .some(({ name }) => name === 'slow' || name === 'throttle');
+  const isSlowed = hasSlowLinks(readFaults(testnet.dir));
   if (clock.pacer && !isSlowed && (await findLeader(parts)).info.height > goalHeight)
     await awaitFollowers(parts, lastHeight);
 }
@@ -191,7 +198,7 @@ async function passTime(parts: NetworkParts, genesis: Genesis, seconds: number):
   const untilMs = clock.nowMs() + 1000 * seconds;
   const checkClock = guardClock(parts);
 
-  clock.run();
+  clock.run(undefined, undefined, untilMs);
   for (; clock.nowMs() < untilMs; checkClock()) await sleep(parts, POLL_MS_PER_NODE);
   await clock.stand();
 

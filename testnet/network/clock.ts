@@ -1,5 +1,8 @@
 /** A testnet's clock, as its owner sees it: paced, or the system's. */
 import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { hasSlowLinks, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
+import { listSlots } from '../../node/daemon/testnet-support/slots.ts';
 import { readProcessState } from '../../node/daemon/testnet-support/survey.ts';
 import { presetOf } from '../../node/inputs/community/configured.ts';
 import { type Pacer, startPacer } from '../launcher/pacer.ts';
@@ -12,15 +15,41 @@ export interface Pacing {
   steps?: number | undefined;
   /** Default: the genesis time. */
   startMs?: number | undefined;
+  /** All nodes and meters share one process, whose clock jumps over idle time. */
+  singleProcess?: boolean | undefined;
 }
 
 /** Under real time, `run` and `stand` do nothing. */
 export interface TestnetClock {
   readonly pacer: Pacer | undefined;
   nowMs(): number;
-  /** By default as fast as the nodes keep up. Until the next call, no block is mined above `lastHeight`. */
-  run(maxRate?: number, lastHeight?: number): void;
+  /**
+   * By default as fast as the nodes keep up. Until the next call, no block is mined above `lastHeight`.
+   * `goalMs`: the caller expects to stop the clock soon after this time.
+   */
+  run(maxRate?: number, lastHeight?: number, goalMs?: number): void;
   stand(): Promise<void>;
+}
+
+/** Real ms for nodes to dial each other and form their gossip mesh, and the highest rate meanwhile. */
+const RECONNECTING = { durationMs: 1500, rate: 4 };
+
+/** Dialling and slow links take real time, which a jumping clock cannot see. */
+function followLinks(dir: string): () => number {
+  const describe = () => ({ links: readFaults(dir).links, slots: listSlots(dir) });
+  let known = describe();
+  let changedMs = Number.NEGATIVE_INFINITY;
+
+  return () => {
+    const current = describe();
+    if (!isDeepStrictEqual(current, known)) changedMs = performance.now();
+    known = current;
+
+    if (hasSlowLinks(current)) return 1;
+    return performance.now() - changedMs < RECONNECTING.durationMs
+      ? RECONNECTING.rate
+      : Number.POSITIVE_INFINITY;
+  };
 }
 
 export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): TestnetClock {
@@ -34,12 +63,14 @@ export function startClock({ dir, manifest }: Testnet, pacing: Pacing | null): T
     spacingMs: presetOf(manifest).params.spacingMs,
     hasFaults: () => existsSync(faultsPath(dir)),
     isPaused: (pid) => readProcessState(pid) === 'paused',
+    limitJumps: pacing.singleProcess ? followLinks(dir) : undefined,
   });
 
   return {
     pacer,
     nowMs: pacer.nowMs,
-    run(maxRate = speed, lastHeight = undefined) {
+    run(maxRate = speed, lastHeight = undefined, goalMs = undefined) {
+      pacer.setGoal(goalMs);
       pacer.setLastHeight(lastHeight);
       pacer.setMaxRate(Math.min(speed, maxRate));
     },

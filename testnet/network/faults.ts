@@ -320,6 +320,15 @@ export async function skewNode(testnet: Testnet, name: string, skewMs: number): 
 
 /** Pauses the node with SIGSTOP; its connections stay open. Throws NODE_UNKNOWN, NODE_NOT_RUNNING, NODE_SHARED. */
 export function pauseNode(testnet: Testnet, name: string): void {
+  if (runningNodes(testnet.dir, testnet.manifest).get(name)?.slot !== undefined) {
+    throw new WattmeshError({
+      code: 'NODE_SHARED',
+      message: `cannot pause ${name}: all nodes of this testnet share one process`,
+      remedy: 'silence it with a black hole, kill it, or start the testnet without the single-process option',
+      details: { node: name },
+    });
+  }
+
   const sharers = sharersOf(testnet, name);
   if (sharers.length > 0) {
     throw new WattmeshError({

@@ -3,6 +3,7 @@ import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { type DownResult, startDownNode, stopTestnet } from '../launcher/control.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
+import { createSingleProcess } from '../launcher/single-process.ts';
 import { type Testnet, takeStartRequests, writeClock } from '../launcher/state.ts';
 import { bringUp, type Opened, STOP_GRACE_MS, type UpNode } from '../launcher/up.ts';
 import { type Pacing, startClock } from './clock.ts';
@@ -58,12 +59,22 @@ async function halt({ testnet, clock }: NetworkParts): Promise<DownResult> {
   return result;
 }
 
+/** A single process outlasts `halt`, so that a restart finds its code compiled. */
+async function release({ clock, start }: NetworkParts): Promise<void> {
+  await start.singleProcess?.stop(STOP_GRACE_MS);
+  await clock.pacer?.stop();
+}
+
 /** Takes charge of a testnet. It starts nothing yet, so a command that injects a lasting fault need not close it. */
 export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
   const closing = new AbortController();
   const clock = startClock(testnet, options.pacing ?? null);
   const signal = AbortSignal.any([options.start.signal, closing.signal]);
-  const parts: NetworkParts = { testnet, clock, start: { ...options.start, signal, pacer: clock.pacer } };
+  const { pacer } = clock;
+  const singleProcess = options.pacing?.singleProcess
+    ? createSingleProcess(testnet.dir, options.start.nodeScript, pacer!)
+    : undefined;
+  const parts: NetworkParts = { testnet, clock, start: { ...options.start, signal, pacer, singleProcess } };
 
   const pending = new Set<Promise<unknown>>();
   let watch: Watch | undefined;
@@ -79,7 +90,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
     watch?.observer.stop();
     await Promise.allSettled(pending);
 
-    if (wasLaunched) return halt(parts).finally(() => clock.pacer?.stop());
+    if (wasLaunched) return halt(parts).finally(() => release(parts));
     await network.faults.undo();
     return null;
   };

@@ -145,6 +145,7 @@ interface Ending {
   finality: FinalityEvidence;
   usage: Usage | null;
   clockRate: number;
+  singleProcess?: boolean | undefined;
   wasLaunched: boolean;
   /** How long to wait for a node that cannot be reached. */
   restartLimitMs?: number;
@@ -204,6 +205,7 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
     usage,
   });
   summary.clockRate = Math.round(100 * clockRate) / 100;
+  if (ending.singleProcess) summary.singleProcess = true;
 
   const controller = await askControllerReport(run);
   if (controller) summary.controller = controller;
@@ -298,7 +300,7 @@ function writeBooks(
     ...(absent.length > 0
       ? [`Stopped, so not verified, and with savings from metered energy alone: ${listSome(absent)}`]
       : []),
-    `Clock: ${summary.clockRate?.toFixed(1)} times real time`,
+    `Clock: ${summary.clockRate?.toFixed(1)} times real time${summary.singleProcess ? ', with all nodes in one process' : ''}`,
   ];
   const lines = output.isVerbose ? detailLines(summary, notes, paths) : closingLines(summary, notes);
   for (const line of lines) output.line(line);

@@ -48,13 +48,17 @@ async function stopMining(testnet: Testnet): Promise<string[]> {
   return (await Promise.all(notes)).flat();
 }
 
-function describeRun(testnet: Testnet, preset: Preset, steps: number, speed: number | undefined): string[] {
-  const minutes = estimateWallMs(testnet.manifest, steps, speed) / 60_000;
+function describeRun(testnet: Testnet, preset: Preset, steps: number, options: RunOptions): string[] {
+  const { speed, singleProcess } = options;
+  const minutes = estimateWallMs(testnet.manifest, steps, options) / 60_000;
   const least = Math.max(1, Math.round(minutes));
+  const clock = singleProcess
+    ? 'all nodes share one process, and the clock jumps over idle time'
+    : `the clock runs at up to ${speed} times real time`;
   const duration =
     speed === undefined
       ? `about ${least} min, in real time`
-      : `${least} to ${Math.max(least + 1, Math.round(SLOWER_MACHINE * minutes))} min on an idle computer; the clock runs at up to ${speed} times real time`;
+      : `${least} to ${Math.max(least + 1, Math.round(SLOWER_MACHINE * minutes))} min on an idle computer; ${clock}`;
 
   const { nodes } = testnet.manifest;
   const miners = nodes.filter((node) => node.roles.includes('miner')).length;
@@ -85,10 +89,10 @@ export interface RunResult {
 export async function runTestnet(options: RunOptions, output: RunOutput): Promise<RunResult> {
   const opened = await openTestnet(options);
   const { testnet } = opened;
-  const { speed } = options;
+  const { speed, singleProcess } = options;
   const preset = presetOf(testnet.manifest);
   const steps = options.steps ?? preset.steps;
-  for (const line of describeRun(testnet, preset, steps, speed)) output.line(line);
+  for (const line of describeRun(testnet, preset, steps, options)) output.line(line);
 
   const start: StartOptions = {
     ...options.start,
@@ -97,7 +101,10 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     onNote: (text) => output.line(text),
   };
 
-  const network = ownNetwork(testnet, { start, pacing: speed === undefined ? null : { speed, steps } });
+  const network = ownNetwork(testnet, {
+    start,
+    pacing: speed === undefined ? null : { speed, steps, singleProcess },
+  });
   const { clock, start: startOptions } = network;
 
   let keep = false;
@@ -128,7 +135,14 @@ export async function runTestnet(options: RunOptions, output: RunOutput): Promis
     // Measure before verification, which is not part of normal operation.
     const usage = await usageSince(counters, testnet, addresses);
     if (!options.keep) for (const line of await stopMining(reloadTestnet(testnet))) output.line(line);
-    const summary = await judge(run, { finished, finality, usage, clockRate, wasLaunched: true });
+    const summary = await judge(run, {
+      finished,
+      finality,
+      usage,
+      clockRate,
+      singleProcess,
+      wasLaunched: true,
+    });
     keep = options.keep;
     return { summary, dir: testnet.dir };
   } finally {

@@ -30,6 +30,8 @@ export interface RunOutput {
 }
 
 const POLL_MS = 1000;
+/** A jumping clock may pass many blocks in a second. */
+const JUMPING_POLL_MS = 400;
 const FRAME_MS = 2500;
 /** Light nodes are polled in turn, this many at a time, so that the view does not dominate their load. */
 const LIGHT_NODES_PER_POLL = 5;
@@ -151,7 +153,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
       const untilMs = limitMs === undefined ? endMs : nowMs() + limitMs;
       return waitUntil(condition, {
         signal: startOptions.signal,
-        pollMs: POLL_MS,
+        pollMs: startOptions.singleProcess ? JUMPING_POLL_MS : POLL_MS,
         async givesUp() {
           if (performance.now() >= nextFrameMs) await draw();
           return nowMs() > untilMs;

@@ -5,7 +5,13 @@ import { expectedMs, presetOf } from '../../node/inputs/community/configured.ts'
 import { isDevelopment, type Manifest } from '../../node/inputs/community/manifest.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 
-const MEMORY_MB = { launcher: 250, fullNode: 122, lightProcess: 150 };
+const MEMORY_MB = {
+  launcher: 250,
+  fullNode: 122,
+  lightProcess: 150,
+  singleProcess: 300,
+  sharingFullNode: 30,
+};
 /** For each light node, its own process and every full node need memory, which grows during the first day. */
 const MB_PER_LIGHT_NODE = { own: { start: 7.6, perStep: 0.33 }, full: { start: 0.4, perStep: 0.015 } };
 const GROWING_STEPS = 24;
@@ -16,6 +22,8 @@ const CPU_MS = {
   full: { start: 1500, block: 30, member: 4.5 },
   light: { start: 330, block: 6, member: 0.3 },
 };
+/** One process does the work of node processes in about this many times less CPU time, on one core. */
+const SINGLE_PROCESS_GAIN = 3;
 /** Fewer nodes in a process would cost memory and compilation time; more would delay each other. */
 const NODES_PER_PROCESS = { least: 20, most: 100 };
 /** So few light nodes keep a process each if there is room, except in a development testnet, which should start quickly. */
@@ -30,6 +38,7 @@ interface Size {
   readonly nodesPerProcess: number;
   /** Undefined: the testnet keeps running. */
   readonly steps?: number | undefined;
+  readonly singleProcess?: boolean | undefined;
 }
 
 interface Resources {
@@ -45,6 +54,8 @@ interface Machine extends Resources {
 export interface SizeOptions {
   /** Undefined: chosen for the machine. */
   nodesPerProcess?: number | undefined;
+  /** All nodes and meters share one process. */
+  singleProcess?: boolean | undefined;
   /** False: a testnet that seems too large gets a warning instead of an error. */
   sizeCheck?: boolean | undefined;
   warn?: ((text: string) => void) | undefined;
@@ -65,13 +76,26 @@ function inspectMachine(): Machine {
   };
 }
 
-function estimateNeeds({ full, light, nodesPerProcess, steps = GROWING_STEPS }: Size): Resources {
+function estimateNeeds({
+  full,
+  light,
+  nodesPerProcess,
+  steps = GROWING_STEPS,
+  singleProcess,
+}: Size): Resources {
   const { launcher, fullNode, lightProcess } = MEMORY_MB;
   const { base, perNode, perNodeInProcess } = OPEN_FILES;
 
   const grow = ({ start, perStep }: { start: number; perStep: number }): number =>
     start + perStep * Math.min(steps, GROWING_STEPS);
   const lightNode = grow(MB_PER_LIGHT_NODE.own) + full * grow(MB_PER_LIGHT_NODE.full);
+
+  if (singleProcess) {
+    return {
+      memoryMb: launcher + MEMORY_MB.singleProcess + MEMORY_MB.sharingFullNode * full + lightNode * light,
+      openFiles: base + perNodeInProcess * (full + light),
+    };
+  }
 
   const processes = Math.ceil(light / nodesPerProcess);
   return {
@@ -117,10 +141,10 @@ function adviseSize({ community }: Manifest, { full, light }: Size): string {
  */
 export function fitToMachine(
   manifest: Manifest,
-  { nodesPerProcess, steps, sizeCheck = true, warn }: SizeOptions & Pick<Size, 'steps'>,
+  { nodesPerProcess, singleProcess, steps, sizeCheck = true, warn }: SizeOptions & Pick<Size, 'steps'>,
   machine = inspectMachine(),
 ): Manifest {
-  const asked = { ...measureSize(manifest), steps };
+  const asked = { ...measureSize(manifest), steps, singleProcess };
   const few = isDevelopment(manifest) ? 0 : FEW_LIGHT_NODES;
   const resize = (light: number): Size =>
     nodesPerProcess === undefined ? packLightNodes({ ...asked, light }, machine, few) : { ...asked, light };
@@ -153,11 +177,16 @@ export function fitToMachine(
 }
 
 /** The wall time of a run on an idle machine. A paced clock waits for the CPU; `speed` undefined is real time. */
-export function estimateWallMs(manifest: Manifest, steps: number, speed: number | undefined): number {
+export function estimateWallMs(
+  manifest: Manifest,
+  steps: number,
+  { speed, singleProcess }: { speed?: number | undefined; singleProcess?: boolean | undefined },
+): number {
   const preset = presetOf(manifest);
   const { full, light } = measureSize(manifest);
   const spreadMs = (part: keyof typeof CPU_MS.full): number =>
-    (full * CPU_MS.full[part] + light * CPU_MS.light[part]) / availableParallelism();
+    (full * CPU_MS.full[part] + light * CPU_MS.light[part]) /
+    (singleProcess ? SINGLE_PROCESS_GAIN : availableParallelism());
 
   const chainMs = expectedMs(preset, steps);
   const busyMs =

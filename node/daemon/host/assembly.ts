@@ -36,6 +36,8 @@ export interface StartOptions {
   onWaiting?: (message: string) => void;
   /** Called before the node first opens its ports. From then on, ending the process without `stop` leaves traces. */
   onOpening?: (node: NodeControl) => void;
+  /** Once it is aborted, `stop` imitates a kill: the node handles nothing more, and its connections are reset. */
+  killed?: AbortSignal;
   /** Called when an operator requests a shutdown. */
   onShutdown: () => void;
   /** Called on a fatal error, after the node has stopped. */

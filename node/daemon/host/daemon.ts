@@ -1,6 +1,7 @@
 /**
  * Entry point of the daemon's bundle: `node dist/node.mjs start --data-dir DIR [--strategy FILE] [--set NAME=VALUE]
- * [--die-with-parent]`. Each `--data-dir` runs an independent node in the same process.
+ * [--die-with-parent]`. Each `--data-dir` runs an independent node in the same process. A launcher passes `--testnet DIR`
+ * instead, for a single-process testnet.
  */
 import { readRunningFile } from '../../inputs/config/running-file.ts';
 import '../../platform/util/polyfill.ts';
@@ -14,6 +15,7 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 import { escapeControls } from '../../platform/util/terminal-text.ts';
 import type { NodeControl } from './assembly.ts';
 import { startNode } from './node.ts';
+import { serveSlots } from './single-process.ts';
 
 /** Exit codes of the daemon; the command line documents them. */
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
@@ -28,31 +30,32 @@ function printAddresses(dataDir: string): void {
   for (const address of running.p2p) printNote(`p2p  ${address}\n`);
 }
 
-function report(thrown: unknown): void {
+function describeError(thrown: unknown): string {
   const error = asPathError(thrown);
-  if (error instanceof WattmeshError) {
-    printNote(`error: ${error.message}\n  ${error.remedy}\n  code ${error.code}\n`);
-  } else {
-    const { message } = error as Error;
-    printNote(`error: ${message}\n  this is a bug in wattmesh: please report it with node.log\n`);
-    if (process.env.WATTMESH_DEBUG) console.error(error);
-  }
+  return error instanceof WattmeshError
+    ? `error: ${error.message}\n  ${error.remedy}\n  code ${error.code}\n`
+    : `error: ${(error as Error).message}\n  this is a bug in wattmesh: please report it with node.log\n`;
 }
+
+function report(thrown: unknown): void {
+  printNote(describeError(thrown));
+  if (process.env.WATTMESH_DEBUG && !(asPathError(thrown) instanceof WattmeshError)) console.error(thrown);
+}
+
+const OPTIONS = {
+  'data-dir': { type: 'string', multiple: true },
+  testnet: { type: 'string' },
+  strategy: { type: 'string' },
+  set: { type: 'string', multiple: true },
+  'die-with-parent': { type: 'boolean' },
+} as const;
 
 /** Returns once the nodes have started. */
 export async function main(): Promise<void> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      'data-dir': { type: 'string', multiple: true },
-      strategy: { type: 'string' },
-      set: { type: 'string', multiple: true },
-      'die-with-parent': { type: 'boolean' },
-    },
-  });
+  const { values, positionals } = parseArgs({ allowPositionals: true, options: OPTIONS });
 
   const dataDirs = values['data-dir'] ?? [];
-  if (positionals[0] !== 'start' || dataDirs.length === 0) {
+  if (positionals[0] !== 'start' || (dataDirs.length === 0 && values.testnet === undefined)) {
     printNote('usage: start --data-dir DIR... [--strategy FILE] [--set NAME=VALUE] [--die-with-parent]\n');
     process.exitCode = EXIT.usage;
     return;
@@ -104,13 +107,22 @@ export async function main(): Promise<void> {
     await followLauncher();
 
     const workerUrl = new URL('./miner-worker.mjs', import.meta.url);
+    const pagesDir = fileURLToPath(new URL('./dashboard', import.meta.url));
+    if (values.testnet !== undefined) {
+      const metersUrl = new URL('./hosted-meters.mjs', import.meta.url);
+      nodes.set(
+        values.testnet,
+        serveSlots({ dir: values.testnet, workerUrl, pagesDir, metersUrl, describeError }),
+      );
+    }
+
     for (const dataDir of dataDirs) {
       if (isStopping) return;
 
       await startNode({
         dataDir,
         workerUrl,
-        pagesDir: fileURLToPath(new URL('./dashboard', import.meta.url)),
+        pagesDir,
         strategyFile: values.strategy,
         settings: values.set ?? [],
         onFatal(error) {

@@ -282,7 +282,7 @@ async function assemble(assembly: Assembly): Promise<string> {
 
 /** Starts the assembled parts; returns the RPC URL. */
 async function startParts(node: LiveNode, parts: Served): Promise<string> {
-  const { stack } = node.assembly;
+  const { stack, options } = node.assembly;
   const { network, miner } = parts;
   const runtime = node.runtime();
   stack.push({ name: 'runtime', stop: () => runtime.stop() });
@@ -300,6 +300,7 @@ async function startParts(node: LiveNode, parts: Served): Promise<string> {
   runtime.dispatch({ type: 'wake' });
   node.repair.start();
   stack.push({ name: 'repair', stop: () => node.repair.stop() });
+  stack.push({ name: 'kill', stop: () => options.killed?.aborted && runtime.kill() });
   return url;
 }
 

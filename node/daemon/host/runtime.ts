@@ -23,6 +23,8 @@ import type { OutboxStore } from '../store/outbox/outbox-store.ts';
 export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 
 const SSZ_OFFSET_BYTES = 4;
+/** On a jumping clock a block would take no time to arrive, and miners would never fork. This is the mean for a hop. */
+const LINK_DELAY_MS = 80;
 
 export interface RuntimeParts {
   core: Core;
@@ -56,6 +58,8 @@ export interface Runtime {
   answer(request: { from: string; protocol: Protocol; bytes: Uint8Array }): Promise<Uint8Array | null>;
   /** Stops timers and waits for pending writes. */
   stop(): Promise<void>;
+  /** Like `stop`, and resets every connection, as the end of a process would. */
+  kill(): Promise<void>;
 }
 
 /** The runtime's mutable state: pending submissions, requests and writes. */
@@ -94,8 +98,24 @@ export function createRuntime(parts: RuntimeParts): Runtime {
     if (job !== null && isHeightHeld(job.body.height) !== isJobHeld) mine(runtime, job);
   });
 
+  const stop = async (): Promise<void> => {
+    runtime.isStopped = true;
+    runtime.cancelWake?.();
+    ignorePaces();
+    for (const resolve of runtime.requests.values()) resolve(null);
+    parts.store.giveUp();
+    await runtime.writes;
+  };
+
+  // One delay for each node keeps its blocks in order.
+  const linkDelayMs = LINK_DELAY_MS * (0.5 + Math.random());
+
   return {
-    dispatch: (event) => dispatch(runtime, event),
+    dispatch(event) {
+      const isDelayed = chainClock.jumps() && event.type === 'gossip' && event.topic === 'block';
+      if (isDelayed) chainClock.delayMessage(linkDelayMs, () => dispatch(runtime, event));
+      else dispatch(runtime, event);
+    },
     submit: (transaction) => submit(runtime, { type: 'submit', transaction }),
     relay: (transaction) => submit(runtime, { type: 'submit', transaction, isRelayed: true }),
     setUpgradeFile: (transaction) => submit(runtime, { type: 'upgradeFile', transaction }),
@@ -106,13 +126,11 @@ export function createRuntime(parts: RuntimeParts): Runtime {
         dispatch(runtime, { type: 'request', requestId, from, protocol, bytes });
       });
     },
-    async stop() {
-      runtime.isStopped = true;
-      runtime.cancelWake?.();
-      ignorePaces();
-      for (const resolve of runtime.requests.values()) resolve(null);
-      parts.store.giveUp();
-      await runtime.writes;
+    stop,
+    kill() {
+      const stopped = stop();
+      parts.network.setLinkPolicy({ denies: () => true });
+      return stopped;
     },
   };
 }

@@ -40,3 +40,9 @@ export function readFaults(dir: string): Faults {
     return { links: {}, skewsMs: {} };
   }
 }
+
+export function hasSlowLinks({ links }: Pick<Faults, 'links'>): boolean {
+  return Object.values(links).some((rules) =>
+    rules.some(({ name }) => name === 'slow' || name === 'throttle'),
+  );
+}

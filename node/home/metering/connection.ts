@@ -1,6 +1,7 @@
 /**
  * A broker connection that reconnects automatically. Each attempt uses a new client, so no stale state carries over.
  */
+import type { Socket } from 'node:net';
 import type { IClientOptions, MqttClient } from 'mqtt';
 import type { MeteringLog } from './open-readings.ts';
 
@@ -24,7 +25,7 @@ export interface ConnectionOptions {
   log: MeteringLog;
   /** First retry delay. It doubles up to `maxRetryMs`, and jitter shortens each delay by up to half. */
   retryMs?: number;
-  maxRetryMs?: number;
+  maxRetryMs?: number | undefined;
 }
 
 const RETRY_MS = 250;
@@ -70,6 +71,8 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       queueQoSZero: false,
     });
     current = client;
+    // Otherwise a reading waits until the broker's system acknowledges the message before it.
+    (client.stream as Partial<Socket>).setNoDelay?.(true);
     options.prepare?.(client);
     client.on('connect', () => {
       if (isClosed) return;

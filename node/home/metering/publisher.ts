@@ -43,6 +43,7 @@ export interface PublisherOptions {
   /** Resend a reading that the gateway has not confirmed within this time. */
   resendMs?: number;
   retryMs?: number;
+  maxRetryMs?: number | undefined;
   nowMs: () => number;
   log: MeteringLog;
 }
@@ -230,6 +231,7 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
     url: options.url,
     log,
     ...(options.retryMs === undefined ? {} : { retryMs: options.retryMs }),
+    maxRetryMs: options.maxRetryMs,
     client: {
       clientId: `meter-${meterId}`,
       clean: true,

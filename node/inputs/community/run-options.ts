@@ -326,7 +326,7 @@ export const RUN_OPTIONS = {
     takenBy: ['testnet run', 'startTestnet'],
     type: 'number',
     min: 0.1,
-    describe: 'Run the clock at up to this many times real time (default: 8)',
+    describe: 'Run the clock at up to this many times real time (default: 8; in one process, 100)',
     isCheckedOnUse: true,
   },
   realTime: {
@@ -334,5 +334,11 @@ export const RUN_OPTIONS = {
     type: 'boolean',
     default: false,
     describe: 'Use the system clock, so that real meters and other nodes can join',
+  },
+  singleProcess: {
+    takenBy: ['testnet run', 'startTestnet'],
+    type: 'boolean',
+    default: false,
+    describe: 'Run all nodes in one process, on a clock that jumps over idle time; no node can be paused',
   },
 } as const satisfies Record<string, RunOption>;

@@ -5,6 +5,7 @@ import { assert, WattmeshError } from '../util/errors.ts';
 import type { FoundMessage, FromWorker, WorkerJob } from './messages.ts';
 import type { HasherName } from './native-hash.ts';
 import { createRateMeter, type RateMeter } from './rate-meter.ts';
+import { createInlineSupervisor } from './search-host.ts';
 import { createSupervisor, type Supervisor } from './supervisor.ts';
 import { chooseSliceMs } from './token-bucket.ts';
 
@@ -104,7 +105,7 @@ interface MinerState {
 export function createMiner(options: MinerOptions): Miner {
   assertRate(options.hashesPerSecond);
   const counter = new SharedArrayBuffer(8);
-  const supervisor = createSupervisor({
+  const supervisor = (chainClock.jumps() ? createInlineSupervisor : createSupervisor)({
     workerUrl: options.workerUrl,
     settings: () => ({
       hasher: options.hasher ?? null,

@@ -4,11 +4,11 @@
  * the skipped peers are offered the message's id a little later.
  */
 import type { RPC } from '@chainsafe/libp2p-gossipsub/message';
+import { chainClock } from '../time/clock.ts';
 import { fromHex, toHex } from '../util/bytes.ts';
 import { getOrInsert } from '../util/maps.ts';
 import { GOSSIP_THRESHOLD, hashMessage } from './gossip.ts';
 import { type GossipRouter, hookSending } from './internals/gossip-router.ts';
-import { toRealDelayMs } from './pacing.ts';
 
 /** Mean delays in chain time. Each varies by half, so that the first node to act spares the others. */
 const FORWARD_MS = 100;
@@ -43,8 +43,8 @@ interface Forwarding {
   /** The recipient list that came with a message. */
   readonly lists: WeakMap<RPC.Message, Uint8Array | undefined>;
   batchBytes: number;
-  forwardTimer: NodeJS.Timeout | undefined;
-  offerTimer: NodeJS.Timeout | undefined;
+  cancelForward: (() => void) | undefined;
+  cancelOffer: (() => void) | undefined;
 }
 
 const toTag = (peerId: string): string => peerId.slice(-TAG_CHARS);
@@ -63,8 +63,9 @@ function addRecipients({ recipients }: Entry, list: Uint8Array | undefined): voi
   }
 }
 
-function schedule(meanMs: number, run: () => void): NodeJS.Timeout {
-  return setTimeout(run, toRealDelayMs(meanMs * (0.5 + Math.random())));
+/** Returns the function that cancels it. */
+function schedule(meanMs: number, run: () => void): () => void {
+  return chainClock.delayMessage(meanMs * (0.5 + Math.random()), run);
 }
 
 const holds = (router: GossipRouter, peerId: string, { id, holders }: Entry): boolean =>
@@ -73,8 +74,8 @@ const holds = (router: GossipRouter, peerId: string, { id, holders }: Entry): bo
 /** Sends each mesh peer one frame with the messages that it probably lacks. */
 function forwardBatch(state: Forwarding): void {
   const { router } = state;
-  clearTimeout(state.forwardTimer);
-  state.forwardTimer = undefined;
+  state.cancelForward?.();
+  state.cancelForward = undefined;
   state.batchBytes = 0;
 
   const frames = new Map<string, RPC.Message[]>();
@@ -109,8 +110,8 @@ function pickOfferPeers({ router, extraOfferPeers }: Forwarding, topic: string):
 function offerIds(state: Forwarding): void {
   const { router } = state;
   forwardBatch(state);
-  clearTimeout(state.offerTimer);
-  state.offerTimer = undefined;
+  state.cancelOffer?.();
+  state.cancelOffer = undefined;
 
   const byTopic = new Map<string, { entry: Entry; idBytes: Uint8Array }[]>();
   for (const entry of state.entries.values()) {
@@ -139,7 +140,7 @@ function track(state: Forwarding, id: string, message: RPC.Message, holders: Ite
 
   const entry: Entry = { id, message, holders: new Set(holders), recipients: new Set() };
   state.entries.set(id, entry);
-  state.offerTimer ??= schedule(OFFER_MS, () => offerIds(state));
+  state.cancelOffer ??= schedule(OFFER_MS, () => offerIds(state));
   return entry;
 }
 
@@ -148,7 +149,7 @@ function addToBatch(state: Forwarding, entry: Entry): void {
   state.batchBytes += entry.message.data?.length ?? 0;
 
   if (state.batch.length >= MAX_BATCH || state.batchBytes >= state.maxBatchBytes) forwardBatch(state);
-  else state.forwardTimer ??= schedule(FORWARD_MS, () => forwardBatch(state));
+  else state.cancelForward ??= schedule(FORWARD_MS, () => forwardBatch(state));
 }
 
 /** Keeps a frame's recipient lists, and learns from its offers and duplicates who holds a message. */
@@ -193,8 +194,8 @@ export function batchForwarding(
     batch: [],
     lists: new WeakMap(),
     batchBytes: 0,
-    forwardTimer: undefined,
-    offerTimer: undefined,
+    cancelForward: undefined,
+    cancelOffer: undefined,
   };
   let isStopped = false;
 
@@ -223,8 +224,8 @@ export function batchForwarding(
     onFrame: (from, rpc) => noteFrame(state, from, rpc),
     stop() {
       isStopped = true;
-      clearTimeout(state.forwardTimer);
-      clearTimeout(state.offerTimer);
+      state.cancelForward?.();
+      state.cancelOffer?.();
     },
   };
 }

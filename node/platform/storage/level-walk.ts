@@ -1,6 +1,8 @@
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
+import { chainClock } from '../time/clock.ts';
+import { holdClockFor } from './clock-holds.ts';
 import type { StoreOp } from './interface.ts';
 import { isCorruption } from './store-errors.ts';
 
@@ -28,15 +30,15 @@ export async function openDb(dir: string): Promise<Db> {
     maxFileSize: 1024 * 1024,
   });
   await db.open();
+  if (chainClock.jumps()) holdClockFor(db);
   return db;
 }
 
 /** Writes a batch atomically; with `sync`, it is on the medium when this resolves. */
-export async function writeBatch(
-  db: Db,
-  ops: readonly StoreOp[],
-  { sync }: { sync: boolean },
-): Promise<void> {
+export async function writeBatch(db: Db, ops: readonly StoreOp[], options: { sync: boolean }): Promise<void> {
+  // A single-process testnet's clock would wait for each flush, which only a power cut makes necessary.
+  const sync = options.sync && !chainClock.jumps();
+
   // `level` spreads the options into each operation. On Node 20 that is three times as fast without a prototype.
   await db.batch(ops as StoreOp[], Object.assign(Object.create(null), { sync }));
   if (!sync || process.platform !== 'darwin') return;

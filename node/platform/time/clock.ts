@@ -1,4 +1,5 @@
 /** Chain time: the system clock, or the clock that a testnet's launcher paces (docs/adr/0051-paced-clock.md). */
+import { createJumpingClock, type JumpingClock } from './jumping-clock.ts';
 
 /** From `realMs` on, chain time runs from `chainMs` at `rate`. It stands at `untilMs` until the next pace arrives. */
 export interface Pace {
@@ -8,6 +9,8 @@ export interface Pace {
   readonly chainMs: number;
   readonly rate: number;
   readonly untilMs: number;
+  /** The process holds the whole testnet, and moves its time to `untilMs` by itself, as soon as its work allows. */
+  readonly jumps?: true;
 }
 
 export interface Clock {
@@ -17,6 +20,12 @@ export interface Clock {
   monoMs(): number;
   /** Calls `run` once after `delayMs` of chain time; returns the function that cancels it. */
   after(delayMs: number, run: () => void): () => void;
+  /** Like `after`, but messages keep moving while the clock stands. */
+  delayMessage(delayMs: number, send: () => void): () => void;
+  /** Whether the clock jumps over idle time. */
+  jumps(): boolean;
+  /** A jumping clock waits for this work, which it cannot see because another thread does it. */
+  hold(work: Promise<unknown>): void;
   /** The latest pace; null on the system clock. */
   pace(): Pace | null;
   /** Adopts a pace. The first one must come before the clock is used. */
@@ -45,7 +54,6 @@ interface PacedState {
   /** Applies until `latest` begins: a pace is published a moment ahead. */
   previous: Pace;
   latest: Pace;
-  readonly originMs: number;
   lastReadMs: number;
   readonly timers: Set<{ readonly dueMs: number; readonly run: () => void }>;
   /** One system timer serves the earliest of `timers`. */
@@ -95,32 +103,56 @@ function addTimer(state: PacedState, delayMs: number, run: () => void): () => vo
   return () => void state.timers.delete(timer);
 }
 
+function startPaced(pace: Pace): PacedState {
+  return { previous: pace, latest: pace, lastReadMs: pace.chainMs, timers: new Set(), alarm: undefined };
+}
+
+function afterRealTime(delayMs: number, run: () => void): () => void {
+  const timer = setTimeout(run, delayMs);
+  return () => clearTimeout(timer);
+}
+
+/** A message's real delay is at most its chain time divided by this. */
+const LEAST_MESSAGE_RATE = 0.5;
+
 export function createClock(): Clock {
   const listeners = new Set<(pace: Pace) => void>();
+  let latest: Pace | null = null;
   let paced: PacedState | null = null;
+  let jumping: JumpingClock | null = null;
+  let originMs = 0;
+
+  const read = (): number => jumping?.nowMs() ?? readPaced(paced!);
 
   return {
-    wallMs: () => (paced === null ? Date.now() : Math.floor(readPaced(paced))),
-    monoMs: () => (paced === null ? performance.now() : readPaced(paced) - paced.originMs),
+    wallMs: () => (latest === null ? Date.now() : Math.floor(read())),
+    monoMs: () => (latest === null ? performance.now() : read() - originMs),
     after(delayMs, run) {
+      if (jumping !== null) return jumping.after(delayMs, run, false);
       if (paced !== null) return addTimer(paced, delayMs, run);
-
-      const timer = setTimeout(run, Math.max(0, Math.ceil(delayMs)));
-      return () => clearTimeout(timer);
+      return afterRealTime(Math.max(0, Math.ceil(delayMs)), run);
     },
-    pace: () => paced?.latest ?? null,
+    delayMessage(delayMs, send) {
+      if (jumping !== null) return jumping.after(delayMs, send, true);
+      return afterRealTime(delayMs / Math.max(LEAST_MESSAGE_RATE, latest?.rate ?? 1), send);
+    },
+    jumps: () => jumping !== null,
+    hold: (work) => jumping?.hold(work),
+    pace: () => latest,
     follow(pace) {
-      paced ??= {
-        previous: pace,
-        latest: pace,
-        originMs: pace.chainMs - performance.now(),
-        lastReadMs: pace.chainMs,
-        timers: new Set(),
-        alarm: undefined,
-      };
-      paced.previous = paced.latest;
-      paced.latest = pace;
-      setAlarm(paced);
+      if (latest === null) originMs = pace.chainMs - performance.now();
+      latest = pace;
+      if (pace.jumps) jumping ??= createJumpingClock(pace.chainMs);
+
+      if (jumping !== null) {
+        // Without its launcher, the process is about to end.
+        jumping.setLimit(pace.jumps && pace.rate > 0 ? pace.untilMs : null);
+      } else {
+        paced ??= startPaced(pace);
+        paced.previous = paced.latest;
+        paced.latest = pace;
+        setAlarm(paced);
+      }
 
       for (const listener of listeners) listener(pace);
     },

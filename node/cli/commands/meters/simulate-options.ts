@@ -1,13 +1,13 @@
 /** Options of `wattmesh meters simulate`, kept separate so that declaring the command does not load its code. */
 import type { Argv } from 'yargs';
-import type { SimulateMetersArguments } from '../../../lab/simulation/meters/interface.ts';
+import { METER_DEFAULTS, type SimulateMetersArguments } from '../../../lab/simulation/meters/interface.ts';
 import { checkSeed } from '../../options.ts';
 
 export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMetersArguments> {
   return y
     .option('broker', {
       type: 'string',
-      default: 'mqtt://127.0.0.1:1883',
+      default: METER_DEFAULTS.broker,
       describe: "Broker URL (default: the node's built-in broker)",
     })
     .option('username', { type: 'string', describe: 'Broker username (default: the meter ID)' })
@@ -22,11 +22,15 @@ export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMeter
     })
     .option('confirm', {
       choices: ['puback', 'stored'] as const,
-      default: 'puback' as const,
+      default: METER_DEFAULTS.confirm,
       describe:
         "Acknowledgement that completes delivery: the broker's or, with an external broker, the gateway's",
     })
-    .option('preset', { type: 'string', default: 'demo', describe: 'Community preset to simulate' })
+    .option('preset', {
+      type: 'string',
+      default: METER_DEFAULTS.preset,
+      describe: 'Community preset to simulate',
+    })
     .option('config', {
       type: 'string',
       describe: 'Load homes from a Prosumers project config file (see docs/guides/seed-config.md)',
@@ -34,14 +38,18 @@ export function withSimulateMetersOptions<T>(y: Argv<T>): Argv<T & SimulateMeter
     .option('meters', { type: 'number', describe: 'Number of homes (default: from the preset)' })
     .option('seed', {
       type: 'string',
-      default: '42',
+      default: METER_DEFAULTS.seed,
       coerce: checkSeed,
       describe: 'Random seed for homes and weather; matches a testnet with the same seed',
     })
-    .option('interval', { type: 'string', default: '2s', describe: 'Simulated time between readings' })
+    .option('interval', {
+      type: 'string',
+      default: METER_DEFAULTS.interval,
+      describe: 'Simulated time between readings',
+    })
     .option('speed', {
       type: 'number',
-      default: 1,
+      default: METER_DEFAULTS.speed,
       describe: 'Simulated seconds per real second (0: as fast as possible)',
     })
     .option('from', { type: 'string', describe: 'Simulated start, such as 2025-08-15T07:00Z (default: now)' })

@@ -1,15 +1,12 @@
 /** I/O for simulated meters: a clock, and a broker or stdout for their readings. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { brokerPassword } from '../../../home/metering/credentials.ts';
 import { writePayload } from '../../../home/metering/payload.ts';
-import { METERS_CONNECTED_FILE } from '../../../inputs/community/folder.ts';
 import type {
-  ConnectedHome,
   MeterPort,
   SimulateMetersArguments,
   SimulateMetersPorts,
 } from '../../../lab/simulation/meters/interface.ts';
+import { createSender, reportConnected } from '../../../lab/simulation/meters/sender.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
 import { chainClock, sleepOnChain } from '../../../platform/time/clock.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
@@ -62,63 +59,13 @@ function createPrinter(meterId: string): MeterPort {
   };
 }
 
-/** Publishes readings to the broker, with one connection per meter. */
-async function createSender(
-  args: SimulateMetersArguments,
-  passwordOf: (user: string) => string | undefined,
-  home: ConnectedHome,
-): Promise<MeterPort> {
-  const { meterId, bound, follow } = home;
-  const { createMeterPublisher } = await import('../../../home/metering/publisher.ts');
-  const { username, state, confirm } = args;
-  const { url, signer = null } = home.broker ?? { url: args.broker };
-  const password = home.broker?.password ?? passwordOf(username ?? meterId);
-  const publisher = await createMeterPublisher({
-    url,
-    meterId,
-    confirm,
-    ...(username === undefined ? {} : { username }),
-    ...(password === undefined ? {} : { password }),
-    signer,
-    onBattery: bound,
-    onCharging: follow,
-    spoolFile: state === undefined ? null : join(state, `${home.spoolName ?? meterId}.spool`),
-    nowMs: Date.now,
-    log: {
-      info: () => {},
-      warn: (fields, message) => printNote(`${meterId}: ${message} ${JSON.stringify(fields)}`),
-    },
-  });
-  return {
-    publish: (figures) => publisher.publish(figures),
-    publishHome: (figures) => publisher.publishHome(figures),
-    isUp: () => publisher.stats().isUp,
-    waiting: () => publisher.stats().waiting,
-    settled: (timeoutMs) => publisher.settled(timeoutMs),
-    close: () => publisher.close(),
-  };
-}
-
-const CONNECTED_POLL_MS = 50;
-
-/** Creates the file that a testnet's launcher waits for, once all meters are connected. */
-function reportConnected({ testnet, state }: SimulateMetersArguments, meters: readonly MeterPort[]): void {
-  if (testnet === undefined || state === undefined) return;
-  const timer = setInterval(() => {
-    if (meters.some((meter) => meter.isUp?.() === false)) return;
-    clearInterval(timer);
-    mkdirSync(state, { recursive: true });
-    writeFileSync(join(state, METERS_CONNECTED_FILE), '');
-  }, CONNECTED_POLL_MS).unref();
-}
-
 export function realPorts(args: SimulateMetersArguments): SimulateMetersPorts {
-  const passwordOf = passwordsOf(args);
+  const findPassword = passwordsOf(args);
   return {
     nowMs: chainClock.wallMs,
     sleep: sleepOnChain,
     connect: async (home) =>
-      args.stdout ? createPrinter(home.meterId) : createSender(args, passwordOf, home),
+      args.stdout ? createPrinter(home.meterId) : createSender(args, home, { findPassword, note: printNote }),
     onOpened: (meters) => reportConnected(args, meters),
     note: printNote,
   };

@@ -1,3 +1,4 @@
+import { MAX_JUMP_RATE } from '../../../../testnet/launcher/jump-control.ts';
 import { requireNode } from '../../../../testnet/launcher/locate.ts';
 import { formatLogLine, type LogLevel } from '../../../../testnet/launcher/log-lines.ts';
 import { readLogs } from '../../../../testnet/launcher/logs.ts';
@@ -30,7 +31,7 @@ const SPEED_RANGE = { least: 0.1, most: 16 };
 
 async function upOptions(
   args: RunOptions<'testnet up'>,
-  more: Pick<UpOptions, 'fresh' | 'meters' | 'speed'>,
+  more: Pick<UpOptions, 'fresh' | 'meters' | 'speed' | 'singleProcess'>,
 ): Promise<UpOptions> {
   return { ...(await readDescription(args)), warn: printWarning, ...more };
 }
@@ -68,21 +69,23 @@ function runOutput(json: boolean): RunOutput {
 type RunArguments = RunOptions<'testnet run'> & { keep: boolean; verbose: boolean; json: boolean };
 
 /** The highest rate of the run's clock; undefined for real time. Throws USAGE. */
-function chooseSpeed({ speed, keep, realTime: isRealTime }: RunArguments): number | undefined {
-  if (speed === undefined) return keep || isRealTime ? undefined : DEFAULT_SPEED;
-
-  if (keep || isRealTime) {
-    const option = keep ? '--keep' : '--real-time';
-    throw usageError(`--speed cannot be used with ${option}, which keeps real time`, 'omit one of them');
+function chooseSpeed({ speed, keep, realTime, singleProcess }: RunArguments): number | undefined {
+  if (keep || realTime) {
+    if (speed === undefined && !singleProcess) return undefined;
+    const [paced, real] = [singleProcess ? '--single-process' : '--speed', keep ? '--keep' : '--real-time'];
+    throw usageError(`${paced} cannot be used with ${real}, which keeps real time`, 'omit one of them');
   }
+  if (speed === undefined) return singleProcess ? MAX_JUMP_RATE : DEFAULT_SPEED;
 
-  const { least, most } = SPEED_RANGE;
+  const { least } = SPEED_RANGE;
+  const most = singleProcess ? MAX_JUMP_RATE : SPEED_RANGE.most;
   if (speed >= least && speed <= most) return speed;
   throw usageError(`invalid --speed ${speed}`, `use a number from ${least} to ${most}`);
 }
 
 export async function run(args: RunArguments): Promise<void> {
-  const options = await upOptions(args, { speed: chooseSpeed(args), fresh: true });
+  const { singleProcess } = args;
+  const options = await upOptions(args, { speed: chooseSpeed(args), singleProcess, fresh: true });
   options.steps ??= defaultSteps(options.community ?? null, MAX_DEFAULT_STEPS);
   const output = { ...runOutput(args.json), isVerbose: args.verbose };
   const { summary, dir } = await withInterrupt((signal) => {
@@ -182,8 +185,9 @@ export function withNetwork<T>(testnet: Testnet, act: (network: Network) => Prom
 
 export async function kill(args: NamedNode): Promise<void> {
   const { testnet, name } = findProcess(args);
-  const { pid } = await withNetwork(testnet, ({ faults }) => faults.kill(name));
-  printLine(`Killed ${name} (pid ${pid}); to restart: wattmesh testnet start ${name}`);
+  const { pid, slot } = await withNetwork(testnet, ({ faults }) => faults.kill(name));
+  const how = slot === undefined ? `pid ${pid}` : 'in one process: connections reset, files closed';
+  printLine(`Killed ${name} (${how}); to restart: wattmesh testnet start ${name}`);
 }
 
 export async function start(args: NamedNode): Promise<void> {

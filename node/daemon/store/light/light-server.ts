@@ -23,7 +23,7 @@ import { exportStateParts } from '../../../chain/protocol/state-parts.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
 import { MAX_ANSWER_BYTES, TransactionBatch } from '../../../chain/protocol/wire.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { toRealDelayMs } from '../../../platform/p2p/pacing.ts';
+import { chainClock } from '../../../platform/time/clock.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { createLru } from '../../../platform/util/lru.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
@@ -78,6 +78,7 @@ function afterRealTime(delayMs: number, action: () => void): () => void {
 export function createLightServer(parts: LightServerParts): LightServer {
   const { chain } = parts.core;
   const { after = afterRealTime } = parts;
+  const afterRound = parts.after ?? chainClock.delayMessage;
   const waitMs = followWaitMs(chain.rules);
   const waiting = new Set<Waiting>();
   const servedBlocks = createLru<string, ServedBlock>(MAX_CACHED_BLOCKS);
@@ -95,7 +96,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
     // A light node that has just got this tip from another peer keeps waiting.
     const due = [...waiting].filter(({ asked }) => isNewTip(chain.tip(), asked));
     for (const entry of due.slice(0, RELEASED_TOGETHER)) end(entry);
-    if (due.length > RELEASED_TOGETHER) cancelRound = after(toRealDelayMs(NEXT_MS), releaseNext);
+    if (due.length > RELEASED_TOGETHER) cancelRound = afterRound(NEXT_MS, releaseNext);
   };
 
   const waitForTip = (from: string, asked: FollowRequest): Promise<void> =>
@@ -135,7 +136,7 @@ export function createLightServer(parts: LightServerParts): LightServer {
     },
     onTip() {
       recentStates.addTip();
-      if (waiting.size > 0) cancelRound ??= after(toRealDelayMs(FIRST_MS), releaseNext);
+      if (waiting.size > 0) cancelRound ??= afterRound(FIRST_MS, releaseNext);
     },
     stop() {
       cancelRound?.();

@@ -75,3 +75,26 @@ export interface SimulateMetersArguments {
   steps?: number | undefined;
   dieWithParent: boolean;
 }
+
+/** What applies where an option is not given. */
+export const METER_DEFAULTS = {
+  broker: 'mqtt://127.0.0.1:1883',
+  username: undefined,
+  passwordFile: undefined,
+  secretFile: undefined,
+  confirm: 'puback',
+  preset: 'demo',
+  config: undefined,
+  meters: undefined,
+  seed: '42',
+  interval: '2s',
+  speed: 1,
+  from: undefined,
+  for: undefined,
+  cars: 0,
+  state: undefined,
+  stdout: false,
+  testnet: undefined,
+  dataDir: undefined,
+  dieWithParent: false,
+} as const satisfies SimulateMetersArguments;

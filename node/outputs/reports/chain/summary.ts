@@ -90,6 +90,8 @@ export interface Summary {
   propagationMs: number | null;
   /** A testnet's mean chain time per real time. */
   clockRate?: number;
+  /** Absent: the nodes had processes of their own. */
+  singleProcess?: true;
   /** Resource usage of the processes during trading; null: not measured. */
   usage: Usage | null;
 }
@@ -312,7 +314,8 @@ export function summaryLines(summary: Summary): string[] {
 
 /** Total usage of the nodes of one role, or of the process that simulates all homes. */
 export interface RoleUsage {
-  role: 'full' | 'light' | 'homes';
+  /** `all`: the nodes and meters of a single-process testnet, which cannot be told apart. */
+  role: 'full' | 'light' | 'homes' | 'all';
   /** Nodes, or homes. */
   count: number;
   processes: number;

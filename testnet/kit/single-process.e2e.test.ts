@@ -1,0 +1,96 @@
+/** Testnets whose nodes and meters share one process. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { runningMeters } from '../launcher/meters.ts';
+import { birthOf } from '../launcher/processes.ts';
+import { build, wattmesh } from '../testing/daemon.ts';
+import { ask, makeTestnetHome, pidsOf } from '../testing/testnet.ts';
+import { startTestnet } from './index.ts';
+
+const { dir, remove } = makeTestnetHome();
+beforeAll(build);
+afterAll(remove);
+
+async function start(options) {
+  const net = await startTestnet({ singleProcess: true, warmUpDays: 0, ...options });
+  onTestFinished(net.close);
+  return net;
+}
+
+const readInfo = (net, name) => net.node(name).call('chain_getInfo');
+
+it('runs and verifies a testnet, and says how', async () => {
+  const size = ['--miners', '1', '--prosumers', '2', '--steps', '2', '--warm-up-days', '0'];
+  const { code, out, err } = await wattmesh('testnet', 'run', '--single-process', ...size, '--dir', dir);
+
+  expect(code, out + err).toBe(0);
+  expect(out).toMatch(/Clock: .* with all nodes in one process/);
+  expect(JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')).singleProcess).toBe(true);
+  expect(new Set(pidsOf(dir)).size).toBe(1);
+  expect(pidsOf(dir).filter(birthOf)).toEqual([]);
+});
+
+it('passes its checks after each fault, and refuses a pause', async () => {
+  const net = await start({ miners: 3, prosumers: 1 });
+  const { pid } = runningMeters(net.dir);
+  await net.advance({ steps: 2 });
+
+  await expect(net.pause('n02')).rejects.toMatchObject({
+    code: 'NODE_SHARED',
+    remedy: expect.stringContaining('black hole'),
+  });
+
+  await net.partition([['n01']]);
+  await net.advance({ blocks: 4 });
+  expect((await readInfo(net, 'n01')).hash).not.toBe((await readInfo(net, 'n02')).hash);
+  await net.heal();
+
+  const { peerId } = await net.node('n03').call('node_info');
+  await net.kill('n03');
+  await net.kill('meters');
+  await expect(readInfo(net, 'n03')).rejects.toMatchObject({ code: 'NODE_NOT_RUNNING' });
+  await expect
+    .poll(() => net.node('n02').call('net_peers'))
+    .not.toContainEqual(expect.objectContaining({ peerId }));
+  expect(runningMeters(net.dir)).toBeNull();
+
+  await net.advance({ blocks: 2 });
+  await net.start('n03');
+  await net.start('meters');
+  await net.corrupt('n02');
+  await net.start('n02');
+  await net.advance({ blocks: 2 });
+
+  await net.skew('n04', 500);
+  await net.slow('n01', { delayMs: 50 });
+  await net.advance({ blocks: 1 });
+  await net.skew('n04', 0);
+  await net.heal();
+
+  expect((await net.check()).checks.filter(({ ok }) => !ok)).toEqual([]);
+  expect([...new Set([...pidsOf(net.dir), runningMeters(net.dir).pid])]).toEqual([pid]);
+
+  await net.close();
+  expect(birthOf(pid)).toBeNull();
+  expect(existsSync(net.dir)).toBe(false);
+});
+
+it("takes other terminals' commands, and outlives a node that cannot start", async () => {
+  const net = await start({ miners: 1, prosumers: 1, agents: false, dir: `${dir}-commands` });
+  const { height } = await net.advance({ blocks: 3 });
+
+  const { rpc } = await ask('testnet', 'add', '--dir', net.dir);
+  expect(new Set(pidsOf(net.dir)).size).toBe(1);
+  await net.advance({ blocks: 2 });
+  await expect.poll(async () => (await ask('chain', 'info', '--rpc', rpc)).height).toBe(height + 2);
+  await ask('testnet', 'rm', 'x01', '--dir', net.dir);
+
+  expect((await wattmesh('testnet', 'kill', 'n02', '--dir', net.dir)).out).toContain('connections reset');
+  writeFileSync(join(net.dir, 'nodes/n02/node.json'), '{');
+  await expect(net.start('n02')).rejects.toMatchObject({
+    code: 'NODE_CRASHED',
+    details: { logLines: expect.arrayContaining([expect.stringContaining('node.json')]) },
+  });
+  expect((await net.advance({ blocks: 1 })).height).toBe(height + 3);
+});

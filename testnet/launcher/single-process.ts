@@ -1,0 +1,63 @@
+/** The launcher's side of a single-process testnet: one process, in which each node and the meters take a slot. */
+import type { ChildProcess } from 'node:child_process';
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { createSlot, type Occupant, SLOTS_FOLDER } from '../../node/daemon/testnet-support/slots.ts';
+import { countIoEvents } from '../../node/platform/time/jumping-clock.ts';
+import { usageError } from '../../node/platform/util/usage-error.ts';
+import type { Pacer } from './pacer.ts';
+import { type ProcessRecord, type SpawnedProcess, spawnProcess, stopProcesses } from './processes.ts';
+import { writeNodeProcess } from './state.ts';
+
+const YOUNG_HEAP_MB = 32;
+const FLAGS = ['--no-memory-reducer', '--no-flush-bytecode', '--initial-old-space-size=256'];
+
+export interface SingleProcess {
+  /** Asks for a start, and stores its record. The first call starts the process. */
+  admit(occupant: Occupant): Promise<{ record: ProcessRecord; child: ChildProcess }>;
+  /** Ends the process, and whatever still runs in it. */
+  stop(graceMs: number): Promise<void>;
+}
+
+/** Throws USAGE. */
+export function requireJumpingClock(): void {
+  if (countIoEvents() !== undefined) return;
+  throw usageError(
+    `Node.js ${process.versions.node} cannot run a testnet in one process`,
+    'use Node.js 20.19, or 22.8 and newer',
+  );
+}
+
+export function createSingleProcess(dir: string, nodeScript: string, pacer: Pacer): SingleProcess {
+  const slots = join(dir, SLOTS_FOLDER);
+  let spawned: Promise<SpawnedProcess> | undefined;
+
+  const spawn = (): Promise<SpawnedProcess> => {
+    mkdirSync(slots);
+    return spawnProcess({
+      script: nodeScript,
+      args: ['start', '--testnet', dir, '--die-with-parent'],
+      outputPath: join(dir, 'output.log'),
+      bound: true,
+      pacer,
+      youngHeapMb: YOUNG_HEAP_MB,
+      flags: FLAGS,
+    });
+  };
+
+  return {
+    async admit(occupant) {
+      spawned ??= spawn();
+      const { record: process, child } = await spawned;
+
+      const record = { ...process, slot: createSlot(dir, occupant) };
+      writeNodeProcess(dir, occupant.name, { ...record, startedMs: Date.now() });
+      return { record, child };
+    },
+    async stop(graceMs) {
+      if (spawned === undefined) return;
+      await stopProcesses([(await spawned).record], graceMs);
+      rmSync(slots, { recursive: true, force: true });
+    },
+  };
+}
