@@ -22,6 +22,20 @@ const MESSAGE_REWRITES: readonly (readonly [RegExp, string])[] = [
   [/^Unknown (arguments?|commands?): (.*)$/, 'unknown $1: $2'],
 ];
 
+/** Settings of a run that people try as flags, and how to give each. */
+const RUN_SETTINGS: Readonly<Record<string, string>> = {
+  days: 'give --steps: a day has 24 hourly steps',
+  miners: 'set blockchain.number_of_miners in a file for --config; see docs/guides/seed-config.md',
+  difficulty: 'set blockchain.difficulty in a file for --config; see docs/guides/seed-config.md',
+  'step-minutes': 'set step_minutes in a file for --config; see docs/guides/seed-config.md',
+};
+
+/** The flags that a message calls unknown. yargs lists `--step-minutes` a second time, as `stepMinutes`. */
+function listUnknownFlags(message: string): string[] {
+  const names = /^unknown arguments?: (.*)$/.exec(message)?.[1]?.split(', ') ?? [];
+  return names.filter((name) => !names.some((other) => other !== name && Parser.camelCase(other) === name));
+}
+
 /** A command line that yargs refused, as opposed to an error of the command that it ran. */
 class ParseError extends WattmeshError {
   constructor(yargsMessage: string) {
@@ -37,6 +51,12 @@ class ParseError extends WattmeshError {
 function hidesCommand(argv: readonly string[]): boolean {
   const words = argv.filter((word) => !/^--(no-)?color(=|$)/.test(word));
   return words.slice(0, 2).includes('--');
+}
+
+/** A flag with the value that was typed; the name alone for a positional argument. */
+function quoteFlag(argv: readonly string[], name: string): string {
+  const typed = Parser([...argv])[name];
+  return typeof typed === 'string' ? `--${Parser.decamelize(name)} "${typed}"` : name;
 }
 
 /** A parser for `argv`. If that starts with a command, the others are not loaded. */
@@ -66,7 +86,7 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
     .showHelpOnFail(false)
     .check((args) => {
       const broken = Object.entries(args).find(([, value]) => Number.isNaN(value));
-      if (broken !== undefined) throw new Error(`${broken[0]} is not a number`);
+      if (broken !== undefined) throw new Error(`${quoteFlag(argv, broken[0])} is not a number`);
       if (hidesCommand(argv)) throw new Error('the command must come before "--"');
       return true;
     }, true)
@@ -101,12 +121,18 @@ async function explainMistake(message: string, words: readonly string[]): Promis
   if (command.subcommands.length > 0 && words[command.path.length] === 'help') return printHelp(words);
   rejectUnknownCommand(command, words);
 
+  const help = `See: ${formatCommand(command)} --help`;
+  const unknown = listUnknownFlags(message);
+  if (unknown.length > 0) {
+    const isRun = /^(simulate run|testnet (run|up))$/.test(command.path.join(' '));
+    const setting = unknown.find((name) => isRun && Object.hasOwn(RUN_SETTINGS, name));
+    const cause = `unknown argument${unknown.length === 1 ? '' : 's'}: ${unknown.join(', ')}`;
+    throw usageError(cause, setting === undefined ? help : RUN_SETTINGS[setting]!);
+  }
+
   const names = command.subcommands.map(({ name }) => name);
   const lacksSubcommand = message === MISSING_ARGUMENT && names.length > 0;
-  throw usageError(
-    lacksSubcommand ? `expected a subcommand: ${names.join(', ')}` : message,
-    `See: ${formatCommand(command)} --help`,
-  );
+  throw usageError(lacksSubcommand ? `expected a subcommand: ${names.join(', ')}` : message, help);
 }
 
 /** Runs the command that `argv` names, or prints its help. */

@@ -1,24 +1,23 @@
 /** Checks a finished testnet run and writes its result files. It reads everything over RPC. */
 
-import { localeOf } from '../../node/chain/protocol/locale.ts';
-import { tallyGridUse } from '../../node/home/analytics/kpi/grid-use.ts';
-import { tallyFlows } from '../../node/home/analytics/kpi/regulation.ts';
-import { memberNames } from '../../node/inputs/community/file/plan.ts';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { loadPublishedPrices } from '../../node/inputs/community/prices.ts';
 import { formatStartDate } from '../../node/inputs/community/run-start.ts';
-import { evaluateFeeder } from '../../node/lab/studies/feeder/evaluate.ts';
+import {
+  type ChainResults,
+  type FinishedChain,
+  formatChainFiles,
+  measureChain,
+} from '../../node/lab/studies/chain-results.ts';
 import { writeOutFiles } from '../../node/lab/studies/market/files.ts';
 import { modelsOf, withBaseline } from '../../node/lab/studies/savings/chain-baseline.ts';
-import {
-  blockchainCsv,
-  listPowers,
-  type MinerPower,
-} from '../../node/outputs/reports/chain/blockchain-csv.ts';
+import { listPowers, type MinerPower } from '../../node/outputs/reports/chain/blockchain-csv.ts';
 import { type Check, formatCheck } from '../../node/outputs/reports/chain/check.ts';
-import { prosumerCsv, type StepCalendar } from '../../node/outputs/reports/chain/csv.ts';
+import type { StepCalendar } from '../../node/outputs/reports/chain/csv.ts';
 import { askCalendar } from '../../node/outputs/reports/chain/export.ts';
-import { kpisCsv, pricedSteps, type RunKpis, runKpis } from '../../node/outputs/reports/chain/kpis.ts';
+import { pricedSteps } from '../../node/outputs/reports/chain/kpis.ts';
 import { auditProofs, type ProofAudit } from '../../node/outputs/reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../node/outputs/reports/chain/kpis-queries.ts';
 import type { FlowsOf } from '../../node/outputs/reports/chain/steps.ts';
@@ -32,13 +31,8 @@ import {
 import { closingLines } from '../../node/outputs/reports/closing.ts';
 import { describeController } from '../../node/outputs/reports/controller.ts';
 import { feederLines } from '../../node/outputs/reports/feeder.ts';
-import {
-  memberEnds,
-  outcomeOf,
-  postponedCharging,
-  withUnusedEnergy,
-} from '../../node/outputs/reports/outcome.ts';
-import { objectiveChanges, regulatorReportOf, sumPayments } from '../../node/outputs/reports/regulator.ts';
+import { postponedCharging } from '../../node/outputs/reports/outcome.ts';
+import { objectiveChanges } from '../../node/outputs/reports/regulator.ts';
 import { checkAmounts } from '../checks/amounts/index.ts';
 import type { MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, gatherEvidence } from '../checks/evidence.ts';
@@ -173,11 +167,12 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   const patience = { signal: run.startOptions.signal, restartLimitMs, readToken: run.readToken };
   const evidence = await gatherEvidence({ manifest, fromStep: 0, steps, stopped }, addresses, patience);
   const books = await readBooks(run, evidence, createPatientCalls(patience, REPLAY_LIMIT_MS));
+  const chain = describeChain(run, books);
 
   // The nodes compute their statements while this process computes the findings.
-  const [amounts, { kpis, ...findings }] = await Promise.all([
+  const [amounts, { results, ...findings }] = await Promise.all([
     checkAmounts(books, { addresses, callAt: books.callAt, priceFile: findPriceFile(run) }),
-    collectFindings(run, books),
+    collectFindings(run, books, chain),
   ]);
   const checks = [
     finished,
@@ -191,7 +186,8 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
 
   const summary = summarise({
     ...findings,
-    kpis: kpis?.kpis,
+    results: results?.summary,
+    kpis: results?.kpis,
     preset: preset.name,
     seed: manifest.seed,
     steps,
@@ -210,93 +206,81 @@ async function judgeOnce(run: FinishedRun, ending: Ending): Promise<Summary> {
   const controller = await askControllerReport(run);
   if (controller) summary.controller = controller;
 
-  const grid =
-    run.feeder && data.complete
-      ? evaluateFeeder(books.genesis, run.feeder, pricedSteps(data, books))
-      : undefined;
-  if (grid) summary.feeder = grid.feeder;
-
-  writeBooks(run, summary, { ...books, kpis, feederFiles: grid?.files });
+  writeBooks(run, summary, books, formatChainFiles(chain, results));
   return summary;
+}
+
+function describeChain({ testnet, preset, steps, feeder }: FinishedRun, books: Books): FinishedChain {
+  const { genesis, data, flowsOf, calendar, powers } = books;
+  const models = modelsOf(books);
+  const plan = testnet.manifest.community;
+  const community = plan ? { plan, models, warnings: [] } : null;
+  return {
+    preset,
+    genesis,
+    data,
+    flowsOf,
+    calendar,
+    powers,
+    models,
+    community,
+    feeder,
+    steps,
+    optimum: false,
+  };
 }
 
 /** The run's results for its members. */
 async function collectFindings(
   run: FinishedRun,
-  { genesis, nodes, data, flowsOf, audit, callAt }: Books,
-): Promise<
-  Pick<SummaryInput, 'customPolicy' | 'outcome' | 'regulator' | 'gridUse' | 'priceForecasts'> & {
-    kpis: RunKpis | null;
-  }
-> {
-  const { testnet, steps, measureEffect } = run;
+  { audit, callAt }: Books,
+  chain: FinishedChain,
+): Promise<Pick<SummaryInput, 'customPolicy' | 'priceForecasts'> & { results: ChainResults | null }> {
+  const { testnet, steps, measureEffect, unknownTariffs } = run;
+  const { genesis, data, models } = chain;
   const customPolicy = await askPolicyReport(run, callAt);
-  if (!data.complete) return { customPolicy, outcome: null, kpis: null };
+  if (!data.complete) return { customPolicy, results: null };
 
-  const models = modelsOf({ genesis, nodes });
-  const call = callAt(data.url);
-  const asked = await askReferences(call, { steps, stepMs: genesis.params.stepNominalMs });
+  const asked = await askReferences(callAt(data.url), { steps, stepMs: genesis.params.stepNominalMs });
   const references = { ...asked, ...(audit === null ? {} : { audit }) };
-  const kpis = runKpis(data, { genesis, flowsOf, references });
 
-  const settled = pricedSteps(data, { genesis, flowsOf });
-  const outcome = withUnusedEnergy(
-    outcomeOf(kpis.kpis, localeOf(genesis.policy)),
-    memberEnds(genesis, settled, models),
-  );
-
-  const changes = objectiveChanges(genesis, data.policies ?? [], steps);
   // The estimate studies the genesis objective, which says little about a run that changed it.
+  const changes = objectiveChanges(genesis, data.policies ?? [], steps);
   const effect = changes.length > 0 ? null : ((await measureEffect?.(testnet.manifest)) ?? null);
-  const metered = tallyFlows(genesis, models, settled);
 
-  return {
+  const settled = pricedSteps(data, chain);
+  const { protectMembers } = testnet.manifest;
+  const results = await measureChain(chain, settled, {
+    references,
     customPolicy,
-    kpis,
-    // A testnet's agents do not know when it ends.
-    outcome: outcome && {
-      ...outcome,
-      postponedWh: postponedCharging(settled, models),
-      ...(run.unknownTariffs && { unknownTariffs: run.unknownTariffs }),
-    },
-    regulator: regulatorReportOf({
-      genesis,
-      customPolicy,
-      changes,
-      ...sumPayments(settled),
-      steps,
-      protectMembers: testnet.manifest.protectMembers,
-      effect,
-      metered,
-      sanctions: data.sanctions,
-    }),
-    gridUse: tallyGridUse(genesis, settled),
-    priceForecasts: asked.priceForecasts,
-  };
+    changes,
+    protectMembers,
+    effect,
+  });
+
+  // A testnet's agents do not know when it ends.
+  const { outcome } = results.summary;
+  if (outcome) outcome.postponedWh = postponedCharging(settled, models);
+  if (outcome && unknownTariffs) outcome.unknownTariffs = unknownTariffs;
+
+  return { customPolicy, results, priceForecasts: asked.priceForecasts };
 }
 
+/** A run with missing data lacks these, and must not leave those of an earlier report beside its own. */
+const OPTIONAL_FILES = ['kpis.csv', 'savings.csv', 'shared_energy.csv'];
+
 function writeBooks(
-  { testnet, preset, output }: FinishedRun,
+  { testnet: { dir }, output }: FinishedRun,
   summary: Summary,
-  books: Books & { kpis: RunKpis | null; feederFiles: Record<string, string> | undefined },
+  books: Books,
+  files: Record<string, string>,
 ): void {
-  const { genesis, flowsOf, powers, kpis, data, calendar } = books;
-  const files = {
-    'summary.json': `${JSON.stringify(summary, null, 2)}\n`,
-    'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
-      flowsOf,
-      names: memberNames(testnet.manifest.community),
-      genesis,
-    }),
-    'blockchain_stats.csv': blockchainCsv(data, calendar, powers),
-    ...(kpis && { 'kpis.csv': kpisCsv(kpis) }),
-    ...books.feederFiles,
-  };
-  const paths = writeOutFiles(testnet.dir, files);
+  const paths = writeOutFiles(dir, { 'summary.json': `${JSON.stringify(summary, null, 2)}\n`, ...files });
+  for (const name of OPTIONAL_FILES) if (!(name in files)) rmSync(join(dir, name), { force: true });
 
   const absent = books.stopped.filter((name) => name !== METERS);
   const notes = [
-    ...(data.complete ? [describeReadings(books)] : []),
+    ...(books.data.complete ? [describeReadings(books)] : []),
     ...(absent.length > 0
       ? [`Stopped, so not verified, and with savings from metered energy alone: ${listSome(absent)}`]
       : []),

@@ -20,7 +20,7 @@ const LEDGER_FIGURES = {
   meteredSavingNanoEur: higher(
     'nanoEUR',
     'metered saving',
-    'The metered stand-alone cost minus the actual cost. It is all that a node can know, and it ignores that homes would run their batteries differently without a community.',
+    'The metered stand-alone cost minus the settled cost. It is all that a node can know, and it ignores that homes would run their batteries differently without a community.',
   ),
   meteredStandAloneNanoEur: neutral(
     'nanoEUR',
@@ -29,7 +29,7 @@ const LEDGER_FIGURES = {
   ),
   settledCostNanoEur: lower(
     'nanoEUR',
-    'actual cost',
+    'settled cost',
     "What members paid for trades and settlement, without mining income, deposits, and a policy file's rewards and penalties.",
   ),
   meteredWorseOff: lower('count', 'worse off as metered', 'Members whose metered saving is negative.'),
@@ -59,7 +59,7 @@ const LEDGER_FIGURES = {
   ),
 };
 
-/** A run on nodes and `simulate compare` report them. */
+/** Runs and `simulate compare` report them. */
 const STUDY_FIGURES = {
   gridImportWh: lower('Wh', 'grid import', "The community's net import, over the steps in which it imports."),
   tradesGoodForBothShare: higher('share', 'trades good for both', 'Trades good for seller and buyer.'),
@@ -108,6 +108,9 @@ export const NODE_FIGURE_KEYS = [
 ] as const satisfies readonly FigureKey[];
 
 export type NodeFigures = FigureValues<(typeof NODE_FIGURE_KEYS)[number]>;
+
+/** `figures` of a run's `summary.json`. */
+export type RunFigures = NodeFigures & FigureValues<keyof typeof RUN_FIGURES | 'gridImportWh'>;
 
 export const findFigure = (key: string): FigureDefinition | undefined =>
   Object.hasOwn(FIGURES, key) ? FIGURES[key as FigureKey] : undefined;

@@ -44,9 +44,12 @@ function tiersText(tiers: Policy['bonusTiers']): string {
 
 export function policyTextFields(policy: Policy): Field[] {
   const currency = currencyOf(policy.tariff.local);
+  const margin = bpsText(policy.aggregatorFeeBps, 2);
+  const isOverridden = policy.tariff.bands.length > 0 && policy.aggregatorFeeBps > 0;
+
   return [
     ['objective', policy.objective],
-    ['aggregator margin', bpsText(policy.aggregatorFeeBps, 2)],
+    ['aggregator margin', isOverridden ? `none under this tariff (${margin} without one)` : margin],
     ['network fee', bpsText(policy.networkFeeBps, 2)],
     ...policy.zoneFeeMicroEurPerKwh.flatMap((fee, zone): Field[] =>
       fee === 0 ? [] : [[`fee of neighbourhood ${zone}`, perKwhText(fee, currency)]],

@@ -144,6 +144,13 @@ describe('an unknown key', () => {
   });
 });
 
+it.each([
+  '{ "name": "Street", "members": [] }',
+  "// A street.\n{\n  name: 'Street',\n  members: 'members.xlsx',\n}",
+])('points to --community for the community file %s', (text) =>
+  expect(errorOf(text).remedy).toBe('give it with --community instead of --config'),
+);
+
 describe('time', () => {
   it.each([
     [24, 60, 24, 3_600_000],

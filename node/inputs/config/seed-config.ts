@@ -105,6 +105,27 @@ function parseJson(json: string): unknown {
   }
 }
 
+/** Only a community file has a list of members, or the name of their spreadsheet. It may be JSON5. */
+const MEMBERS_KEY = /[{,\n]\s*["']?members["']?\s*:\s*["'[]/;
+
+/** Reads the keys. A community file fails like any other text, but its remedy names the right flag. */
+function readSource(text: string): Source {
+  try {
+    return sourceOf(text);
+  } catch (error) {
+    if (!(error instanceof WattmeshError) || !MEMBERS_KEY.test(text)) throw error;
+
+    const { code, details } = error;
+    const message = 'this is a community file, not a config file of the Prosumers project';
+    throw new WattmeshError({
+      code,
+      message,
+      remedy: 'give it with --community instead of --config',
+      details,
+    });
+  }
+}
+
 function sourceOf(text: string): Source {
   const longLine = findLongString(text);
   if (longLine !== undefined) fail(`line ${longLine}`, LONG_STRING);
@@ -258,7 +279,7 @@ function readCommunity(source: Source, poolSize: number): SeedConfig['community'
  * unit is an error.
  */
 export function parseSeedConfig(text: string): SeedConfig {
-  const source = sourceOf(text);
+  const source = readSource(text);
   const stepMinutes = settingOf(source, 'step_minutes');
   if (!STEP_MINUTES.includes(stepMinutes as number)) failAt(source, 'step_minutes', 'expected 5, 15 or 60');
   const stepsPerHour = 60 / (stepMinutes as number);
@@ -293,4 +314,4 @@ export function parseSeedConfig(text: string): SeedConfig {
 }
 
 /** The keys that the file sets, each joined to its section by a dot. Throws as `parseSeedConfig`. */
-export const listGivenKeys = (text: string): string[] => [...sourceOf(text).given.keys()];
+export const listGivenKeys = (text: string): string[] => [...readSource(text).given.keys()];

@@ -1,35 +1,24 @@
 /** Runs a market-only study and summarises it without keeping its steps. */
 
-import { noPayments } from '../../chain/accounting/payments.ts';
+import type { RunFigures } from '../../chain/accounting/figures.ts';
 import { stepsPerDay } from '../../chain/market/windows.ts';
-import { localeOf } from '../../chain/protocol/locale.ts';
 import type { ControllerTally } from '../../home/agent/controller/interface.ts';
 import type { SizingName } from '../../home/agent/sizing.ts';
 import { emptyKpis } from '../../home/analytics/kpi/empty-kpis.ts';
-import { createGridUseTally, type GridUse } from '../../home/analytics/kpi/grid-use.ts';
-import { type KpiTable, kpisOfTotals } from '../../home/analytics/kpi/kpi-table.ts';
-import { createReferenceBook } from '../../home/analytics/kpi/references.ts';
-import { addPayments, createFlowTally } from '../../home/analytics/kpi/regulation.ts';
-import { createRunTotals } from '../../home/analytics/kpi/run-totals.ts';
+import type { GridUse } from '../../home/analytics/kpi/grid-use.ts';
+import type { KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
+import { createFlowTally } from '../../home/analytics/kpi/regulation.ts';
 import { recordSanctions, type Sanction } from '../../home/analytics/kpi/sanctions.ts';
-import { labelKpis } from '../../home/analytics/kpi/seed-labels.ts';
-import {
-  addTradeQuality,
-  breakEvenPrices,
-  communityStepOf,
-  emptyTradeQuality,
-  type TradeQuality,
-} from '../../home/analytics/kpi/settled-step.ts';
+import type { TradeQuality } from '../../home/analytics/kpi/settled-step.ts';
 import { homeBatteries } from '../../home/analytics/kpi/stand-alone.ts';
 import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
 import { type ControllerReport, isIdle } from '../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../outputs/reports/feeder.ts';
-import { type Outcome, outcomeOf, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
-import { type PolicyReport, policyWarnings } from '../../outputs/reports/policy.ts';
-import { type RegulatorReport, regulatorReportOf } from '../../outputs/reports/regulator.ts';
+import type { Outcome } from '../../outputs/reports/outcome.ts';
+import type { PolicyReport } from '../../outputs/reports/policy.ts';
+import type { RegulatorReport } from '../../outputs/reports/regulator.ts';
 import { withController } from './controller.ts';
-import { createFeederEvaluation } from './feeder/evaluate.ts';
 import {
   type DispatcherName,
   knowledgeOf,
@@ -46,7 +35,7 @@ import { measureController } from './objectives/controller-effect.ts';
 import { hasMeasurableEffect, measureEffect } from './objectives/effect.ts';
 import { warmUp } from './objectives/warm-up.ts';
 import { withPolicyFile } from './policy.ts';
-import { createSavingsReporter } from './savings/reporter.ts';
+import { createResultTally } from './results.ts';
 import { savingsFiles } from './savings/text.ts';
 import type { SavingsReport, StudyProgress } from './savings/types.ts';
 
@@ -63,6 +52,8 @@ export interface MarketOnlyOptions {
 /** The contents of summary.json; money is decimal nanoEUR. */
 export interface MarketOnlySummary {
   kind: 'market-only';
+  /** Missing in summaries of earlier releases. */
+  figures?: RunFigures;
   outcome: Outcome | null;
   /** Missing in summaries of earlier releases. */
   regulator?: RegulatorReport;
@@ -128,22 +119,17 @@ async function measureStudy(
 ) {
   const { genesis, preset, models, source, exogenous } = community;
   const knowledge = knowledgeOf(community, options);
-  const totals = createRunTotals();
-  const quality = emptyTradeQuality();
-  const payments = noPayments();
-  const gridUse = createGridUseTally(genesis);
-  const netPaid = new Map<number, bigint>();
   const sanctions: Sanction[] = [];
   const { steps, heldSteps } = exogenous;
   const hasEffect =
     options.effect && heldSteps === steps && hasMeasurableEffect(genesis, { ...options, steps });
   const tally = hasEffect ? createFlowTally(genesis, models) : null;
   const standAlone = hasEffect ? [] : undefined;
-  const references = createReferenceBook(genesis);
   const predicted = createPredictionTracker(stepsPerDay(genesis));
   const files = options.write && createResultFiles(community, options.write, sanctions);
-  const feeder = source?.feeder && createFeederEvaluation(genesis, source.feeder);
-  const savings = await createSavingsReporter({
+
+  const results = await createResultTally({
+    feeder: source?.feeder,
     name: preset.name,
     genesis,
     batteries: homeBatteries(genesis, knowledge.battery, models),
@@ -165,37 +151,19 @@ async function measureStudy(
       },
       skipsMemberPredictions: true,
       onStep(settled) {
-        const step = communityStepOf(settled);
-        totals.add(step);
-        addPayments(payments, settled, netPaid);
+        const step = results.add(settled);
         tally?.add(settled, step);
-        addTradeQuality(quality, settled.trades, breakEvenPrices(genesis, settled));
-        references.add(settled);
-        gridUse.add(settled);
-        savings.add(settled, step);
-        feeder?.add(settled);
         files?.add(settled, step);
         options.onProgress?.({ completedSteps: settled.step + 1, steps: exogenous.steps });
       },
     },
     signal,
   );
-  files?.finish(totals.bills(), predicted.pairs());
-  const kpis = kpisOfTotals(totals, { ...references.references(), priceForecasts: predicted.pairs() });
+  files?.finish(results.bills(), predicted.pairs());
+
   const effect = tally && (await measureEffect(community, { ...options, standAlone }, signal, tally.flows()));
-  return {
-    result,
-    kpis: labelKpis(genesis, kpis),
-    quality,
-    payments,
-    netPaid,
-    sanctions,
-    effect,
-    gridUse: gridUse.result(),
-    predictions: predicted.accuracy(),
-    savings: savings.report(),
-    grid: feeder?.finish(),
-  };
+  const findings = { references: { priceForecasts: predicted.pairs() }, effect, sanctions };
+  return { result, results, findings, predictions: predicted.accuracy() };
 }
 
 async function reportController(
@@ -230,14 +198,14 @@ export async function summariseStudy(
         measureStudy(community, { ...options, regulator, findController }, signal),
       ),
   );
-  const measured = controlled.result;
-  const { result, kpis, quality, predictions, savings, grid } = measured;
-  savings.warnings.push(...policyWarnings(customPolicy));
+
+  const { result, results, findings, predictions } = controlled.result;
+  const finished = results.finish({ ...findings, customPolicy, protectMembers });
+  const { kpis, quality, savings, feederFiles } = finished;
+
   const summary: MarketOnlySummary = {
     kind: 'market-only',
-    outcome: withUnusedEnergy(outcomeOf(kpis, localeOf(genesis.policy)), savings.members),
-    regulator: regulatorReportOf({ ...measured, genesis, customPolicy, steps, protectMembers }),
-    gridUse: measured.gridUse,
+    ...finished.summary,
     preset: preset.name,
     seed,
     steps,
@@ -252,7 +220,6 @@ export async function summariseStudy(
     rule: RULE_NAMES[genesis.params.clearingRule]!,
     policy: customPolicy?.name ?? POLICY_NAMES[genesis.policy.objective]!,
     ...(customPolicy && { customPolicy }),
-    ...(grid && { feeder: grid.feeder }),
     ...(await reportController(community, options, { ...controlled, savings }, signal)),
     blocks: result.blocks,
     transactions: result.transactions,
@@ -268,7 +235,7 @@ export async function summariseStudy(
     ...(options.prices && { priceSource: options.prices.source }),
     savings,
   };
-  const files = { 'summary.json': jsonText(summary), ...savingsFiles(savings), ...grid?.files };
+  const files = { 'summary.json': jsonText(summary), ...savingsFiles(savings), ...feederFiles };
   for (const [name, text] of Object.entries(files)) options.write?.(name, text);
   return summary;
 }

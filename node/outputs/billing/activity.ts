@@ -1,9 +1,6 @@
 /** Reads and adds up the pages of `billing_getActivity`. Also runs in the browser. */
 
 import type { ParamsInput, Result } from '../../daemon/rpc/schema/methods.ts';
-import type { Statement } from '../reports/statement/rows.ts';
-import { finalSteps, type Period } from './period.ts';
-import { monthOutcome } from './statements/outcome.ts';
 
 export type Activity = Result<'billing_getActivity'>['items'][number];
 
@@ -81,40 +78,4 @@ export async function readActivity(client: Caller, params: ParamsInput<'billing_
 export function balancesOf({ balanceNanoEur, laterNanoEur, totals }: Activity) {
   const closing = BigInt(balanceNanoEur) - BigInt(laterNanoEur);
   return { openingNanoEur: String(closing - BigInt(totals.amountNanoEur)), closingNanoEur: String(closing) };
-}
-
-/** The final steps of a month in the form of `prosumer_getStatement`, without its line limit. */
-export async function itemisedStatement(client: Caller, period: Period, id: string): Promise<Statement> {
-  const { fromStep, untilStep } = finalSteps(period);
-  const { accounts, genesisRoot, asOf } = await readActivity(client, {
-    fromStep,
-    untilStep,
-    member: id,
-    detail: 'lines',
-  });
-  const { member, laterNanoEur, balanceNanoEur, simulated, lines, readings, totals } = accounts[0]!;
-  const { community, genesisHash, timeZone, currency } = period;
-  const derived = balancesOf(accounts[0]!);
-  const opening = fromStep === 0 ? 0n : BigInt(derived.openingNanoEur);
-  const closing = lines.reduce((sum, line) => sum + BigInt(line.amountNanoEur), opening);
-  return {
-    member,
-    community,
-    genesisHash,
-    timeZone,
-    currency,
-    fromStep,
-    toStep: untilStep - 1,
-    outcome: monthOutcome(genesisRoot, accounts[0]!, { fromStep, untilStep }).outcome,
-    openingNanoEur: String(opening),
-    closingNanoEur: derived.closingNanoEur,
-    residualNanoEur: String(BigInt(derived.closingNanoEur) - closing),
-    laterNanoEur,
-    balanceNanoEur,
-    simulated,
-    lines: lines.sort((a, b) => a.step - b.step),
-    readings,
-    totals,
-    asOf,
-  };
 }

@@ -45,9 +45,10 @@ function describeOutcome(result: RunResult, flows: EffectSource['metered']): str
   const { membersWorseOff, members, savingsNanoEur, withUnusedEnergy } = outcome;
   const counted = withUnusedEnergy ? ', counting the energy in their stores' : '';
   const kwh = (wh: number) => `${kwhText(wh, { decimals: 1 })} kWh`;
+  const basis = outcome.basis === 'metered' ? ' on metered flows' : '';
 
   return [
-    `Members ${savedText(savingsNanoEur, outcome)} against stand-alone${counted}; worse off: ${membersWorseOff} of ${members}.`,
+    `Members ${savedText(savingsNanoEur, outcome)} against stand-alone${basis}${counted}; worse off: ${membersWorseOff} of ${members}.`,
     ...describeController(result.controller),
     ...explainSeedLosses(result),
     ...(flows

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type EffectSource, explainEffect, tabulateEffect } from './effect.ts';
+import { describeFailure, type EffectSource, explainEffect, findOwnChange, tabulateEffect } from './effect.ts';
 
 const flows = (importKwh: number, sharedKwh: number, more = {}) => ({
   gridImportWh: 1000 * importKwh,
@@ -93,4 +93,16 @@ it.each([
 ])('explains a small effect at an export of %i Wh', (gridExportWh, text) => {
   const run = between(flows(100, 50, { gridExportWh }), flows(99, 50));
   expect(explainEffect(run)).toEqual([expect.stringContaining(text)]);
+});
+
+it.each([
+  [24, 'The policy failed in 24 of 24 steps, so no effect is stated.', false],
+  [23, 'The policy failed in 23 of 24 steps, which ran without its decisions.', true],
+])('states a failure in %i of 24 steps instead of the headline effect', (steps, sentence, hasTable) => {
+  const failed = { ...STUDY, failure: { steps, ofSteps: 24 } };
+
+  expect(findOwnChange(STUDY)?.change).toBe('-60.0 %');
+  expect(findOwnChange(failed)).toBeNull();
+  expect(describeFailure(failed)).toEqual([sentence]);
+  expect(tabulateEffect(failed) !== null).toBe(hasTable);
 });

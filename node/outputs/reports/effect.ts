@@ -1,4 +1,5 @@
 /** A policy's effect as a table and sentences. A figure that the run itself contradicts is not shown. */
+import { FIGURES as NAMED } from '../../chain/accounting/figures.ts';
 import { MEASURES, type Measure } from '../../home/analytics/kpi/measures.ts';
 import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
 import { shareText } from '../../platform/util/text.ts';
@@ -25,8 +26,10 @@ export interface EffectSource {
   currency: string;
   /** Null: not measured. */
   effect: PolicyEffect | null;
+  /** Present if a policy file failed: in how many of the run's steps. */
+  failure?: { steps: number; ofSteps: number };
   /** The own flows of a run on nodes, for which market-only studies are only an estimate. */
-  metered?: Pick<CommunityFlows, 'sharedWh' | 'gridImportWh'>;
+  metered?: Pick<CommunityFlows, 'sharedWh' | 'gridImportWh' | 'localShare'>;
 }
 
 /** The estimate's shared energy may differ from the run's by this share. */
@@ -49,7 +52,10 @@ function signed(value: number, decimals: number): string {
 export function computeLocalShare({
   sharedWh,
   gridImportWh,
+  localShare,
 }: NonNullable<EffectSource['metered']>): number | null {
+  // The sum below includes estimated readings, which the local share leaves out.
+  if (localShare !== undefined) return localShare;
   return sharedWh + gridImportWh === 0 ? null : sharedWh / (sharedWh + gridImportWh);
 }
 
@@ -77,9 +83,22 @@ function findContradiction({ effect, metered }: EffectSource): string | null {
   return `this run's grid import of ${kwh(metered.gridImportWh)} is closer to the estimate without the policy than with it`;
 }
 
-/** The effect, unless it was not measured or the run contradicts it. */
+const hasAlwaysFailed = ({ failure }: EffectSource): boolean =>
+  !!failure && failure.steps === failure.ofSteps;
+
+/** Empty unless a policy file failed. */
+export function describeFailure(source: EffectSource | undefined): string[] {
+  if (source?.failure === undefined) return [];
+
+  const { steps, ofSteps } = source.failure;
+  const result = hasAlwaysFailed(source) ? 'so no effect is stated' : 'which ran without its decisions';
+  return [`The policy failed in ${steps} of ${ofSteps} steps, ${result}.`];
+}
+
+/** The effect, unless it was not measured, the run contradicts it, or the policy never worked. */
 export function confirmEffect(source: EffectSource | undefined): PolicyEffect | null {
-  return source === undefined || findContradiction(source) !== null ? null : source.effect;
+  if (source === undefined || hasAlwaysFailed(source)) return null;
+  return findContradiction(source) === null ? source.effect : null;
 }
 
 /** In per cent, or in kWh where the base is near zero. */
@@ -109,11 +128,15 @@ const withDecimals = (decimals: number) => ({
 });
 
 const FIGURES: Readonly<Record<Measure, Figure>> = {
-  'grid-import': { ...ENERGY, name: 'grid import', read: (flows) => flows.gridImportWh },
-  'local-share': { ...SHARE, name: 'local share', read: computeLocalShare },
+  'grid-import': { ...ENERGY, name: NAMED.gridImportWh.name, read: (flows) => flows.gridImportWh },
+  'local-share': { ...SHARE, name: NAMED.meteredLocalShare.name, read: computeLocalShare },
   'traded-energy': { ...ENERGY, name: 'traded between members', read: (flows) => flows.tradedWh },
   'peak-import': { ...ENERGY, name: 'peak import per step', read: (flows) => flows.peakImportWh },
-  'self-consumption': { ...SHARE, name: 'self-consumption', read: (flows) => flows.selfConsumptionShare },
+  'self-consumption': {
+    ...SHARE,
+    name: NAMED.selfConsumptionShare.name,
+    read: (flows) => flows.selfConsumptionShare,
+  },
   cost: {
     ...withDecimals(2),
     name: 'cost, stores counted',
@@ -133,12 +156,12 @@ function compareFigure(figure: Figure, { withoutPolicy, withPolicy }: PolicyEffe
   return [figure.format(before), figure.format(after), figure.formatChange(before, after, withoutPolicy)];
 }
 
-/** The change of the policy's own measure, by default of grid import; null without a confirmed effect. */
+/** The change of the policy's own measure, by default of grid import; null without a confirmed effect, or after a failure. */
 export function findOwnChange(source: EffectSource): { measure: Measure; change: string } | null {
   const { measure = 'grid-import', currency } = source;
   const effect = confirmEffect(source);
   const change = effect && compareFigure(FIGURES[measure], effect)?.at(-1);
-  if (!change) return null;
+  if (!change || source.failure) return null;
   return { measure, change: measure === 'cost' ? `${change} ${currency}` : change };
 }
 
@@ -202,6 +225,7 @@ export function includeExpelled<Flows>(
 /** The sentences that follow the table, or replace it. */
 export function explainEffect(source: EffectSource): string[] {
   const { effect, policy, metered } = source;
+  if (hasAlwaysFailed(source)) return [];
   if (effect === null)
     return policy === 'none'
       ? []

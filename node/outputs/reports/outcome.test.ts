@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { flatTariff } from '../../chain/market/sharing/testing/community.ts';
 import { kpisOf } from '../../home/analytics/kpi/kpi-table.ts';
+import { createStoreTally } from '../../home/analytics/kpi/stores.ts';
 import { communityStep } from '../../home/analytics/kpi/testing/steps.ts';
-import { memberEnds, outcomeOf, outcomeSentences, postponedCharging, withUnusedEnergy } from './outcome.ts';
+import { outcomeOf, outcomeSentences, postponedCharging, withUnusedEnergy } from './outcome.ts';
 
 it('states a loss, its baseline and where the money went', () => {
   const members = [
@@ -68,7 +69,7 @@ it('values the final battery charge and what a car charged ahead at the mean poo
   });
   const steps = [settled(0, 200_000, 2500, 5000), settled(1, 400_000, 500, 1200)];
   // 2 kWh in the car and 1 kWh in the battery, at the mean of 0.15 and 0.25.
-  expect(memberEnds({ policy: { tariff: flatTariff() } }, steps)).toEqual([
-    { id: 'p-0000', savingNanoEur: '0', storedDifferenceNanoEur: '600000000' },
-  ]);
+  const stores = createStoreTally({ policy: { tariff: flatTariff() } });
+  for (const step of steps) stores.add(step);
+  expect(stores.gain(0).storedDifferenceNanoEur).toBe(600_000_000n);
 });

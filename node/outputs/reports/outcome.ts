@@ -1,12 +1,9 @@
 /** The headline of every run: savings, members who are worse off, and shared energy. */
 
-import { accountName } from '../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE, type Locale } from '../../chain/protocol/locale.ts';
-import type { Genesis } from '../../chain/protocol/types.ts';
-import { memberBills } from '../../home/analytics/kpi/bills.ts';
 import type { KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
-import { communityStepOf, type SettledStep } from '../../home/analytics/kpi/settled-step.ts';
-import { createStoreTally, type HomeModels, sumPostponedAtStart } from '../../home/analytics/kpi/stores.ts';
+import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
+import { type HomeModels, sumPostponedAtStart } from '../../home/analytics/kpi/stores.ts';
 import { kwhText, moneyText } from './format.ts';
 
 /** Money is decimal nanoEUR. */
@@ -87,22 +84,6 @@ export function withUnusedEnergy(outcome: Outcome | null, members: readonly Memb
       memberSavingsNanoEur: Object.fromEntries(members.map(({ id }, i) => [id, String(savings[i])])),
     },
   };
-}
-
-/** Each member's saving, with the gain of its stores. `models` are by member. */
-export function memberEnds(
-  genesis: Genesis,
-  steps: readonly SettledStep[],
-  models?: HomeModels,
-): MemberEnd[] {
-  const stores = createStoreTally(genesis, models);
-  for (const step of steps) stores.add(step);
-
-  return memberBills(steps.map(communityStepOf)).map(({ member, savingsNanoEur }) => ({
-    id: accountName(member),
-    savingNanoEur: String(savingsNanoEur),
-    storedDifferenceNanoEur: String(stores.gain(member).storedDifferenceNanoEur),
-  }));
 }
 
 /** Charging that planners deferred beyond the last step, so that it is never billed. */

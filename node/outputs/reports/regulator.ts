@@ -1,16 +1,21 @@
 /** The regulator's payments in a run, and the effect of its policy. */
 
-import { noPayments, type Payments } from '../../chain/accounting/payments.ts';
+import type { Payments } from '../../chain/accounting/payments.ts';
 import { OBJECTIVES } from '../../chain/market/regulator.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { Genesis, Policy } from '../../chain/protocol/types.ts';
 import { genesisVersion, rulesOfVersion } from '../../chain/protocol/versions.ts';
 import { isMeasure, OBJECTIVE_MEASURES } from '../../home/analytics/kpi/measures.ts';
-import { addPayments, type CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
+import type { CommunityFlows } from '../../home/analytics/kpi/regulation.ts';
 import type { Sanction } from '../../home/analytics/kpi/sanctions.ts';
-import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
-import { type EffectSource, explainEffect, type PolicyEffect, tabulateEffect } from './effect.ts';
+import {
+  describeFailure,
+  type EffectSource,
+  explainEffect,
+  type PolicyEffect,
+  tabulateEffect,
+} from './effect.ts';
 import type { PolicyReport } from './policy.ts';
 import { describeSanctions, mergeSanctions } from './sanctions.ts';
 import { tableLines } from './terminal/table.ts';
@@ -33,13 +38,6 @@ export interface RegulatorReport extends EffectSource {
 interface Paid {
   payments: Payments;
   netPaid?: ReadonlyMap<number, bigint>;
-}
-
-export function sumPayments(steps: readonly Pick<SettledStep, 'lines' | 'trades'>[]): Paid {
-  const payments = noPayments();
-  const netPaid = new Map<number, bigint>();
-  for (const step of steps) addPayments(payments, step, netPaid);
-  return { payments, netPaid };
 }
 
 function findNetPayers({ members }: Genesis, netPaid: Paid['netPaid']): RegulatorReport['netPayers'] {
@@ -75,18 +73,19 @@ export function objectiveChanges(
     });
 }
 
+/** What is known of a run's policy besides its payments. */
+export interface Regulation {
+  protectMembers?: boolean | undefined;
+  customPolicy: PolicyReport | undefined;
+  changes?: readonly ObjectiveChange[];
+  effect: PolicyEffect | null;
+  metered?: CommunityFlows;
+  /** Those on the chain. */
+  sanctions?: readonly Sanction[] | undefined;
+}
+
 export function regulatorReportOf(
-  run: Paid & {
-    steps: number;
-    protectMembers?: boolean | undefined;
-    genesis: Genesis;
-    customPolicy: PolicyReport | undefined;
-    changes?: readonly ObjectiveChange[];
-    effect: PolicyEffect | null;
-    metered?: CommunityFlows;
-    /** Those on the chain. */
-    sanctions?: readonly Sanction[] | undefined;
-  },
+  run: Paid & Regulation & { genesis: Genesis; steps: number },
 ): RegulatorReport {
   const { genesis, customPolicy, changes = [], payments, effect, metered, steps } = run;
   const items = mergeSanctions(run.sanctions ?? [], customPolicy?.sanctions ?? [], steps);
@@ -120,6 +119,9 @@ export function regulatorReportOf(
       refundsNanoEur: String(payments.refundsNanoEur),
     },
     effect,
+    ...(customPolicy?.failedSteps && {
+      failure: { steps: customPolicy.failedSteps, ofSteps: customPolicy.steps },
+    }),
     ...(metered && { metered }),
     ...(netPayers && { netPayers }),
     ...(items.length > 0 && { sanctions: { steps, items } }),
@@ -165,11 +167,13 @@ export function regulatorSentences(report: RegulatorReport | undefined): string[
 
   const { policy, currency, payments, sanctions } = report;
   const imposed = sanctions ? describeSanctions(sanctions.items, sanctions.steps) : [];
-  if (policy === 'none' && Object.values(payments).every((amount) => amount === '0')) return imposed;
+  if (policy === 'none' && !report.failure && Object.values(payments).every((amount) => amount === '0'))
+    return imposed;
 
   const amount = (key: FundPayment) => smallAmountText(payments[key]);
   const paid = `Collected ${amount('leviesNanoEur')} ${currency} in levies and ${amount('penaltiesNanoEur')} in penalties; paid ${amount('rewardsNanoEur')} in rewards, ${amount('bonusesNanoEur')} in bonuses and ${amount('refundsNanoEur')} in refunds.`;
   return [
+    ...describeFailure(report),
     ...explainEffect(report),
     paid,
     ...explainPayers(report),

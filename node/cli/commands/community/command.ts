@@ -1,11 +1,8 @@
 /** `wattmesh community init`, `plan` and `kpis`. */
 
 import type { Argv } from 'yargs';
-import { kwhText, moneyText, priceText } from '../../../outputs/reports/format.ts';
-import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
-import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { connectToNode, nodeLocale } from '../../connect.ts';
+import { connectToNode } from '../../connect.ts';
 import { LANGUAGE_OPTION } from '../../language-option.ts';
 import { METER_FORMAT_FLAGS, withDetailGroups } from '../../option-groups.ts';
 import { JSON_OPTION, withNodeOptions } from '../../options.ts';
@@ -130,31 +127,9 @@ function kpisCommand(y: Argv): Argv {
     async (args) => {
       const { client } = await connectToNode(args);
       const kpis = await client.call('community_getKpis', { fromStep: args.fromStep, toStep: args.toStep });
-      const { energy, balances, meteredLocalShareBps: shareBps = null } = kpis;
-      const { currency } = await nodeLocale(client);
-      printResult(args.json, kpis, () =>
-        fieldLines([
-          ...outcomeFields(kpis.outcome, currency),
-          ['steps', `${kpis.fromStep} to ${kpis.toStep}, ${kpis.settledSteps} of them settled`],
-          ['trades', kpis.trades],
-          ['local market', `${kwhText(energy.auctionWh)} kWh`],
-          ['contracts', `${kwhText(energy.p2pWh)} kWh`],
-          ['netted', `${kwhText(kpis.outcome?.nettedWh ?? 0)} kWh`],
-          ['bought from aggregator', `${kwhText(energy.gridBuyWh)} kWh`],
-          ['sold to aggregator', `${kwhText(energy.gridSellWh)} kWh`],
-          ['local share', shareBps === null ? null : `${(shareBps / 100).toFixed(1)} %`],
-          ['community price', `${priceText(kpis.communityPriceMicroEurPerKwh)} ${currency}/kWh`],
-          ['network fees', `${moneyText(kpis.feesNanoEur)} ${currency}`],
-          ['bonuses', `${moneyText(kpis.bonusesNanoEur)} ${currency}`],
-          ['penalties', `${moneyText(kpis.penaltiesNanoEur)} ${currency}`],
-          ['fund', `${moneyText(balances.fundNanoEur)} ${currency}`],
-          ['residuals', `${kpis.residualWh} Wh, ${balances.residualNanoEur} nano${currency}`],
-          [
-            'blocks',
-            kpis.blocksPerMiner.map(({ member, blocks }) => `${member} ${blocks}`).join('  ') || null,
-          ],
-        ]),
-      );
+      const { describeKpis } = await import('./kpis.ts');
+      const lines = args.json ? [] : await describeKpis(client, kpis);
+      printResult(args.json, kpis, () => lines);
     },
   );
 }

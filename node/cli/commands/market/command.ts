@@ -5,6 +5,7 @@ import { displayName } from '../../../chain/protocol/home-names.ts';
 import { warnOfLimit } from '../../../daemon/rpc/limit-warning.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { TRADE_KIND_NAMES } from '../../../daemon/rpc/schema/shared.ts';
+import { tierFields } from '../../../outputs/reports/figures.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -48,11 +49,7 @@ function stepCommand(y: Argv): Argv {
           ['trades', step.trades],
           ['wholesale', `${priceText(step.wholesaleMicroEurPerKwh)} EUR/kWh`],
           ['local prices', prices.length === 0 ? null : `${prices.join(', ')} ${currency}/kWh`],
-          ['local market', `${kwhText(step.energy.auctionWh)} kWh`],
-          ['contracts', `${kwhText(step.energy.p2pWh)} kWh`],
-          ['netted', step.outcome ? `${kwhText(step.outcome.nettedWh)} kWh` : null],
-          ['bought from aggregator', `${kwhText(step.energy.gridBuyWh)} kWh`],
-          ['sold to aggregator', `${kwhText(step.energy.gridSellWh)} kWh`],
+          ...tierFields(step, currency),
           ['net import', step.feederCheck === null ? null : feederText(step.feederCheck)],
         ]),
       );

@@ -1,5 +1,7 @@
 /** `wattmesh price`. */
+
 import type { Argv } from 'yargs';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { bpsText } from '../../../platform/util/text.ts';
@@ -21,6 +23,21 @@ function withPriceOptions<T>(y: Argv<T>): Argv<T & PriceOptions> {
 
 const ofMember = ({ member }: PriceOptions) => (member === undefined ? {} : { member });
 const whoseText = (member: string | null): string => member ?? 'the community';
+
+/** Each row's multiplier leads from the price above it to its own. `factorBps` does not: some factors are added. */
+function explainPrice(explained: Result<'price_explain'>, currency: string): string[] {
+  const { baseMicroEurPerKwh: base, factors, blockHeight, inputsRoot } = explained;
+  const rows = factors.map(({ factor, priceMicroEurPerKwh: after, reason }, i) => {
+    const before = factors[i - 1]?.priceMicroEurPerKwh ?? base;
+    return [factor, before === 0 ? '-' : (after / before).toFixed(4), priceText(after), reason];
+  });
+
+  const titles = ['FACTOR', '>MULTIPLIER', `>${currency}/kWh`, 'REASON'];
+  return [
+    ...tableLines(titles, [['', '', priceText(base), 'the latest reference price'], ...rows]),
+    `receipt of block ${blockHeight}, inputs ${inputsRoot}`,
+  ];
+}
 
 function nowCommand(y: Argv): Argv {
   return y.command(
@@ -47,24 +64,7 @@ function nowCommand(y: Argv): Argv {
           ['predicted', `after step ${issuedStep} was settled`],
           ['last settled', `step ${settled.step}: ${priceText(settled.priceMicroEurPerKwh)} ${currency}/kWh`],
         ]),
-        ...(explained === null
-          ? []
-          : [
-              '',
-              ...tableLines(
-                ['FACTOR', '>MULTIPLIER', `>${currency}/kWh`, 'REASON'],
-                [
-                  ['', '', priceText(explained.baseMicroEurPerKwh), 'the latest reference price'],
-                  ...explained.factors.map(({ factor, factorBps, priceMicroEurPerKwh, reason }) => [
-                    factor,
-                    (factorBps / 10_000).toFixed(4),
-                    priceText(priceMicroEurPerKwh),
-                    reason,
-                  ]),
-                ],
-              ),
-              `receipt of block ${explained.blockHeight}, inputs ${explained.inputsRoot}`,
-            ]),
+        ...(explained === null ? [] : ['', ...explainPrice(explained, currency)]),
       ]);
     },
   );

@@ -22,7 +22,7 @@ async function ownMember(client: RpcClient): Promise<string> {
 }
 
 async function monthStatement(client: RpcClient, member: string, month: string): Promise<Statement> {
-  const { itemisedStatement } = await import('../../../outputs/billing/activity.ts');
+  const { itemisedStatement } = await import('../../../outputs/billing/statements/itemised.ts');
   const period = await client.call('billing_getPeriod', { month });
   const statement = await itemisedStatement(client, period, member);
   if (period.finalUntilStep < period.untilStep)

@@ -1,7 +1,6 @@
 /** Implements `simulate run --market-only`; loaded on demand. */
 
 import { setFlagsFromString } from 'node:v8';
-import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import { jsonText } from '../../../lab/studies/market/files.ts';
 import type { HorizonAccuracy } from '../../../lab/studies/market/prediction-accuracy.ts';
 import { simulateMarket } from '../../../lab/studies/market/simulate.ts';
@@ -11,6 +10,7 @@ import { loadStudyInput } from '../../../library/study-input.ts';
 import { periodText, resultLines } from '../../../outputs/reports/closing.ts';
 import { describeController } from '../../../outputs/reports/controller.ts';
 import { feederLines } from '../../../outputs/reports/feeder.ts';
+import { figureLines } from '../../../outputs/reports/figures.ts';
 import { priceText, withKwh } from '../../../outputs/reports/format.ts';
 import { outcomeLines } from '../../../outputs/reports/outcome.ts';
 import { describeGridUse } from '../../../outputs/reports/peaks.ts';
@@ -42,7 +42,6 @@ function predictionFields(horizons: readonly HorizonAccuracy[], currency: string
 
 function summaryLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   const { kpis, trades } = summary;
-  const kwh = (key: keyof KpiTable) => withKwh(Number(kpis[key]));
   const tradedWh = Number(kpis.boughtContractWh) + Number(kpis.boughtAuctionWh);
   const unconfirmedWh = tradedWh + Number(kpis.nettedWh) - Number(kpis.sharedWh);
   const [sign, rest] =
@@ -55,11 +54,8 @@ function summaryLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
       `${summary.rule}, policy ${summary.policy}, ${summary.pricing}, forecast ${summary.forecast}, orders ${summary.sizing}, batteries ${summary.battery}${summary.study === null ? '' : `; study mode "${summary.study}"`}`,
     ],
     ['traded between members', withKwh(tradedWh)],
-    ['netted after metering', kwh('nettedWh')],
     [rest, withKwh(Math.abs(unconfirmedWh))],
-    ['shared', `${kwh('sharedWh')} = traded + netted ${sign} ${rest}`],
-    ['bought from the grid', kwh('boughtGridWh')],
-    ['sold to the grid', kwh('soldGridWh')],
+    ['shared', `${withKwh(Number(kpis.sharedWh))} = traded + netted ${sign} ${rest}`],
     ['trades as good as the tariff', `${trades.goodForBoth} of ${trades.trades}, for both sides`],
     ...(isPreset ? predictionFields(summary.predictions, summary.savings.currency) : []),
     ['refused', JSON.stringify(summary.refused)],
@@ -77,6 +73,7 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
     ...describeController(summary.controller),
     ...feederLines(summary.feeder),
     ...savingsLines(summary.savings, { listMembers: !isPreset }),
+    ...figureLines(summary.figures, summary.savings.currency),
     ...summaryLines(summary, isPreset),
   ];
 }

@@ -1,5 +1,7 @@
 /** Renders the dashboard's live view as text lines; a pure function of a node's responses. */
+
 import type pc from 'picocolors';
+import { FIGURES } from '../../../chain/accounting/figures.ts';
 import { displayName, findHome, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { currencyOf } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
@@ -100,8 +102,9 @@ function outcomeLines({ outcome }: TopData['kpis'], currency: string): string[] 
   if (outcome === undefined || outcome.members === 0) return [];
   const { savingNanoEur, sharedWh, membersWorseOff, members, estimatedReadings } = outcome;
   const shared = `shared ${kwhText(sharedWh)} kWh`;
-  if (savingNanoEur === null) return [`saving unknown  ${shared}`];
-  const saving = `${estimatedReadings > 0 ? 'estimated saving' : 'saving'} ${moneyText(savingNanoEur)} ${currency}`;
+  const { name } = FIGURES.meteredSavingNanoEur;
+  if (savingNanoEur === null) return [`${name} unknown  ${shared}`];
+  const saving = `${estimatedReadings > 0 ? 'estimated ' : ''}${name} ${moneyText(savingNanoEur)} ${currency}`;
   return [`${saving}  ${shared}  worse off ${membersWorseOff} of ${members} members`];
 }
 

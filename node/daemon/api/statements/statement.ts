@@ -6,6 +6,7 @@ import { declaredLocale } from '../../access/locale.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import { limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import { buildStatement } from '../../rpc/schema/statement.ts';
 import { memberBlocks } from '../history/member-blocks.ts';
 import { ofMember, outcomesIn, totalOutcome } from '../history/outcomes.ts';
 import { memberOf, readEntries } from '../history/statement-entries.ts';
@@ -41,13 +42,10 @@ async function getStatement(
   const balance = creditNanoEur - debitNanoEur;
   const { earlier } = await splitBalance(queries, view, member, fromStep);
   const { later } = await splitBalance(queries, view, member, toStep + 1);
-  const amount = lines.reduce((sum, { line }) => sum + line.amountNanoEur, 0n);
-  const closing = balance - later;
 
   for (const [i, reading] of readings.entries()) reading.outcome = totalOutcome([settled[i]!]);
-  lines.sort((a, b) => a.line.step - b.line.step || a.node.height - b.node.height);
 
-  return {
+  return buildStatement({
     member: accountName(member),
     community: chainName(access),
     genesisHash: chain.genesis.idHex,
@@ -56,15 +54,13 @@ async function getStatement(
     toStep,
     outcome: totalOutcome(settled),
     openingNanoEur: moneyToJson(earlier),
-    closingNanoEur: moneyToJson(closing),
-    residualNanoEur: moneyToJson(closing - earlier - amount),
     laterNanoEur: moneyToJson(later),
     balanceNanoEur: moneyToJson(balance),
     lines: lines.map((posted) => rowOf(queries, posted)),
     ...(await labelSimulated(access, member, readings)),
     totals: totalsOf(lines.map(({ line }) => line)),
     asOf: view.asOf,
-  };
+  });
 }
 
 function requireLineLimit(lines: readonly Posted[], maxLines: number): void {

@@ -228,7 +228,9 @@ export const priceMethods = {
         factors: z.array(
           z.strictObject({
             factor: z.enum(FACTOR_NAMES),
-            factorBps: uint32(),
+            factorBps: uint32().describe(
+              'a multiplier; but for temperature, demand and recent, 10 000 plus what they add to the share',
+            ),
             priceMicroEurPerKwh: int32().describe('after this factor; the last is the price'),
             reason: text(),
           }),

@@ -1,4 +1,4 @@
-/** `prosumer_getStatement`. */
+/** `prosumer_getStatement`, and the one function that builds its result. */
 
 import * as z from 'zod';
 import { LINE_KINDS } from '../../../chain/accounting/statement-kinds.ts';
@@ -149,6 +149,22 @@ export function statement() {
     }),
     asOf: asOf(),
   });
+}
+
+type Statement = z.infer<ReturnType<typeof statement>>;
+
+/**
+ * Completes a statement, whether a node read its steps or a client read its month in pages. Compute a new field here
+ * from the lines and readings, and both have it.
+ */
+export function buildStatement(parts: Omit<Statement, 'closingNanoEur' | 'residualNanoEur'>): Statement {
+  const lines = parts.lines.toSorted((a, b) => a.step - b.step || a.blockHeight - b.blockHeight);
+  const summed = lines.reduce((sum, line) => sum + BigInt(line.amountNanoEur), BigInt(parts.openingNanoEur));
+
+  // The closing balance comes from the ledger, so that the residual reveals a missing line.
+  const closing = BigInt(parts.balanceNanoEur) - BigInt(parts.laterNanoEur);
+
+  return { ...parts, lines, closingNanoEur: String(closing), residualNanoEur: String(closing - summed) };
 }
 
 const SAMPLE_LINE = {

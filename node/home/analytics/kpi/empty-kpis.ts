@@ -1,5 +1,6 @@
 /** One-sentence explanations of why a KPI is empty and where to obtain it. */
-import { KPI_KEYS, type KpiKey, type KpiTable } from './kpi-table.ts';
+import type { FigureKey } from '../../../chain/accounting/figures.ts';
+import { KPI_KEYS, type KpiTable } from './kpi-table.ts';
 
 const BEHIND_THE_METER = 'behind-the-meter data is missing for some households, so use wattmesh simulate run';
 const METERED = 'the stand-alone cost uses metered flows: wattmesh simulate run simulates the homes alone';
@@ -8,7 +9,9 @@ const PREDICTION = 'no predicted step was settled in this run';
 const PROOF = 'requires mined blocks: wattmesh testnet run measures it';
 const PRICES = 'no purchases or no sales';
 
-const REASONS: Partial<Record<KpiKey, string>> = {
+const REASONS: Partial<Record<FigureKey, string>> = {
+  savingsWithStoresNanoEur: METERED,
+  membersWorseOffWithStores: METERED,
   loadWh: BEHIND_THE_METER,
   pvWh: BEHIND_THE_METER,
   ownUseWh: BEHIND_THE_METER,
@@ -47,7 +50,7 @@ const REASONS: Partial<Record<KpiKey, string>> = {
 
 /** Explains why a KPI is null. Other keys, and KPIs without a specific reason, get a generic "not defined". */
 export function whyEmpty(key: string): string {
-  return REASONS[key as KpiKey] ?? 'not defined: the denominator is zero';
+  return REASONS[key as FigureKey] ?? 'not defined: the denominator is zero';
 }
 
 /** The reason for each null KPI, by key. */

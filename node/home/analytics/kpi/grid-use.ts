@@ -58,9 +58,3 @@ export function createGridUseTally(genesis: Genesis) {
     }),
   };
 }
-
-export function tallyGridUse(genesis: Genesis, steps: readonly SettledStep[]): GridUse {
-  const tally = createGridUseTally(genesis);
-  for (const step of steps) tally.add(step);
-  return tally.result();
-}

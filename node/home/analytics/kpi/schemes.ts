@@ -12,17 +12,10 @@ import { communityCostNanoEur, type MemberBill, memberBills } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
 import { sumExpelled } from './expelled.ts';
 import { type KpiReferences, type KpiTable, kpisOf } from './kpi-table.ts';
+import { createKpiTally } from './kpi-tally.ts';
 import type { PricePair } from './quality-kpis.ts';
 import { netLoadsOf, referencesOf, storedAfter } from './references.ts';
-import { labelKpis } from './seed-labels.ts';
-import {
-  addTradeQuality,
-  breakEvenPrices,
-  communityStepOf,
-  emptyTradeQuality,
-  type SettledStep,
-  type TradeQuality,
-} from './settled-step.ts';
+import { communityStepOf, emptyTradeQuality, type SettledStep, type TradeQuality } from './settled-step.ts';
 import { communityStepFromOutcome } from './to-community-step.ts';
 
 /** A scheme's outcome for one community. */
@@ -119,22 +112,20 @@ export function schemeOfRun(
   given: { yardstick: SchemeReference; priceForecasts?: readonly PricePair[] },
 ): SchemeResult {
   const { yardstick, priceForecasts = [] } = given;
-  const communitySteps = steps.map(communityStepOf);
-  const quality = emptyTradeQuality();
-  for (const step of steps) addTradeQuality(quality, step.trades, breakEvenPrices(genesis, step));
+  const tally = createKpiTally(genesis);
+  const communitySteps = steps.map(tally.add);
 
   const expelled = steps.map((settled) => sumExpelled(settled));
   const expelledNanoEur = expelled.reduce((sum, { costNanoEur }) => sum + costNanoEur, 0n);
   const expelledImportWh = expelled.reduce((sum, { importWh }) => sum + importWh, 0);
 
   const withPolicyNanoEur = -communityCostNanoEur(communitySteps) - expelledNanoEur;
-  const kpis = kpisOf(communitySteps, {
-    ...referencesOf(genesis, steps),
+  const kpis = tally.kpis({
     priceForecasts,
     regulation: { withoutPolicyNanoEur: -yardstick.referenceCostNanoEur, withPolicyNanoEur },
   });
   for (const key of COST_KPIS) kpis[key] = BigInt(kpis[key]!) + expelledNanoEur;
-  return { kpis: labelKpis(genesis, kpis), quality, bills: memberBills(communitySteps), expelledImportWh };
+  return { kpis, quality: tally.quality, bills: tally.totals.bills(), expelledImportWh };
 }
 
 /** A baseline on the metered net loads of a run. Pool trades have no individual price, so trade quality is omitted. */

@@ -2,28 +2,24 @@
 
 import { FLOOR_TARGET, workOf } from '../../../chain/consensus/target.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
-import { localeOf } from '../../../chain/protocol/locale.ts';
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { restoreExpelled } from '../../../home/analytics/kpi/expelled.ts';
-import { tallyGridUse } from '../../../home/analytics/kpi/grid-use.ts';
 import type { KpiTable } from '../../../home/analytics/kpi/kpi-table.ts';
 import { type CommunityFlows, tallyFlows } from '../../../home/analytics/kpi/regulation.ts';
-import { communityStepOf, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
-import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';
+import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { ControllerChoice } from '../../../inputs/community/controller-choice.ts';
 import { hashesPerSecondFor } from '../../../inputs/community/difficulty.ts';
-import { type LoadedCommunity, memberNames } from '../../../inputs/community/file/plan.ts';
+import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import type { PolicyChoice } from '../../../inputs/community/policy-choice.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import { formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
-import { blockchainCsv, listPowers } from '../../../outputs/reports/chain/blockchain-csv.ts';
+import { listPowers } from '../../../outputs/reports/chain/blockchain-csv.ts';
 import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
 import { type ChainData, collectFrom } from '../../../outputs/reports/chain/collect.ts';
-import { prosumerCsv } from '../../../outputs/reports/chain/csv.ts';
 import { askCalendar } from '../../../outputs/reports/chain/export.ts';
-import { kpisCsv, pricedSteps, runKpis } from '../../../outputs/reports/chain/kpis.ts';
+import { pricedSteps } from '../../../outputs/reports/chain/kpis.ts';
 import { auditProofs } from '../../../outputs/reports/chain/kpis-proofs.ts';
 import { askReferences } from '../../../outputs/reports/chain/kpis-queries.ts';
 import { findMissing, lostCheck } from '../../../outputs/reports/chain/lost.ts';
@@ -32,19 +28,14 @@ import { type Summary, summarise } from '../../../outputs/reports/chain/summary.
 import { settlementCheck } from '../../../outputs/reports/chain/verdict.ts';
 import { isIdle } from '../../../outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
-import { outcomeOf, withUnusedEnergy } from '../../../outputs/reports/outcome.ts';
-import { policyWarnings } from '../../../outputs/reports/policy.ts';
-import { regulatorReportOf, sumPayments } from '../../../outputs/reports/regulator.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
+import { formatChainFiles, measureChain } from '../chain-results.ts';
 import { type FindController, withController } from '../controller.ts';
-import { evaluateFeeder } from '../feeder/evaluate.ts';
 import { type CompanionStudy, startCompanionStudy } from '../objectives/companion.ts';
 import { compareController } from '../objectives/controller-effect.ts';
 import { modelsOf, withBaseline } from '../savings/chain-baseline.ts';
-import { createSavingsReporter } from '../savings/reporter.ts';
-import { savingsFiles } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
 import { checksOf, type RunLimits, requireChecks, verdictsOf } from './checks.ts';
 import { startRun, withPrices, withStrategy } from './nodes.ts';
@@ -160,27 +151,6 @@ export function homesOf(
   return { genesis, models: modelsOf(finished), flowsOf: withBaseline(data, finished) };
 }
 
-async function savingsOf(
-  name: string,
-  data: ChainData,
-  homes: { genesis: Genesis; flowsOf: FlowsOf; models: readonly HomeModel[] },
-  { community = null, optimum, steps }: SimulationOptions & { steps: number },
-): Promise<SavingsReport> {
-  const { genesis, models } = homes;
-  const batteries = homeBatteries(genesis, undefined, models);
-  const reporter = await createSavingsReporter({
-    name,
-    genesis,
-    batteries,
-    community,
-    models,
-    steps,
-    optimum,
-  });
-  for (const settled of pricedSteps(data, homes)) reporter.add(settled, communityStepOf(settled));
-  return reporter.report();
-}
-
 async function referencesOf(run: HouseholdRun, data: ChainData, period: { steps: number; stepMs: number }) {
   const { call } = run.nodes[0]!;
   const audit = await auditProofs(call, data, null);
@@ -288,29 +258,30 @@ async function simulateNodes(
   const calendar = await askCalendar(run.nodes[0]!.call);
   const homes = homesOf(run, community, data, given);
   const references = await referencesOf(run, data, { steps, stepMs: preset.params.stepNominalMs });
-  const measured = runKpis(data, { ...homes, references });
+
+  const chain = {
+    ...homes,
+    preset,
+    data,
+    calendar,
+    steps,
+    powers: miners.powers,
+    community: given.community ?? null,
+    feeder: given.community?.feeder,
+    optimum: given.optimum,
+  };
   const settled = pricedSteps(data, homes);
-  const metered = tallyFlows(homes.genesis, homes.models, settled);
   const effect = await findEffect(given, study, homes, settled);
-  const savings = await savingsOf(preset.name, data, homes, { ...given, steps });
-  const grid = evaluateFeeder(homes.genesis, given.community?.feeder, settled);
+  const { protectMembers } = manifest;
+  const results = await measureChain(chain, settled, { references, customPolicy, protectMembers, effect });
+  const { kpis, savings } = results;
+
   const summary: SimulationSummary = {
     ...summarise({
+      results: results.summary,
       customPolicy,
-      regulator: regulatorReportOf({
-        ...homes,
-        customPolicy,
-        ...sumPayments(settled),
-        steps,
-        protectMembers: manifest.protectMembers,
-        effect,
-        metered,
-        sanctions: data.sanctions,
-      }),
-      gridUse: tallyGridUse(homes.genesis, settled),
       priceForecasts: references.priceForecasts,
-      kpis: measured.kpis,
-      outcome: withUnusedEnergy(outcomeOf(measured.kpis, localeOf(preset.policy)), savings.members),
+      kpis,
       preset: preset.name,
       seed: given.seed,
       steps,
@@ -323,28 +294,14 @@ async function simulateNodes(
     }),
     ...(given.prices && { priceSource: given.prices.source }),
     ...(await measureStrategy(given, savings, signal)),
-    feeder: grid?.feeder,
     savings,
     simulation: { ...measureSimulator(run), hashesPerSecond, residualWh, residualNanoEur },
   };
-  summary.savings.warnings.push(...policyWarnings(customPolicy));
-  return {
-    summary,
-    kpis: measured.kpis,
-    flows: metered,
-    settled,
-    files: {
-      'prosumer_stats.csv': prosumerCsv(data, calendar, preset.community.pool, {
-        ...homes,
-        names: memberNames(given.community?.plan),
-      }),
-      ...savingsFiles(summary.savings),
-      ...grid?.files,
-      'kpis.csv': kpisCsv(measured),
-      'blockchain_stats.csv': blockchainCsv(data, calendar, miners.powers),
-      ...(given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member)),
-    },
-  };
+
+  const decisions =
+    given.strategy?.member == null ? {} : await decisionsOf(run, nodes, given.strategy.member);
+  const files = { ...formatChainFiles(chain, results), ...decisions };
+  return { summary, kpis, flows: results.metered, settled, files };
 }
 
 /** Simulates a preset's community until its steps are settled and final. Deterministic for given arguments. */

@@ -165,16 +165,3 @@ export function createFeederEvaluation(genesis: Genesis, community: CommunityFee
     }),
   };
 }
-
-/** The same for a finished run on nodes. Undefined without a feeder. */
-export function evaluateFeeder(
-  genesis: Genesis,
-  feeder: CommunityFeeder | undefined,
-  steps: readonly SettledStep[],
-): FeederResults | undefined {
-  if (feeder === undefined || steps.length === 0) return undefined;
-
-  const evaluation = createFeederEvaluation(genesis, feeder);
-  for (const settled of steps) evaluation.add(settled);
-  return evaluation.finish();
-}

@@ -9,7 +9,7 @@ import { parsePandapower } from '../../../inputs/feeder/pandapower.ts';
 import { STREET_TABLES, writePandapower } from '../../../inputs/feeder/testing/pandapower.ts';
 import { feederSentences } from '../../../outputs/reports/feeder.ts';
 import { drawCommunity } from '../market/drawn-community.ts';
-import { evaluateFeeder } from './evaluate.ts';
+import { createFeederEvaluation } from './evaluate.ts';
 import { drawFeeder } from './figures.ts';
 import { createPowerFlow } from './power-flow.ts';
 
@@ -62,7 +62,10 @@ function evaluate(...steps: [number[], number[] | null][]) {
     })),
     flows: unplanned?.map((uncontrolledWh) => ({ standAlone: { uncontrolledWh } })) ?? [],
   }));
-  const results = evaluateFeeder(drawCommunity('demo', '1', null, {}).genesis, load(STREET), settled)!;
+  const evaluation = createFeederEvaluation(drawCommunity('demo', '1', null, {}).genesis, load(STREET));
+  for (const step of settled) evaluation.add(step);
+
+  const results = evaluation.finish();
   return { ...results, text: feederSentences(results.feeder).join(' ') };
 }
 

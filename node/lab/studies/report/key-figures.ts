@@ -34,6 +34,11 @@ const LABELS = {
   'peak-import': { en: 'peak import', de: 'Spitzenbezug', it: 'di picco di prelievo' },
   'self-consumption': { en: 'self-consumption', de: 'Eigenverbrauch', it: 'di autoconsumo' },
   cost: { en: 'cost', de: 'Kosten', it: 'di costo' },
+  failure: {
+    en: 'steps in which the policy failed',
+    de: 'Schritte, in denen die Regulierung versagte',
+    it: 'passi in cui la regolazione è fallita',
+  },
   estimate: { en: 'estimate', de: 'Schätzung', it: 'stima' },
   saving: {
     en: 'saving against stand-alone',
@@ -70,7 +75,10 @@ export function keyFiguresHtml(
   const own = regulator && findOwnChange(regulator);
   const estimate = regulator && isEstimate(regulator) ? ` (${say('estimate')})` : '';
 
+  const failure = regulator?.failure;
+
   const cards = [
+    failure ? card(`${failure.steps} / ${failure.ofSteps}`, say('failure')) : '',
     own ? card(own.change, `${say(own.measure)} ${say('effect')}${estimate}`) : '',
     card(`${kwhText(flows.gridImportWh, { decimals: 1 })} kWh`, say('gridImport')),
     card(shareText(computeLocalShare(flows)), say('localShare')),

@@ -18,7 +18,7 @@ export function equipmentOf(
     models,
   }: {
     genesis: { readonly members: readonly (Pick<Member, 'pvWp' | 'batteryWh'> & { heating?: unknown })[] };
-    community: LoadedCommunity | null;
+    community: Pick<LoadedCommunity, 'plan'> | null;
     models: readonly HomeModel[];
   },
   member: number,

@@ -4,7 +4,7 @@ import { computePoolPrices } from '../../../chain/market/sharing/terms.ts';
 import { isInverted } from '../../../chain/market/tariff.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { createExactSum, type ExactSum } from '../../../home/analytics/kpi/community-step.ts';
-import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
+import { policyOfStep, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { IncentiveSpec } from '../../../inputs/tariffs/schema.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
 import { createSchemeTally } from './off-chain.ts';
@@ -19,7 +19,8 @@ export function createNettedCost(genesis: Genesis, spec: IncentiveSpec | undefin
   return {
     add(settled: SettledStep): void {
       const { prices, lines, flows } = settled;
-      const { poolMicroEurPerKwh, chargesMicroEurPerKwh } = computePoolPrices(genesis.policy.tariff, prices);
+      const { tariff } = policyOfStep(genesis, settled);
+      const { poolMicroEurPerKwh, chargesMicroEurPerKwh } = computePoolPrices(tariff, prices);
       const netsWh = lines.map((line) => uncontrolledWh(line, settled));
       const sharesWh = isInverted(prices) ? [] : shareProRata(netsWh);
 

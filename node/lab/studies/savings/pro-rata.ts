@@ -1,4 +1,4 @@
-/** Plain sharing under the dynamic key. */
+/** Plain sharing under the dynamic key. The chain's `allocate` rounds otherwise, which would change seeded results. */
 import { sumBy } from '../../../platform/util/sums.ts';
 
 /** The shared part of each net flow, as a magnitude. Rounding the running sums makes both sides add up exactly. */

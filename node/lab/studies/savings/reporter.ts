@@ -24,7 +24,7 @@ export interface SavingsOptions {
   readonly name: string;
   readonly genesis: Genesis;
   readonly batteries: readonly HomeBattery[];
-  readonly community: LoadedCommunity | null;
+  readonly community: Pick<LoadedCommunity, 'plan' | 'models' | 'warnings'> | null;
   /** By member. */
   readonly models: readonly HomeModel[];
   readonly steps: number;

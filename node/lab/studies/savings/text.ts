@@ -1,4 +1,5 @@
 /** The savings report as a table, sentences and CSV files. */
+import { FIGURES } from '../../../chain/accounting/figures.ts';
 import type { Table } from '../../../outputs/charts/spec.ts';
 import { eurText } from '../../../outputs/reports/chain/csv.ts';
 import { kwhText } from '../../../outputs/reports/format.ts';
@@ -13,20 +14,28 @@ const printable = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
 const formatSaving = (nanoEur: string): string =>
   nanoEur.startsWith('-') && !isCent(nanoEur) ? 'loss < 0.01' : money(nanoEur);
 
+const sumWithStores = (row: SavingsRow): bigint =>
+  BigInt(row.savingNanoEur) + BigInt(row.storedDifferenceNanoEur);
+
 /** One row per member, then the total. */
 export function savingsTable({ members, total, currency }: SavingsReport): Table {
   const percent = (share: number | null, { isLoadKnown }: SavingsRow) =>
     share === null ? '-' : `${isLoadKnown ? '' : '≥ '}${Math.round(100 * share)} %`;
+
+  // The two savings differ only by the energy in stores.
+  const hasStores = isCent(total.storedDifferenceNanoEur);
+  const saving = FIGURES.savingsWithStoresNanoEur.name;
+
   const cells: Record<string, (row: SavingsRow) => string> = {
     [`stand-alone ${currency}`]: (row) => money(row.standAloneCostNanoEur),
     [`community ${currency}`]: (row) => money(row.costNanoEur),
     ...(total.incentiveNanoEur !== null && {
       [`incentive ${currency}`]: (row: SavingsRow) => money(row.incentiveNanoEur!),
     }),
-    [`saving ${currency}`]: (row) => formatSaving(row.savingNanoEur),
-    ...(isCent(total.storedDifferenceNanoEur) && {
-      'with stores': (row: SavingsRow) =>
-        formatSaving(String(BigInt(row.savingNanoEur) + BigInt(row.storedDifferenceNanoEur))),
+    [`${hasStores ? FIGURES.membersSavingsNanoEur.name : saving} ${currency}`]: (row) =>
+      formatSaving(row.savingNanoEur),
+    ...(hasStores && {
+      [`${saving} ${currency}`]: (row: SavingsRow) => formatSaving(String(sumWithStores(row))),
     }),
     ...(members.some((member) => isCent(member.ownDevicesGainNanoEur)) && {
       [`own devices ${currency}`]: (row: SavingsRow) => money(row.ownDevicesGainNanoEur),
@@ -156,10 +165,10 @@ export function savingsSentences(report: SavingsReport, mostLosers = Infinity): 
     );
   }
   if (isCent(total.storedDifferenceNanoEur)) {
-    const [sign, value] = total.storedDifferenceWh < 0 ? ['less', 'lower'] : ['more', 'raise'];
+    const [sign, value] = total.storedDifferenceWh < 0 ? ['less', 'lower'] : ['more', 'higher'];
     const amount = money(total.storedDifferenceNanoEur.replace('-', ''));
     sentences.push(
-      `Stores gained ${sign} energy than stand-alone; at the mean pool price that would ${value} the saving by ${amount} ${currency}.`,
+      `Stores gained ${sign} energy than stand-alone; at the mean pool price that makes the saving ${amount} ${currency} ${value} than on the bills.`,
     );
   }
   sentences.push(...describeGainsOverNetted(report), ...flexibilitySentences(report));
@@ -217,6 +226,7 @@ const SAVINGS_COLUMNS = [
   'stored_difference_value',
   'netted_cost',
   'gain_over_netted',
+  'saving_with_stores',
 ];
 
 /** Contents by file name. */
@@ -238,6 +248,7 @@ export function savingsFiles({ members, currency, sharedEnergy }: SavingsReport)
     ...[row.nettedCostNanoEur, computeGainOverNetted(row)].map((amount) =>
       amount == null ? null : eurText(BigInt(amount)),
     ),
+    eurText(sumWithStores(row)),
   ]);
   const shared = sharedEnergy.flatMap(({ month, byHourWh }) =>
     byHourWh.map((wh, hour) => [month, hour, kwhText(wh)]),

@@ -1,9 +1,11 @@
 /** Market KPIs of a finished chain: the bonuses due, its proofs, and why a figure is missing. */
+
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createTestGenesis } from '../../../chain/market/testing/helpers.ts';
+import { createKpiTally } from '../../../home/analytics/kpi/kpi-tally.ts';
 import { simulateCommunity } from '../../../lab/studies/community/run.ts';
 import type { ChainData } from './collect.ts';
-import { kpisCsv, runKpis } from './kpis.ts';
+import { kpisCsv, pricedSteps } from './kpis.ts';
 import { type ProofAudit, proofCheck } from './kpis-proofs.ts';
 import type { FlowsOf } from './steps.ts';
 
@@ -57,8 +59,12 @@ describe('energy behind the meters', () => {
     orders: [],
   } as unknown as ChainData;
   const flows = { loadWh: 700, pvWh: 100, storedWh: 40, chargedWh: -90 };
-  const measured = (flowsOf: FlowsOf) =>
-    runKpis(data, { genesis: createTestGenesis({ members: 2, miners: 1 }), flowsOf });
+  const measured = (flowsOf: FlowsOf) => {
+    const genesis = createTestGenesis({ members: 2, miners: 1 });
+    const tally = createKpiTally(genesis);
+    for (const step of pricedSteps(data, { genesis, flowsOf })) tally.add(step);
+    return { kpis: tally.kpis(), quality: tally.quality };
+  };
 
   it('is measured when every home reported it, with battery flows from the home, not the meter', () => {
     const { kpis } = measured(() => flows);

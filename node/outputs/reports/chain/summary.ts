@@ -1,5 +1,6 @@
 /** The summary of a testnet run, as a document and as text. */
 
+import { FIGURES, type RunFigures } from '../../../chain/accounting/figures.ts';
 import { sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { TRADE_KINDS, type TradeKind } from '../../../chain/protocol/receipts.ts';
@@ -11,6 +12,7 @@ import { usesSeedLabels } from '../../../home/analytics/kpi/seed-labels.ts';
 import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import type { ControllerReport } from '../controller.ts';
 import type { FeederReport } from '../feeder.ts';
+import { figureLines } from '../figures.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type FigureForecast, listForecasts } from '../html/data.ts';
 import { type Outcome, outcomeLines } from '../outcome.ts';
@@ -52,6 +54,8 @@ export interface Summary {
   /** Present with a policy file. */
   customPolicy?: PolicyReport;
   ok: boolean;
+  /** By their keys in the table of figures. Absent without a complete chain, and in summaries of earlier releases. */
+  figures?: RunFigures;
   outcome: Outcome | null;
   regulator?: RegulatorReport;
   /** Absent without a complete chain. */
@@ -151,6 +155,8 @@ function blocksPerAuthor(blocks: readonly BlockSeen[]): Record<string, number> {
 }
 
 export interface SummaryInput {
+  /** The fields that follow from the settled steps; absent without a complete chain. */
+  results?: Pick<Summary, 'figures' | 'outcome' | 'regulator' | 'gridUse' | 'feeder'> | undefined;
   customPolicy?: PolicyReport | undefined;
   preset: string;
   seed: string;
@@ -159,9 +165,6 @@ export interface SummaryInput {
   warmUpDays?: number | undefined;
   priceForecasts?: readonly PricePair[] | undefined;
   verdict: Verdict;
-  outcome: Outcome | null;
-  regulator?: RegulatorReport | undefined;
-  gridUse?: GridUse | undefined;
   kpis?: Pick<KpiTable, 'priceMaeMicroEurPerKwh'> | undefined;
   data: ChainData;
   blocksMined: number;
@@ -186,9 +189,8 @@ export function summarise(input: SummaryInput): Summary {
   const checks = customPolicy ? [...verdict.checks, policyCheck(customPolicy, data)] : verdict.checks;
   return {
     ok: checks.every((check) => check.ok),
-    outcome: input.outcome,
-    ...(input.regulator && { regulator: input.regulator }),
-    ...(input.gridUse && { gridUse: input.gridUse }),
+    outcome: null,
+    ...input.results,
     priceMaeMicroEurPerKwh: priceMae === null ? null : Math.round(Number(priceMae)),
     ...(customPolicy && { customPolicy }),
     preset: input.preset,
@@ -214,10 +216,10 @@ export function summarise(input: SummaryInput): Summary {
   };
 }
 const TIER_NAMES: Record<TradeKind, string> = {
-  P2P: 'P2P trades between members',
-  AUCTION: 'local market',
-  GRID_BUY: 'bought from the aggregator',
-  GRID_SELL: 'sold to the aggregator',
+  P2P: FIGURES.boughtContractWh.name,
+  AUCTION: FIGURES.boughtAuctionWh.name,
+  GRID_BUY: FIGURES.boughtGridWh.name,
+  GRID_SELL: FIGURES.soldGridWh.name,
 };
 
 function stepLines(steps: readonly StepSummary[], currency: string): string[] {
@@ -276,7 +278,7 @@ function sharedLines({ priceByStep }: Summary): string[] {
     excessWh > 0
       ? `- ${kwhText(excessWh)} kWh that the meters did not confirm`
       : `+ ${kwhText(-excessWh)} kWh billed through the grid`;
-  return [`  Shared energy = P2P + local market + netted ${term}`];
+  return [`  Shared energy = P2P + auction + netted ${term}`];
 }
 
 /** The summary as human-readable lines. */
@@ -288,7 +290,7 @@ export function summaryLines(summary: Summary): string[] {
     return `  ${TIER_NAMES[kind].padEnd(28)}${String(trades).padStart(6)} trades ${kwhText(energyWh).padStart(11)} kWh ${eur.padStart(11)} ${currency}`;
   });
   const { energyWh: nettedWh, valueNanoEur: nettedValue } = summary.netted;
-  const netted = `  ${'netted after metering'.padEnd(42)}${kwhText(nettedWh).padStart(11)} kWh ${moneyText(nettedValue).padStart(11)} ${currency}`;
+  const netted = `  ${FIGURES.nettedWh.name.padEnd(42)}${kwhText(nettedWh).padStart(11)} kWh ${moneyText(nettedValue).padStart(11)} ${currency}`;
   const miners = Object.entries(summary.blocksPerMiner).map(([member, blocks]) => `${member} ${blocks}`);
   const spacing =
     summary.meanBlockMs === null ? '' : `, one every ${(summary.meanBlockMs / 1000).toFixed(2)} s`;
@@ -298,6 +300,7 @@ export function summaryLines(summary: Summary): string[] {
     ...regulatorLines(summary.regulator),
     ...policyLines(summary.customPolicy),
     ...predictionLines(summary, currency),
+    ...figureLines(summary.figures, currency),
     'Energy and money by tier',
     ...tiers.slice(0, 2),
     netted,

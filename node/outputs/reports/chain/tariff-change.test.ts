@@ -1,4 +1,5 @@
 /** The figures of a run during which the regulator changes the tariff. */
+
 import { expect, it } from 'vitest';
 import { decree } from '../../../chain/market/testing/helpers.ts';
 import { DEFAULT_SHARING, NO_TARIFF, SEED_POLICY } from '../../../chain/protocol/presets/seed-policy.ts';
@@ -6,10 +7,11 @@ import type { Tariff } from '../../../chain/protocol/types.ts';
 import { genesisOf } from '../../../daemon/access/node-access.ts';
 import { plannedChain } from '../../../daemon/api/testing/planned-chain.ts';
 import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
+import { createKpiTally } from '../../../home/analytics/kpi/kpi-tally.ts';
 import { breakEvenPrices } from '../../../home/analytics/kpi/settled-step.ts';
 import { toChainTariff } from '../../../inputs/tariffs/convert.ts';
 import { collectFrom } from './collect.ts';
-import { pricedSteps, runKpis } from './kpis.ts';
+import { pricedSteps } from './kpis.ts';
 
 const flat = (energyMicroEurPerKwh: number): Tariff => ({
   ...NO_TARIFF,
@@ -27,7 +29,11 @@ async function runWith(version: number, tariff: Tariff, flowsWh: number[]) {
   const range = { height: access.core.chain.tip().height, steps: 4 };
   const data = await collectFrom({ url: '', call: call as RpcCall }, range);
   const given = { genesis: genesisOf(access), flowsOf: () => null };
-  return { ...given, policy, steps: pricedSteps(data, given), kpis: runKpis(data, given).kpis };
+  const steps = pricedSteps(data, given);
+
+  const tally = createKpiTally(given.genesis);
+  for (const step of steps) tally.add(step);
+  return { ...given, policy, steps, kpis: tally.kpis() };
 }
 
 it('prices version 5 steps by the tariff at their settlement, so that a lone buyer saves nothing', async () => {

@@ -79,7 +79,7 @@ function readingTable({ readings }: Statement, currency: string): string {
       'sold kWh',
       'corrected kWh',
       'shared kWh',
-      `saving ${currency}`,
+      `metered saving ${currency}`,
     ].map(number),
     'reading',
     number('block'),

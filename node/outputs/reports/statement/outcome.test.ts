@@ -9,5 +9,5 @@ it.each([
   ['-100000', '-0.0001 EUR (worse off than stand-alone)'],
   ['-10000000000', '-10.0000 EUR (worse off than stand-alone)'],
 ])('shows a saving of %s nanoEUR as "%s"', (savingNanoEur, text) => {
-  expect(outcomeFields({ ...SAMPLE_OUTCOME, savingNanoEur }, 'EUR')).toContainEqual(['saving', text]);
+  expect(outcomeFields({ ...SAMPLE_OUTCOME, savingNanoEur }, 'EUR')).toContainEqual(['metered saving', text]);
 });

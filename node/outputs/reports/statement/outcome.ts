@@ -1,4 +1,5 @@
 /** The headline figures of statements and community totals. */
+import { FIGURES } from '../../../chain/accounting/figures.ts';
 import type { Outcome } from '../../../daemon/rpc/schema/outcome.ts';
 import { withCurrency, withKwh } from '../format.ts';
 
@@ -17,25 +18,28 @@ export function outcomeFields(outcome: Outcome | undefined, currency: string): [
   const { savingNanoEur, standAloneNanoEur, members, membersWorseOff, estimatedReadings } = outcome;
   const fields: [string, string][] = [];
   if (savingNanoEur === null || standAloneNanoEur === null) {
-    fields.push(['saving', 'unknown: this node lacks an earlier tariff; query an archive node']);
+    fields.push([
+      FIGURES.meteredSavingNanoEur.name,
+      'unknown: this node lacks an earlier tariff; query an archive node',
+    ]);
   } else {
     fields.push(
-      ['saving', formatSaving(savingNanoEur, currency)],
+      [FIGURES.meteredSavingNanoEur.name, formatSaving(savingNanoEur, currency)],
       [
-        'stand-alone cost',
+        FIGURES.meteredStandAloneNanoEur.name,
         `${costText(standAloneNanoEur, currency)}, the same metered flows at the aggregator's prices`,
       ],
     );
   }
   fields.push(
     [
-      'actual cost',
-      `${costText(outcome.costNanoEur, currency)} in settled steps, without mining income and deposits`,
+      FIGURES.settledCostNanoEur.name,
+      `${costText(outcome.costNanoEur, currency)}, without mining income and deposits`,
     ],
-    ['shared energy', withKwh(outcome.sharedWh)],
+    [FIGURES.sharedWh.name, withKwh(outcome.sharedWh)],
   );
   if (members > 1 && membersWorseOff !== null)
-    fields.push(['members worse off', `${membersWorseOff} of ${members}`]);
+    fields.push([FIGURES.meteredWorseOff.name, `${membersWorseOff} of ${members}`]);
   if (estimatedReadings > 0) {
     fields.push([
       'estimated readings',

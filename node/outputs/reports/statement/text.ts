@@ -86,7 +86,7 @@ function readingLines(readings: Statement['readings']): string[] {
       '>SOLD',
       '>CORRECTED',
       '>SHARED',
-      '>SAVING',
+      '>METERED SAVING',
       'READING',
       '>BLOCK',
       'REASON COUNTED',

@@ -1,0 +1,47 @@
+/** The text of `community kpis`. */
+
+import { NODE_FIGURE_KEYS } from '../../../chain/accounting/figures.ts';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { figureFields, tierFields } from '../../../outputs/reports/figures.ts';
+import { priceText, withCurrency } from '../../../outputs/reports/format.ts';
+import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
+import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
+import { listHomeNames, nodeLocale } from '../../connect.ts';
+
+type Kpis = Result<'community_getKpis'>;
+
+/** The figures that follow those of the outcome. */
+function listFigures(kpis: Kpis, currency: string): [string, string | null][] {
+  const { figures } = kpis;
+  if (figures !== undefined) {
+    const keys = NODE_FIGURE_KEYS.slice(NODE_FIGURE_KEYS.indexOf('meteredLocalShare'));
+    return figureFields(Object.fromEntries(keys.map((key) => [key, figures[key]])), currency);
+  }
+
+  // Nodes of release 0.4.0 and earlier know only these sums.
+  return [
+    ...tierFields(kpis, currency),
+    ['network fees and sharing charges', withCurrency(kpis.feesNanoEur, currency)],
+    ['levies and penalties', withCurrency(kpis.penaltiesNanoEur, currency)],
+    ['rewards and bonuses', withCurrency(kpis.bonusesNanoEur, currency)],
+  ];
+}
+
+export async function describeKpis(client: RpcClient, kpis: Kpis): Promise<string[]> {
+  const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
+  const { balances, blocksPerMiner } = kpis;
+  const miners = blocksPerMiner.map(({ member, blocks }) => `${displayName(homes, member)} ${blocks}`);
+
+  return fieldLines([
+    ['steps', `${kpis.fromStep} to ${kpis.toStep}, ${kpis.settledSteps} of them settled`],
+    ...outcomeFields(kpis.outcome, currency),
+    ...listFigures(kpis, currency),
+    ['trades', kpis.trades],
+    ['community price', `${priceText(kpis.communityPriceMicroEurPerKwh)} ${currency}/kWh`],
+    ['fund', withCurrency(balances.fundNanoEur, currency)],
+    ['residuals', `${kpis.residualWh} Wh, ${balances.residualNanoEur} nano${currency}`],
+    ['blocks', miners.join(', ') || null],
+  ]);
+}

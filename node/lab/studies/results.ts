@@ -1,0 +1,103 @@
+/** The results of every run, on nodes or market-only: it takes the settled steps one at a time, and keeps none. */
+
+import type { RunFigures } from '../../chain/accounting/figures.ts';
+import { noPayments, type Payments } from '../../chain/accounting/payments.ts';
+import { localeOf } from '../../chain/protocol/locale.ts';
+import type { CommunityStep } from '../../home/analytics/kpi/community-step.ts';
+import { createGridUseTally } from '../../home/analytics/kpi/grid-use.ts';
+import type { KpiReferences, KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
+import { createKpiTally } from '../../home/analytics/kpi/kpi-tally.ts';
+import { createMeteredTally } from '../../home/analytics/kpi/metered.ts';
+import { addPayments } from '../../home/analytics/kpi/regulation.ts';
+import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
+import type { LoadedCommunity } from '../../inputs/community/file/plan.ts';
+import { countStores } from '../../outputs/reports/closing.ts';
+import { type Outcome, outcomeOf, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
+import { policyWarnings } from '../../outputs/reports/policy.ts';
+import { type Regulation, regulatorReportOf } from '../../outputs/reports/regulator.ts';
+import { sumBy } from '../../platform/util/sums.ts';
+import { createFeederEvaluation } from './feeder/evaluate.ts';
+import { createSavingsReporter, type SavingsOptions } from './savings/reporter.ts';
+
+export interface ResultOptions extends SavingsOptions {
+  readonly feeder?: LoadedCommunity['feeder'];
+}
+
+/** What a run learns from other sources than its settled steps. */
+export interface Findings extends Regulation {
+  readonly references: KpiReferences;
+}
+
+function listSavings(outcome: Outcome | null) {
+  // Without simulated stand-alone homes, the outcome holds another figure than the saving.
+  const counted = outcome?.basis === 'own-home' ? countStores(outcome) : null;
+  return {
+    savingsWithStoresNanoEur: counted?.savingsNanoEur ?? null,
+    membersWorseOffWithStores: counted?.membersWorseOff ?? null,
+  };
+}
+
+const listEnergies = (kpis: KpiTable) => ({
+  sharedWh: Number(kpis.sharedWh),
+  boughtContractWh: Number(kpis.boughtContractWh),
+  boughtAuctionWh: Number(kpis.boughtAuctionWh),
+  nettedWh: Number(kpis.nettedWh),
+  boughtGridWh: Number(kpis.boughtGridWh),
+  soldGridWh: Number(kpis.soldGridWh),
+});
+
+function listPayments(payments: Payments) {
+  const entries = Object.entries(payments).map(([key, amount]) => [key, String(amount)]);
+  return Object.fromEntries(entries) as Record<keyof Payments, string>;
+}
+
+export async function createResultTally(options: ResultOptions) {
+  const { genesis, steps } = options;
+  const market = createKpiTally(genesis);
+  const metered = createMeteredTally();
+  const payments = noPayments();
+  const netPaid = new Map<number, bigint>();
+  const gridUse = createGridUseTally(genesis);
+  const feeder = options.feeder && createFeederEvaluation(genesis, options.feeder);
+  const reporter = await createSavingsReporter(options);
+
+  return {
+    bills: market.totals.bills,
+
+    add(settled: SettledStep): CommunityStep {
+      const step = market.add(settled);
+      metered.add(settled, step);
+      addPayments(payments, settled, netPaid);
+      gridUse.add(settled);
+      reporter.add(settled, step);
+      feeder?.add(settled);
+      return step;
+    },
+
+    /** Call once, after the last step. `summary` holds the fields that every `summary.json` has. */
+    finish({ references, ...regulation }: Findings) {
+      const kpis = market.kpis(references);
+      const savings = reporter.report();
+      savings.warnings.push(...policyWarnings(regulation.customPolicy));
+
+      const outcome = withUnusedEnergy(outcomeOf(kpis, localeOf(genesis.policy)), savings.members);
+      const figures: RunFigures = {
+        ...listSavings(outcome),
+        ...metered.figures(market.totals.bills(), Number(kpis.sharedWh)),
+        gridImportWh: sumBy(market.totals.exchangeWh, (wh) => Math.max(0, wh)),
+        ...listEnergies(kpis),
+        ...listPayments(payments),
+      };
+
+      const grid = outcome ? feeder?.finish() : undefined;
+      const summary = {
+        figures,
+        outcome,
+        regulator: regulatorReportOf({ ...regulation, genesis, steps, payments, netPaid }),
+        gridUse: gridUse.result(),
+        ...(grid && { feeder: grid.feeder }),
+      };
+      return { summary, kpis, quality: market.quality, savings, feederFiles: grid?.files };
+    },
+  };
+}
