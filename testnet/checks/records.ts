@@ -171,10 +171,12 @@ export async function askRecords(
     return [];
   };
 
+  // Asked for no steps, a node leaves out its history, but a client may write before the first step has ended.
+  const range = { fromStep, steps: Math.max(1, steps) };
   const askRecord = async (node: ManifestNode): Promise<NodeRecord[]> => {
     const call = reach(node.name);
     const record = parseRecord(manifest, node, await call('lab_getRecord', { steps }));
-    return [{ ...record, activity: await askActivity(call, { fromStep, steps }) }];
+    return [{ ...record, activity: await askActivity(call, range) }];
   };
 
   const asked = manifest.nodes.filter(({ name }) => urls.has(name));
@@ -189,7 +191,7 @@ export async function askRecords(
   const lines = await askHomeLines(call, nodes.length, steps).catch(noteFailure('meters'));
   const absent = await mapNodes(
     manifest.nodes.filter(({ name }) => !urls.has(name)),
-    (node) => askAbsent(call, node, { fromStep, steps }).catch(noteFailure(node.name)),
+    (node) => askAbsent(call, node, range).catch(noteFailure(node.name)),
   );
   return { manifest, nodes, absent: absent.flat(), lines, problems };
 }

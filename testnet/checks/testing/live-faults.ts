@@ -115,7 +115,7 @@ export const LIVE_FAULTS: LiveFault[] = [
   },
   {
     plant: 'idle-market',
-    size: ['--miners', '1', '--prosumers', '4', '--seed', '7'],
+    size: ['--miners', '1', '--prosumers', '9', '--seed', '7', '--start-hour', '11'],
     fails: ['the oracles reported', 'members negotiated'],
   },
   { plant: 'omit', fails: ['no transaction was lost'] },
