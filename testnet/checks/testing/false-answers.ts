@@ -42,10 +42,18 @@ function rewriteHistory(handlers: RpcHandlers): RpcHandlers {
   };
 }
 
+function hideFinality(handlers: RpcHandlers): RpcHandlers {
+  return {
+    ...changeAnswers(handlers, { chain_getInfo: () => ({ finalHeight: 0 }) }),
+    chain_getBlock: (params, caller) =>
+      handlers.chain_getBlock(params.height === 'final' ? { ...params, height: 0 } : params, caller),
+  };
+}
+
 export function falsify(handlers: RpcHandlers, { config }: NodeAccess): RpcHandlers {
   const plant = process.env.PLANT;
   if (plant === 'rewrite') return rewriteHistory(handlers);
-  if (plant === 'no-finality') return changeAnswers(handlers, { chain_getInfo: () => ({ finalHeight: 0 }) });
+  if (plant === 'no-finality') return hideFinality(handlers);
   if (plant !== 'wrong-results') return handlers;
 
   return changeAnswers(handlers, {
