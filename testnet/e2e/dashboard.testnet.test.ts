@@ -112,7 +112,7 @@ function wrappedHashes(page: Page): Promise<string[]> {
 
 /** Heights missing from the block strip, between its lowest and highest block. */
 async function missingInStrip(page: Page): Promise<number[]> {
-  const heights = (await page.locator('.strip-block:not(.orphaned)').allTextContents()).map(Number);
+  const heights = (await page.locator('.strip-block:not(.orphaned) b').allTextContents()).map(Number);
   const lowest = Math.min(...heights);
   const all = Array.from({ length: Math.max(...heights) - lowest }, (_, i) => lowest + i);
   return all.filter((height) => !heights.includes(height));

@@ -98,10 +98,13 @@ export function locateTestnet<T>(schema: ZodType<T>, dir: string | undefined): {
 
   const manifest = readManifestAs(schema, chosen);
   if (manifest === null) {
+    const report = join(chosen, 'report.html');
     throw new WattmeshError({
       code: 'TESTNET_MISSING',
       message: `no testnet found in ${chosen}`,
-      remedy: 'start one: wattmesh testnet up, or specify its directory with --dir',
+      remedy: existsSync(report)
+        ? `this folder holds only results; open ${report} in a browser`
+        : 'start one: wattmesh testnet up, or specify its directory with --dir',
       details: { dir: chosen },
     });
   }

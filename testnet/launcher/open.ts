@@ -11,6 +11,7 @@ import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { stopTestnet } from './control.ts';
 import { copyTestnet } from './copy.ts';
+import { readEnding } from './ending.ts';
 import { type StartedNode, type StartOptions, startNode } from './launcher.ts';
 import { openedFolder, registerTestnet, requireNode } from './locate.ts';
 import { startPacer } from './pacer.ts';
@@ -51,20 +52,30 @@ function configureReview(root: string): void {
   writeFileAtomic(path, JSON.stringify(config));
 }
 
-function readTipMs(root: string): Promise<number> {
-  return withChainCopy(root, async ({ core }) => core.chain.tip().timestampMs);
+function readChainEnd(root: string): Promise<{ tipMs: number; finalHeight: number }> {
+  return withChainCopy(root, async ({ core: { chain } }) => ({
+    tipMs: chain.tip().timestampMs,
+    finalHeight: chain.finalOnDisk().height,
+  }));
 }
 
 /** Serves the testnet while `work` runs, and leaves its folder unchanged. Throws NODE_RUNNING, NODE_CRASHED, USAGE. */
 export async function serveStopped(
   testnet: Testnet,
-  { node: name, start }: { node: string | undefined; start: StartOptions },
+  {
+    node: name,
+    start,
+    onNote,
+  }: { node: string | undefined; start: StartOptions; onNote(text: string): void },
   work: (served: StartedNode) => Promise<void>,
 ): Promise<void> {
   const node = chooseNode(testnet, name);
+  const { spacingMs, finalityDepth } = presetOf(testnet.manifest).params;
+  const { tipMs, finalHeight } = await readChainEnd(nodeFolder(testnet.dir, node.name));
+  const ending = await readEnding({ dir: testnet.dir, name: node.name, finalHeight, finalityDepth }, onNote);
+
   // A node may have been started on its own since the clock was stored.
-  const startMs = Math.max(readClock(testnet.dir) ?? 0, await readTipMs(nodeFolder(testnet.dir, node.name)));
-  const { spacingMs } = presetOf(testnet.manifest).params;
+  const startMs = Math.max(readClock(testnet.dir) ?? 0, tipMs);
 
   // A killed command leaves its copy behind.
   const dir = openedFolder(testnet.dir);
@@ -76,6 +87,7 @@ export async function serveStopped(
   try {
     copy = await copyTestnet(testnet.dir, dir, node.name);
     configureReview(nodeFolder(dir, node.name));
+    writeFileAtomic(dataFolder(nodeFolder(dir, node.name)).ending, JSON.stringify(ending));
     writeState(dir, { version: 1, startedMs: Date.now(), supervisor: ownRecord(dir) });
 
     await work(await startNode(copy, node, { ...start, pacer }));

@@ -14,6 +14,7 @@ import type { ClockOffset } from '../roles/clock/offset.ts';
 import type { SealedOrders } from '../roles/member/sealed-orders.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import type { SubmittedReading } from '../roles/metering/reading-warnings.ts';
+import type { Ending } from '../rpc/schema/ending.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
 import type { ArrivalRecord, ReorgRecord, TransactionStatus } from '../store/chain/history.ts';
@@ -86,6 +87,8 @@ export interface NodeAccess {
   shutdown(): void;
   /** Absent: this node was not configured for development. */
   readonly dev?: DevControls;
+  /** Only on the node that `testnet open` serves. */
+  readonly ending?: Ending;
 }
 
 export function genesisOf(access: NodeAccess): Genesis {

@@ -21,7 +21,7 @@ import { requireStep } from './history/base.ts';
 import { clockOf, lookUp } from './history/branch.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { openView } from './history/view.ts';
-import { asOf, type Queries } from './queries.ts';
+import { asOf, limitToRun, type Queries } from './queries.ts';
 
 type BookHandlers = Pick<RpcHandlers, 'market_getOrders' | 'market_compareRules'>;
 type Contract = Result<'market_getOrders'>['contracts'][number];
@@ -158,7 +158,8 @@ function compare(
   };
 }
 
-const newestCleared = ({ access }: Queries): number => Math.max(0, tipState(access).market().nextToClear - 1);
+const newestCleared = ({ access }: Queries): number =>
+  limitToRun(access, Math.max(0, tipState(access).market().nextToClear - 1));
 const ruleName = (rule: number): Comparison['rule'] => CLEARING_RULES[rule] ?? 'posted-rate';
 
 async function tradedInAuction(queries: Queries, step: number): Promise<number> {

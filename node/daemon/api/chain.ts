@@ -4,8 +4,10 @@ import { quorumOf } from '../../chain/consensus/finality.ts';
 import { ancestorAt, type HeaderNode } from '../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../chain/core/chain.ts';
 import { MAX_REORG_DEPTH } from '../../chain/core/limits.ts';
+import { calendarMs } from '../../chain/market/windows.ts';
 import { transactionId } from '../../chain/protocol/codec.ts';
 import { toHex } from '../../platform/util/bytes.ts';
+import { sum } from '../../platform/util/sums.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { numberToHex, targetToHex } from '../rpc/codec.ts';
@@ -86,11 +88,31 @@ function meanBlockMs(tip: HeaderNode): number | null {
   return Math.round((tip.timestampMs - from.timestampMs) / (tip.height - from.height));
 }
 
+/** The node of `testnet open` has only just started, so its own counters say nothing about the testnet. */
+function countLosses({
+  core,
+  ending,
+}: NodeAccess): Pick<Info, 'reorgs' | 'maxReorgDepth' | 'staleBlocks' | 'ended'> {
+  if (ending === undefined) {
+    const { reorganisations, deepestReorganisation, blocksReplaced } = core.stats();
+    return { reorgs: reorganisations, maxReorgDepth: deepestReorganisation, staleBlocks: blocksReplaced };
+  }
+
+  const { reorgs, ...ended } = ending;
+  const depths = reorgs.map(({ depth }) => depth);
+  return {
+    reorgs: reorgs.length,
+    maxReorgDepth: Math.max(0, ...depths),
+    staleBlocks: ended.run?.blocksStale ?? sum(depths),
+    ended,
+  };
+}
+
 function getInfo(access: NodeAccess): Info {
   const { chain } = access.core;
   const tip = chain.tip();
   const final = chain.finalOnDisk();
-  const stats = access.core.stats();
+  const genesis = genesisOf(access);
   const step = deliveringStep(access);
 
   return {
@@ -110,10 +132,9 @@ function getInfo(access: NodeAccess): Info {
     step,
     phase: phaseOf(access, Math.max(0, step)),
     marketClockMs: access.core.clockMs(),
+    calendar: { startMs: calendarMs(genesis, 0), stepMs: genesis.params.stepNominalMs },
     meanBlockMs: meanBlockMs(tip),
-    reorgs: stats.reorganisations,
-    maxReorgDepth: stats.deepestReorganisation,
-    staleBlocks: stats.blocksReplaced,
+    ...countLosses(access),
     safeMode: chain.safeMode(),
     bestHeaderHeight: chain.bestHeader().height,
     firstHeight: firstKept(chain),
@@ -275,10 +296,7 @@ export function chainHandlers(queries: Queries): ChainHandlers {
       return { items: nodes.map(headerOf), nextFrom, asOf: asOf(access) };
     },
     chain_getReorgs: ({ limit }) =>
-      access
-        .reorgs()
-        .slice(0, limit)
-        .map((record) => reorganisationOf(record)),
+      (access.ending?.reorgs ?? access.reorgs().map(reorganisationOf)).slice(0, limit),
     chain_getCheckpoint({ height }) {
       const { chain } = access.core;
       return { ...checkpointOf(chain, resolveHeight(chain, height)), asOf: asOf(access) };

@@ -6,14 +6,14 @@ import { calendarMs, stepsPerDay } from '../../chain/market/windows.ts';
 import { accountName, FUND } from '../../chain/protocol/accounts.ts';
 import { readHomes } from '../../inputs/community/home-flows.ts';
 import { sum } from '../../platform/util/sums.ts';
-import { genesisOf } from '../access/node-access.ts';
+import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
 import { findBlocks, firstHeightOfStep } from './history/branch.ts';
 import { ofMember, outcomesIn } from './history/outcomes.ts';
 import { combine, outcomeOf, type Sums } from './history/sums.ts';
-import { openView } from './history/view.ts';
-import { accountOf, type Queries } from './queries.ts';
+import { openView, type View } from './history/view.ts';
+import { accountOf, limitToRun, type Queries } from './queries.ts';
 
 const UNKNOWN = { sharedWh: null, gridWh: null, loadWh: null, pvWh: null, batteryWh: null };
 
@@ -39,6 +39,13 @@ function largestLossNanoEur({ members }: Sums, member: number | null): bigint {
   return losses.reduce((largest, loss) => (loss > largest ? loss : largest), 0n);
 }
 
+/** By default the latest day, which on a new chain is its first. */
+function chooseSteps(access: NodeAccess, view: View, { toStep, steps }: Params<'community_getOverview'>) {
+  const length = steps ?? stepsPerDay(genesisOf(access));
+  const lastStep = toStep ?? limitToRun(access, Math.max(view.state.market().nextToSettle, length) - 1);
+  return { fromStep: Math.max(0, lastStep - length + 1), toStep: lastStep };
+}
+
 /** The outcome covers the stored steps. Throws PROSUMER_NOT_FOUND, LIGHT_DISABLED. */
 export async function getOverview(
   queries: Queries,
@@ -55,22 +62,25 @@ export async function getOverview(
   }
 
   const view = await openView(queries);
-  const { nextToSettle } = view.state.market();
   const { firstStep } = view.base;
-  const sums = combine((await view.totals()).sums, (await view.boundary(firstStep)).sums, -1);
+  const end = access.ending?.run ? (await view.boundary(view.lastStep + 1)).sums : (await view.totals()).sums;
+  const sums = combine(end, (await view.boundary(firstStep)).sums, -1);
 
-  const length = stepsPerDay(genesis);
-  const from = await firstHeightOfStep(access, Math.max(firstStep, nextToSettle - length), view.tip);
+  const { fromStep, toStep } = chooseSteps(access, view, params);
+  const from = await firstHeightOfStep(access, Math.max(firstStep, fromStep), view.tip);
   const latest = new Map<number, StepOutcome>();
   for await (const node of findBlocks(access, TERMS.results, { from }, view.tip)) {
     const all = (await outcomesIn(queries, node, view.policies)).filter(({ step }) => step >= firstStep);
     for (const settled of member === null ? all : ofMember(all, member)) latest.set(settled.step, settled);
+
+    // Steps settle in order.
+    if (all.some(({ step }) => step >= toStep)) break;
   }
 
   const { lab } = access.config;
   const homeOf = lab === null ? null : readHomes(resolve(access.dataDir, lab));
-  const day = Array.from({ length }, (_, i) => {
-    const step = Math.max(0, nextToSettle - length) + i;
+  const day = Array.from({ length: toStep - fromStep + 1 }, (_, i) => {
+    const step = fromStep + i;
     const settled = latest.get(step);
     return {
       step,

@@ -153,9 +153,8 @@ async function getHistory(
   { member, toStep, limit }: Params<'price_getHistory'>,
 ): Promise<Result<'price_getHistory'>> {
   const account = accountAsked(queries, member);
-  const to = toStep ?? Number.MAX_SAFE_INTEGER;
   // A step is first predicted up to a day of target steps in advance.
-  const issues = await newestPredictions(queries, { to, count: limit + 1 + PREDICTION_STEPS });
+  const issues = await newestPredictions(queries, { to: toStep, count: limit + 1 + PREDICTION_STEPS });
 
   const items: Result<'price_getHistory'>['items'] = [];
   for (const issue of issues.slice(0, limit)) {

@@ -29,6 +29,11 @@ export interface Queries {
   readonly outcomes: Lru<string, StepOutcome>;
 }
 
+/** A run's chain goes on until its last step is final. Those idle steps are shown only to a caller who names them. */
+export function limitToRun({ ending }: NodeAccess, step: number): number {
+  return ending?.run ? Math.min(step, ending.run.steps - 1) : step;
+}
+
 const known = new WeakMap<NodeAccess, Queries>();
 
 /** Returns the same `Queries` for a node on every call, so that handlers and subscriptions share caches. */

@@ -18,13 +18,13 @@ import { feederCheckOf } from './blocks.ts';
 import { outcomesIn, totalOutcome } from './history/outcomes.ts';
 import { blocksOfStep } from './history/step-blocks.ts';
 import { openView } from './history/view.ts';
-import { queriesOf } from './queries.ts';
+import { limitToRun, queriesOf } from './queries.ts';
 
 export type StepState = TopicData<'newStep'>;
 
-/** The step currently in delivery; -1 before the first. */
+/** The step currently in delivery; -1 before the first. A finished run stays at its last. */
 export function deliveringStep(access: NodeAccess): number {
-  return Math.max(-1, stepAt(genesisOf(access), access.core.clockMs()));
+  return limitToRun(access, Math.max(-1, stepAt(genesisOf(access), access.core.clockMs())));
 }
 
 /** Derived from the next block's market clock and the steps settled at the tip. */

@@ -1,6 +1,8 @@
 /** Builds the view of a running node that RPC handlers and metrics use. */
 
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { readJsonFile } from '../../inputs/config/json-file.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { type LinkRule, policyOf } from '../../platform/p2p/link-rules.ts';
 import { chainClock } from '../../platform/time/clock.ts';
@@ -9,6 +11,7 @@ import { VERSION } from '../../platform/util/version.ts';
 import type { DevControls, NodeAccess } from '../access/node-access.ts';
 import { listUnreadyReasons } from '../api/readiness.ts';
 import { withMember } from '../roles/member/member-services.ts';
+import { endingFile } from '../rpc/schema/ending.ts';
 import { verifyHeaders } from '../store/light/verify.ts';
 import { readFaults } from '../testnet-support/faults-file.ts';
 import { isLight, type LiveNode } from './assembly.ts';
@@ -64,11 +67,13 @@ function requireWritable(node: LiveNode): LiveNode {
 export function createAccess(node: LiveNode, parts: Served, startedMs: number): NodeAccess {
   const { core, store } = node.chain;
   const { account, ...rest } = parts;
+  const { config, folder } = node.assembly;
+  const hasEnded = config.review && existsSync(folder.ending);
 
   const access: NodeAccess = {
     ...rest,
-    config: withMember(node.assembly.config, node.member.services),
-    dataDir: node.assembly.folder.root,
+    config: withMember(config, node.member.services),
+    dataDir: folder.root,
     version: VERSION,
     startedMs,
     nowMs: chainClock.wallMs,
@@ -98,6 +103,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     unready: () => listUnreadyReasons(access),
     shutdown: node.assembly.options.onShutdown,
     ...(node.assembly.config.dev ? { dev: createDevControls(node, parts.network) } : {}),
+    ...(hasEnded && { ending: readJsonFile(folder.ending, endingFile()) }),
   };
   return access;
 }

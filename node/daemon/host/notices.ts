@@ -4,6 +4,7 @@ import { listParties } from '../../chain/market/parties.ts';
 import { kindOf, payloadOf, transactionIdHex } from '../../chain/protocol/codec.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { reportTip } from '../../platform/time/launcher-link.ts';
+import { reorganisationOf } from '../api/chain.ts';
 import { isLight, type LiveNode } from './assembly.ts';
 import { holdBilledMonths } from './billing-hold.ts';
 
@@ -76,6 +77,9 @@ export function onNotice(node: LiveNode, notice: Notice): void {
   }
 
   node.journal?.onTip();
+  if (notice.disconnected.length > 0)
+    node.journal?.note({ event: 'reorganised', reorg: reorganisationOf(node.history.reorgs()[0]!) });
+
   const tip = core.chain.tip();
   const paced = chainClock.pace() && { chainMs: chainClock.wallMs() };
   if (!isLight(node.assembly.config)) {

@@ -8,6 +8,7 @@ import type { TransactionKind } from '../../chain/protocol/types.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
 import type { Logger } from '../../platform/log/logger.ts';
+import { VERSION } from '../../platform/util/version.ts';
 import type { HomeDelivery } from '../roles/metering/household-file.ts';
 import type {
   AcknowledgedWrite,
@@ -16,10 +17,14 @@ import type {
   HeardGossip,
   Talk,
 } from '../rpc/schema/lab-activity.ts';
+import type { Result } from '../rpc/schema/methods.ts';
+import { reorganisation } from '../rpc/schema/shared.ts';
 
 /** Times are on the chain's clock. A miner's counters begin at 0 with each start. */
 export type JournalEntry =
-  | { event: 'started'; atMs: number }
+  /** Releases up to 0.4.0 recorded no version, and no reorganisations. */
+  | { event: 'started'; atMs: number; version?: string }
+  | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number] }
   | { event: 'alive'; atMs: number }
   /** From all disturbances but the lasting ones. */
   | { event: 'recovered'; atMs: number; lasting?: string[] }
@@ -83,7 +88,7 @@ export function openJournal(dataDir: string, startedMs: number, log: Pick<Logger
     }
   };
 
-  note({ event: 'started', atMs: startedMs });
+  note({ event: 'started', atMs: startedMs, version: VERSION });
   return { startedMs, note };
 }
 
@@ -94,6 +99,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
 
   return {
     started: timed,
+    reorganised: z.object({ reorg: reorganisation() }),
     alive: timed,
     recovered: timed.extend({ lasting: z.array(z.string()).optional() }),
     final: timed.extend({ height: z.int() }),

@@ -67,6 +67,8 @@ export interface DataFolder {
   readonly lastBackup: string;
   /** Marks a node of a testnet that was copied to other ports, and may sign beside its original. */
   readonly copyId: string;
+  /** Only in the copy that `testnet open` serves: how the testnet ended. */
+  readonly ending: string;
 }
 
 export function dataFolder(root: string): DataFolder {
@@ -103,6 +105,7 @@ export function dataFolder(root: string): DataFolder {
     billingCache: join(root, 'billing-cache'),
     register: join(root, 'register.csv'),
     copyId: join(root, 'copy-id'),
+    ending: join(root, 'ending.json'),
     lastBackup: join(root, 'last-backup.json'),
   };
 }

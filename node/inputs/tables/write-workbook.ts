@@ -1,5 +1,7 @@
 /** Writes an .xlsx workbook of one sheet, for the user to fill in. */
+
 import { strToU8, zipSync } from 'fflate';
+import { escapeMarkup } from '../../platform/util/text.ts';
 import { columnLetters } from './table.ts';
 
 interface SheetColumn {
@@ -42,8 +44,6 @@ const FIXED_PARTS = {
 <cellStyles><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`,
 };
 
-const escapeXml = (text: string): string => text.replace(/[&<>"]/g, (mark) => `&#${mark.charCodeAt(0)};`);
-
 export function formatWorkbook(
   name: string,
   columns: readonly SheetColumn[],
@@ -59,14 +59,14 @@ export function formatWorkbook(
     const written = cells.map((cell, i) => {
       const start = `<c r="${columnLetters(i)}${row + 1}" s="${STYLES[row === 0 ? 'heading' : columns[i]!.format]}"`;
       if (typeof cell === 'number') return `${start}><v>${cell}</v></c>`;
-      return cell === '' ? `${start}/>` : `${start} t="inlineStr"><is><t>${escapeXml(cell)}</t></is></c>`;
+      return cell === '' ? `${start}/>` : `${start} t="inlineStr"><is><t>${escapeMarkup(cell)}</t></is></c>`;
     });
     return `<row r="${row + 1}">${written.join('')}</row>`;
   });
 
   const parts = Object.entries({
     ...FIXED_PARTS,
-    'xl/workbook.xml': `<workbook ${MAIN} xmlns:r="${RELATIONS}"><sheets><sheet name="${escapeXml(name)}" sheetId="1" r:id="rId1"/></sheets></workbook>`,
+    'xl/workbook.xml': `<workbook ${MAIN} xmlns:r="${RELATIONS}"><sheets><sheet name="${escapeMarkup(name)}" sheetId="1" r:id="rId1"/></sheets></workbook>`,
     'xl/worksheets/sheet1.xml': `<worksheet ${MAIN}><cols>${widths.join('')}</cols><sheetData>${data.join('')}</sheetData></worksheet>`,
   });
   return zipSync(

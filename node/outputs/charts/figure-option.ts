@@ -25,9 +25,10 @@ use([
 
 const WIDTH = 860;
 const ROW_HEIGHT = 22;
-const THEME: Theme = { text: '#333333', line: '#dddddd', surface: '#ffffff', fontSize: 12 };
+/** For paper and for saved files. */
+const LIGHT: Theme = { text: '#333333', line: '#dddddd', surface: '#ffffff', fontSize: 12 };
 
-function intervalOption(chart: IntervalChart): EChartsCoreOption {
+function intervalOption(chart: IntervalChart, theme: Theme): EChartsCoreOption {
   const { rows, unit } = chart;
   const table = chartTable(chart);
   const formatter = ([nearest]: { value: [number, number] }[]) => {
@@ -44,9 +45,9 @@ function intervalOption(chart: IntervalChart): EChartsCoreOption {
     data: ends ? [ends.low, ends.high].map((end) => [end, row]) : [],
   });
   return {
-    ...baseOption(THEME, { trigger: 'axis', formatter }),
-    xAxis: axisOption({ name: unit }, THEME),
-    yAxis: { ...axisOption({ name: '', categories: rows.map(({ name }) => name) }, THEME), inverse: true },
+    ...baseOption(theme, { trigger: 'axis', formatter }),
+    xAxis: axisOption({ name: unit }, theme),
+    yAxis: { ...axisOption({ name: '', categories: rows.map(({ name }) => name) }, theme), inverse: true },
     series: [
       { type: 'scatter', color: '#d55e00', z: 4, data: rows.map(({ middle }, i) => [middle, i]) },
       ...rows.flatMap((row, i) => [segment(i, 2, row), segment(i, 7, row.inner)]),
@@ -54,9 +55,14 @@ function intervalOption(chart: IntervalChart): EChartsCoreOption {
   };
 }
 
-const MAX_LABELLED_COLUMNS = 16;
+/** A column of a heat map needs this much of the figure's width to show its value. */
+const LABELLED_COLUMN_WIDTH = 53;
 
-function heatMapOption({ x, y, names, columns = names, values }: HeatMap): EChartsCoreOption {
+function heatMapOption(
+  { x, y, names, columns = names, values }: HeatMap,
+  theme: Theme,
+  width: number,
+): EChartsCoreOption {
   type Cell = { value: [column: number, row: number, amount: number] };
   const formatter = ({ value: [column, row, amount] }: Cell) =>
     tooltipHtml(numberText(amount), [
@@ -64,9 +70,9 @@ function heatMapOption({ x, y, names, columns = names, values }: HeatMap): EChar
       [x, columns[column]!],
     ]);
   return {
-    ...baseOption(THEME, { formatter }),
-    xAxis: xAxisOption({ name: x, categories: columns }, THEME),
-    yAxis: { ...axisOption({ name: y, categories: names }, THEME), inverse: true },
+    ...baseOption(theme, { formatter }),
+    xAxis: xAxisOption({ name: x, categories: columns }, theme),
+    yAxis: { ...axisOption({ name: y, categories: names }, theme), inverse: true },
     visualMap: {
       show: false,
       min: 0,
@@ -77,8 +83,9 @@ function heatMapOption({ x, y, names, columns = names, values }: HeatMap): EChar
       type: 'heatmap',
       data: values.flatMap((cells, row) => cells.map((amount, column) => [column, row, amount])),
       label: {
-        show: columns.length <= MAX_LABELLED_COLUMNS,
-        color: THEME.text,
+        show: columns.length * LABELLED_COLUMN_WIDTH <= width,
+        // The cells are light in every theme.
+        color: LIGHT.text,
         formatter: ({ value }: Cell) => numberText(value[2]),
       },
     },
@@ -113,32 +120,32 @@ function countLegendRows(names: readonly string[], width: number): number {
   return rows;
 }
 
-function plotOption(chart: ChartSpec): EChartsCoreOption {
-  if (chart.kind === 'map') return mapOption(chart, THEME);
-  if (chart.kind === 'tree') return treeOption(chart, THEME);
-  if (chart.kind === 'xy') return xyOption(chart, THEME);
-  if (chart.kind === 'intervals') return intervalOption(chart);
-  return chart.kind === 'table' ? tableOption(chart) : heatMapOption(chart);
+function plotOption(chart: ChartSpec, theme: Theme, width: number): EChartsCoreOption {
+  if (chart.kind === 'map') return mapOption(chart, theme);
+  if (chart.kind === 'tree') return treeOption(chart, theme);
+  if (chart.kind === 'xy') return xyOption(chart, theme);
+  if (chart.kind === 'intervals') return intervalOption(chart, theme);
+  return chart.kind === 'table' ? tableOption(chart) : heatMapOption(chart, theme, width);
 }
 
 /** The option and pixel size of a figure. Charts with long row labels keep their full width in a narrower `room`. */
-export function figureLayout(title: string, chart: ChartSpec, room = WIDTH) {
-  const width = chart.kind === 'xy' || 'groups' in chart ? Math.min(WIDTH, room) : WIDTH;
+export function figureLayout(title: string, chart: ChartSpec, room = WIDTH, theme = LIGHT) {
+  const width = 'rows' in chart ? WIDTH : Math.min(WIDTH, room);
   const entries = chart.kind === 'xy' ? chart.series : 'groups' in chart ? chart.groups : [];
   const names = entries.length > 1 ? entries.map(({ name }) => name) : [];
   const legendTop = 12 + 18 * Math.ceil((9 * title.length) / (width - 20));
   const top = legendTop + 14 + ROW_HEIGHT * countLegendRows(names, width - 10);
 
   const option: EChartsCoreOption = {
-    ...plotOption(chart),
-    backgroundColor: THEME.surface,
+    ...plotOption(chart, theme, width),
+    backgroundColor: theme.surface,
     textStyle: { fontFamily: 'sans-serif' },
     title: {
       text: title,
       top: 4,
-      textStyle: { color: THEME.text, fontSize: 15, width: width - 20, lineHeight: 18, overflow: 'break' },
+      textStyle: { color: theme.text, fontSize: 15, width: width - 20, lineHeight: 18, overflow: 'break' },
     },
-    legend: { data: names, top: legendTop, itemWidth: 14, itemHeight: 10 },
+    legend: { data: names, top: legendTop, itemWidth: 14, itemHeight: 10, textStyle: { color: theme.text } },
     grid: { left: 12, right: 20, top, bottom: 30, outerBoundsMode: 'same' },
   };
   return { option, size: { width, height: top + plotHeight(chart, width) } };

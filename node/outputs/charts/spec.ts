@@ -10,6 +10,8 @@ export interface Axis {
   /** Data units per displayed unit, such as 1000 for Wh shown as kWh. */
   readonly divisor?: number;
   readonly integer?: boolean;
+  /** Fixes the ends of an x axis, which then has no zoom of its own. */
+  readonly bounds?: { min: number; max: number | undefined };
   /** Formats a value with its unit for tooltips. */
   readonly format?: (value: number) => string;
 }

@@ -1,8 +1,9 @@
 /** Renders a figure to a standalone SVG document without a browser. */
+
 import { init, setPlatformAPI } from 'echarts/core';
+import { escapeMarkup } from '../../platform/util/text.ts';
 import { figureLayout } from './figure-option.ts';
 import type { ChartSpec } from './spec.ts';
-import { escapeText } from './text.ts';
 
 // ECharts' built-in estimate is too narrow for fonts such as DejaVu Sans, so labels would overlap.
 setPlatformAPI({
@@ -20,7 +21,7 @@ export function renderSvg(id: string, title: string, spec: ChartSpec): string {
       .renderToSVGString()
       .replace(/<style[\s\S]*?<\/style>| (?:class|ecmeta_\w+)="[^"]*"/g, '')
       .replace(/(?<=id="|="url\(#)zr\d+/g, `figure-${id}`)
-      .replace('<svg ', () => `<svg role="img" aria-label="${escapeText(title)}" `);
+      .replace('<svg ', () => `<svg role="img" aria-label="${escapeMarkup(title)}" `);
   } finally {
     chart.dispose();
   }

@@ -1,14 +1,8 @@
 /** Text forms of chart data: numbers, tooltips and the table behind a chart. */
-import { tzOffset } from '@date-fns/tz';
-import type { Axis, ChartSpec, Table, XyChart } from './spec.ts';
 
-export function escapeText(text: string): string {
-  return text
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;');
-}
+import { tzOffset } from '@date-fns/tz';
+import { escapeMarkup } from '../../platform/util/text.ts';
+import type { Axis, ChartSpec, Table, XyChart } from './spec.ts';
 
 /** At most four significant digits, without exponents. */
 export function numberText(value: number): string {
@@ -31,8 +25,8 @@ export function valueText(axis: Axis, value: number): string {
 
 /** Escaped tooltip markup. ECharts' default markup uses style attributes, which the dashboard's CSP blocks. */
 export function tooltipHtml(heading: string, rows: readonly (readonly [string, string])[]): string {
-  const lines = rows.map(([name, value]) => `${escapeText(name)}: <b>${escapeText(value)}</b>`);
-  return [escapeText(heading), ...lines].join('<br>');
+  const lines = rows.map(([name, value]) => `${escapeMarkup(name)}: <b>${escapeMarkup(value)}</b>`);
+  return [escapeMarkup(heading), ...lines].join('<br>');
 }
 
 /** Name and formatted value of every series and band at `at`; the value is empty where there is none. */

@@ -59,7 +59,10 @@ export function xAxisOption(axis: Axis, theme: Theme, shiftMs = 0) {
   const option = axisOption(axis, theme, shiftMs);
   const slant = axis.categories?.some(({ length }, _, all) => length > 6 && length * all.length > 75);
   const axisLabel = { ...option.axisLabel, ...(slant ? { rotate: 30, interval: 0 } : {}) };
-  return { ...option, axisLabel, scale: true, splitLine: { show: false } };
+  const [min, max] = [axis.bounds?.min, axis.bounds?.max].map((end) =>
+    end === undefined ? null : end + shiftMs,
+  );
+  return { ...option, axisLabel, min, max, scale: true, splitLine: { show: false } };
 }
 
 /** Layout, zoom controls and tooltip style common to all charts with axes. */
@@ -151,6 +154,7 @@ export function xyOption(chart: XyChart, theme: Theme): EChartsCoreOption {
   };
   return {
     ...baseOption(theme, { trigger: 'axis', formatter }),
+    ...(x.bounds && { dataZoom: [] }),
     xAxis: xAxisOption(x, theme, shiftMs),
     yAxis: { ...axisOption(y, theme), scale: !chart.zero, splitNumber: 4 },
     series: [

@@ -1,6 +1,6 @@
 /** User-facing text of the dashboard, by page. */
 import { billing } from './messages/billing.ts';
-import { accounts, app, kinds, notYet, outcome, pages, phases } from './messages/common.ts';
+import { accounts, app, kinds, notYet, outcome, pages, phases, range } from './messages/common.ts';
 import { lab } from './messages/lab.ts';
 import { ledger } from './messages/ledger.ts';
 import { live } from './messages/live.ts';
@@ -17,6 +17,7 @@ export const messages = {
   pages,
   billing,
   phases,
+  range,
   kinds,
   accounts,
   outcome,

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import { parseBlockName } from '../../../daemon/rpc/block-names.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -11,6 +12,12 @@ import { heightOption } from '../../height-option.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { pendingCommand, txCommand } from './transactions.ts';
+
+function describeLosses({ reorgs, maxReorgDepth, staleBlocks, ended }: Result<'chain_getInfo'>): string {
+  const stale = `stale blocks ${staleBlocks}`;
+  if (ended?.areReorgsKnown === false) return ended.run ? `not recorded, ${stale}` : 'not recorded';
+  return `${reorgs} (deepest ${maxReorgDepth}), ${stale}`;
+}
 
 function infoCommand(y: Argv): Argv {
   return y.command(
@@ -33,10 +40,7 @@ function infoCommand(y: Argv): Argv {
           ['mean spacing', info.meanBlockMs === null ? null : `${info.meanBlockMs} ms`],
           ['leading zeros', info.leadingZeros],
           ['step', `${info.step} ${info.phase}`],
-          [
-            'reorganisations',
-            `${info.reorgs} (deepest ${info.maxReorgDepth}), stale blocks ${info.staleBlocks}`,
-          ],
+          ['reorganisations', describeLosses(info)],
           ['safe mode', info.safeMode ?? 'no'],
         ]),
       );

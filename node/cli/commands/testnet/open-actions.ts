@@ -28,7 +28,7 @@ export async function open(args: {
 
   await withInterrupt((signal) => {
     const start = { ...startBase(signal), bound: true, onProgress: () => {} };
-    return serveStopped(testnet, { node: args.node, start }, async (served) => {
+    return serveStopped(testnet, { node: args.node, start, onNote: printNote }, async (served) => {
       announce(
         served.running.url,
         `The testnet in ${dir} as it ended, from node ${served.node.name}; read-only.`,

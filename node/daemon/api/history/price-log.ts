@@ -8,7 +8,7 @@ import type { Prediction, PredictionInputs, Receipts } from '../../../chain/prot
 import { createLru, type Lru } from '../../../platform/util/lru.ts';
 import { tipState } from '../../access/node-access.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
-import type { Queries } from '../queries.ts';
+import { limitToRun, type Queries } from '../queries.ts';
 import { baseOf } from './base.ts';
 import { findBlocks, lookUp } from './branch.ts';
 import { blocksOfStep } from './step-blocks.ts';
@@ -72,8 +72,9 @@ export async function* resultsDownFrom(queries: Queries, step: number): AsyncGen
 /** Up to `count` issued predictions for the steps `from` to `to`, newest first. */
 export async function newestPredictions(
   queries: Queries,
-  { from = 0, to = Number.MAX_SAFE_INTEGER, count }: { from?: number; to?: number; count: number },
+  asked: { from?: number; to?: number | undefined; count: number },
 ): Promise<IssuedPrediction[]> {
+  const { from = 0, to = limitToRun(queries.access, Number.MAX_SAFE_INTEGER), count } = asked;
   const found: IssuedPrediction[] = [];
   const first = Math.max(from, (await baseOf(queries.access)).firstStep);
 

@@ -2,7 +2,7 @@
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import { concernsBilling, hasResults, TERMS } from '../../store/chain/index/terms.ts';
-import type { Queries } from '../queries.ts';
+import { limitToRun, type Queries } from '../queries.ts';
 import { requireKept } from '../retention.ts';
 import { type Base, baseOf, requireStep } from './base.ts';
 import { blockAt, blocksFrom, findBlocks, firstHeightOfStep } from './branch.ts';
@@ -33,6 +33,8 @@ export interface View {
   readonly state: StateStore;
   readonly base: Base;
   readonly asOf: { height: number; hash: string };
+  /** The last cleared step, or the last of a finished run. */
+  readonly lastStep: number;
   /** Default: at the tip. */
   totals(height?: number, onRecord?: (height: number) => void): Promise<RunningTotals>;
   policies(node: HeaderNode): Promise<PolicyHistory>;
@@ -113,10 +115,12 @@ export async function openView(queries: Queries): Promise<View> {
   accumulators.set(base, accumulator);
 
   const tip = chain.tip();
+  const { state } = chain.execution(tip);
   const view: View = {
     tip,
     base,
-    state: chain.execution(tip).state,
+    state,
+    lastStep: limitToRun(queries.access, state.market().nextToClear - 1),
     asOf: { height: tip.height, hash: tip.idHex },
     totals: (height = tip.height, onRecord) => totalsAt(accumulator, blockAt(chain, tip, height), onRecord),
     policies: async (node) => policiesAt(accumulator, node, (await view.totals()).policyHeights),
@@ -127,14 +131,14 @@ export async function openView(queries: Queries): Promise<View> {
 }
 
 /**
- * Clamps a step range (default end: the last cleared step) to the stored steps. Throws HISTORY_NOT_KEPT if it is
+ * Clamps a step range (default end: `lastStep`) to the stored steps. Throws HISTORY_NOT_KEPT if it is
  * entirely pruned.
  */
 export function clampToStoredSteps(
-  { base, state }: View,
+  { base, lastStep }: View,
   asked: { fromStep?: number | undefined; toStep?: number | undefined },
 ): { fromStep: number; toStep: number } {
   const fromStep = Math.max(asked.fromStep ?? 0, base.firstStep);
   if (asked.toStep !== undefined) requireStep(base, asked.toStep);
-  return { fromStep, toStep: Math.max(fromStep, asked.toStep ?? state.market().nextToClear - 1) };
+  return { fromStep, toStep: Math.max(fromStep, asked.toStep ?? lastStep) };
 }

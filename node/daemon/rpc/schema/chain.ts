@@ -13,6 +13,7 @@ import {
   uint,
   uint32,
 } from './common.ts';
+import { ending } from './ending.ts';
 import { method } from './method.ts';
 import { proof, proofParams, SAMPLE_PROOF } from './proof.ts';
 import {
@@ -62,16 +63,27 @@ function info() {
     work: work(),
     targetHex: hash(),
     leadingZeros: uint(64),
-    step: z.int().min(-1).max(0xffff_ffff).describe('current delivery step; -1 before the first'),
+    step: z
+      .int()
+      .min(-1)
+      .max(0xffff_ffff)
+      .describe('current delivery step; -1 before the first; of a finished run, its last'),
     phase: stepPhase(),
     marketClockMs: ms(),
+    calendar: z
+      .strictObject({ startMs: ms(), stepMs: ms() })
+      .optional()
+      .describe('calendar time of step 0, and the length of a step; absent on older nodes'),
     meanBlockMs: ms().nullable(),
-    reorgs: uint32().describe('since this node started'),
+    reorgs: uint32().describe('since this node started; under `testnet open`, while it ran'),
     maxReorgDepth: uint32(),
-    staleBlocks: uint32().describe('blocks of any author disconnected by reorganisations'),
+    staleBlocks: uint32().describe(
+      'blocks of any author disconnected by reorganisations; of a finished run, all stale blocks',
+    ),
     safeMode: text().nullable().describe('reason for safe mode; null: not in safe mode'),
     bestHeaderHeight: uint32().describe('exceeds height while syncing'),
     firstHeight: uint32().describe('lowest stored block height; 0: full history'),
+    ended: ending().optional().describe('only under `testnet open`'),
     asOf: asOf(),
   });
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { FIGURES, NODE_FIGURE_KEYS, type NodeFigures } from '../../../chain/accounting/figures.ts';
-import { accountName, accountParam, asOf, bps, ms, nanoEur, uint, uint32 } from './common.ts';
+import { accountName, accountParam, asOf, bps, MAX_LIMIT, ms, nanoEur, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF } from './samples.ts';
@@ -82,6 +82,8 @@ export const communityMethods = {
         member: accountParam()
           .optional()
           .describe('default: the community; a light node answers only for its own member'),
+        toStep: uint32().optional().describe('the last step of `day`'),
+        steps: z.int().min(1).max(MAX_LIMIT).optional().describe('the length of `day`'),
       }),
     result: () =>
       z.strictObject({
@@ -96,7 +98,7 @@ export const communityMethods = {
           ),
         day: z
           .array(dayStep())
-          .describe('24 hours up to the latest settled step; on a new chain, its first 24 hours'),
+          .describe('by default 24 hours up to the latest settled step; on a new chain, its first 24 hours'),
         asOf: asOf(),
       }),
     example: () => ({

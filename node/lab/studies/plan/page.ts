@@ -3,7 +3,7 @@
 import { CLIMATE_CREDIT } from '../../../inputs/community/climate/normals.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import type { Figure } from '../../../outputs/reports/html/figures.ts';
-import { escaped } from '../../../outputs/reports/statement/markup.ts';
+import { escapeMarkup } from '../../../platform/util/text.ts';
 import { figureHtml, tableHtml } from '../report/elements.ts';
 import { list, paragraphs, reportDocument } from '../report/first-page/html.ts';
 import type { FirstPage, FirstPageVariant, SupplierPrices } from '../savings/first-page-types.ts';
@@ -92,8 +92,9 @@ export function buildFirstPage({ report, today: { members, community }, options,
   };
 }
 
-const heading = (level: 3 | 4, text: string): string => `<h${level}>${escaped(text)}</h${level}>`;
-const commandHtml = (command: string): string => `<p>With real agents: <code>${escaped(command)}</code></p>`;
+const heading = (level: 3 | 4, text: string): string => `<h${level}>${escapeMarkup(text)}</h${level}>`;
+const commandHtml = (command: string): string =>
+  `<p>With real agents: <code>${escapeMarkup(command)}</code></p>`;
 
 function variantHtml(report: PlanReport, variant: ComparedVariant): string[] {
   const { comparison } = variant;

@@ -2,7 +2,6 @@
 
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
-import { escapeText } from '../../../outputs/charts/text.ts';
 import { countStores, type RunResult } from '../../../outputs/reports/closing.ts';
 import {
   computeLocalShare,
@@ -13,7 +12,7 @@ import {
 import { kwhText } from '../../../outputs/reports/format.ts';
 import { type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
 import { smallAmountText } from '../../../outputs/reports/regulator.ts';
-import { shareText } from '../../../platform/util/text.ts';
+import { escapeMarkup, shareText } from '../../../platform/util/text.ts';
 
 /** German and Italian are model-translated. */
 const LABELS = {
@@ -69,7 +68,7 @@ export function keyFiguresHtml(
 
   const say = (key: keyof typeof LABELS) => LABELS[key][language];
   const card = (value: string, label: string) =>
-    `<p><b>${escapeText(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeText(label)}</p>`;
+    `<p><b>${escapeMarkup(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeMarkup(label)}</p>`;
   const { savingsNanoEur, membersWorseOff, members, locale } = countStores(outcome);
   const flows = includeExpelled(regulator?.metered ?? sumFlows(data), regulator);
   const own = regulator && findOwnChange(regulator);
@@ -85,6 +84,6 @@ export function keyFiguresHtml(
     card(`${smallAmountText(savingsNanoEur)} ${locale.currency}`, say('saving')),
     card(`${membersWorseOff} / ${members}`, say('worseOff')),
   ];
-  return `<section lang="${language}"><p>${escapeText(formatPeriod(data, language))}</p>
+  return `<section lang="${language}"><p>${escapeMarkup(formatPeriod(data, language))}</p>
 <div class="cards">${cards.join('\n')}</div></section>`;
 }

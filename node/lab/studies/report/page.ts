@@ -5,7 +5,7 @@ import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
-import { escapeText, numberText } from '../../../outputs/charts/text.ts';
+import { numberText } from '../../../outputs/charts/text.ts';
 import { countChecks, readStatus } from '../../../outputs/reports/chain/check.ts';
 import { minedText } from '../../../outputs/reports/chain/summary.ts';
 import { explainSeedLosses, periodText } from '../../../outputs/reports/closing.ts';
@@ -29,6 +29,7 @@ import { tabulateSanctions } from '../../../outputs/reports/sanctions.ts';
 import { describeStrategy } from '../../../outputs/reports/strategy.ts';
 import { localTimeAt } from '../../../platform/time/local-time.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
+import { escapeMarkup } from '../../../platform/util/text.ts';
 import { compareFigures } from '../compare/figures.ts';
 import {
   type CompareDocument,
@@ -41,13 +42,14 @@ import {
 import { drawFeeder } from '../feeder/figures.ts';
 import { effectFigures } from '../objectives/figure.ts';
 import { energyTables } from '../savings/balance.ts';
-import { sharedEnergyFigures, withNames } from '../savings/figures.ts';
+import { sharedEnergyFigures } from '../savings/figures.ts';
 import { firstPageOf } from '../savings/first-page.ts';
 import { describeGainsOverNetted, savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
 import type { SavingsReport } from '../savings/types.ts';
 import { figureHtml, foldHtml, tableHtml } from './elements.ts';
 import { paragraphs, reportDocument } from './first-page/html.ts';
 import { keyFiguresHtml } from './key-figures.ts';
+import { createNamer, type NameOf, withNames } from './names.ts';
 import type { KpiRow, ReportInput } from './read.ts';
 
 const money = (nanoEur: number, data: FigureData): string =>
@@ -167,7 +169,7 @@ function compareTable(document: CompareDocument, data: FigureData): string {
     `${labelKpi(key, true)} (${unitText(unit, data)})`,
     ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
   ]);
-  const notes = emptyNotes(document).map((note) => `<li>${escapeText(note)}</li>`);
+  const notes = emptyNotes(document).map((note) => `<li>${escapeMarkup(note)}</li>`);
   return `<h2>All metrics</h2>${tableHtml({ columns, rows })}<p>Not available for some schemes:</p><ul>${notes.join('\n')}</ul>`;
 }
 
@@ -245,7 +247,7 @@ function regulatorHtml(
 
   const table = tabulateEffect(regulator);
   const firstHour = steps[0] && localTimeAt(steps[0].startMs, locale.timeZone).hour;
-  return `<section class="whole"><h2>Regulator: ${escapeText(regulator.policy)}</h2>
+  return `<section class="whole"><h2>Regulator: ${escapeMarkup(regulator.policy)}</h2>
 ${table ? tableHtml(table) : ''}
 ${paragraphs(sentences)}</section>
 ${show(effectFigures(regulator, firstHour))}`;
@@ -287,11 +289,10 @@ function countStoresInFigures({ summary, figures }: RunInput): FigureData {
 /** A long run can have thousands. */
 const MAX_LISTED_SANCTIONS = 500;
 
-function sanctionsHtml({ summary: { regulator, savings } }: RunInput): string {
+function sanctionsHtml(regulator: RegulatorReport | undefined, nameOf: NameOf): string {
   if (regulator?.sanctions === undefined) return '';
 
   const { items, steps } = regulator.sanctions;
-  const nameOf = (member: string) => savings?.members.find(({ id }) => id === member)?.name ?? member;
   const table = tabulateSanctions(items.slice(0, MAX_LISTED_SANCTIONS), steps, nameOf);
   const more =
     items.length > MAX_LISTED_SANCTIONS
@@ -302,7 +303,7 @@ function sanctionsHtml({ summary: { regulator, savings } }: RunInput): string {
 
 function controllerHtml({ summary: { controller } }: RunInput): string {
   if (!controller?.effect) return '';
-  return `<h2>Controller: ${escapeText(controller.name)}</h2>\n${tableHtml(tabulateController(controller.effect))}`;
+  return `<h2>Controller: ${escapeMarkup(controller.name)}</h2>\n${tableHtml(tabulateController(controller.effect))}`;
 }
 
 function feederHtml({ summary, feeder }: RunInput, show: Show): string {
@@ -312,8 +313,18 @@ function feederHtml({ summary, feeder }: RunInput, show: Show): string {
 
 function composeRun(input: RunInput, show: Show, language: Language | undefined) {
   const { savings, regulator } = input.summary;
+  const nameOf = createNamer(input);
   const counted = countStoresInFigures(input);
-  const data = savings === undefined ? counted : withNames(counted, savings);
+
+  // The savings leave out members without a household, and so do the charts.
+  const homes = counted.members.filter(
+    ({ id }) => savings?.members.some((member) => member.id === id) ?? true,
+  );
+  const data = withNames({ ...counted, members: homes }, nameOf);
+  const payers = regulator?.netPayers && {
+    netPayers: { ...regulator.netPayers, mostMember: nameOf(regulator.netPayers.mostMember) },
+  };
+
   // Only a community file names its members, and only its study is scaled to a year.
   const isStudy = savings?.members.some(({ id, name }) => id !== name);
   const firstPage = savings && isStudy ? firstPageOf(savings, input.summary) : undefined;
@@ -323,8 +334,8 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
     paragraphs([...leadSentences(input), ...(savings && isStudy ? describeGainsOverNetted(savings) : [])]),
     controllerHtml(input),
     show(drawTiers(data)),
-    regulatorHtml(regulator, data, show),
-    sanctionsHtml(input),
+    regulatorHtml(regulator && { ...regulator, ...payers }, data, show),
+    sanctionsHtml(regulator, nameOf),
     feederHtml(input, show),
     '<h2>Market and chain</h2>',
     show([...drawMap(data), ...drawPrices(data), ...drawBatteries(data), ...drawMiners(data)]),
@@ -358,7 +369,7 @@ function composeComparison(input: Extract<ReportInput, { kind: 'compare' }>, sho
   const sections = [
     paragraphs(runSentences(input)),
     show(compareFigures(document)),
-    `<h2>Sample run: ${escapeText(figures.title)}</h2>`,
+    `<h2>Sample run: ${escapeMarkup(figures.title)}</h2>`,
     paragraphs(energySentences(figures)),
     show(notebookFigures(figures)),
     compareTable(document, figures),

@@ -39,6 +39,7 @@ export interface RunSummary {
   warmUpDays?: number;
   priceForecasts?: FigureData['forecasts'];
   blocksPerMiner?: FigureData['blocksPerMiner'];
+  nodes?: { name: string }[];
   checks: StoredCheck[];
   tiers: Record<string, { trades: number; energyWh: number; valueNanoEur: string; feesNanoEur: string }>;
   blocks: number;

@@ -1,5 +1,4 @@
 /** Charts of the savings report. */
-import type { FigureData, FigureLink } from '../../../outputs/reports/html/data.ts';
 import { type Figure, figure } from '../../../outputs/reports/html/figures.ts';
 import type { SavingsReport } from './types.ts';
 
@@ -30,15 +29,4 @@ export function sharedEnergyFigures({ sharedEnergy, timeZone }: SavingsReport): 
       },
     ),
   ];
-}
-
-/** Labels members by name and leaves out those without a household. */
-export function withNames(data: FigureData, savings: SavingsReport): FigureData {
-  const names = new Map(savings.members.map(({ id, name }) => [id, name]));
-  const members = data.members.filter(({ id }) => names.has(id));
-  const rename = (id: string) => names.get(id) ?? id;
-  const links = data.links?.map(
-    ({ members: [a, b], energyWh }): FigureLink => ({ members: [rename(a), rename(b)], energyWh }),
-  );
-  return { ...data, links, members: members.map((member) => ({ ...member, id: names.get(member.id)! })) };
 }

@@ -1,7 +1,7 @@
 /** SEPA core direct debits (pain.008.001.08) and credit transfers (pain.001.001.09) for an issue's invoices. */
 
 import { sumBy } from '../../../platform/util/sums.ts';
-import { escaped } from '../../reports/statement/markup.ts';
+import { escapeMarkup } from '../../../platform/util/text.ts';
 import { centsText } from '../cents.ts';
 import type { BankDetails, Invoice, Issue } from '../model/invoice.ts';
 
@@ -55,7 +55,7 @@ function xml([path, ...content]: Element, indent = ''): string {
   const [tag, ...inner] = path.split(/\/(?=[A-Z])/);
   if (inner.length > 0) return xml([tag!, [inner.join('/'), ...content]], indent);
   const children = content.map((child) =>
-    typeof child === 'string' ? escaped(child) : `\n${xml(child, `${indent}  `)}`,
+    typeof child === 'string' ? escapeMarkup(child) : `\n${xml(child, `${indent}  `)}`,
   );
   const end = typeof content[0] === 'string' ? '' : `\n${indent}`;
   return `${indent}<${tag}>${children.join('')}${end}</${tag!.split(' ')[0]}>`;

@@ -1,5 +1,6 @@
 /** An invoice as one self-contained HTML page. */
-import { escaped, number, pageStart, row, table } from '../../reports/statement/markup.ts';
+import { escapeMarkup } from '../../../platform/util/text.ts';
+import { number, pageStart, row, table } from '../../reports/statement/markup.ts';
 import type { Field } from './context.ts';
 import { COLORS, type Drawing, LABEL_SIZE } from './drawings.ts';
 import type { InvoiceView } from './view.ts';
@@ -26,47 +27,47 @@ function svg({ width, height, title, areas, labels }: Drawing): string {
   });
   const texts = labels.map(
     ({ text, x, y, anchor }) =>
-      `<text x="${short(x)}" y="${short(y)}" text-anchor="${anchor}">${escaped(text)}</text>`,
+      `<text x="${short(x)}" y="${short(y)}" text-anchor="${anchor}">${escapeMarkup(text)}</text>`,
   );
-  return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${escaped(title)}" font-size="${LABEL_SIZE}" fill="${COLORS.muted}">${paths.join('')}${texts.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeMarkup(title)}" font-size="${LABEL_SIZE}" fill="${COLORS.muted}">${paths.join('')}${texts.join('')}</svg>`;
 }
 
 function fields(entries: readonly Field[]): string {
   const items = entries.map(({ name, value, isBold }) => {
     const style = isBold ? ' class="sum"' : '';
-    return `<dt${style}>${escaped(name)}</dt><dd${style}>${escaped(value)}</dd>`;
+    return `<dt${style}>${escapeMarkup(name)}</dt><dd${style}>${escapeMarkup(value)}</dd>`;
   });
   return `<dl>${items.join('')}</dl>`;
 }
 
 const address = ([name, ...lines]: readonly string[]): string =>
-  `<address>${[`<strong>${escaped(name!)}</strong>`, ...lines.map(escaped)].join('<br>')}</address>`;
+  `<address>${[`<strong>${escapeMarkup(name!)}</strong>`, ...lines.map(escapeMarkup)].join('<br>')}</address>`;
 
 export function invoiceHtml(view: InvoiceView): string {
   const { due, head } = view;
   const rows = view.rows.map(({ cells: [text, ...amounts], note, isBold }) =>
     row(
       'td',
-      [`${escaped(text!)}${note ? `<small>${escaped(note)}</small>` : ''}`, ...amounts.map(number)],
+      [`${escapeMarkup(text!)}${note ? `<small>${escapeMarkup(note)}</small>` : ''}`, ...amounts.map(number)],
       isBold ? 'sum' : '',
     ),
   );
   const code =
-    due.code && `<figure>${svg(due.code)}<figcaption>${escaped(due.code.title)}</figcaption></figure>`;
+    due.code && `<figure>${svg(due.code)}<figcaption>${escapeMarkup(due.code.title)}</figcaption></figure>`;
   const panels = view.panels.map(
-    (panel) => `<section><h2>${escaped(panel.title)}</h2>${fields(panel.fields)}</section>`,
+    (panel) => `<section><h2>${escapeMarkup(panel.title)}</h2>${fields(panel.fields)}</section>`,
   );
-  return `${pageStart(escaped(view.title), STYLE, view.language)}
+  return `${pageStart(escapeMarkup(view.title), STYLE, view.language)}
 ${address(view.issuer)}
 <div class="columns">${address(view.recipient)}${fields(view.facts)}</div>
-<h1>${escaped(view.title)}</h1>
-${view.notices.map((notice) => `<p>${escaped(notice)}</p>`).join('\n')}
-<div class="scroll">${table([escaped(head[0]!), ...head.slice(1).map(number)], rows)}</div>
-<p class="note">${escaped(view.tableNote)}</p>
-<div class="columns due"><div><h2>${escaped(due.headline)}</h2><p>${escaped(due.text)}</p>${fields(due.fields)}</div>${code ?? ''}</div>
+<h1>${escapeMarkup(view.title)}</h1>
+${view.notices.map((notice) => `<p>${escapeMarkup(notice)}</p>`).join('\n')}
+<div class="scroll">${table([escapeMarkup(head[0]!), ...head.slice(1).map(number)], rows)}</div>
+<p class="note">${escapeMarkup(view.tableNote)}</p>
+<div class="columns due"><div><h2>${escapeMarkup(due.headline)}</h2><p>${escapeMarkup(due.text)}</p>${fields(due.fields)}</div>${code ?? ''}</div>
 <div class="columns">${panels.join('')}</div>
 <div class="columns">${view.charts.map((chart) => `<div>${svg(chart)}</div>`).join('')}</div>
-${view.notes.map((note) => `<p class="note">${escaped(note)}</p>`).join('\n')}
+${view.notes.map((note) => `<p class="note">${escapeMarkup(note)}</p>`).join('\n')}
 </body></html>
 `;
 }

@@ -1,7 +1,9 @@
 /** The files of a month: a printable page per bill, the bookkeeper's CSV and the record in JSON. */
+
 import { type CsvCell, csvText } from '../../../platform/files/csv-output.ts';
+import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText } from '../../reports/format.ts';
-import { escaped, fieldList, number, pageStart, row, table } from '../../reports/statement/markup.ts';
+import { fieldList, number, pageStart, row, table } from '../../reports/statement/markup.ts';
 import { centsText } from '../cents.ts';
 import { finalSteps, spanText } from '../period.ts';
 import { type Bill, type BilledMonth, GROUPS, groupCents } from './bills.ts';
@@ -24,9 +26,9 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .2rem 1.5rem; }
 
 function billHtml(billed: BilledMonth, bill: Bill, isDraft: boolean): string {
   const { community, currency, month, timeZone, genesisHash } = billed;
-  const title = escaped(`${isDraft ? 'Draft: ' : ''}${billTitle(bill)}`);
+  const title = escapeMarkup(`${isDraft ? 'Draft: ' : ''}${billTitle(bill)}`);
   const rows = billRows(bill).map(({ text, note, kwh, amount }) =>
-    row('td', [`${escaped(text)}<small>${escaped(note)}</small>`, number(kwh), number(amount)]),
+    row('td', [`${escapeMarkup(text)}<small>${escapeMarkup(note)}</small>`, number(kwh), number(amount)]),
   );
   const request =
     bill.closingCents < 0
@@ -37,19 +39,19 @@ function billHtml(billed: BilledMonth, bill: Bill, isDraft: boolean): string {
     ['Member', bill.displayName ?? bill.member],
     ['Period', `${spanText(billed, finalSteps(billed))} (${timeZone})`],
   ]);
-  const notices = billNotices(bill).map((notice) => `<p>${escaped(notice)}</p>`);
+  const notices = billNotices(bill).map((notice) => `<p>${escapeMarkup(notice)}</p>`);
   return `${pageStart(title, STYLE)}
 <h1>${title}</h1>
-<address><strong>${escaped(bill.name)}</strong><br>${escaped(bill.address)}</address>
+<address><strong>${escapeMarkup(bill.name)}</strong><br>${escapeMarkup(bill.address)}</address>
 ${heading}
-<p class="due"><strong>${escaped(dueText(bill, currency))}</strong>${isDraft ? 'This is a preview. Do not pay it.' : escaped(request)}</p>
+<p class="due"><strong>${escapeMarkup(dueText(bill, currency))}</strong>${isDraft ? 'This is a preview. Do not pay it.' : escapeMarkup(request)}</p>
 ${notices.join('\n')}
 ${table(['Item', number('kWh'), number(currency)], rows)}
 ${fieldList(billFacts(bill, currency))}
 <p><small>Charges are negative, credits positive. The aggregator supplies and buys what members do not exchange; netting
 matches members' surplus and demand after metering. Fractions of a cent are carried forward.<br>
-Every entry: <code>wattmesh prosumer statement --member ${escaped(bill.member)} --month ${escaped(month)}</code><br>
-Chain <code>${escaped(genesisHash)}</code></small></p>
+Every entry: <code>wattmesh prosumer statement --member ${escapeMarkup(bill.member)} --month ${escapeMarkup(month)}</code><br>
+Chain <code>${escapeMarkup(genesisHash)}</code></small></p>
 </body></html>
 `;
 }

@@ -1,17 +1,27 @@
 /** Attaches an interactive chart to a DOM element. */
-import { type EChartsCoreOption, init } from 'echarts/core';
+import { connect, type EChartsCoreOption, init } from 'echarts/core';
+
+type Size = { width: number; height: number };
 
 export interface MountedChart {
   /** Replaces the data and keeps the zoomed range. */
-  update(option: EChartsCoreOption): void;
+  update(option: EChartsCoreOption, size?: Size): void;
   dispose(): void;
 }
 
 type Zoom = Record<'start' | 'end' | 'startValue' | 'endValue', number>;
 
-/** Without `size`, the chart follows the size of `element`. */
-export function mountChart(element: HTMLElement, size?: { width: number; height: number }): MountedChart {
+/** Without `size`, the chart follows the size of `element`. The charts of a `group` share zoom and pointer. */
+export function mountChart(
+  element: HTMLElement,
+  { size, group }: { size?: Size; group?: string | undefined } = {},
+): MountedChart {
   const chart = init(element, null, { renderer: 'svg', ...size });
+  if (group !== undefined) {
+    chart.group = group;
+    connect(group);
+  }
+
   const observer = new ResizeObserver(() => chart.resize());
   if (size === undefined) observer.observe(element);
   // ECharts consumes every wheel event; the page must still scroll unless Ctrl is held.
@@ -28,7 +38,8 @@ export function mountChart(element: HTMLElement, size?: { width: number; height:
   });
   chart.getZr().on('dblclick', () => chart.dispatchAction({ type: 'dataZoom', start: 0, end: 100 }));
   return {
-    update(option) {
+    update(option, newSize) {
+      if (newSize !== undefined) chart.resize(newSize);
       const dataZoom = (option.dataZoom as object[]).map((control) => ({ ...control, ...range }));
       chart.setOption({ ...option, dataZoom }, { replaceMerge: 'series' });
     },

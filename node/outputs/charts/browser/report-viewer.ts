@@ -3,12 +3,38 @@ import { figureLayout } from '../figure-option.ts';
 import type { ChartSpec } from '../spec.ts';
 import { mountChart } from './mount.ts';
 
-for (const holder of document.querySelectorAll<HTMLElement>('[data-chart]')) {
+/** The page's colours, which follow the reader's light or dark mode. */
+const THEME = { text: 'var(--ink)', line: 'var(--line)', surface: 'var(--ground)', fontSize: 12 };
+
+const heading = document.querySelector('h1')!;
+
+/** Returns the function that lays the chart out for a width. */
+function mountFigure(holder: HTMLElement): (room: number) => void {
   const { title, chart } = JSON.parse(holder.dataset.chart!) as { title: string; chart: ChartSpec };
-  const { option, size } = figureLayout(title, chart, document.body.querySelector('h1')!.clientWidth);
   const plot = Object.assign(document.createElement('div'), { role: 'img', ariaLabel: title, tabIndex: 0 });
   holder.prepend(plot);
-  mountChart(plot, size).update(option);
-  // Set last: this class hides the static SVG on screen.
-  plot.className = 'plot';
+
+  // Charts with the same x axis, such as the hours of the run, zoom together.
+  const group = chart.kind === 'xy' ? JSON.stringify(chart.x) : undefined;
+  const mounted = mountChart(plot, { size: figureLayout(title, chart).size, group });
+
+  return (room) => {
+    const { option, size } = figureLayout(title, chart, room, THEME);
+    mounted.update(option, size);
+    // Set last: this class hides the static SVG on screen.
+    plot.className = 'plot';
+  };
 }
+
+const figures = Array.from(document.querySelectorAll<HTMLElement>('[data-chart]'), mountFigure);
+let shownWidth = 0;
+
+function layOut(): void {
+  if (heading.clientWidth === shownWidth) return;
+
+  shownWidth = heading.clientWidth;
+  for (const draw of figures) draw(shownWidth);
+}
+
+layOut();
+addEventListener('resize', layOut);

@@ -1,13 +1,46 @@
-/** The newest blocks as coloured marks; stale blocks are dashed. */
+/** The newest blocks, each with its miner and its content. A miner has one colour, and stale blocks are dashed. */
 import { useEffect } from 'react';
 import { Link } from 'wouter';
-import { clock, count, energy, shortHash } from '../format.ts';
+import { clock, count, energy } from '../format.ts';
 import { messages } from '../messages.ts';
 import { readBlocks, useLive } from '../rpc/live.ts';
 import { useRpc } from '../rpc/queries.ts';
-import { STRIP } from '../rpc/strip.ts';
-import { hueOf } from './names.ts';
+import { STRIP, type StripBlock } from '../rpc/strip.ts';
+import { hueOf, useDisplayName, useShortName } from './names.ts';
 import { ledgerHref } from './urls.ts';
+
+const text = messages.app;
+
+function describeContent({ transactionCount, tradedWh }: StripBlock): string {
+  const parts = [
+    ...(transactionCount > 0 ? [text.transactions(count(transactionCount))] : []),
+    ...(tradedWh > 0 ? [energy(tradedWh)] : []),
+  ];
+  return parts.join(' · ') || text.emptyBlock;
+}
+
+function Block({ block }: { block: StripBlock }) {
+  const { height, hash, author, timestampMs, transactionCount, tradeCount, orphaned } = block;
+  const displayName = useDisplayName();
+  const shortName = useShortName();
+
+  return (
+    <Link
+      className={orphaned ? 'strip-block orphaned' : 'strip-block'}
+      href={ledgerHref('block', hash)}
+      data-hue={hueOf(author)}
+      title={text.blockTitle(
+        displayName(author),
+        clock(timestampMs),
+        count(transactionCount),
+        count(tradeCount),
+      )}
+    >
+      <b>{height}</b> {height > 0 && shortName(author)}
+      <small>{orphaned ? text.orphaned : describeContent(block)}</small>
+    </Link>
+  );
+}
 
 export function BlockStrip() {
   const { blocks } = useLive();
@@ -17,21 +50,12 @@ export function BlockStrip() {
   }, [past.data]);
   return (
     <footer className="strip">
-      <h2 className="visually-hidden">{messages.app.blocks}</h2>
-      {blocks.length === 0 && <p className="quiet">{messages.app.noBlocks}</p>}
+      <h2 className="visually-hidden">{text.blocks}</h2>
+      {blocks.length === 0 && <p className="quiet">{text.noBlocks}</p>}
       <ol>
         {[...blocks].reverse().map((block) => (
           <li key={block.hash}>
-            <Link
-              className={block.orphaned ? 'strip-block orphaned' : 'strip-block'}
-              href={ledgerHref('block', block.hash)}
-              data-hue={hueOf(block.author)}
-              title={`${block.author} · ${clock(block.timestampMs)} · ${shortHash(block.hash)} · ${count(
-                block.transactionCount,
-              )} tx · ${energy(block.tradedWh)}${block.orphaned ? ` · ${messages.app.orphaned}` : ''}`}
-            >
-              {block.height}
-            </Link>
+            <Block block={block} />
           </li>
         ))}
       </ol>

@@ -64,8 +64,9 @@ export function Frame({ page, children }: { page: PageName; children: ReactNode 
 
 /** Community, height and the time since the node's last message. */
 function NodeState() {
-  const { state, heardAtMs } = useLive();
+  const { state: connection, heardAtMs } = useLive();
   const info = useRpc('chain_getInfo', {});
+  const state = connection === 'open' && info.data?.ended ? 'ended' : connection;
   const [nowMs, setNowMs] = useState(Date.now);
   useEffect(() => {
     const timer = setInterval(() => setNowMs(Date.now()), TICK_MS);
@@ -83,7 +84,7 @@ function NodeState() {
             {messages.app.block} {count(info.data.height)}
           </Link>
           <span className="quiet age" title={clock(info.data.timestampMs)}>
-            {heardAtMs !== null && messages.app.heard(ageS)}
+            {heardAtMs !== null && !info.data.ended && messages.app.heard(ageS)}
           </span>
         </>
       )}

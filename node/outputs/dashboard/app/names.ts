@@ -1,5 +1,5 @@
 /** Display names and colours of accounts. */
-import { displayName, type HomeNames } from '../../../chain/protocol/home-names.ts';
+import { displayName, findHome, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 
@@ -16,6 +16,12 @@ export function useHomes(): readonly HomeNames[] {
 export function useDisplayName(): (name: string) => string {
   const homes = useHomes();
   return (name) => nameOf(displayName(homes, name));
+}
+
+/** Like `useDisplayName`, for pictures with little room: `n03`. */
+export function useShortName(): (name: string) => string {
+  const homes = useHomes();
+  return (name) => findHome(homes, name)?.node ?? nameOf(name);
 }
 
 /** A system account in words; a member's id is unchanged. */

@@ -1,5 +1,6 @@
 /** Axes for the integer units of the RPC. */
 import type { Axis } from '../../charts/spec.ts';
+import type { Range } from '../app/range.tsx';
 import { calendar, communityFormats, duration, energy, power, price } from '../format.ts';
 
 export const PRICE_AXIS: Axis = {
@@ -19,6 +20,12 @@ export const TIME_AXIS: Axis = {
   },
   format: calendar,
 };
+
+/** The time axis of the shared range. A chart of forecasts or plans continues past the latest step. */
+export function rangeAxis({ fromStep, toStep, latest, startOf }: Range, hasFuture = false): Axis {
+  const isOpen = hasFuture && toStep >= latest;
+  return { ...TIME_AXIS, bounds: { min: startOf(fromStep), max: isOpen ? undefined : startOf(toStep + 1) } };
+}
 
 /** Whole numbers, such as steps or block heights. */
 export const countAxis = (name: string): Axis => ({ name, integer: true });

@@ -1,5 +1,6 @@
-/** A day of energy by step. Plain SVG, because ECharts exceeds the first page's budget (ADR 0024). */
+/** Energy by step. Plain SVG, because ECharts exceeds the first page's budget (ADR 0024). */
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import { DAY_MS } from '../../../platform/util/time.ts';
 import { calendar, energy, timeOfDay } from '../format.ts';
 import { messages } from '../messages.ts';
 import { Chart } from './chart.tsx';
@@ -17,6 +18,8 @@ const SERIES = [
   { key: 'batteryWh', tone: 'tone-4', bar: null },
 ] as const;
 type Series = (typeof SERIES)[number];
+
+export const isSeveralDays = (day: Day): boolean => day.at(-1)!.calendarMs - day[0]!.calendarMs >= DAY_MS;
 
 export function DayChart({ day }: { day: Day }) {
   const known = SERIES.filter(({ key }) => day.some((row) => row[key] !== null));
@@ -65,7 +68,8 @@ function Picture({ day, series }: { day: Day; series: readonly Series[] }) {
   const slot = Math.max(0, width - left) / day.length;
   const x = (index: number) => left + index * slot;
   const y = (wh: number) => bottom - ((wh - ticks[0]!) / (ticks.at(-1)! - ticks[0]!)) * (bottom - top);
-  const labelEvery = Math.ceil(day.length / (width > 36 * em ? 8 : 4));
+  const isDated = isSeveralDays(day);
+  const labelEvery = Math.ceil(((isDated ? 2 : 1) * day.length) / (width > 36 * em ? 8 : 4));
   const pathOf = ({ key, bar }: Series) =>
     day
       .map(({ [key]: wh }, i) => {
@@ -104,8 +108,8 @@ function Picture({ day, series }: { day: Day; series: readonly Series[] }) {
         {day.map((row, i) => (
           <g key={row.step} transform={`translate(${x(i)} 0)`}>
             {i % labelEvery === 0 && (
-              <text className="quiet" y={bottom + 1.3 * em} textAnchor="middle">
-                {timeOfDay(row.calendarMs)}
+              <text className="quiet" y={bottom + 1.3 * em} textAnchor={isDated ? 'start' : 'middle'}>
+                {(isDated ? calendar : timeOfDay)(row.calendarMs)}
               </text>
             )}
             <rect y={top} width={slot} height={bottom - top}>

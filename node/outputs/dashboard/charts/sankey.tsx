@@ -81,7 +81,7 @@ function Picture(given: {
   const left = placesOf(flows, 'from', unit, least, GAP * em);
   const right = placesOf(flows, 'to', unit, least, GAP * em);
   const height = Math.max(left.end, right.end);
-  const margin = (wide ? 11 : 5.6) * em;
+  const margin = (wide ? 11.5 : 6.2) * em;
   const x0 = margin + BAR * em;
   const x1 = width - margin - BAR * em;
   const middle = (x0 + x1) / 2;

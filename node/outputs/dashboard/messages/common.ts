@@ -10,6 +10,10 @@ export const app = {
   blocks: 'Latest blocks',
   noBlocks: 'No blocks yet.',
   orphaned: 'stale',
+  emptyBlock: 'empty',
+  transactions: (transactions: string) => `${transactions} tx`,
+  blockTitle: (miner: string, time: string, transactions: string, trades: string) =>
+    `Mined by ${miner} at ${time}: ${many(transactions, 'transaction')}, ${many(trades, 'trade')}`,
   loading: 'Loading …',
   failed: 'Failed to load data.',
   crashed: 'This page failed to render.',
@@ -31,7 +35,7 @@ export const app = {
   books: 'Books',
   balanced: 'Balanced',
   unbalanced: 'Not balanced',
-  connection: { open: 'live', connecting: 'connecting', lost: 'disconnected' },
+  connection: { open: 'live', connecting: 'connecting', lost: 'disconnected', ended: 'ended' },
   token: 'RPC token',
   tokenGiven: 'set; type to replace',
   tokenHint: 'from <data-dir>/token',
@@ -60,6 +64,17 @@ export const pages = {
   regulator: 'Regulator',
   lab: 'Lab',
   billing: 'Billing',
+} as const;
+
+export const range = {
+  label: 'Time range of the charts',
+  period: (from: string, until: string) => `${from} to ${until}`,
+  from: 'Steps',
+  to: 'to',
+  earlier: 'Earlier steps',
+  later: 'Later steps',
+  wholeRun: 'Whole run',
+  latest: 'Latest',
 } as const;
 
 export const phases = {
@@ -108,6 +123,7 @@ export const outcome = {
   estimated: (readings: string) =>
     `The saving is an estimate: it includes ${many(readings, 'substituted or catch-up reading')}.`,
   day: 'Energy over the day',
+  days: 'Energy over several days',
   dayCaption:
     'Energy per settled step; a catch-up reading counts in the step of its arrival. Negative values are grid export or battery charging.',
   homesSimulated: 'Load, PV and battery come from the simulated homes.',

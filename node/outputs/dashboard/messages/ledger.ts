@@ -8,7 +8,8 @@ export const ledger = {
   treeCaption: (height: string) =>
     `Filled blocks are final (up to height ${height}); dashed blocks are stale.`,
   reorgs: 'Reorganisations seen by this node',
-  noReorgs: 'None since this node started.',
+  reorgsUnknown: 'The release that ran this testnet did not record them.',
+  noReorgs: 'None while this node has been running.',
   searching: 'Searching …',
   notFound: (what: string) => `No results for "${what}".`,
   newest: 'Latest',

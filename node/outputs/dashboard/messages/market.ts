@@ -33,7 +33,6 @@ export const market = {
   ask: 'Ask',
   askEnergy: 'Ask size',
   askDepth: 'Ask depth',
-  bookGone: 'No open orders: none have been placed, or the step is already settled.',
   noOrders: 'No orders for this step.',
   demand: 'Demand',
   supply: 'Supply',

@@ -3,7 +3,8 @@ import type { ReactNode } from 'react';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { Outcome } from '../../../daemon/rpc/schema/outcome.ts';
 import { Await, Figure, Figures, Panel } from '../app/parts.tsx';
-import { DayChart } from '../charts/day-chart.tsx';
+import { useRange } from '../app/range.tsx';
+import { DayChart, isSeveralDays } from '../charts/day-chart.tsx';
 import { count, energy, money } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
@@ -13,7 +14,9 @@ const text = messages.outcome;
 /** Without `member`: the whole community. */
 type Subject = { member?: string };
 
-const useOverview = (subject: Subject) => useRpc('community_getOverview', subject, { fresh: 'step' });
+/** The totals do not depend on `steps`. */
+const useOverview = (subject: Subject) =>
+  useRpc('community_getOverview', { ...subject, steps: 1 }, { fresh: 'step' });
 
 const costText = (nanoEur: string): string =>
   nanoEur.startsWith('-') ? text.earned(money(nanoEur.slice(1))) : text.paid(money(nanoEur));
@@ -96,9 +99,17 @@ function Saving({ outcome: { savingNanoEur, standAloneNanoEur, costNanoEur } }: 
 }
 
 export function DayPanel(subject: Subject) {
+  const range = useRange();
+  const steps = range && { toStep: range.toStep, steps: range.length };
+  const overview = useRpc(
+    'community_getOverview',
+    { ...subject, ...steps },
+    { fresh: 'step', enabled: !!range },
+  );
+
   return (
-    <Panel title={text.day} wide>
-      <Await query={useOverview(subject)}>{({ day }) => <DayChart day={day} />}</Await>
+    <Panel title={overview.data && isSeveralDays(overview.data.day) ? text.days : text.day} wide>
+      <Await query={overview}>{({ day }) => <DayChart day={day} />}</Await>
     </Panel>
   );
 }

@@ -1,8 +1,9 @@
 /** Renders a statement as one self-contained HTML page without scripts, for screen and print. */
 
 import { currencyOf } from '../../../chain/protocol/locale.ts';
+import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText, moneyText } from '../format.ts';
-import { type Cell, escaped, fieldList, number, pageStart, row, table } from './markup.ts';
+import { type Cell, fieldList, number, pageStart, row, table } from './markup.ts';
 import { outcomeFields } from './outcome.ts';
 import {
   balanceFields,
@@ -39,7 +40,7 @@ function blockLink(height: number): Cell {
 
 const lineTitles = (currency: string, timeZone = 'UTC'): (string | Cell)[] => [
   number('step'),
-  `begin (${escaped(timeZone)})`,
+  `begin (${escapeMarkup(timeZone)})`,
   'line',
   'with',
   ...['kWh', `${currency}/kWh`, 'value', 'fee', 'bonus', 'penalty', currency, 'block'].map(number),
@@ -53,15 +54,15 @@ function lineRows(statement: Statement): string[] {
     const [kind, counterparty, ...amounts] = cellsOf(statement, printed);
     const cells = [
       number(String(line.step)),
-      escaped(minuteText(line.calendarMs, timeZone)),
-      escaped(kind!),
-      escaped(counterparty!),
+      escapeMarkup(minuteText(line.calendarMs, timeZone)),
+      escapeMarkup(kind!),
+      escapeMarkup(counterparty!),
       ...amounts.map(number),
       blockLink(line.blockHeight),
-      `${escaped(notesOf(line))} <small title="receipt ${escaped(line.receiptId)}">${escaped(line.receiptId.slice(0, 8))}</small>`,
+      `${escapeMarkup(notesOf(line))} <small title="receipt ${escapeMarkup(line.receiptId)}">${escapeMarkup(line.receiptId.slice(0, 8))}</small>`,
     ];
     if (line.tariff === null) return [row('td', cells)];
-    const parts = partsOf(line.tariff).map(([name, amount]) => `${escaped(name)} ${moneyText(amount)}`);
+    const parts = partsOf(line.tariff).map(([name, amount]) => `${escapeMarkup(name)} ${moneyText(amount)}`);
     return [
       row('td', cells, 'has-parts'),
       `<tr class="parts"><td colspan="2"></td><td colspan="${cells.length - 2}">${parts.join(' · ')}</td></tr>`,
@@ -94,7 +95,7 @@ function readingTable({ readings }: Statement, currency: string): string {
       ...outcomeCells(reading).map(number),
       sourceText(reading),
       blockLink(reading.blockHeight),
-      escaped(reading.reasons.join(', ')),
+      escapeMarkup(reading.reasons.join(', ')),
     ]),
   );
   return table(titles, rows);
@@ -107,7 +108,7 @@ function blockTable({ lines, readings }: Statement): string {
     .map(({ blockHeight, blockHash, final }) =>
       row('td', [
         [`<span id="block-${blockHeight}">${blockHeight}</span>`, true],
-        `<code>${escaped(blockHash)}</code>`,
+        `<code>${escapeMarkup(blockHash)}</code>`,
         final ? 'final' : 'not final yet',
       ]),
     );
@@ -118,7 +119,7 @@ function blockTable({ lines, readings }: Statement): string {
 export function statementHtml(statement: Statement): string {
   const { genesisHash, totals, asOf } = statement;
   const currency = currencyOf(statement);
-  const title = escaped(formatTitle(statement));
+  const title = escapeMarkup(formatTitle(statement));
   const tariff =
     totals.tariff === null
       ? ''
@@ -137,7 +138,7 @@ ${tariff}
 ${readingTable(statement, currency)}
 <h2>Blocks</h2>
 ${blockTable(statement)}
-<p><small>Chain <code>${escaped(genesisHash)}</code>, read at block ${asOf.height} <code>${escaped(asOf.hash)}</code>. Amounts in ${escaped(currency)}, truncated to four decimals; credits are positive, debits negative.</small></p>
+<p><small>Chain <code>${escapeMarkup(genesisHash)}</code>, read at block ${asOf.height} <code>${escapeMarkup(asOf.hash)}</code>. Amounts in ${escapeMarkup(currency)}, truncated to four decimals; credits are positive, debits negative.</small></p>
 </body></html>
 `;
 }

@@ -1,16 +1,5 @@
-/** HTML pieces of statements. Plain cells are HTML: pass text through `escaped` or `number`. */
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
-
-export function escaped(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => ENTITIES[character]!);
-}
+/** HTML pieces of statements. Plain cells are HTML: pass text through `escapeMarkup` or `number`. */
+import { escapeMarkup } from '../../../platform/util/text.ts';
 
 export type Cell = readonly [text: string, isNumber: boolean];
 
@@ -22,14 +11,14 @@ export function row(tag: 'td' | 'th', cells: readonly (string | Cell)[], classNa
   return `<tr${className === '' ? '' : ` class="${className}"`}>${inner}</tr>`;
 }
 
-export const number = (text: string): Cell => [escaped(text), true];
+export const number = (text: string): Cell => [escapeMarkup(text), true];
 
 export function table(titles: readonly (string | Cell)[], rows: readonly string[]): string {
   return `<table><thead>${row('th', titles)}</thead><tbody>\n${rows.join('\n')}\n</tbody></table>`;
 }
 
 export function fieldList(fields: readonly (readonly [string, string])[]): string {
-  return `<dl>${fields.map(([name, text]) => `<dt>${escaped(name)}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
+  return `<dl>${fields.map(([name, text]) => `<dt>${escapeMarkup(name)}</dt><dd>${escapeMarkup(text)}</dd>`).join('')}</dl>`;
 }
 
 /** Everything up to and including `<body>`. `title` is HTML. */

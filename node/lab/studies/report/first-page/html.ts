@@ -1,42 +1,48 @@
 /** A report as one offline HTML file: the page for neighbours, then a technical appendix in English. */
+
 import { createHash } from 'node:crypto';
 import type { Language } from '../../../../inputs/community/file/billing-schema.ts';
-import { escaped, row, table } from '../../../../outputs/reports/statement/markup.ts';
+import { row, table } from '../../../../outputs/reports/statement/markup.ts';
+import { escapeMarkup } from '../../../../platform/util/text.ts';
 import type { FirstPage } from '../../savings/first-page-types.ts';
 import { firstPageView } from './view.ts';
 import type { TableView } from './writer.ts';
 
-const STYLE = `body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#222;background:#fff;overflow-wrap:break-word}
-figure{margin:2rem 0;break-inside:avoid}figcaption{color:#555;font-size:.9rem}svg{max-width:100%;height:auto}
-table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid #ccc;padding:.2rem .5rem;text-align:right}tr{break-inside:avoid}
+const STYLE = `:root{--ink:#222;--quiet:#555;--line:#ccc;--ground:#fff;--loss:#a33a00}
+@media screen and (prefers-color-scheme:dark){:root{color-scheme:dark;--ink:#e6e8ea;--quiet:#aab0b6;--line:#444b52;--ground:#15181b;--loss:#ffa470}
+.plot [stroke="#000000"],.plot [stroke="#555555"]{stroke:var(--ink)}.plot [fill="#000000"],.plot [fill="#555555"]{fill:var(--ink)}}
+body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:var(--ink);background:var(--ground);overflow-wrap:break-word}
+figure{margin:2rem 0;break-inside:avoid}figcaption{color:var(--quiet);font-size:.9rem}svg{max-width:100%;height:auto}
+table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid var(--line);padding:.2rem .5rem;text-align:right}tr{break-inside:avoid}
 td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}.totals tr:last-child{font-weight:bold}h1,h2{break-after:avoid}
 .outcome{border-left:4px solid #0072b2;padding-left:1rem}.outcome p{margin:.25rem 0}.outcome p:nth-child(-n+3){font-weight:bold}
 .sums{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(22rem,100%),1fr));gap:1rem;break-inside:avoid}.sums table{width:100%}
-.cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));gap:.6rem}.cards b{display:block;font-size:1.4rem;color:#222}
-.cards p{margin:0;padding:.6rem .8rem;border:1px solid #ccc;border-radius:6px;font-size:.85rem;color:#555}
-.fold{border-top:1px solid #ccc;padding:.6rem 0}.fold>summary{font-weight:bold}summary{cursor:pointer}.whole{break-inside:avoid}.whole p{margin:.4rem 0}
+.cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));gap:.6rem}.cards b{display:block;font-size:1.4rem;color:var(--ink)}
+.cards p{margin:0;padding:.6rem .8rem;border:1px solid var(--line);border-radius:6px;font-size:.85rem;color:var(--quiet)}
+.fold{border-top:1px solid var(--line);padding:.6rem 0}.fold>summary{font-weight:bold}summary{cursor:pointer}.whole{break-inside:avoid}.whole p{margin:.4rem 0}
 .first h1{font-size:1.6rem;line-height:1.25;margin-bottom:.25rem}.first h2{font-size:1.15rem;margin:1.25rem 0 .4rem}
-.first p,.first ul{margin:.4rem 0}.first ul{padding-left:1.2rem;font-size:.9rem}.first .note{color:#555;font-size:.85rem}.first .headline{font-size:1.25rem;font-weight:bold}
+.first p,.first ul{margin:.4rem 0}.first ul{padding-left:1.2rem;font-size:.9rem}.first .note{color:var(--quiet);font-size:.85rem}.first .headline{font-size:1.25rem;font-weight:bold}
 .result,.caution{border-left:4px solid #0072b2;padding:.1rem 0 .1rem 1rem;margin:1rem 0}.caution{border-color:#d55e00}
 .first table{width:100%;font-variant-numeric:tabular-nums}.first td,.first th{border-width:0 0 1px;text-align:left;vertical-align:top}
-.first th{vertical-align:bottom}.first .n{text-align:right}.sum{font-weight:bold}.loss{color:#a33a00}
+.first th{vertical-align:bottom}.first .n{text-align:right}.sum{font-weight:bold}.loss{color:var(--loss)}
 .first+.appendix{margin-top:3rem;break-before:page}@page{size:A4;margin:15mm}
 @media screen{.plot+svg{display:none}}
+@media screen and (max-width:32rem){body{margin:1rem auto}h1{font-size:1.4rem}figure{margin:1.5rem 0}td,th{padding:.2rem .3rem}}
 @media print{html{font-size:12px}body{font-size:1rem;margin:0;padding:0;max-width:none}.plot,details:not([open]){display:none}.wide{overflow:visible}.first+.appendix{margin-top:0}}`;
 
 export const paragraphs = (texts: readonly string[]): string =>
-  texts.map((text) => `<p>${escaped(text)}</p>`).join('\n');
+  texts.map((text) => `<p>${escapeMarkup(text)}</p>`).join('\n');
 
 export const list = (items: readonly string[]): string =>
-  `<ul>${items.map((item) => `<li>${escaped(item)}</li>`).join('\n')}</ul>`;
+  `<ul>${items.map((item) => `<li>${escapeMarkup(item)}</li>`).join('\n')}</ul>`;
 
-function tableHtml({ title, lead, columns, rows, notes }: TableView): string {
+function sectionHtml({ title, lead, columns, rows, notes }: TableView): string {
   const cells = (texts: readonly string[]) =>
-    texts.map((text, i) => [escaped(text), columns[i]!.isNumber] as const);
+    texts.map((text, i) => [escapeMarkup(text), columns[i]!.isNumber] as const);
   const body = rows.map(({ cells: texts, mark }) => row('td', cells(texts), mark));
-  return `<h2>${escaped(title)}</h2>${paragraphs(lead ? [lead] : [])}
+  return `<h2>${escapeMarkup(title)}</h2>${paragraphs(lead ? [lead] : [])}
 <div class="wide" tabindex="0">${table(cells(columns.map((column) => column.title)), body)}</div>
-${notes.length === 0 ? '' : `<p class="note">${escaped(notes.join(' '))}</p>`}`;
+${notes.length === 0 ? '' : `<p class="note">${escapeMarkup(notes.join(' '))}</p>`}`;
 }
 
 interface ReportDocument {
@@ -54,27 +60,27 @@ interface ReportDocument {
 
 function bodyOf({ firstPage, language = 'en', notes = [], title, appendixHtml }: ReportDocument) {
   if (firstPage === undefined)
-    return { language: 'en', title, html: `<h1>${escaped(title)}</h1>\n${appendixHtml}` };
+    return { language: 'en', title, html: `<h1>${escapeMarkup(title)}</h1>\n${appendixHtml}` };
   const view = firstPageView(firstPage, language);
 
   // The assumptions come before the tables of members, which can fill several pages.
-  const sections = view.tables.map(tableHtml);
+  const sections = view.tables.map(sectionHtml);
   const { title: heading, items } = view.assumptions;
   if (items.length > 0)
-    sections.splice(firstPage.variants?.length ? 1 : 0, 0, `<h2>${escaped(heading)}</h2>${list(items)}`);
+    sections.splice(firstPage.variants?.length ? 1 : 0, 0, `<h2>${escapeMarkup(heading)}</h2>${list(items)}`);
 
   const html = `<section class="first">
-<h1>${escaped(view.title)}</h1>
-<p class="note">${escaped(view.basis)}</p>
-<div class="result"><p class="headline">${escaped(view.headline)}</p>
+<h1>${escapeMarkup(view.title)}</h1>
+<p class="note">${escapeMarkup(view.basis)}</p>
+<div class="result"><p class="headline">${escapeMarkup(view.headline)}</p>
 ${paragraphs(view.summary)}${notes.length === 0 ? '' : `<div lang="en">${paragraphs(notes)}</div>`}</div>
 ${view.cautions.length === 0 ? '' : `<div class="caution">${paragraphs(view.cautions)}</div>`}
 ${sections.join('\n')}
 </section>
 <section class="appendix">
-<h2>${escaped(view.appendix)}</h2>
+<h2>${escapeMarkup(view.appendix)}</h2>
 <div lang="en">
-<p>${escaped(title)}</p>
+<p>${escapeMarkup(title)}</p>
 ${appendixHtml}
 </div>
 </section>`;
@@ -91,7 +97,7 @@ export function reportDocument(document: ReportDocument): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
-<title>${escaped(title)}</title>
+<title>${escapeMarkup(title)}</title>
 <style>${STYLE}</style>
 </head>
 <body>

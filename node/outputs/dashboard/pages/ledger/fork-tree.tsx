@@ -2,6 +2,7 @@
 
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { useDisplayName } from '../../app/names.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
@@ -72,6 +73,7 @@ function describeForks(items: readonly Item[], deeper: readonly Item[]): string[
 function Picture(given: { items: readonly Item[]; finalHeight: number; size: Size }) {
   const { items, finalHeight, size } = given;
   const { em } = size;
+  const displayName = useDisplayName();
   const first = items[0]!.height;
   const lanes = lanesOf(items);
   const byHash = new Map(items.map((item) => [item.hash, item]));
@@ -91,7 +93,7 @@ function Picture(given: { items: readonly Item[]; finalHeight: number; size: Siz
       })}
       {items.map((item) => {
         const { x, y } = place(item);
-        const name = `${item.height} ${item.author} ${clock(item.timestampMs)}`;
+        const name = `${item.height} ${displayName(item.author)} ${clock(item.timestampMs)}`;
         const state = item.mainChain ? (item.height <= finalHeight ? 'final' : 'main') : 'lost';
         return (
           <Link key={item.hash} href={ledgerHref('block', item.hash)} aria-label={name}>

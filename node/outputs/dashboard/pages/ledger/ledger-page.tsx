@@ -7,6 +7,7 @@ import { AccountLink, Await, HashLink, Panel, Table } from '../../app/parts.tsx'
 import { usePageQuery } from '../../app/urls.ts';
 import { clock, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { BlockDetail } from './block-detail.tsx';
 import { find } from './find.ts';
@@ -114,6 +115,7 @@ function Blocks({ from }: { from: string | null }) {
 
 function Reorganisations() {
   const reorgs = useRpc('chain_getReorgs', { limit: 20 });
+  const isUnknown = useEnding()?.areReorgsKnown === false;
   return (
     <Await query={reorgs}>
       {(rows) => (
@@ -121,7 +123,7 @@ function Reorganisations() {
           caption={text.reorgs}
           rows={rows}
           keyOf={({ newHash }) => newHash}
-          empty={text.noReorgs}
+          empty={isUnknown ? text.reorgsUnknown : text.noReorgs}
           columns={[
             { title: text.time, cell: ({ atMs }) => clock(atMs) },
             { title: text.depth, numeric: true, cell: ({ depth }) => count(depth) },

@@ -1,5 +1,5 @@
 /** Ledger views built from a proof alone: a trade, a settlement line, and parts of the state. */
-import { nameOf } from '../../app/names.ts';
+import { useDisplayName } from '../../app/names.ts';
 import { Hash, Panel } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -27,8 +27,9 @@ export function SettlementDetail({ step, member }: { step: number; member: strin
 }
 
 export function AccountDetail({ name }: { name: string }) {
+  const displayName = useDisplayName();
   return (
-    <Panel title={text.accountOf(nameOf(name))} wide>
+    <Panel title={text.accountOf(displayName(name))} wide>
       <p className="quiet">{text.stateHint}</p>
       <ProofCheck asked={{ balance: { account: name } }} atOnce />
     </Panel>

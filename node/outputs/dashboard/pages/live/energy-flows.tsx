@@ -3,7 +3,7 @@ import { useMemo } from 'react';
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { sumBy } from '../../../../platform/util/sums.ts';
-import { nameOf } from '../../app/names.ts';
+import { useDisplayName } from '../../app/names.ts';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ledgerHref, settlementHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
@@ -63,6 +63,8 @@ function Flows({ step }: { step: Step }) {
 }
 
 function Picture({ step, flows }: { step: Step; flows: readonly StepFlow[] }) {
+  const nameOf = useDisplayName();
+
   // Netted energy is drawn twice: into the pool and out of it.
   const total = sumBy(flows, ({ kind, energyWh }) => (kind === 'NETTING' ? energyWh / 2 : energyWh));
   if (total === 0) return <p className="quiet">{step.settled ? text.nothing : text.noTrades}</p>;

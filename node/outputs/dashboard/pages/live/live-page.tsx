@@ -2,10 +2,11 @@
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
+import { RangeHeading } from '../../app/range.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { useLastStepOfRun } from '../../rpc/ended.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
 import { EnergyFlows } from './energy-flows.tsx';
@@ -21,11 +22,10 @@ type Kpis = Result<'community_getKpis'>;
 export function LivePage() {
   const query = usePageQuery();
   const info = useRpc('chain_getInfo', {});
-  const lastOfRun = useLastStepOfRun();
   const kpis = useRpc('community_getKpis', {});
   return (
     <>
-      <h1>{text.title}</h1>
+      <RangeHeading title={text.title} />
       <OutcomeFigures>
         <Figure
           label={text.localShare}
@@ -42,11 +42,11 @@ export function LivePage() {
       <OutcomeNotes />
       <Await query={kpis}>{(data) => <KeyFigures kpis={data} />}</Await>
       <Await query={info}>
-        {({ step: delivering, marketClockMs }) => {
+        {({ step: delivering, marketClockMs, ended }) => {
           const latest = Math.max(0, delivering);
           // Default to the newest settled step, which has all its energy; the delivering step has only agreed trades.
           const settled = kpis.data && newestSettledStep(kpis.data);
-          const step = stepOf(query, latest) ?? lastOfRun ?? settled ?? latest;
+          const step = stepOf(query, latest) ?? settled ?? latest;
           return (
             <div className="grid">
               <Panel title={text.flows} wide>
@@ -57,10 +57,12 @@ export function LivePage() {
                 />
                 <EnergyFlows step={step} />
               </Panel>
-              <Panel title={text.phases}>
-                <StepPhases delivering={delivering} marketClockMs={marketClockMs} />
-              </Panel>
-              <Panel title={text.recent}>
+              {!ended && (
+                <Panel title={text.phases}>
+                  <StepPhases delivering={delivering} marketClockMs={marketClockMs} />
+                </Panel>
+              )}
+              <Panel title={text.recent} wide={Boolean(ended)}>
                 <NewestTrades />
               </Panel>
             </div>
@@ -73,6 +75,7 @@ export function LivePage() {
 
 /** Price now and next, and sums over all settled steps. `kpis` also counts trades that await their readings. */
 function KeyFigures({ kpis }: { kpis: Kpis }) {
+  const hasEnded = useEnding() !== undefined;
   const hasSettled = kpis.settledSteps > 0;
   const toStep = newestSettledStep(kpis) ?? 0;
   const read = useRpc('community_getKpis', { toStep }, { enabled: hasSettled }).data;
@@ -82,7 +85,7 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
   return (
     <>
       <Figures source={kpis.asOf}>
-        <Prices />
+        {!hasEnded && <Prices />}
         {settled !== undefined && (
           <Figure
             label={text.fromAggregator}

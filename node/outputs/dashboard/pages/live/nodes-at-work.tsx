@@ -1,9 +1,11 @@
 /** The members on a ring, with the newest block's miner and the current trades. A testnet's faults are marked. */
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { useDisplayName, useShortName } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useLive } from '../../rpc/live.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
@@ -26,7 +28,7 @@ export function NodesAtWork() {
   );
 }
 
-/** A member's dot. On a testnet it shows the node's name, its condition and, during a split, its side. */
+/** A member's dot. On a testnet it shows the node's condition and, during a split, its side. */
 function describeDot(id: string, isMiner: boolean, testnet: Testnet | undefined) {
   const node = testnet?.nodes.find(({ member }) => member === id);
   const side = testnet?.groups.findIndex((group) => group.includes(node?.name ?? '')) ?? -1;
@@ -34,13 +36,16 @@ function describeDot(id: string, isMiner: boolean, testnet: Testnet | undefined)
   const condition = node === undefined ? 'up' : readCondition(node);
 
   const tone = isSplit ? chooseTone(side) : isMiner ? 'tone-1' : 'tone-5';
-  const title = node === undefined ? id : `${node.name} (${id}): ${messages.network.states[condition]}`;
-  return { label: node?.name ?? String(Number(id.slice(2))), className: `node ${condition} ${tone}`, title };
+  const state = node === undefined ? '' : `: ${messages.network.states[condition]}`;
+  return { className: `node ${condition} ${tone}`, state };
 }
 
 function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getStep'> }) {
   const trades = useTrades(step).data ?? [];
   const peers = useRpc('net_peers', {}, { fresh: 'step' }).data;
+  const hasEnded = useEnding() !== undefined;
+  const displayName = useDisplayName();
+  const shortName = useShortName();
   const miners = useRpc('community_getKpis', {}).data?.blocksPerMiner.map(({ member }) => member) ?? [];
   const testnet = useTestnet().data;
   const block = useLive().blocks.findLast(({ orphaned }) => !orphaned);
@@ -61,7 +66,6 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
     ['tone-5', text.home],
   ] as const;
   const stopped = testnet?.faults.filter((fault) => !fault.startsWith('split')) ?? [];
-  const miner = testnet?.nodes.find(({ member }) => member === block?.author)?.name;
 
   return (
     <>
@@ -70,13 +74,13 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
           <path key={id} d={`M${places.get(seller)} Q0,0 ${places.get(buyer)}`} />
         ))}
         {ids.map((id) => {
-          const { label, className, title } = describeDot(id, miners.includes(id), testnet);
+          const { className, state } = describeDot(id, miners.includes(id), testnet);
           return (
             <g key={id} transform={`translate(${places.get(id)})`} className={className}>
               {id === block?.author && <circle className="newest" r={dotRadius + 4} />}
               <circle r={dotRadius} />
-              {ids.length <= MAX_LABELLED && <text y={4}>{label}</text>}
-              <title>{title}</title>
+              {ids.length <= MAX_LABELLED && <text y={4}>{shortName(id).replace(/^p-0*(?=\d)/, '')}</text>}
+              <title>{displayName(id) + state}</title>
             </g>
           );
         })}
@@ -92,10 +96,12 @@ function Ring({ ids, step }: { ids: readonly string[]; step: Result<'market_getS
         {block !== undefined && block.height > 0 && (
           <span>
             <i className="swatch tone-6" aria-hidden="true" />
-            {messages.app.block} {count(block.height)}, {text.minedBy(miner ?? block.author)}
+            {messages.app.block} {count(block.height)}, {text.minedBy(displayName(block.author))}
           </span>
         )}
-        {peers && <Link href="/network">{text.nodesCaption(count(ids.length), count(peers.length))}</Link>}
+        {peers && !hasEnded && (
+          <Link href="/network">{text.nodesCaption(count(ids.length), count(peers.length))}</Link>
+        )}
       </p>
     </>
   );

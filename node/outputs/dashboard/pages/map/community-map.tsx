@@ -1,6 +1,7 @@
 /** A dot per member and an arrow per flow, over the outlines of Turin for a community there. Loads no tiles. */
 
 import { memo, useMemo } from 'react';
+import { useDisplayName } from '../../app/names.ts';
 import { energy } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import type { Member } from '../../rpc/members.ts';
@@ -124,16 +125,17 @@ function Backdrop({ zones, projection }: { zones: ReadonlyMap<number, Zone>; pro
 }
 
 /** Memoised, so that a thousand dots are not redrawn for every new block. */
-const Members = memo(({ members, projection }: { members: readonly Member[]; projection: Projection }) =>
-  memberDots(members, projection).map(({ x, y }, i) => {
+const Members = memo(({ members, projection }: { members: readonly Member[]; projection: Projection }) => {
+  const displayName = useDisplayName();
+  return memberDots(members, projection).map(({ x, y }, i) => {
     const { id, pvWp } = members[i]!;
     return (
       <circle key={id} className={pvWp > 0 ? 'sun' : 'plain'} cx={x} cy={y} r={3.2}>
-        <title>{id}</title>
+        <title>{displayName(id)}</title>
       </circle>
     );
-  }),
-);
+  });
+});
 
 function FlowArrow(given: {
   flow: ZoneFlow;

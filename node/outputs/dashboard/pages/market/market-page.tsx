@@ -4,7 +4,7 @@ import { Link } from 'wouter';
 import { AccountLink, Await, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
-import { useLastStepOfRun } from '../../rpc/ended.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Contracts, Talks } from './contracts.tsx';
 import { MeritOrder } from './merit-order.tsx';
@@ -17,13 +17,14 @@ const KINDS = ['P2P', 'AUCTION', 'GRID_BUY', 'GRID_SELL'] as const;
 export default function MarketPage() {
   const query = usePageQuery();
   const book = useRpc('market_getOrderBook', {});
-  const lastOfRun = useLastStepOfRun();
+  const run = useEnding()?.run;
   return (
     <>
       <h1>{text.title}</h1>
       <Await query={book}>
-        {({ step: latest }) => {
-          const step = stepOf(query, latest) ?? lastOfRun ?? Math.max(0, latest - 1);
+        {({ step: nextToClear }) => {
+          const latest = run ? run.steps - 1 : nextToClear;
+          const step = stepOf(query, latest) ?? (run ? latest : Math.max(0, latest - 1));
           return (
             <>
               <StepChoice

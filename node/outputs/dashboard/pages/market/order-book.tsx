@@ -1,32 +1,37 @@
-/** Open orders by price: bids left, asks right, best first. Bars show cumulative energy. */
+/** A step's orders by price: bids left, asks right, best first. Bars show cumulative energy. */
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Table } from '../../app/parts.tsx';
 import { energy } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { rankOrders } from './stairs.ts';
 
 const text = messages.market;
 const DEPTH = 12;
 
-type Level = Result<'market_getOrderBook'>['bids'][number];
+type Order = Result<'market_getOrders'>['orders'][number];
 
-/** Price levels with their cumulative energy. */
-function summed(levels: readonly Level[]): (Level & { sumWh: number })[] {
+/** One side's price levels, best first, with their cumulative energy. */
+function listLevels(orders: readonly Order[], side: Order['side']) {
+  const byPrice = new Map<number, number>();
+  for (const { limitMicroEurPerKwh: price, energyWh } of rankOrders(orders, side))
+    byPrice.set(price, (byPrice.get(price) ?? 0) + energyWh);
+
   let sumWh = 0;
-  return levels.map((level) => {
-    sumWh += level.energyWh;
-    return { ...level, sumWh };
+  return [...byPrice].slice(0, DEPTH).map(([priceMicroEurPerKwh, energyWh]) => {
+    sumWh += energyWh;
+    return { priceMicroEurPerKwh, energyWh, sumWh };
   });
 }
 
 export function OrderBook({ step }: { step: number }) {
-  const book = useRpc('market_getOrderBook', { step, depth: DEPTH });
+  const book = useRpc('market_getOrders', { step });
   return (
     <Await query={book}>
-      {(data) => {
-        const bids = summed(data.bids);
-        const asks = summed(data.asks);
+      {({ orders }) => {
+        const bids = listLevels(orders, 'buy');
+        const asks = listLevels(orders, 'sell');
         const most = Math.max(1, bids.at(-1)?.sumWh ?? 0, asks.at(-1)?.sumWh ?? 0);
         const depth = (sumWh: number | undefined) =>
           sumWh === undefined ? '' : <meter min={0} max={most} value={sumWh} aria-label={energy(sumWh)} />;
@@ -39,7 +44,7 @@ export function OrderBook({ step }: { step: number }) {
             caption={text.depth}
             rows={rows}
             keyOf={(_row, place) => place}
-            empty={text.bookGone}
+            empty={text.noOrders}
             columns={[
               { title: text.bidDepth, cell: ({ bid }) => depth(bid?.sumWh) },
               { title: text.bidEnergy, unit: 'kWh', value: ({ bid }) => bid?.energyWh },

@@ -3,7 +3,8 @@
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
-import { countAxis, ENERGY_AXIS } from '../../charts/axis.ts';
+import { type Range, useRange } from '../../app/range.tsx';
+import { ENERGY_AXIS, rangeAxis } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
@@ -15,21 +16,24 @@ const text = messages.member;
 type StepDecision = Result<'prosumer_getDecisions'>['steps'][number];
 
 export function Decisions() {
+  const range = useRange();
   return (
     <>
-      <Await query={useDecisions()}>{({ steps }) => <Curves steps={steps} />}</Await>
+      <Await query={useDecisions()}>{({ steps }) => range && <Curves decided={steps} range={range} />}</Await>
       <h3>{text.negotiations}</h3>
       <Negotiations />
     </>
   );
 }
 
-function Curves({ steps }: { steps: readonly StepDecision[] }) {
+function Curves({ decided, range }: { decided: readonly StepDecision[]; range: Range }) {
+  const { fromStep, toStep, latest } = range;
+  const steps = decided.filter(({ step }) => step >= fromStep && (step <= toStep || toStep >= latest));
   if (steps.length === 0) return <p className="quiet">{messages.app.noData}</p>;
   const curve = (name: string, colour: string, value: (step: StepDecision) => number): Series => ({
     name,
     colour,
-    points: steps.map((step) => ({ x: step.step, y: value(step) })),
+    points: steps.map((step) => ({ x: range.startOf(step.step), y: value(step) })),
   });
   return (
     <Chart
@@ -53,7 +57,7 @@ function Curves({ steps }: { steps: readonly StepDecision[] }) {
           curve(text.sun, 'var(--tone-6)', ({ pvWh }) => pvWh),
           curve(text.stored, 'var(--tone-1)', ({ storedAfterWh }) => storedAfterWh),
         ]}
-        x={countAxis(messages.app.step)}
+        x={rangeAxis(range, true)}
         y={ENERGY_AXIS}
         zero
       />

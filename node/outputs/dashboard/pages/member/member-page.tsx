@@ -1,11 +1,13 @@
 /** One member: equipment, counters, the agent's planned load, PV and battery with reasons, and the statement. */
 
+import { useEffect, useEffectEvent } from 'react';
 import { findHome } from '../../../../chain/protocol/home-names.ts';
 import { MemberChoice } from '../../app/member-choice.tsx';
-import { useHomes } from '../../app/names.ts';
+import { useDisplayName, useHomes } from '../../app/names.ts';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
+import { RangeHeading, showStep, useRange } from '../../app/range.tsx';
 import { TokenField, useHasToken } from '../../app/token-field.tsx';
-import { ledgerHref, setQuery, usePageQuery } from '../../app/urls.ts';
+import { ledgerHref, setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { count, energy, money, power } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useMembers } from '../../rpc/members.ts';
@@ -21,7 +23,20 @@ import { Statement } from './statement.tsx';
 
 const text = messages.member;
 
+/** A link with `step` moves the range to that step, once. */
+function useLinkedStep(): void {
+  const range = useRange();
+  const query = usePageQuery();
+  const step = range ? stepOf(query, range.latest) : null;
+  const show = useEffectEvent((linked: number) => showStep(range!, linked));
+
+  useEffect(() => {
+    if (step !== null) show(step);
+  }, [step]);
+}
+
 export default function MemberPage() {
+  useLinkedStep();
   const query = usePageQuery();
   const node = useRpc('node_info', {}, { fresh: 'block' });
   const members = useMembers();
@@ -31,7 +46,7 @@ export default function MemberPage() {
   const id = named ?? asked ?? own ?? members.data?.[0]?.id ?? null;
   return (
     <>
-      <h1>{text.title}</h1>
+      <RangeHeading title={text.title} />
       <p className="steps">
         <MemberChoice
           label={messages.market.member}
@@ -52,6 +67,7 @@ export default function MemberPage() {
 
 function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
   const member = useRpc('prosumer_get', { id });
+  const displayName = useDisplayName();
   return (
     <Await query={member}>
       {(data) => (
@@ -98,7 +114,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
               <Statement id={id} />
             </Panel>
             <Panel title={text.decisions} wide>
-              {isOwn ? <Private /> : <p className="quiet">{text.decisionsElsewhere(id)}</p>}
+              {isOwn ? <Private /> : <p className="quiet">{text.decisionsElsewhere(displayName(id))}</p>}
             </Panel>
           </div>
         </>

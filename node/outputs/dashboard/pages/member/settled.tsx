@@ -4,13 +4,14 @@ import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import type { Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
+import { useRange } from '../../app/range.tsx';
 import { settlementHref } from '../../app/urls.ts';
-import { countAxis, ENERGY_AXIS } from '../../charts/axis.ts';
+import { ENERGY_AXIS, rangeAxis } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { useStatement } from './statement-range.tsx';
+import { useStatement } from './use-statement.ts';
 
 const text = messages.member;
 
@@ -32,10 +33,11 @@ export function Settled({ id }: { id: string }) {
 }
 
 function Curves({ id, readings }: { id: string; readings: readonly Reading[] }) {
+  const range = useRange()!;
   const curve = (name: string, colour: string, value: (reading: Reading) => number): Series => ({
     name,
     colour,
-    points: readings.map((reading) => ({ x: reading.step, y: value(reading) })),
+    points: readings.map((reading) => ({ x: range.startOf(reading.step), y: value(reading) })),
   });
   return (
     <Chart
@@ -61,7 +63,7 @@ function Curves({ id, readings }: { id: string; readings: readonly Reading[] }) 
           curve(text.imported, 'var(--tone-3)', ({ importWh }) => importWh),
           curve(text.exported, 'var(--tone-6)', ({ exportWh }) => exportWh),
         ]}
-        x={countAxis(messages.app.step)}
+        x={rangeAxis(range)}
         y={ENERGY_AXIS}
         zero
       />

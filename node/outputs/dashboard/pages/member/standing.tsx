@@ -4,7 +4,7 @@ import { Figure } from '../../app/parts.tsx';
 import { count, factor, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import { useStatement } from './statement-range.tsx';
+import { useStatement } from './use-statement.ts';
 
 const text = messages.member;
 const FACTOR_ONE_BPS = 10_000;

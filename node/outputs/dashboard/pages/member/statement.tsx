@@ -6,7 +6,7 @@ import { AccountLink, Await, Figure, Figures, HashLink, Table } from '../../app/
 import { ledgerHref, settlementHref } from '../../app/urls.ts';
 import { calendar, count, money } from '../../format.ts';
 import { messages } from '../../messages.ts';
-import { RangeChoice, useStatement } from './statement-range.tsx';
+import { useStatement } from './use-statement.ts';
 
 const text = messages.member;
 
@@ -16,7 +16,10 @@ export function Statement({ id }: { id: string }) {
     <Await query={statement}>
       {(data) => (
         <>
-          <RangeChoice id={id} />
+          <p className="steps">
+            <span>{text.stepRange(count(data.fromStep), count(data.toStep))}</span>
+            <Link href={`/billing?id=${id}`}>{text.monthly}</Link>
+          </p>
           {data.simulated && <p className="notice">{messages.app.simulated}</p>}
           <Figures source={ledgerHref('account', id)}>
             <Figure label={text.opening} value={money(data.openingNanoEur)} />

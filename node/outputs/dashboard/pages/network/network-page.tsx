@@ -1,8 +1,10 @@
 /** The network: who reaches whom and which branches they follow, then block shares and this node's health. */
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Figure, Figures, Panel, Table } from '../../app/parts.tsx';
 import { NodeWarnings } from '../../app/warnings.tsx';
-import { clock, count, duration } from '../../format.ts';
+import { clock, count, duration, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { SeedsPanel } from '../seeds/seeds.tsx';
@@ -17,22 +19,29 @@ const text = messages.network;
 
 export default function NetworkPage() {
   const testnet = useTestnet().data;
+  const hasEnded = useEnding() !== undefined;
   return (
     <>
       <h1>{text.title}</h1>
-      <div className="grid pictures">
-        <NetworkPictures />
-      </div>
+      {!hasEnded && (
+        <div className="grid pictures">
+          <NetworkPictures />
+        </div>
+      )}
       <NodeWarnings />
       <ChainFigures />
       <div className="grid">
-        <Panel title={text.health}>
-          <Health />
-        </Panel>
-        <Panel title={text.propagation}>
-          <Propagation />
-        </Panel>
-        <SeedsPanel />
+        {!hasEnded && (
+          <>
+            <Panel title={text.health}>
+              <Health />
+            </Panel>
+            <Panel title={text.propagation}>
+              <Propagation />
+            </Panel>
+            <SeedsPanel />
+          </>
+        )}
         <Panel title={text.miners} wide>
           <Miners />
         </Panel>
@@ -41,21 +50,50 @@ export default function NetworkPage() {
             <NodeTable nodes={testnet.nodes} />
           </Panel>
         )}
-        <Panel title={text.peers} wide>
-          <Peers />
-        </Panel>
+        {!hasEnded && (
+          <Panel title={text.peers} wide>
+            <Peers />
+          </Panel>
+        )}
       </div>
     </>
   );
 }
 
-/** On a testnet, the losses are those of the node that had the most. */
-function ChainFigures() {
-  const info = useRpc('chain_getInfo', {});
+/** On a running testnet, the losses are those of the node that had the most. */
+function Losses({ info }: { info: Result<'chain_getInfo'> }) {
   const nodes = useTestnet().data?.nodes ?? [];
   const findMost = (key: 'staleBlocks' | 'reorgs' | 'maxReorgDepth') =>
-    count(Math.max(info.data?.[key] ?? 0, ...nodes.map((node) => node[key] ?? 0)));
+    count(Math.max(info[key], ...nodes.map((node) => node[key] ?? 0)));
 
+  const { run, areReorgsKnown = true } = info.ended ?? {};
+  const unknown = { value: '–', hint: text.notRecorded };
+  const stale = run
+    ? text.staleShare(share(10_000 * (run.blocksStale / run.blocksMined || 0)), count(run.blocksMined))
+    : nodes.length > 0
+      ? text.mostOfAny
+      : text.staleHint;
+
+  return (
+    <>
+      <Figure
+        label={text.stale}
+        href="/ledger"
+        {...(run || areReorgsKnown ? { value: findMost('staleBlocks'), hint: stale } : unknown)}
+      />
+      <Figure
+        label={text.reorgs}
+        href="/ledger"
+        {...(areReorgsKnown
+          ? { value: findMost('reorgs'), hint: text.deepest(findMost('maxReorgDepth')) }
+          : unknown)}
+      />
+    </>
+  );
+}
+
+function ChainFigures() {
+  const info = useRpc('chain_getInfo', {});
   return (
     <Await query={info}>
       {(data) => (
@@ -68,18 +106,7 @@ function ChainFigures() {
             href={`/ledger?block=${data.finalHash}`}
           />
           <Figure label={text.spacing} value={data.meanBlockMs === null ? '–' : duration(data.meanBlockMs)} />
-          <Figure
-            label={text.stale}
-            value={findMost('staleBlocks')}
-            hint={nodes.length > 0 ? text.mostOfAny : text.staleHint}
-            href="/ledger"
-          />
-          <Figure
-            label={text.reorgs}
-            value={findMost('reorgs')}
-            hint={text.deepest(findMost('maxReorgDepth'))}
-            href="/ledger"
-          />
+          <Losses info={data} />
         </Figures>
       )}
     </Await>

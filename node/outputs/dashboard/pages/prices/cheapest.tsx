@@ -13,14 +13,18 @@ const ROWS = 5;
 export function Cheapest({ member }: { member: Whose }) {
   const asked = member === undefined ? {} : { member };
   const current = useRpc('price_getCurrent', asked, { fresh: 'step' });
-  const forecast = useRpc('price_getForecast', { ...asked, cheapest: ROWS }, { fresh: 'step' });
+  const forecast = useRpc('price_getForecast', asked, { fresh: 'step' });
+  const nowStep = current.data?.now.step ?? 0;
   const nowCosts = current.data?.now.priceMicroEurPerKwh ?? null;
   return (
     <Await query={forecast}>
-      {({ cheapest }) => (
+      {({ points }) => (
         <Table
           caption={text.cheapest}
-          rows={cheapest}
+          rows={points
+            .filter(({ step }) => step >= nowStep)
+            .sort((a, b) => a.priceMicroEurPerKwh - b.priceMicroEurPerKwh)
+            .slice(0, ROWS)}
           keyOf={({ step }) => step}
           columns={[
             {

@@ -2,7 +2,8 @@
 import { useQueries } from '@tanstack/react-query';
 import type { Band, Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
-import { PRICE_AXIS, TIME_AXIS } from '../../charts/axis.ts';
+import type { Range } from '../../app/range.tsx';
+import { PRICE_AXIS, rangeAxis } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { Lines } from '../../charts/lines.tsx';
 import { calendar, count, share } from '../../format.ts';
@@ -11,7 +12,6 @@ import { readOf, useRpc } from '../../rpc/queries.ts';
 import type { Whose } from './subject.ts';
 
 const text = messages.prices;
-const HISTORY = 72;
 /** Maximum steps fetched between the newest settled step and the forecast; a stalled chain has many. */
 const MOST_OPEN = 8;
 const BPS_ONE = 10_000;
@@ -24,14 +24,17 @@ interface Row {
   readonly confidenceBps: number | null;
 }
 
-export function ForecastChart({ member }: { member: Whose }) {
+export function ForecastChart({ member, range }: { member: Whose; range: Range }) {
+  const { fromStep, toStep, length, latest } = range;
   const asked = member === undefined ? {} : { member };
-  const history = useRpc('price_getHistory', { ...asked, limit: HISTORY }, { fresh: 'step' });
+  const history = useRpc('price_getHistory', { ...asked, toStep, limit: length }, { fresh: 'step' });
   const forecast = useRpc('price_getForecast', asked, { fresh: 'step' });
   const settled = history.data?.items[0]?.step;
   const first = forecast.data?.points[0]?.step;
   // Steps between the last settled one and the forecast are covered by earlier predictions.
-  const between = settled === undefined || first === undefined ? 0 : Math.max(0, first - settled - 1);
+  const hasForecast = toStep >= latest;
+  const between =
+    !hasForecast || settled === undefined || first === undefined ? 0 : Math.max(0, first - settled - 1);
   const open = useQueries({
     queries: Array.from({ length: Math.min(between, MOST_OPEN) }, (_, i) =>
       readOf('price_explain', { ...asked, step: first! - between + i }, { fresh: 'step' }),
@@ -40,13 +43,16 @@ export function ForecastChart({ member }: { member: Whose }) {
   return (
     <Await query={history}>
       {({ items }) => {
-        const past: Row[] = [...items].reverse().map((item) => ({
-          step: item.step,
-          calendarMs: item.calendarMs,
-          paid: item.priceMicroEurPerKwh,
-          predicted: item.predictedMicroEurPerKwh,
-          confidenceBps: null,
-        }));
+        const past: Row[] = items
+          .filter(({ step }) => step >= fromStep)
+          .reverse()
+          .map((item) => ({
+            step: item.step,
+            calendarMs: item.calendarMs,
+            paid: item.priceMicroEurPerKwh,
+            predicted: item.predictedMicroEurPerKwh,
+            confidenceBps: null,
+          }));
         const points = [...open.flatMap(({ data }) => data ?? []), ...(forecast.data?.points ?? [])];
         const next: Row[] = points.map((point) => ({
           step: point.step,
@@ -55,14 +61,26 @@ export function ForecastChart({ member }: { member: Whose }) {
           predicted: point.priceMicroEurPerKwh,
           confidenceBps: point.confidenceBps,
         }));
-        return <Picture past={past} next={next} issuedStep={forecast.data?.issuedStep ?? null} />;
+        return (
+          <Picture
+            past={past}
+            next={hasForecast ? next : []}
+            range={range}
+            issuedStep={forecast.data?.issuedStep ?? null}
+          />
+        );
       }}
     </Await>
   );
 }
 
-function Picture(given: { past: readonly Row[]; next: readonly Row[]; issuedStep: number | null }) {
-  const { past, next, issuedStep } = given;
+function Picture(given: {
+  past: readonly Row[];
+  next: readonly Row[];
+  range: Range;
+  issuedStep: number | null;
+}) {
+  const { past, next, range, issuedStep } = given;
   const rows = [...past, ...next.filter(({ step }) => past.every((row) => row.step !== step))];
   if (rows.length === 0) return <p className="quiet">{messages.notYet.PREDICTION_NOT_FOUND}</p>;
   const curve = (of: readonly Row[], value: (row: Row) => number | null): Series['points'] =>
@@ -78,7 +96,7 @@ function Picture(given: { past: readonly Row[]; next: readonly Row[]; issuedStep
     {
       name: text.predicted,
       colour: 'var(--tone-3)',
-      points: curve([...past.slice(-1), ...next], ({ predicted }) => predicted),
+      points: curve(next.length > 0 ? [...past.slice(-1), ...next] : [], ({ predicted }) => predicted),
     },
   ];
   const bands: Band[] = [{ name: text.errorBand, colour: 'var(--tone-3)', points: next.map(bandOf) }];
@@ -100,7 +118,7 @@ function Picture(given: { past: readonly Row[]; next: readonly Row[]; issuedStep
         series={series}
         bands={bands}
         marks={issued === undefined ? [] : [{ x: issued.calendarMs, label: text.issued }]}
-        x={TIME_AXIS}
+        x={rangeAxis(range, true)}
         y={PRICE_AXIS}
       />
     </Chart>

@@ -1,6 +1,7 @@
 /** Electricity prices, the chain's predictions, their accuracy and their explanation. */
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
+import { RangeHeading, useRange } from '../../app/range.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { calendar, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -16,10 +17,11 @@ const text = messages.prices;
 
 export default function PricesPage() {
   const query = usePageQuery();
+  const range = useRange();
   const member: Whose = query.get('member') ?? undefined;
   return (
     <>
-      <h1>{text.title}</h1>
+      <RangeHeading title={text.title} />
       <p className="steps">
         <MemberChoice
           label={text.whose}
@@ -31,7 +33,7 @@ export default function PricesPage() {
       <Now member={member} />
       <div className="grid">
         <Panel title={text.history} wide>
-          <ForecastChart member={member} />
+          {range && <ForecastChart member={member} range={range} />}
         </Panel>
         <Panel title={text.cheapest}>
           <Cheapest member={member} />

@@ -1,7 +1,7 @@
 /** The announced rates of coming steps, with consecutive equal steps in one row. */
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Table } from '../../app/parts.tsx';
-import { calendar, price } from '../../format.ts';
+import { calendar } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 
@@ -40,12 +40,18 @@ export function Incentives() {
             keyOf={({ fromMs }) => fromMs}
             empty={text.noIncentives}
             columns={[
-              { title: text.from, cell: ({ fromMs }) => calendar(fromMs) },
-              { title: text.until, cell: ({ untilMs }) => calendar(untilMs) },
+              {
+                title: text.period,
+                cell: ({ fromMs, untilMs }) => (
+                  <span className="period">
+                    <span>{calendar(fromMs)}</span> <span>{text.until(calendar(untilMs))}</span>
+                  </span>
+                ),
+              },
               ...RATES.map(([field, title]) => ({
                 title,
-                numeric: true,
-                cell: (run: Run) => price(run[field]),
+                unit: 'ct/kWh' as const,
+                value: (run: Run) => run[field],
               })),
             ]}
           />

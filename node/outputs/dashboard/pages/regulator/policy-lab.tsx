@@ -36,8 +36,9 @@ export function PolicyLab() {
     setState({ busy: true, found: null, failure: null });
     setProposed(null);
     try {
-      const fromStep = Math.max(0, (await call('chain_getInfo', {})).step - REPLAYED_STEPS);
-      const found = await call('regulator_simulatePolicy', { change: { objective }, fromStep });
+      const { step, ended } = await call('chain_getInfo', {});
+      const steps = { fromStep: Math.max(0, step - REPLAYED_STEPS), ...(ended?.run && { toStep: step }) };
+      const found = await call('regulator_simulatePolicy', { change: { objective }, ...steps });
       setState({ busy: false, found, failure: null });
     } catch (error) {
       setState({ busy: false, found: null, failure: error as RpcFailure });

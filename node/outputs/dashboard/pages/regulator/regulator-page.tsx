@@ -21,6 +21,9 @@ export default function RegulatorPage() {
         <Panel title={text.incentives} wide>
           <Incentives />
         </Panel>
+        <Panel title={text.rules} wide>
+          <Rules />
+        </Panel>
         <Panel title={text.simulate} wide>
           <PolicyLab />
         </Panel>
@@ -47,20 +50,43 @@ function Policy() {
           <Figures source={POLICY_HREF}>
             <Figure label={text.objective} value={text.objectives[data.objective]} />
             <Figure label={text.fund} value={money(data.fundNanoEur)} href={ledgerHref('account', 'fund')} />
-            <Figure
-              label={text.fees}
-              value={`${share(data.aggregatorFeeBps)} / ${share(data.networkFeeBps)}`}
-              hint={text.feesHint}
-            />
+            {data.tariff.bands.length === 0 ? (
+              <Figure label={text.aggregatorFee} value={share(data.aggregatorFeeBps)} hint={text.feesHint} />
+            ) : (
+              <Figure label={text.aggregatorFee} value={text.noFee} hint={text.tariffHint} />
+            )}
+            <Figure label={text.networkFee} value={share(data.networkFeeBps)} hint={text.networkFeeHint} />
             <Figure
               label={text.shared}
               value={price(data.tariff.sharedMicroEurPerKwh)}
               hint={text.sharedHint}
             />
           </Figures>
-          <p className="quiet below">
-            {text.bonuses}: {tiersText(data.bonusTiers)}. {text.penalties}: {tiersText(data.penaltyTiers)}.{' '}
-            {data.bonusTiers.length > 0 && `${text.fundLimit} `}
+          {data.pending.map(({ fromStep, policy: next }) => (
+            <p key={fromStep} className="notice">
+              {text.pending(count(fromStep), text.objectives[next.objective])}
+            </p>
+          ))}
+        </>
+      )}
+    </Await>
+  );
+}
+
+function Rules() {
+  const policy = useRpc('regulator_getPolicy', {});
+  return (
+    <Await query={policy}>
+      {(data) => (
+        <>
+          <p>
+            {text.bonuses}: {tiersText(data.bonusTiers)}. {data.bonusTiers.length > 0 && text.fundLimit}
+          </p>
+          <p>
+            {text.penalties}: {tiersText(data.penaltyTiers)}.
+          </p>
+          <p>
+            {' '}
             {text.keys(
               count(data.regulatorThreshold),
               count(data.regulators.length),
@@ -68,7 +94,7 @@ function Policy() {
             )}
           </p>
           {data.tariff.sharing && (
-            <p className="quiet below">
+            <p>
               {text.sharing(
                 data.tariff.sharing.key,
                 price(data.tariff.sharing.networkMicroEurPerKwh + data.tariff.sharing.leviesMicroEurPerKwh),
@@ -78,11 +104,6 @@ function Policy() {
               )}
             </p>
           )}
-          {data.pending.map(({ fromStep, policy: next }) => (
-            <p key={fromStep} className="notice">
-              {text.pending(count(fromStep), text.objectives[next.objective])}
-            </p>
-          ))}
         </>
       )}
     </Await>

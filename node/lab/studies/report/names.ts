@@ -1,0 +1,43 @@
+/** The names under which a report shows homes. */
+import { accountName } from '../../../chain/protocol/accounts.ts';
+import { displayName } from '../../../chain/protocol/home-names.ts';
+import type { FigureData } from '../../../outputs/reports/html/data.ts';
+import type { ReportInput } from './read.ts';
+
+export type NameOf = (id: string) => string;
+
+/** A member's name in the community file, or else its display name, such as `n03 (p-0002)`. */
+export function createNamer(input: Exclude<ReportInput, { kind: 'compare' }>): NameOf {
+  const given = new Map(input.summary.savings?.members.map(({ id, name }) => [id, name]));
+
+  // Node n01 is member 0. A node that was added later has another kind of name, and no member.
+  const homes = (input.kind === 'run' ? (input.summary.nodes ?? []) : [])
+    .filter(({ name }) => /^n\d+$/.test(name))
+    .map(({ name }) => ({ node: name, member: accountName(Number(name.slice(1)) - 1), peerId: null }));
+
+  return (id) => {
+    const name = given.get(id) ?? id;
+    return name === id ? displayName(homes, id) : name;
+  };
+}
+
+/** Labels members and miners by name. */
+export function withNames(data: FigureData, nameOf: NameOf): FigureData {
+  const renameKeys = (byId: Record<string, number>) =>
+    Object.fromEntries(Object.entries(byId).map(([id, value]) => [nameOf(id), value]));
+
+  return {
+    ...data,
+    members: data.members.map((member) => ({ ...member, id: nameOf(member.id) })),
+    links: data.links?.map(({ members: [a, b], energyWh }) => ({
+      members: [nameOf(a), nameOf(b)],
+      energyWh,
+    })),
+    blocks: data.blocks.map((block) => ({
+      ...block,
+      winner: nameOf(block.winner),
+      powers: renameKeys(block.powers),
+    })),
+    blocksPerMiner: data.blocksPerMiner && renameKeys(data.blocksPerMiner),
+  };
+}

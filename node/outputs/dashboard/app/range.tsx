@@ -1,0 +1,144 @@
+/** The steps that every time chart and the statement show. The choice lasts until the page is reloaded. */
+import { useSyncExternalStore } from 'react';
+import { DAY_MS } from '../../../platform/util/time.ts';
+import { calendar } from '../format.ts';
+import { messages } from '../messages.ts';
+import { useRpc } from '../rpc/queries.ts';
+import { useDraft } from './draft.ts';
+
+const text = messages.range;
+/** The most steps that the node lists in one answer. */
+const MAX_STEPS = 500;
+
+/** Both ends are included. */
+interface Steps {
+  readonly fromStep: number;
+  readonly toStep: number;
+}
+
+export interface Range extends Steps {
+  readonly length: number;
+  /** The step in delivery, or the last of a finished run. */
+  readonly latest: number;
+  /** The highest `toStep`. A new chain shows its whole first day. */
+  readonly limit: number;
+  readonly isRun: boolean;
+  /** The calendar time at which a step begins. */
+  startOf(step: number): number;
+}
+
+/** Null: the whole of a finished run, or else the latest day. */
+let chosen: Steps | null = null;
+const listeners = new Set<() => void>();
+
+function choose(steps: Steps | null): void {
+  chosen = steps;
+  for (const listener of listeners) listener();
+}
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+const useChosen = () => useSyncExternalStore(subscribe, () => chosen);
+
+const endAt = (toStep: number, length: number): Steps => ({
+  fromStep: Math.max(0, toStep - length + 1),
+  toStep,
+});
+
+/** Moves the range, unless it includes the step already. */
+export function showStep({ fromStep, toStep, length }: Range, step: number): void {
+  if (step < fromStep || step > toStep) choose(endAt(step, length));
+}
+
+/** Undefined until the node has answered. */
+export function useRange(): Range | undefined {
+  const info = useRpc('chain_getInfo', {}).data;
+  const steps = useChosen();
+  if (info?.calendar === undefined) return undefined;
+
+  const { startMs, stepMs } = info.calendar;
+  const run = info.ended?.run;
+  const defaultLength = Math.min(MAX_STEPS, run?.steps ?? Math.ceil(DAY_MS / stepMs));
+  const latest = Math.max(0, info.step);
+  const limit = Math.max(latest, defaultLength - 1);
+  const { fromStep, toStep } = steps ?? endAt(limit, defaultLength);
+
+  const startOf = (step: number) => startMs + step * stepMs;
+  return { fromStep, toStep, length: toStep - fromStep + 1, latest, limit, isRun: Boolean(run), startOf };
+}
+
+/** A number that is out of bounds stays in the field, so that it can be completed. */
+function StepField(given: {
+  label: string;
+  step: number;
+  min: number;
+  max: number;
+  onChange(step: number): void;
+}) {
+  const { label, min, max, onChange } = given;
+  const [typed, setTyped] = useDraft(String(given.step));
+  const isValid = (value: string) => /^\d+$/.test(value) && Number(value) >= min && Number(value) <= max;
+
+  return (
+    <label>
+      {label}{' '}
+      <input
+        type="number"
+        min={min}
+        max={max}
+        value={typed}
+        aria-invalid={!isValid(typed)}
+        onChange={({ target: { value } }) => {
+          setTyped(value);
+          if (isValid(value)) onChange(Number(value));
+        }}
+      />
+    </label>
+  );
+}
+
+/** A page's heading, beside the control of the range. */
+export function RangeHeading({ title }: { title: string }) {
+  const range = useRange();
+  return (
+    <div className="heading">
+      <h1>{title}</h1>
+      {range && <RangeChoice range={range} />}
+    </div>
+  );
+}
+
+function RangeChoice({ range: { fromStep, toStep, length, limit, isRun, startOf } }: { range: Range }) {
+  const isDefault = useChosen() === null;
+
+  // The other end follows where the range would be empty or too long.
+  const setFrom = (step: number) =>
+    choose({ fromStep: step, toStep: Math.min(Math.max(step, toStep), step + MAX_STEPS - 1) });
+  const setTo = (step: number) => choose(endAt(step, Math.min(MAX_STEPS, step - fromStep + 1)));
+  const shift = (by: number) => choose(endAt(Math.min(limit, Math.max(length - 1, toStep + by)), length));
+
+  return (
+    <fieldset className="steps range" aria-label={text.label}>
+      <span className="quiet">{text.period(calendar(startOf(fromStep)), calendar(startOf(toStep + 1)))}</span>
+      <button
+        type="button"
+        disabled={fromStep === 0}
+        onClick={() => shift(-length)}
+        aria-label={text.earlier}
+      >
+        ◀
+      </button>
+      <StepField label={text.from} step={fromStep} min={0} max={limit} onChange={setFrom} />
+      <StepField label={text.to} step={toStep} min={fromStep} max={limit} onChange={setTo} />
+      <button type="button" disabled={toStep >= limit} onClick={() => shift(length)} aria-label={text.later}>
+        ▶
+      </button>
+      <button type="button" disabled={isDefault} onClick={() => choose(null)}>
+        {isRun && limit < MAX_STEPS ? text.wholeRun : text.latest}
+      </button>
+    </fieldset>
+  );
+}

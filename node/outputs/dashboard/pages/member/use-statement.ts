@@ -1,0 +1,10 @@
+import { useRange } from '../../app/range.tsx';
+import { useRpc } from '../../rpc/queries.ts';
+
+/** A member's statement for those steps of the range that have begun. */
+export function useStatement(id: string) {
+  const range = useRange();
+  const { fromStep = 0, toStep = 0, latest = 0 } = range ?? {};
+  const steps = { fromStep, toStep: Math.max(fromStep, Math.min(toStep, latest)) };
+  return useRpc('prosumer_getStatement', { id, ...steps }, { fresh: 'step', enabled: range !== undefined });
+}
