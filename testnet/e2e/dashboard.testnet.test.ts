@@ -32,7 +32,12 @@ if (executable === null) {
 const MAX_FIRST_SCRIPT_BYTES = 150_000;
 const WAIT_MS = 120_000;
 
-const OUTCOME = ['dt:text-is("Saving")', 'dt:text("Shared energy")', 'dt:text("worse off")', '.day-bars'];
+const OUTCOME = [
+  'dt:text-is("Metered saving")',
+  'dt:text("Shared energy")',
+  'dt:text("worse off")',
+  '.day-bars',
+];
 /** A Playwright selector that each page must match, besides its table or chart. */
 const SHOWS: Record<PageName, readonly string[]> = {
   live: [

@@ -3,17 +3,20 @@
  * package installed (`node scripts/packed.mjs --route tarball --into DIR` makes DIR/tarball); default: this checkout.
  */
 import { execFile, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parse } from 'csv-parse/sync';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { loadWholesaleFile } from '../../node/inputs/feeds/wholesale/load.ts';
 import { priceSeries } from '../../node/inputs/feeds/wholesale/series.ts';
 import type { Summary } from '../../node/outputs/reports/chain/summary.ts';
 import { dataFile } from '../../node/platform/util/testing/data-file.ts';
 import { birthOf } from '../launcher/processes.ts';
+import { findBrowser, launchBrowser, openPage } from '../testing/browser.ts';
 import { lateStart } from '../testing/late-start.ts';
 import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';
 
@@ -122,3 +125,49 @@ it.runIf(hasPython)('leaves a chain that the Python verifier accepts', async () 
   const { nodes } = JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')) as Summary;
   expect(Number(/^tip +block (\d+)/m.exec(stdout)?.[1]), stdout).toBeGreaterThanOrEqual(nodes[0]!.height);
 });
+
+it.runIf(findBrowser() !== null)(
+  'opens as it ended, with the figures of its summary',
+  async () => {
+    const summary = JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8')) as Summary;
+    const opened = wattmesh('testnet', 'open', '--dir', dir, '--json');
+    const ended = Promise.allSettled([opened]);
+    onTestFinished(
+      async () => void (await Promise.all([wattmesh('testnet', 'down', '--dir', dir), ended])),
+      LIMIT_MS,
+    );
+    const { url } = JSON.parse(String(await Promise.race([once(opened.child.stdout!, 'data'), opened])));
+
+    const reorgs = loggedMs('n01', 'chain reorganised').length;
+    expect(await callOf({ url })('chain_getInfo')).toMatchObject({
+      step: STEPS - 1,
+      staleBlocks: summary.blocksStale,
+      reorgs,
+    });
+
+    const browser = await launchBrowser(findBrowser()!);
+    onTestFinished(() => browser.close(), LIMIT_MS);
+    const page = await browser.newPage();
+    page.setDefaultTimeout(LIMIT_MS);
+    await openPage(page, url, 'live');
+    await page.getByRole('status').getByText('ended').waitFor();
+
+    // The page rounds money to cents, and energy to 10 Wh.
+    const { savingsNanoEur } = summary.outcome!.withUnusedEnergy ?? summary.outcome!;
+    const readFigure = async (name: string) => {
+      const text = (await page.locator(`.figure:has(dt:text-is("${name}")) a`).textContent())!;
+      return Number.parseFloat(text) / (text.endsWith(' Wh') ? 1000 : 1);
+    };
+    expect(await readFigure('Saving')).toBeCloseTo(Number(savingsNanoEur) / 1e9, 1.99);
+    expect(await readFigure('Shared energy')).toBeCloseTo(summary.outcome!.sharedWh / 1000, 1.99);
+
+    // Each step has one rectangle, and the range holds on the next page.
+    const countSteps = () => page.locator('svg.day rect').count();
+    await expect.poll(countSteps).toBe(STEPS);
+    await page.getByLabel('Steps', { exact: true }).fill('2');
+    await page.locator('nav a[href="/member"]').click();
+    await page.getByText(`Steps 2 to ${STEPS - 1}`).waitFor();
+    await expect.poll(countSteps).toBe(STEPS - 2);
+  },
+  LIMIT_MS,
+);

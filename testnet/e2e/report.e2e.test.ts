@@ -4,7 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { findBrowser, launchBrowser, seriousFindings, watch, zoomIn } from '../testing/browser.ts';
+import {
+  findBrowser,
+  launchBrowser,
+  seriousFindings,
+  timeLabels,
+  watch,
+  zoomIn,
+} from '../testing/browser.ts';
 import { wattmesh } from '../testing/daemon.ts';
 
 const executable = findBrowser();
@@ -40,7 +47,17 @@ it.skipIf(executable === null)('shows report charts offline; script adds tooltip
   await balances.hover();
   await balances.locator('.chart-tooltip b').waitFor();
   expect(await balances.locator('.chart-tooltip').innerText()).toBe(`member: ${NAME}\nbalance: 1.25`);
-  await zoomIn(page.getByRole('img', { name: 'Energy over the day' }));
+  const day = page.getByRole('img', { name: 'Energy over the day' });
+  await zoomIn(day);
+  expect(await timeLabels(page.getByRole('img', { name: 'PV generation' }))).toEqual(await timeLabels(day));
+  expect(await seriousFindings(page)).toEqual([]);
+
+  // On a phone in dark mode, the page is dark and the whole chart fits.
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.setViewportSize({ width: 360, height: 740 });
+  await expect.poll(async () => (await day.locator('svg').boundingBox())!.width).toBeLessThan(360);
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
+  expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(21, 24, 27)');
   expect(await seriousFindings(page)).toEqual([]);
   expect(seen).toEqual({ errors: [], foreign: [] });
 });

@@ -114,8 +114,8 @@ export function share(bps: number | null): string {
 }
 
 /** A factor in basis points, such as 10 500, as 1.05. */
-export function factor(bps: number): string {
-  return `×${grouped(bps / 10_000, 2)}`;
+export function factor(bps: number, digits = 2): string {
+  return `×${grouped(bps / 10_000, digits)}`;
 }
 
 export function count(value: number, digits = 0): string {
@@ -147,6 +147,8 @@ export function duration(ms: number): string {
   if (ms < 60_000) return `${grouped(ms / 1000, 1)} s`;
   return `${grouped(ms / 60_000, 1)} min`;
 }
+
+export const capitalise = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 
 /** A protocol identifier, such as `yearBuilt` or `TRADED_WITH_MEMBER`, as words. */
 export function inWords(name: string): string {

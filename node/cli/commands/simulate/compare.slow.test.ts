@@ -256,8 +256,8 @@ describe('report', () => {
     expect(page).toContain('bought 0.250 kWh from the grid');
     expect(page).toContain('66.7 % of purchased energy came from members');
     expect(page).toContain('x &lt;b&gt;');
-    expect(page).toContain('<tr><td>importWh (kWh)</td><td>0.75</td></tr>');
-    expect(page).toContain('<tr><td>pvWh (kWh)</td><td>behind-the-meter data is missing');
+    expect(page).toContain('<tr><td>metered import (kWh)</td><td>0.75</td>');
+    expect(page).toContain('<tr><td>PV generation (kWh)</td><td>behind-the-meter data is missing');
     expect(page).not.toMatch(/NaN|undefined/);
     expect(readdirSync(run)).toContain('page.html');
     const stats = join(run, 'prosumer_stats.csv');

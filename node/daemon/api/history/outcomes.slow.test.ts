@@ -206,6 +206,30 @@ it('splits a day into shared and grid energy, and leaves unknown values empty', 
   expect(own.day[0]).toMatchObject({ sharedWh: 1000, gridWh: 0, loadWh: null, pvWh: null, batteryWh: null });
 });
 
+it('gives the energy of the steps that are asked for', async () => {
+  const { call } = plannedChain([-1000, -2000, -3000, -4000].map((wh) => ({ flowsWh: [wh, 0] })));
+  const { day } = await call('community_getOverview', { toStep: 2, steps: 2 });
+  expect(day.map(({ step, gridWh }) => [step, gridWh])).toEqual([
+    [1, -2000],
+    [2, -3000],
+  ]);
+});
+
+it('shows only the steps of a finished run, unless a caller names later ones', async () => {
+  const { access } = plannedChain([1000, 2000, 4000].map((wh) => ({ flowsWh: [-wh, wh] })));
+  const run = { steps: 2, blocksMined: 9, blocksStale: 1, saving: null };
+  const { call } = callersOf({ ...access, ending: { run, areReorgsKnown: true, reorgs: [] } });
+
+  const { day, outcome } = await call('community_getOverview');
+  expect([day.map(({ sharedWh }) => sharedWh), outcome.sharedWh]).toEqual([[1000, 2000], 3000]);
+  expect(await call('community_getKpis')).toMatchObject({ toStep: 1, settledSteps: 2, outcome });
+  expect(await call('prosumer_getStatement', { id: 'p-0000' })).toMatchObject({ toStep: 1 });
+  expect(await call('market_getStep')).toMatchObject({ step: 1 });
+  expect((await call('price_getHistory')).items.map(({ step }) => step)).toEqual([1, 0]);
+
+  expect(await call('community_getKpis', { toStep: 2 })).toMatchObject({ outcome: { sharedWh: 7000 } });
+});
+
 it('a statement of protocol 7 shows each levy and reward with its energy and rate', async () => {
   const rates = {
     importLevyMicroEurPerKwh: 200_000,

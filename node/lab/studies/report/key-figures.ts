@@ -1,5 +1,6 @@
 /** The top of a run's report: its period and up to five figures, none of them scaled. */
 
+import { FIGURES } from '../../../chain/accounting/figures.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Language } from '../../../inputs/community/file/billing-schema.ts';
 import { countStores, type RunResult } from '../../../outputs/reports/closing.ts';
@@ -16,9 +17,9 @@ import { escapeMarkup, shareText } from '../../../platform/util/text.ts';
 
 /** German and Italian are model-translated. */
 const LABELS = {
-  gridImport: { en: 'grid import', de: 'Netzbezug', it: 'prelievo dalla rete' },
+  gridImport: { en: FIGURES.gridImportWh.name, de: 'Netzbezug', it: 'prelievo dalla rete' },
   localShare: {
-    en: "of homes' imports came from neighbours",
+    en: `${FIGURES.meteredLocalShare.name}: imports that came from neighbours`,
     de: 'des Bezugs kamen von Nachbarn',
     it: 'dei prelievi proviene dai vicini',
   },
@@ -40,11 +41,15 @@ const LABELS = {
   },
   estimate: { en: 'estimate', de: 'Schätzung', it: 'stima' },
   saving: {
-    en: 'saving against stand-alone',
+    en: `${FIGURES.savingsWithStoresNanoEur.name} against stand-alone`,
     de: 'Ersparnis durch die Gemeinschaft',
     it: 'risparmio grazie alla comunità',
   },
-  worseOff: { en: 'members worse off', de: 'Mitglieder schlechter gestellt', it: 'membri che ci perdono' },
+  worseOff: {
+    en: FIGURES.membersWorseOffWithStores.name,
+    de: 'Mitglieder schlechter gestellt',
+    it: 'membri che ci perdono',
+  },
 };
 
 const LOCALES = { en: 'en-GB', de: 'de-DE', it: 'it-IT' };

@@ -1,6 +1,6 @@
 /** The HTML report: one offline file with a summary, figures and metrics. Figures also display without script. */
 
-import { FIGURES } from '../../../chain/accounting/figures.ts';
+import { FIGURES, findFigure } from '../../../chain/accounting/figures.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { whyEmpty } from '../../../home/analytics/kpi/empty-kpis.ts';
 import { KPI_KEYS } from '../../../home/analytics/kpi/kpi-table.ts';
@@ -153,20 +153,15 @@ function compareSentences(document: CompareDocument, data: FigureData): string[]
   ];
 }
 
-/** These metrics compare bills, whereas the first row of figures also counts the energy in stores. */
-const BILLED_KPIS = ['membersSavingsNanoEur', 'membersWorseOff', 'leastSavingNanoEur', 'participationShare'];
-
-/** A metric's name, with its meaning where the name alone suggests another figure of the report. */
-function labelKpi(kpi: string, countsStores: boolean): string {
-  if (kpi === 'localShare') return 'local purchases: localShare';
-  return countsStores && BILLED_KPIS.includes(kpi) ? `bills only, stores not counted: ${kpi}` : kpi;
-}
+/** A figure's name and unit. An earlier release may have written one that the table no longer has. */
+const labelKpi = (kpi: string, unit: string, data: FigureData): string =>
+  `${findFigure(kpi)?.name ?? kpi} (${unitText(unit, data)})`;
 
 function compareTable(document: CompareDocument, data: FigureData): string {
   const { schemes } = document;
   const columns = ['metric', ...schemes.map(({ name }) => name)];
   const rows = schemes[0]!.measures.map(({ key, unit }) => [
-    `${labelKpi(key, true)} (${unitText(unit, data)})`,
+    labelKpi(key, unit, data),
     ...schemes.map((scheme) => summaryText(measureOf(scheme, key).summary, unit)),
   ]);
   const notes = emptyNotes(document).map((note) => `<li>${escapeMarkup(note)}</li>`);
@@ -176,7 +171,7 @@ function compareTable(document: CompareDocument, data: FigureData): string {
 function checksTable(input: ReportInput): string {
   if (input.kind !== 'run') return '';
   const rows = input.summary.checks.map((check) => [check.name, readStatus(check), check.detail]);
-  return tableHtml({ columns: ['check', 'result', 'evidence'], rows });
+  return `<div class="prose">${tableHtml({ columns: ['check', 'result', 'evidence'], rows })}</div>`;
 }
 
 function kpiRows(input: ReportInput): KpiRow[] {
@@ -207,13 +202,13 @@ function kpisTable(input: ReportInput): string {
   const kpis = kpiRows(input);
   if (kpis.length === 0) return '';
 
-  const countsStores = input.kind !== 'compare' && input.summary.outcome?.withUnusedEnergy !== undefined;
   const rows = kpis.map(({ kpi, value, unit }) => {
     const { divisor } = readable(unit);
     const text = value === '' ? whyEmpty(kpi) : numberText(Number(value) / divisor);
-    return [`${labelKpi(kpi, countsStores)} (${unitText(unit, input.figures)})`, text];
+    const definition = findFigure(kpi)?.definition.replaceAll('`', '') ?? '';
+    return [labelKpi(kpi, unit, input.figures), text, `${definition} Key: ${kpi}.`];
   });
-  return tableHtml({ columns: ['metric', 'value'], rows });
+  return `<div class="prose">${tableHtml({ columns: ['metric', 'value', 'definition'], rows })}</div>`;
 }
 
 function energyHtml(savings: SavingsReport): string {

@@ -1,12 +1,12 @@
 /** The testnet's faults, the node's warnings, and the labels of simulated data. */
 import { Link } from 'wouter';
+import { capitalise } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useRpc } from '../rpc/queries.ts';
 import { useTestnet } from '../rpc/testnet.ts';
 
 const POLL_MS = 5000;
 
-const capitalise = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 const sentence = (text: string): string => `${capitalise(text)}.`;
 
 export function FaultBanner({ hasLink }: { hasLink: boolean }) {

@@ -104,24 +104,25 @@ export const accounts = {
 } as const;
 
 export const outcome = {
-  saving: 'Saving',
+  runHint: 'against the same homes without a community',
   savingHint: (actual: string, alone: string) => `${actual}; stand-alone: ${alone}`,
   paid: (amount: string) => `${amount} paid`,
   earned: (amount: string) => `${amount} earned`,
   unknown: 'this node lacks an earlier tariff; use an archive node',
   savingLater: 'Savings appear after the first settled step.',
-  shared: 'Shared energy',
   sharedHint: 'exported and used by members in one step',
   loss: (amount: string) => `loss ${amount}`,
-  worseOff: 'Members worse off',
-  worseOffHint: 'than stand-alone, in the whole community',
+  worseOffHint: 'in the whole community',
   largestLoss: (amount: string) => `in the whole community; largest loss ${amount}`,
   lossCauses: (fund: string) =>
     `Levies and penalties count at once, while the rewards and refunds that they pay for come later; the fund now holds ${fund}. A member also loses on energy that it traded ahead and then did not use or deliver.`,
   of: (part: string, whole: string) => `${part} of ${whole}`,
-  basis: "Totals of all settled steps. Stand-alone means the same metered flows at the aggregator's prices.",
+  basis:
+    "Totals of all settled steps. The metered saving compares with the same metered flows at the aggregator's prices.",
+  runBasis:
+    'The saving, as in the summary, compares with simulated homes that have no community, and counts the energy in their stores.',
   estimated: (readings: string) =>
-    `The saving is an estimate: it includes ${many(readings, 'substituted or catch-up reading')}.`,
+    `The metered saving is an estimate: it includes ${many(readings, 'substituted or catch-up reading')}.`,
   day: 'Energy over the day',
   days: 'Energy over several days',
   dayCaption:

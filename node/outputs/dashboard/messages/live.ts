@@ -3,7 +3,7 @@ import { many } from './many.ts';
 
 export const live = {
   title: 'Community overview',
-  localShare: 'Local share',
+  allFigures: 'All figures and their definitions',
   localShareHint: 'of metered imports came from members',
   nodes: 'Nodes at work',
   nodesCaption: (members: string, peers: string) =>
@@ -19,7 +19,6 @@ export const live = {
   wholesale: 'Wholesale price',
   wholesaleHint: 'no prediction for the current step',
   wholesaleNow: (price: string) => `wholesale ${price}`,
-  fromAggregator: 'Bought from the aggregator',
   fromAggregatorHint: 'includes energy that was sold in advance but not delivered',
   sharedSum: (shared: string, traded: string, netted: string) =>
     `Shared energy ${shared} = ${traded} traded in advance + ${netted} netted after metering`,

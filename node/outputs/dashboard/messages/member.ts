@@ -50,7 +50,8 @@ export const member = {
   begin: 'Start',
   what: 'Description',
   with: 'Party',
-  bonus: 'Bonus',
+  fee: 'Fee or charge',
+  bonus: 'Bonus or reward',
   amount: 'Amount',
   lineKinds: {
     'contract-purchase': 'Bought by contract',

@@ -51,8 +51,8 @@ export const regulator = {
   replayed: 'Steps replayed',
   exact: (exact: boolean) =>
     exact ? 'replaying the actual policy reproduces the chain' : 'the replay does not reproduce the chain',
-  bonusesPaid: 'Bonuses',
-  penaltiesPaid: 'Penalties',
+  bonusesPaid: 'Rewards and bonuses',
+  penaltiesPaid: 'Levies and penalties',
   kpis: 'Community metrics',
   kpi: 'Metric',
   unit: 'Unit',

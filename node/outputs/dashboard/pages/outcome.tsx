@@ -1,12 +1,14 @@
 /** Headline figures of the Live and Member pages: saving, shared energy, members worse off, and the day's energy. */
 import type { ReactNode } from 'react';
-import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import type { FigureKey } from '../../../chain/accounting/figures.ts';
 import type { Outcome } from '../../../daemon/rpc/schema/outcome.ts';
+import { nameFigure } from '../app/figures.ts';
 import { Await, Figure, Figures, Panel } from '../app/parts.tsx';
 import { useRange } from '../app/range.tsx';
 import { DayChart, isSeveralDays } from '../charts/day-chart.tsx';
 import { count, energy, money } from '../format.ts';
 import { messages } from '../messages.ts';
+import { useEnding } from '../rpc/ended.ts';
 import { useRpc } from '../rpc/queries.ts';
 
 const text = messages.outcome;
@@ -21,10 +23,17 @@ const useOverview = (subject: Subject) =>
 const costText = (nanoEur: string): string =>
   nanoEur.startsWith('-') ? text.earned(money(nanoEur.slice(1))) : text.paid(money(nanoEur));
 
+/** The saving of a finished run's summary, for the community or one member; undefined where it has none. */
+function useRunSaving({ member }: Subject): string | undefined {
+  const saving = useEnding()?.run?.saving;
+  return (member === undefined ? saving : saving?.members.find((row) => row.member === member))
+    ?.savingNanoEur;
+}
+
 /** `children` are further figures. */
 export function OutcomeFigures({ children, ...subject }: Subject & { children?: ReactNode }) {
   const overview = useOverview(subject);
-  const community = useOverview({}).data;
+  const runSaving = useRunSaving(subject);
   return (
     <Await query={overview}>
       {({ outcome, asOf }) =>
@@ -32,10 +41,13 @@ export function OutcomeFigures({ children, ...subject }: Subject & { children?: 
           <p className="quiet below">{text.savingLater}</p>
         ) : (
           <Figures source={asOf}>
-            <Saving outcome={outcome} />
-            <Figure label={text.shared} value={energy(outcome.sharedWh)} hint={text.sharedHint} />
+            {runSaving !== undefined && (
+              <Saving figure="savingsWithStoresNanoEur" nanoEur={runSaving} hint={text.runHint} />
+            )}
+            <MeteredSaving outcome={outcome} />
+            <Figure label={nameFigure('sharedWh')} value={energy(outcome.sharedWh)} hint={text.sharedHint} />
             {children}
-            {community && <WorseOff {...community} />}
+            <WorseOff />
           </Figures>
         )
       }
@@ -47,11 +59,13 @@ export function OutcomeFigures({ children, ...subject }: Subject & { children?: 
 export function OutcomeNotes(subject: Subject) {
   const outcome = useOverview(subject).data?.outcome;
   const community = useOverview({}).data;
+  const hasRunSaving = useRunSaving(subject) !== undefined;
   if (!outcome?.members) return null;
 
   return (
     <p className="quiet below">
-      {text.basis} {outcome.estimatedReadings > 0 && text.estimated(count(outcome.estimatedReadings))}{' '}
+      {text.basis} {hasRunSaving && text.runBasis}{' '}
+      {outcome.estimatedReadings > 0 && text.estimated(count(outcome.estimatedReadings))}{' '}
       {community?.outcome.membersWorseOff && community.fundNanoEur !== null
         ? text.lossCauses(money(community.fundNanoEur))
         : null}
@@ -67,35 +81,45 @@ const LEAST_SHOWN_NANO_EUR = 100_000;
 const formatLoss = (nanoEur: string): string =>
   Number(nanoEur) < LEAST_SHOWN_NANO_EUR ? `< ${money(String(LEAST_SHOWN_NANO_EUR))}` : money(nanoEur);
 
-function WorseOff({
-  outcome: { membersWorseOff, members },
-  largestLossNanoEur,
-}: Result<'community_getOverview'>) {
-  if (membersWorseOff === null || largestLossNanoEur === null) return null;
+/** Of the whole community, by the saving that leads the page. */
+function WorseOff() {
+  const community = useOverview({}).data;
+  const run = useEnding()?.run?.saving;
+  if (community === undefined) return null;
+
+  const members = (run ?? community.outcome).membersWorseOff;
+  const lossNanoEur = run ? String(-BigInt(run.leastSavingNanoEur)) : community.largestLossNanoEur;
+  if (members === null || lossNanoEur === null) return null;
+
   return (
     <Figure
-      label={text.worseOff}
-      value={text.of(count(membersWorseOff), count(members))}
-      hint={membersWorseOff === 0 ? text.worseOffHint : text.largestLoss(formatLoss(largestLossNanoEur))}
-      bad={Number(largestLossNanoEur) >= HALF_CENT_NANO_EUR}
+      label={nameFigure(run ? 'membersWorseOffWithStores' : 'meteredWorseOff')}
+      value={text.of(count(members), count(community.outcome.members))}
+      hint={members === 0 ? text.worseOffHint : text.largestLoss(formatLoss(lossNanoEur))}
+      bad={Number(lossNanoEur) >= HALF_CENT_NANO_EUR}
     />
   );
 }
 
-function Saving({ outcome: { savingNanoEur, standAloneNanoEur, costNanoEur } }: { outcome: Outcome }) {
-  if (savingNanoEur === null || standAloneNanoEur === null) {
-    return <Figure label={text.saving} value="–" hint={text.unknown} />;
-  }
-
-  const isTinyLoss = savingNanoEur.startsWith('-') && -Number(savingNanoEur) < LEAST_SHOWN_NANO_EUR;
+function Saving({ figure, nanoEur, hint }: { figure: FigureKey; nanoEur: string; hint: string }) {
+  const isTinyLoss = nanoEur.startsWith('-') && -Number(nanoEur) < LEAST_SHOWN_NANO_EUR;
   return (
     <Figure
-      label={text.saving}
-      value={isTinyLoss ? text.loss(formatLoss(savingNanoEur.slice(1))) : money(savingNanoEur)}
-      hint={text.savingHint(costText(costNanoEur), costText(standAloneNanoEur))}
-      bad={-Number(savingNanoEur) >= HALF_CENT_NANO_EUR}
+      label={nameFigure(figure)}
+      value={isTinyLoss ? text.loss(formatLoss(nanoEur.slice(1))) : money(nanoEur)}
+      hint={hint}
+      bad={-Number(nanoEur) >= HALF_CENT_NANO_EUR}
     />
   );
+}
+
+function MeteredSaving({ outcome: { savingNanoEur, standAloneNanoEur, costNanoEur } }: { outcome: Outcome }) {
+  if (savingNanoEur === null || standAloneNanoEur === null) {
+    return <Figure label={nameFigure('meteredSavingNanoEur')} value="–" hint={text.unknown} />;
+  }
+
+  const hint = text.savingHint(costText(costNanoEur), costText(standAloneNanoEur));
+  return <Saving figure="meteredSavingNanoEur" nanoEur={savingNanoEur} hint={hint} />;
 }
 
 export function DayPanel(subject: Subject) {

@@ -183,12 +183,17 @@ function regulatorFigure(data: FigureData): Figure[] {
   if (data.steps.every(({ bonusNanoEur }) => bonusNanoEur === null)) return [];
   const { x, sums } = timeline(data);
   const chart = categoryChart('bar', x, currencyOf(data), {
-    bonuses: sums((step) => step.bonusNanoEur, EUR),
-    penalties: sums((step) => step.penaltyNanoEur, EUR),
+    'rewards and bonuses': sums((step) => step.bonusNanoEur, EUR),
+    'levies and penalties': sums((step) => step.penaltyNanoEur, EUR),
     refunds: sums((step) => step.refundNanoEur ?? 0, EUR),
   });
   return [
-    figure('07-regulator', 'Bonuses and penalties', 'Amounts paid by and to the community fund.', chart),
+    figure(
+      '07-regulator',
+      'Payments by and to the fund',
+      'The community fund collects levies and penalties, and pays the rest.',
+      chart,
+    ),
   ];
 }
 

@@ -14,7 +14,7 @@ const STYLE = `:root{--ink:#222;--quiet:#555;--line:#ccc;--ground:#fff;--loss:#a
 body{font:16px/1.5 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:var(--ink);background:var(--ground);overflow-wrap:break-word}
 figure{margin:2rem 0;break-inside:avoid}figcaption{color:var(--quiet);font-size:.9rem}svg{max-width:100%;height:auto}
 table{border-collapse:collapse;font-size:.85rem}td,th{border:1px solid var(--line);padding:.2rem .5rem;text-align:right}tr{break-inside:avoid}
-td:first-child,th:first-child{text-align:left}.wide,.plot{overflow-x:auto}.totals tr:last-child{font-weight:bold}h1,h2{break-after:avoid}
+td:first-child,th:first-child,.prose tr>:last-child{text-align:left}.prose td:last-child{overflow-wrap:anywhere}.wide,.plot{overflow-x:auto}.totals tr:last-child{font-weight:bold}h1,h2{break-after:avoid}
 .outcome{border-left:4px solid #0072b2;padding-left:1rem}.outcome p{margin:.25rem 0}.outcome p:nth-child(-n+3){font-weight:bold}
 .sums{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(22rem,100%),1fr));gap:1rem;break-inside:avoid}.sums table{width:100%}
 .cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));gap:.6rem}.cards b{display:block;font-size:1.4rem;color:var(--ink)}

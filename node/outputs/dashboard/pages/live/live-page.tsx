@@ -1,6 +1,7 @@
 /** The community now: energy of the step, price, phases of the steps in progress, newest trades. */
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { nameFigure } from '../../app/figures.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
 import { RangeHeading } from '../../app/range.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
@@ -9,6 +10,7 @@ import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
+import { AllFigures } from './all-figures.tsx';
 import { EnergyFlows } from './energy-flows.tsx';
 import { NodesAtWork } from './nodes-at-work.tsx';
 import { newestSettledStep } from './settled-step.ts';
@@ -28,7 +30,7 @@ export function LivePage() {
       <RangeHeading title={text.title} />
       <OutcomeFigures>
         <Figure
-          label={text.localShare}
+          label={nameFigure('meteredLocalShare')}
           value={share(kpis.data?.meteredLocalShareBps ?? null)}
           hint={text.localShareHint}
         />
@@ -88,7 +90,7 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
         {!hasEnded && <Prices />}
         {settled !== undefined && (
           <Figure
-            label={text.fromAggregator}
+            label={nameFigure('boughtGridWh')}
             value={energy(settled.energy.gridBuyWh)}
             hint={text.fromAggregatorHint}
           />
@@ -101,6 +103,7 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
         />
       </Figures>
       {settled !== undefined && <p className="below">{sharedSum(settled)}</p>}
+      {settled !== undefined && <AllFigures figures={settled.figures} />}
     </>
   );
 }

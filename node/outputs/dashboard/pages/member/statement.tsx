@@ -47,7 +47,7 @@ export function Statement({ id }: { id: string }) {
               { title: text.with, cell: (row) => <AccountLink account={partyOf(row)} /> },
               { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
               { title: messages.market.price, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
-              { title: messages.market.fee, unit: '€', value: ({ feeNanoEur }) => feeNanoEur },
+              { title: text.fee, unit: '€', value: ({ feeNanoEur }) => feeNanoEur },
               { title: text.bonus, unit: '€', value: ({ bonusNanoEur }) => bonusNanoEur },
               { title: text.amount, unit: '€', value: ({ amountNanoEur }) => amountNanoEur },
               {

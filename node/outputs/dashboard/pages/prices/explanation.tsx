@@ -1,4 +1,5 @@
 /** One predicted price, factor by factor, from the newest reference price. */
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, HashLink, Table } from '../../app/parts.tsx';
 import { usePageQuery } from '../../app/urls.ts';
 import { calendar, factor, inWords, price, share } from '../../format.ts';
@@ -7,6 +8,19 @@ import { useRpc } from '../../rpc/queries.ts';
 import type { Whose } from './subject.ts';
 
 const text = messages.prices;
+
+/** A row's multiplier leads from the price above it to its own. `factorBps` does not: some factors are added. */
+function listFactors({ baseMicroEurPerKwh: base, factors }: Result<'price_explain'>) {
+  return [
+    { name: text.base, before: 0, after: base, reason: text.baseReason },
+    ...factors.map((row, i) => ({
+      name: row.factor,
+      before: factors[i - 1]?.priceMicroEurPerKwh ?? base,
+      after: row.priceMicroEurPerKwh,
+      reason: row.reason,
+    })),
+  ];
+}
 
 export function Explanation({ member }: { member: Whose }) {
   const query = usePageQuery();
@@ -29,22 +43,14 @@ export function Explanation({ member }: { member: Whose }) {
           </p>
           <Table
             caption={text.explain}
-            rows={[
-              { name: text.base, factorBps: null, after: data.baseMicroEurPerKwh, reason: text.baseReason },
-              ...data.factors.map((row) => ({
-                name: row.factor as string,
-                factorBps: row.factorBps,
-                after: row.priceMicroEurPerKwh,
-                reason: row.reason,
-              })),
-            ]}
+            rows={listFactors(data)}
             keyOf={({ name }) => name}
             columns={[
               { title: text.factor, cell: ({ name }) => inWords(name) },
               {
                 title: text.times,
                 numeric: true,
-                cell: ({ factorBps }) => (factorBps === null ? '' : factor(factorBps)),
+                cell: ({ before, after }) => (before === 0 ? '' : factor((10_000 * after) / before, 3)),
               },
               { title: text.after, unit: 'ct/kWh', value: ({ after }) => after },
               { title: messages.member.reason, wrap: true, cell: ({ reason }) => reason },

@@ -1,6 +1,7 @@
 /** Replays the chain's inputs under another policy, which can then be proposed. */
 
 import { useState } from 'react';
+import { findFigure } from '../../../../chain/accounting/figures.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { AccountLink, Failure, Figure, Figures, Table } from '../../app/parts.tsx';
 import { TokenField } from '../../app/token-field.tsx';
@@ -115,7 +116,7 @@ function Difference({ found }: { found: Simulated }) {
         rows={kpis}
         keyOf={({ key }) => key}
         columns={[
-          { title: text.kpi, cell: ({ key }) => inWords(key) },
+          { title: text.kpi, cell: ({ key }) => findFigure(key)?.name ?? inWords(key) },
           { title: text.unit, cell: ({ unit }) => unit },
           { title: text.actual, numeric: true, cell: ({ actual }) => actual ?? '–' },
           { title: text.simulated, numeric: true, cell: ({ simulated }) => simulated ?? '–' },
