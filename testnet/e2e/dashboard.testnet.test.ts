@@ -370,7 +370,7 @@ describe.skipIf(executable === null)('the dashboard in a browser', { timeout: 60
     await openPage(page, origin, `ledger?trade=${id}`);
     await proven.waitFor();
     const text = await proven.textContent();
-    for (const shown of [id, seller, 'ct/kWh', 'Contract']) expect(text).toContain(shown);
+    for (const shown of [id, seller, 'ct/kWh', 'P2P contract']) expect(text).toContain(shown);
     await page.getByRole('button', { name: 'Tamper and verify' }).click();
     await page.locator('[data-verdict="refused"]').waitFor();
   });

@@ -24,6 +24,7 @@ use([
 ]);
 
 const WIDTH = 860;
+const MIN_WIDTH = 240;
 const ROW_HEIGHT = 22;
 /** For paper and for saved files. */
 const LIGHT: Theme = { text: '#333333', line: '#dddddd', surface: '#ffffff', fontSize: 12 };
@@ -58,11 +59,7 @@ function intervalOption(chart: IntervalChart, theme: Theme): EChartsCoreOption {
 /** A column of a heat map needs this much of the figure's width to show its value. */
 const LABELLED_COLUMN_WIDTH = 53;
 
-function heatMapOption(
-  { x, y, names, columns = names, values }: HeatMap,
-  theme: Theme,
-  width: number,
-): EChartsCoreOption {
+function heatMapOption({ x, y, names, columns = names, values }: HeatMap, theme: Theme): EChartsCoreOption {
   type Cell = { value: [column: number, row: number, amount: number] };
   const formatter = ({ value: [column, row, amount] }: Cell) =>
     tooltipHtml(numberText(amount), [
@@ -83,7 +80,7 @@ function heatMapOption(
       type: 'heatmap',
       data: values.flatMap((cells, row) => cells.map((amount, column) => [column, row, amount])),
       label: {
-        show: columns.length * LABELLED_COLUMN_WIDTH <= width,
+        show: columns.length * LABELLED_COLUMN_WIDTH <= theme.width!,
         // The cells are light in every theme.
         color: LIGHT.text,
         formatter: ({ value }: Cell) => numberText(value[2]),
@@ -120,24 +117,24 @@ function countLegendRows(names: readonly string[], width: number): number {
   return rows;
 }
 
-function plotOption(chart: ChartSpec, theme: Theme, width: number): EChartsCoreOption {
+function plotOption(chart: ChartSpec, theme: Theme): EChartsCoreOption {
   if (chart.kind === 'map') return mapOption(chart, theme);
   if (chart.kind === 'tree') return treeOption(chart, theme);
   if (chart.kind === 'xy') return xyOption(chart, theme);
   if (chart.kind === 'intervals') return intervalOption(chart, theme);
-  return chart.kind === 'table' ? tableOption(chart) : heatMapOption(chart, theme, width);
+  return chart.kind === 'table' ? tableOption(chart) : heatMapOption(chart, theme);
 }
 
 /** The option and pixel size of a figure. Charts with long row labels keep their full width in a narrower `room`. */
 export function figureLayout(title: string, chart: ChartSpec, room = WIDTH, theme = LIGHT) {
-  const width = 'rows' in chart ? WIDTH : Math.min(WIDTH, room);
+  const width = 'rows' in chart ? WIDTH : Math.min(WIDTH, Math.max(MIN_WIDTH, room));
   const entries = chart.kind === 'xy' ? chart.series : 'groups' in chart ? chart.groups : [];
   const names = entries.length > 1 ? entries.map(({ name }) => name) : [];
-  const legendTop = 12 + 18 * Math.ceil((9 * title.length) / (width - 20));
+  const legendTop = 12 + 18 * Math.ceil((10 * title.length) / (width - 20));
   const top = legendTop + 14 + ROW_HEIGHT * countLegendRows(names, width - 10);
 
   const option: EChartsCoreOption = {
-    ...plotOption(chart, theme, width),
+    ...plotOption(chart, { ...theme, width }),
     backgroundColor: theme.surface,
     textStyle: { fontFamily: 'sans-serif' },
     title: {

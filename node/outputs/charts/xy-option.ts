@@ -23,6 +23,8 @@ export interface Theme {
   readonly line: string;
   readonly surface: string;
   readonly fontSize: number;
+  /** Of the chart in pixels, where it is known. */
+  readonly width?: number;
 }
 
 const TICK = new Intl.NumberFormat('en-GB', { maximumFractionDigits: 6 });
@@ -54,11 +56,18 @@ export function axisOption(axis: Axis, { text, line, fontSize }: Theme, shiftMs 
   };
 }
 
-/** Slants long category names, of which ECharts would otherwise omit every second. */
+/** Slants long category names, of which ECharts would otherwise omit every second. Crowded ones stand upright. */
+function turnLabels(names: readonly string[], { width, fontSize }: Theme) {
+  if (width === undefined) return {};
+
+  const room = width / names.length / fontSize;
+  if (!names.some(({ length }) => length > 6 && length > 1.05 * room)) return {};
+  return { rotate: room < 3 ? 90 : 30, interval: room < 1.4 ? 'auto' : 0 };
+}
+
 export function xAxisOption(axis: Axis, theme: Theme, shiftMs = 0) {
   const option = axisOption(axis, theme, shiftMs);
-  const slant = axis.categories?.some(({ length }, _, all) => length > 6 && length * all.length > 75);
-  const axisLabel = { ...option.axisLabel, ...(slant ? { rotate: 30, interval: 0 } : {}) };
+  const axisLabel = { ...option.axisLabel, ...turnLabels(axis.categories ?? [], theme) };
   const [min, max] = [axis.bounds?.min, axis.bounds?.max].map((end) =>
     end === undefined ? null : end + shiftMs,
   );

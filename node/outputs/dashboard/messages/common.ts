@@ -87,7 +87,7 @@ export const phases = {
 } as const;
 
 export const kinds = {
-  P2P: 'Contract',
+  P2P: 'P2P contract',
   AUCTION: 'Auction',
   NETTING: 'Netting',
   GRID_BUY: 'From the aggregator',

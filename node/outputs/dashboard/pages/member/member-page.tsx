@@ -10,6 +10,7 @@ import { TokenField, useHasToken } from '../../app/token-field.tsx';
 import { ledgerHref, setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { count, energy, money, power } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { useEnding } from '../../rpc/ended.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { Fields } from '../ledger/fields.tsx';
@@ -68,6 +69,7 @@ export default function MemberPage() {
 function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
   const member = useRpc('prosumer_get', { id });
   const displayName = useDisplayName();
+  const hasEnded = useEnding() !== undefined;
   return (
     <Await query={member}>
       {(data) => (
@@ -102,7 +104,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
                 ]}
               />
             </Panel>
-            {isOwn && (
+            {isOwn && !hasEnded && (
               <Panel title={text.meterLive} wide>
                 <LiveMeter />
               </Panel>

@@ -48,7 +48,7 @@ function Policy() {
       {(data) => (
         <>
           <Figures source={POLICY_HREF}>
-            <Figure label={text.objective} value={text.objectives[data.objective]} />
+            <Figure label={text.objective} value={text.objectives[data.objective]} hint={data.objective} />
             <Figure label={text.fund} value={money(data.fundNanoEur)} href={ledgerHref('account', 'fund')} />
             {data.tariff.bands.length === 0 ? (
               <Figure label={text.aggregatorFee} value={share(data.aggregatorFeeBps)} hint={text.feesHint} />
