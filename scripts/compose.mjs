@@ -1,5 +1,6 @@
 /**
  * Writes the Compose file of a testnet, with what its services read; by default, the demo in testnet/deploy/compose.
+ * Without --out, it also updates the options of the Helm chart.
  *
  * Usage: node scripts/compose.mjs [OPTION VALUE]... [--out FOLDER] [--check]
  *
@@ -8,24 +9,25 @@
  * `--check` writes nothing and fails when a file differs from what the code says.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { readArguments } from './arguments.mjs';
 import { ensureBuilt, ROOT } from './build.mjs';
 import { importSource } from './import-source.mjs';
 
-const { composeFiles, DESCRIPTION_FLAGS } = await importSource('compose', [
+const { composeFiles, helmFiles, DESCRIPTION_FLAGS } = await importSource('compose', [
   'scripts/deploy/files.ts',
+  'scripts/deploy/helm.ts',
   'scripts/deploy/testnet.ts',
 ]);
 
 const { values } = readArguments(import.meta.url, {
   options: {
     ...Object.fromEntries(DESCRIPTION_FLAGS.map((flag) => [flag, { type: 'string' }])),
-    out: { type: 'string', default: join(ROOT, 'testnet/deploy/compose') },
+    out: { type: 'string' },
     check: { type: 'boolean', default: false },
   },
 });
-const { out, check, ...flags } = values;
+const { out = join(ROOT, 'testnet/deploy/compose'), check, ...flags } = values;
 
 // A policy file is checked in a thread of the built program.
 if ((flags.policy ?? flags.controller) !== undefined) await ensureBuilt({ complete: false });
@@ -36,8 +38,8 @@ const files = await composeFiles(flags, { out, root: ROOT }).catch((error) => {
 });
 
 mkdirSync(out, { recursive: true });
-for (const [name, text] of files) {
-  const path = join(out, name);
+for (const [name, text] of [...files, ...(values.out === undefined ? helmFiles(ROOT) : [])]) {
+  const path = resolve(out, name);
   if (!check) writeFileSync(path, text);
   else if (!existsSync(path) || readFileSync(path, 'utf8') !== text) {
     process.stderr.write(`${path} differs from the code\nRun: node scripts/compose.mjs\n`);

@@ -62,7 +62,7 @@ function checkFlag(option: NamedOption, args: Record<string, unknown>): void {
     printWarning(`${flag} is given more than once; using ${args[name]}`);
   }
 
-  if (typeof value === 'number') checkRange(name, value);
+  if (type === 'integer' || type === 'number') checkRange(name, value as number);
   // For yargs, `--no-market-only` counts as given.
   if (needs !== undefined && args[needs] === false)
     printWarning(`${flag} has no effect with --no-${spellFlag(needs)}`);

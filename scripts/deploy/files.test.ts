@@ -7,6 +7,7 @@ import { createMetrics, METRICS, type MetricValues } from '../../node/platform/m
 import { readYaml } from '../../testnet/deploy/compose/testing/yaml.ts';
 import { PANELS } from './dashboard.ts';
 import { composeFiles } from './files.ts';
+import { helmFiles } from './helm.ts';
 import { DESCRIPTION_FLAGS } from './testnet.ts';
 import { yamlText } from './yaml.ts';
 
@@ -147,6 +148,11 @@ it.skipIf(COMPOSE === undefined)(
     expect(config().stderr).toContain('WATTMESH_GENESIS_TIME');
   },
 );
+
+it('has the current options in the Helm chart (otherwise run node scripts/compose.mjs)', () => {
+  for (const [path, text] of helmFiles(join(import.meta.dirname, '../..')))
+    expect(readFileSync(path, 'utf8'), path).toBe(text);
+});
 
 describe('the dashboard', () => {
   const WORDS = new Set(['sum', 'max', 'min', 'rate', 'increase', 'by', 'up', 'author']);

@@ -5,12 +5,15 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { connectStudy } from '../../node/cli/commands/testnet/description.ts';
 import { genesisFileText } from '../../node/daemon/setup/node-folder.ts';
+import { writeCommunity } from '../../node/inputs/community/file/testing/files.ts';
+import { loadVariant } from '../../node/inputs/community/file/variants.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
+import { testnetHomes } from '../../node/lab/simulation/meters/testnet.ts';
 import { parseAddress } from '../../node/platform/p2p/addresses.ts';
 import { composeFiles } from '../../scripts/deploy/files.ts';
 import { openTestnet } from '../launcher/up.ts';
@@ -161,6 +164,27 @@ describe('the data folder of a machine', () => {
   it('reads meters from a broker', async () => {
     await writeMachineFolder(optionsOf('n01', { broker: 'mqtt://broker:1883' }));
     expect(configAt(join(dir, 'n01')).metering?.broker).toBe('mqtt://broker:1883');
+  });
+
+  it('lets each battery follow the main meter, under an id of its own on the shared broker', async () => {
+    const store = { load: null, battery: { kwh: 10 } };
+    const members = [
+      { name: 'Flat', home: { residents: 1 } },
+      { name: 'Cellar', ...store },
+      { name: 'Garage', ...store },
+    ];
+    const period = { from: '2025-06-01', to: '2025-06-01' };
+    const community = loadVariant(writeCommunity(members, {}, { mainMeter: true, period }));
+    const options = optionsOf('all', { community, miners: 3, broker: 'mqtt://broker:1883' });
+    await writeCommunityFolder(options);
+
+    const { homes } = testnetHomes(options.dataDir);
+    expect(homes.map(({ mainMeter }) => mainMeter?.meterId)).toEqual([
+      undefined,
+      'building-n02',
+      'building-n03',
+    ]);
+    expect(await writeCommunityFolder(options)).toMatchObject({ changed: [] });
   });
 
   it('matches its copy in the community folder used for simulated meters', async () => {

@@ -171,8 +171,9 @@ function writeConfig(options: MachineFolderOptions, plan: Plan, { node, root }: 
 
   // Others can reach these machines, so they allow fault injection only if the genesis needs development mode.
   const dev = isDevelopment(plan.manifest);
+  const local = configOf(plan.manifest, node, [], options.community);
   const before = isNew
-    ? { ...configOf(plan.manifest, node, [], options.community), metering: null, dev, lab: null }
+    ? { ...local, metering: null, dev, lab: null }
     : readNodeConfig({ path, env: {}, settings: [] }).config;
 
   const changed: string[] = [];
@@ -188,7 +189,10 @@ function writeConfig(options: MachineFolderOptions, plan: Plan, { node, root }: 
   const current = before.metering?.broker ?? null;
   if (current !== broker && (broker !== null || current !== 'embedded')) {
     changed.push('metering.broker');
-    config = NodeConfig.parse({ ...config, metering: broker && { ...before.metering, broker } });
+    // The simulator sends each battery's node a copy of the main meter's readings. On one broker, their ids must differ.
+    const main = local.metering?.mainMeter;
+    const metering = before.metering ?? { mainMeter: main && { id: `${main.id}-${node.name}` } };
+    config = NodeConfig.parse({ ...config, metering: broker && { ...metering, broker } });
   }
 
   if (isNew || changed.length > 0) writeFileAtomic(path, json(config));

@@ -30,8 +30,8 @@ const DEFAULT_SPEED = 8;
 const SPEED_RANGE = { least: 0.1, most: 16 };
 
 async function upOptions(
-  args: RunOptions<'testnet up'>,
-  more: Pick<UpOptions, 'fresh' | 'meters' | 'speed' | 'singleProcess'>,
+  args: RunOptions<'testnet run'>,
+  more: Pick<UpOptions, 'fresh' | 'meters' | 'speed'>,
 ): Promise<UpOptions> {
   return { ...(await readDescription(args)), warn: printWarning, ...more };
 }
@@ -84,8 +84,7 @@ function chooseSpeed({ speed, keep, realTime, singleProcess }: RunArguments): nu
 }
 
 export async function run(args: RunArguments): Promise<void> {
-  const { singleProcess } = args;
-  const options = await upOptions(args, { speed: chooseSpeed(args), singleProcess, fresh: true });
+  const options = await upOptions(args, { speed: chooseSpeed(args), fresh: true });
   options.steps ??= defaultSteps(options.community ?? null, MAX_DEFAULT_STEPS);
   const output = { ...runOutput(args.json), isVerbose: args.verbose };
   const { summary, dir } = await withInterrupt((signal) => {

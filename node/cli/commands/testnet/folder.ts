@@ -5,7 +5,7 @@ import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { type ArgumentsOf, checkAddress, checkCount, JSON_OPTION } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printResult, printWarning } from '../../output.ts';
 import { withRunFlags } from '../../run-flags.ts';
 
 const P2P_PORT = 4001;
@@ -44,6 +44,9 @@ async function folder(args: ArgumentsOf<typeof withFolderOptions>, signal: Abort
   const { node, hosts, prosumerHosts, rpcHost, insecureRpc, broker, protocol } = args;
   checkAddress(broker ?? '', 'set them in node.json: metering.username, metering.passwordFile');
   const description = await readDescription(args);
+  if (description.community?.plan.file.mainMeter && broker === undefined)
+    printWarning('mainMeter has no effect without --broker, because each node then simulates its home alone');
+
   const options = {
     ...description,
     ...connectStudy(description, signal),

@@ -166,7 +166,7 @@ async function run({ life, records }: IntactFolder, dir: string): Promise<Result
     const startedMs = performance.now();
     const peer = createTestPeer({ tip: () => life.tip, block: (idHex) => life.blocks.get(idHex)?.block });
     const node = startTestNode(chain, { peer });
-    await until('healed', () => isWhole(node, life), HEAL_LIMIT_MS).finally(() => node.stop());
+    await until('healed', () => isWhole(node, life)).finally(() => node.stop());
     const damage = node.repair.damage();
     const neededRepair = lostHeight || damage.some(({ what }) => what !== 'tip' && what !== 'snapshot');
     const wasDamaged = damage.length > 0 || raw.losses.length > 0;

@@ -25,11 +25,15 @@ community:
   # The name of a built-in policy.
   policy: ""
   protectMembers: null
+  agents: null
+  # The homes that run the controller, such as [p-0003]; default: all.
+  controllerMember: null
   # First day, YYYY-MM-DD: sets the sun, weather, weekday and the day in a price file.
   date: ""
 
   # Contents of text files, up to 1 MB in all: --set-file community.policyFile=./policy.mjs
   policyFile: ""
+  controller: ""
   prices: ""
   # A config.json of the Prosumers project, or a community file. Both need miners.count and prosumers.count.
   config: ""

@@ -7,8 +7,8 @@ newer values, so each of them may be missing.
 {{- define "wattmesh.files" -}}
 {{- $c := .Values.community }}
 {{- $files := deepCopy ($c.dataFiles | default dict) }}
-{{- range $name, $text := dict "policy.mjs" $c.policyFile "prices.csv" $c.prices "config.json" $c.config "community.json5" $c.file }}
-{{- if $text }}{{ $_ := set $files $name $text }}{{ end }}
+{{- range $option := (include "wattmesh.options" . | fromYaml).files }}
+{{- with get $c $option.key }}{{ $_ := set $files $option.file . }}{{ end }}
 {{- end }}
 {{- toJson $files }}
 {{- end }}
@@ -16,12 +16,11 @@ newer values, so each of them may be missing.
 {{/* JSON: the number of miners and other pods, the pods needed for all homes, and the nodes in one of them. */}}
 {{- define "wattmesh.counts" -}}
 {{- $c := .Values.community }}
-{{- $presets := dict "demo" (list 2 false) "turin-100" (list 100 true) "polito-2025" (list 100 true) "pilot-15min" (list 10 false) }}
-{{- $preset := get $presets ($c.preset | default "demo") }}
+{{- $preset := get (include "wattmesh.options" . | fromYaml).presets ($c.preset | default "demo") }}
 {{- $hasCount := not (kindIs "invalid" .Values.prosumers.count) }}
 {{- $hasSize := not (kindIs "invalid" $c.prosumers) }}
 {{- $isFromFile := not (empty (or $c.config $c.file)) }}
-{{- $isLight := not (empty (or $hasSize $c.nodesPerProcess (and (last $preset) (not $isFromFile)))) }}
+{{- $isLight := not (empty (or $hasSize $c.nodesPerProcess (and $preset.isLight (not $isFromFile)))) }}
 {{- $perPod := int ($c.nodesPerProcess | default (ternary 20 1 (and $isLight (not $hasCount)))) }}
 {{- /* A large community file packs its homes by itself, and the chart cannot read its size. */}}
 {{- $mostPerPod := ternary 20 $perPod (and (not (empty $c.file)) (not $isLight)) }}
@@ -33,9 +32,9 @@ newer values, so each of them may be missing.
   {{- fail "community.config and community.file need miners.count and prosumers.count: \"wattmesh testnet folder --all\" with the same options prints both" }}
   {{- end }}
 {{- else }}
-  {{- /* As light nodes, all of a small preset's homes come on top of the miners. */}}
-  {{- $homes := add (first $preset) (ternary 10 0 (and $isLight (not (last $preset)))) }}
-  {{- if not $isLight }}{{ $homes = max 0 (sub (add $homes 10) $miners) }}{{ end }}
+  {{- /* As light nodes, all of a preset's homes come on top of the miners. */}}
+  {{- $homes := int $preset.homes }}
+  {{- if not $isLight }}{{ $homes = max 0 (sub $homes $miners) }}{{ end }}
   {{- if $hasSize }}{{ $homes = int $c.prosumers }}{{ end }}
   {{- $needed = div (add $homes $perPod -1) $perPod }}
   {{- if not $hasCount }}{{ $pods = $needed }}{{ end }}
@@ -66,27 +65,34 @@ newer values, so each of them may be missing.
 {{- $counts := include "wattmesh.counts" . | fromJson }}
 {{- $name := .Release.Name }}
 {{- $space := .Release.Namespace }}
+{{- $options := include "wattmesh.options" . | fromYaml }}
 {{- if and $c.policy $c.policyFile }}{{ fail "set either community.policy or community.policyFile" }}{{ end -}}
-wattmesh testnet folder {{ with $c.preset }}--preset {{ . }} {{ end }}--seed {{ include "wattmesh.seed" . }}
+wattmesh testnet folder --seed {{ include "wattmesh.seed" . }}
 --genesis-time {{ include "wattmesh.genesisTime" . }}
 --hosts '{{ $name }}-miner-{i}.{{ $name }}-nodes' --prosumer-hosts '{{ $name }}-prosumer-{p}.{{ $name }}-nodes'
 --p2p-port {{ .Values.ports.p2p }} --rpc-port {{ .Values.ports.rpc }} --rpc-host 0.0.0.0 --insecure-rpc
 --allowed-hosts '{{ $name }}-rpc
 {{- range list "{host}" (printf "%s-rpc" $name) }},{{ . }}.{{ $space }},{{ . }}.{{ $space }}.svc,{{ . }}.{{ $space }}.svc.cluster.local{{ end }}'
-{{- range $option, $value := dict "prosumers" $c.prosumers "steps" $c.steps "start-hour" $c.startHour "warm-up-days" $c.warmUpDays }}
-{{- if not (kindIs "invalid" $value) }} --{{ $option }} {{ int $value }}{{ end }}
+{{- range $flag, $option := $options.values }}
+{{- $value := index $c $option.key }}
+{{- if kindIs "invalid" $value }}
+{{- else if eq $option.type "integer" }} --{{ $flag }} {{ int $value }}
+{{- else if eq $option.type "list" }}{{ range $value }} --{{ $flag }}={{ include "wattmesh.quote" . }}{{ end }}
+{{- else if toString $value }} --{{ $flag }}={{ include "wattmesh.quote" $value }}
 {{- end }}
+{{- end }}
+{{- range $options.files }}{{ if get $c .key }} --{{ .flag }} /etc/wattmesh/{{ .file }}{{ end }}{{ end }}
 {{- if and (not $counts.isFromFile) (ne (int $counts.miners) 10) }} --miners {{ int $counts.miners }}{{ end }}
 {{- if $counts.isLight }} --nodes-per-process {{ $counts.perPod }}{{ end }}
-{{- if kindIs "bool" $c.protectMembers }} --protect-members={{ $c.protectMembers }}{{ end }}
-{{- with $c.policy }} --policy {{ . }}{{ end }}
-{{- include "wattmesh.fileOptions" . }}
-{{- if $c.config }} --config /etc/wattmesh/config.json{{ end }}
-{{- with $c.date }} --date {{ . }}{{ end }}
-{{- range $option, $value := $c.priceOptions }} --{{ $option }}={{ toString $value | replace "'" "'\\''" | squote }}{{ end }}
+{{- range $option, $value := $c.priceOptions }} --{{ $option }}={{ include "wattmesh.quote" $value }}{{ end }}
 {{- with $c.genesisProtocol }} --protocol {{ . }}{{ end }}
 {{- if $c.oneOracleKey }} --one-oracle-key{{ end }}
 {{- if .Values.meters.enabled }} --broker mqtt://{{ $name }}-broker:1883 --meters-url http://{{ $name }}-meters:8646{{ end }}
+{{- end }}
+
+{{/* A value as one shell word. */}}
+{{- define "wattmesh.quote" -}}
+{{ toString . | replace "'" "'\\''" | squote }}
 {{- end }}
 
 {{/* The files that the report needs too. */}}

@@ -2,16 +2,17 @@
 {{- $name := printf "%s-chain" .Release.Name }}
 {{- $counts := include "wattmesh.counts" . | fromJson }}
 {{- $chain := dict "genesisTime" (include "wattmesh.genesisTime" .) "seed" (include "wattmesh.seed" .) "nodesPerProcess" (toString $counts.perPod) }}
-{{- $_ := set $chain "preset" ($c.preset | default (ternary "" "demo" $counts.isFromFile)) }}
-{{- range list "prosumers" "startHour" "warmUpDays" "policy" "protectMembers" "date" }}
-{{- $_ := set $chain . (ternary "" (toString (index $c .)) (kindIs "invalid" (index $c .))) }}
+{{- $options := include "wattmesh.options" . | fromYaml }}
+{{- range $options.values }}
+{{- if .isStored }}{{ $_ := set $chain .key (ternary "" (toString (index $c .key)) (kindIs "invalid" (index $c .key))) }}{{ end }}
 {{- end }}
-{{- range list "prices" "priceOptions" "config" "file" }}
-{{- $_ := set $chain . (ternary "" (index $c . | toJson | sha256sum | trunc 12) (empty (index $c .))) }}
+{{- $_ := set $chain "preset" ($c.preset | default (ternary "" "demo" $counts.isFromFile)) }}
+{{- range append $options.files (dict "key" "priceOptions" "file" "") }}
+{{- /* An edited plug-in is applied, but its presence is part of the chain. */}}
+{{- $mark := ternary "set" (index $c .key | toJson | sha256sum | trunc 12) (hasSuffix ".mjs" .file) }}
+{{- $_ := set $chain .key (ternary "" $mark (empty (index $c .key))) }}
 {{- end }}
 {{- $_ := set $chain "dataFiles" (ternary "" ($c.dataFiles | default dict | toJson | sha256sum | trunc 12) (empty $c.file)) }}
-{{- /* An edited policy file is applied, but its presence is part of the genesis. */}}
-{{- $_ := set $chain "policyFile" (ternary "" "set" (empty $c.policyFile)) }}
 
 {{- /* The pods would refuse another chain too, but only after Helm has reported success. */}}
 {{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-miner-0" .Release.Name) }}
