@@ -53,7 +53,7 @@ const MAY_IMPORT: Record<string, string> = {
     'accounting agent analytics charts community consensus crypto files market proofs rpc tariffs time',
   billing: 'accounting community feeds files market meter-exports reports rpc tables tariffs time',
   simulation:
-    'access agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports roles rpc storage store',
+    'access agent analytics api community config consensus core crypto feeds files forecast host household market metering miner p2p reports roles rpc storage store time',
   studies:
     'accounting agent analytics charts community config consensus crypto feeder feeds files forecast household market p2p reports roles simulation tables tariffs time',
   library: 'agent community consensus feeds market proofs roles rpc studies',

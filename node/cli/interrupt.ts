@@ -1,4 +1,5 @@
 /** Interrupts long commands: on a termination signal, and when nobody reads their output any more. */
+import { yieldToSignal } from '../platform/time/yield.ts';
 import { EXIT } from '../platform/util/error-codes/categories.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
 
@@ -27,7 +28,12 @@ export async function withInterrupt<T>(work: (signal: AbortSignal) => Promise<T>
   active.add(controller);
   for (const signal of SIGNALS) process.on(signal, onSignal);
   try {
-    return await work(controller.signal);
+    const result = await work(controller.signal);
+
+    // A signal during the work's last computation would be lost with the handlers. Its delivery may take two turns.
+    if (!controller.signal.aborted)
+      for (let turn = 0; turn < 2; turn++) await yieldToSignal(controller.signal);
+    return result;
   } finally {
     active.delete(controller);
     for (const signal of SIGNALS) process.off(signal, onSignal);

@@ -10,6 +10,7 @@ import type { ChainData } from '../../outputs/reports/chain/collect.ts';
 import { prosumerCsv, type StepCalendar } from '../../outputs/reports/chain/csv.ts';
 import { kpisCsv } from '../../outputs/reports/chain/kpis.ts';
 import type { FlowsOf } from '../../outputs/reports/chain/steps.ts';
+import { yieldToSignal } from '../../platform/time/yield.ts';
 import { createResultTally, type Findings, type ResultOptions } from './results.ts';
 import { savingsFiles } from './savings/text.ts';
 
@@ -19,6 +20,7 @@ export interface FinishedChain extends Omit<ResultOptions, 'name' | 'batteries'>
   readonly flowsOf: FlowsOf;
   readonly calendar: StepCalendar;
   readonly powers: MinerPower[];
+  readonly signal?: AbortSignal | undefined;
 }
 
 export async function measureChain(
@@ -30,7 +32,10 @@ export async function measureChain(
   const batteries = homeBatteries(genesis, undefined, models);
   const tally = await createResultTally({ ...chain, name: preset.name, batteries });
   const flows = createFlowTally(genesis, models);
-  for (const step of settled) flows.add(step, tally.add(step));
+  for (const step of settled) {
+    await yieldToSignal(chain.signal);
+    flows.add(step, tally.add(step));
+  }
 
   const metered = flows.flows();
   return { ...tally.finish({ ...findings, metered, sanctions: data.sanctions }), metered };

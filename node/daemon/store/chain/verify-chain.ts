@@ -50,7 +50,7 @@ async function loadReplayStart(chain: Chain, store: ChainStore): Promise<Milesto
 export async function verifyChain(
   chain: Chain,
   store: ChainStore,
-  options: { from?: Milestone | null; to: number; shouldRepair: boolean },
+  options: { from?: Milestone | null; to: number; shouldRepair: boolean; signal?: AbortSignal | undefined },
 ): Promise<ChainVerification> {
   const beginning = options.from ?? (await loadReplayStart(chain, store));
   if (typeof beginning === 'string') {
@@ -72,6 +72,7 @@ export async function verifyChain(
   const tip = chain.tip();
   for (let height = last.height + 1; height <= Math.min(options.to, tip.height); height++) {
     if (height % BLOCKS_PER_TURN === 1) await new Promise(setImmediate);
+    options.signal?.throwIfAborted();
     const node = ifReadable(() => ancestorAt(tip, height));
     if (!node) return result(unreadableHeader(height));
     const failed = (rule: string, message: string) =>

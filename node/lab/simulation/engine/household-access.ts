@@ -36,6 +36,7 @@ export function createAccess(given: {
   services?: MemberServices;
   /** Hashes that this node has performed. */
   hashesTotal: () => number;
+  signal?: AbortSignal | undefined;
 }): NodeAccess {
   const { machine, node, services, hashesTotal } = given;
   const { core, store, world } = machine;
@@ -62,7 +63,7 @@ export function createAccess(given: {
     reorgs: refuse,
     arrivals: refuse,
     damage: () => [],
-    verify: ({ to }) => verifyChain(core.chain, store, { to, shouldRepair: false }),
+    verify: ({ to }) => verifyChain(core.chain, store, { to, shouldRepair: false, signal: given.signal }),
     unready: () => [],
     shutdown: refuse,
   };

@@ -16,6 +16,7 @@ import { identityCachedVerifier } from '../../../platform/crypto/cached-verifier
 import { loadVerifier } from '../../../platform/crypto/ed25519.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { loadBatchHasher } from '../../../platform/miner/native-hash.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import type { Rng } from '../../../platform/util/rng.ts';
 import { createAccess, createCall } from './household-access.ts';
 import { memoisedVerifier } from './keys.ts';
@@ -32,6 +33,8 @@ export interface HouseholdRunOptions {
   nodes: readonly HouseholdNode[];
   /** Total hashes per second of all miners, divided in proportion to hash power. */
   hashesPerSecond: number;
+  /** Ends the run, and the queries of its nodes. */
+  signal?: AbortSignal | undefined;
 }
 
 export interface HouseholdRun {
@@ -97,6 +100,7 @@ export async function createHouseholdRun(options: HouseholdRunOptions): Promise<
     traffic: members.onTip,
     onGossip: members.onGossip,
     observer: { onNotice },
+    signal: options.signal,
   });
   for (const { store } of simulation.machines) store!.index.enable();
   return {
@@ -105,6 +109,7 @@ export async function createHouseholdRun(options: HouseholdRunOptions): Promise<
       callerOf(
         { machine: simulation.machines[machineOf[index]!]!, services: members.services[index]!, work },
         node,
+        options.signal,
       ),
     ),
     deliveries: members.deliveries,
@@ -172,10 +177,16 @@ function callerOf(
     work: ReturnType<typeof createCountingWork>;
   },
   node: HouseholdNode,
+  signal: AbortSignal | undefined,
 ): HouseholdRun['nodes'][number] {
   const { machine, services, work } = parts;
   // An attached member does not mine, even if its machine does.
   const hashesTotal = () => (isMiner(node) ? work.of(machine.rng) : 0);
-  const access = createAccess({ machine, node, services, hashesTotal });
-  return { name: node.config.name, call: createCall(access) };
+  const access = createAccess({ machine, node, services, hashesTotal, signal });
+  const answer = createCall(access);
+  const call: RpcClient['call'] = async (method, ...params) => {
+    await yieldToSignal(signal);
+    return answer(method, ...params);
+  };
+  return { name: node.config.name, call };
 }

@@ -2,6 +2,7 @@
  * The simulation host: the same core as the daemon, with the daemon's own reading and writing of the chain, under a
  * virtual clock, simulated links and disks, and seeded mining. One seed fixes everything.
  */
+
 import { genesisRoot } from '../../../chain/consensus/genesis.ts';
 import type { CoreLimits } from '../../../chain/core/limits.ts';
 import type { Core } from '../../../chain/core/node.ts';
@@ -9,6 +10,7 @@ import type { GenesisDocument } from '../../../chain/protocol/genesis-file.ts';
 import type { Verifier } from '../../../chain/protocol/signing.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
 import { genesisAnchorOf } from '../../../daemon/store/chain/restore.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
 import { createScheduler } from '../../../platform/util/scheduler.ts';
@@ -49,6 +51,8 @@ export interface SimulationOptions {
   /** Handles gossip on topics that the core does not own; `accept` relays it. */
   onGossip?: (node: number, topic: string, bytes: Uint8Array) => 'accept' | 'ignore' | 'reject';
   observer?: Partial<Observer>;
+  /** `run` throws its reason. */
+  signal?: AbortSignal | undefined;
 }
 
 export interface Simulation {
@@ -83,6 +87,7 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
   for (const machine of machines) updatePeers(machine);
   startTicks(world);
 
+  let eventsInTurn = 0;
   return {
     world,
     machines,
@@ -98,10 +103,16 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
         events = scheduler.nowMs() === instantMs ? events + 1 : 0;
         instantMs = scheduler.nowMs();
         if (events >= EVENTS_AT_ONCE) assert(false, `virtual time stands still at ${instantMs} ms`);
+        eventsInTurn++;
         while (pending.length > 0) await pending.shift();
         if (!world.busy) continue;
         world.busy = false;
         await settled(machines);
+
+        // No promise is pending here, so a turn of the event loop leaves the order of events as it is.
+        if (eventsInTurn < EVENTS_PER_TURN) continue;
+        eventsInTurn = 0;
+        await yieldToSignal(options.signal);
       }
       scheduler.runUntil(endMs);
     },
@@ -125,6 +136,8 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
 
 /** More events than this at one instant indicate an infinite event loop. */
 const EVENTS_AT_ONCE = 100_000;
+
+const EVENTS_PER_TURN = 100;
 
 /** Microtask turns to wait after a write completes; slightly more than the promise chain needs. */
 const WRITE_TURNS = 12;

@@ -49,8 +49,8 @@ const TINY: Partial<CoreLimits> = {
 
 let sodium: Verifier | null = null;
 
-/** Deterministic, trace hash included. An exception counts as a violation and ends the run. */
-export async function runPlan(plan: Plan): Promise<RunResult> {
+/** Deterministic, trace hash included. An exception counts as a violation and ends the run. Throws the signal's reason. */
+export async function runPlan(plan: Plan, signal?: AbortSignal): Promise<RunResult> {
   const run: Run = { simulation: null, counts: noFaults(), transactions: 0, healingSpacings: null };
   const bad = new Set(plan.adversaries.map(({ node }) => node));
   const checkers = createCheckers(
@@ -60,8 +60,9 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
   );
   const violations: Violation[] = [];
   try {
-    await play(plan, checkers, run);
+    await play(plan, checkers, run, signal);
   } catch (error) {
+    signal?.throwIfAborted();
     const atMs = run.simulation?.nowMs() ?? 0;
     violations.push({ checker: 'throws', atMs, node: null, detail: (error as Error).stack ?? String(error) });
   }
@@ -92,7 +93,12 @@ interface Run {
   healingSpacings: number | null;
 }
 
-async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
+async function play(
+  plan: Plan,
+  checkers: Checkers,
+  run: Run,
+  signal: AbortSignal | undefined,
+): Promise<void> {
   const seed = BigInt(plan.seed);
   const twins = plan.adversaries.filter(({ kind }) => kind === 'twin').map(({ node }) => node);
   const community = createSimCommunity({
@@ -119,6 +125,7 @@ async function play(plan: Plan, checkers: Checkers, run: Run): Promise<void> {
     work: plan.realWork ? realWork : claimedWork,
     repeatOneIn: plan.repeatOneIn,
     eager: plan.eager,
+    signal,
     limits: { ...(plan.tinyLimits && TINY), reorgDepth: plan.reorgDepth ?? MAX_REORG_DEPTH },
     traffic: (node, core) => {
       const made = node < plan.nodes ? community.traffic(node, core) : [];

@@ -6,7 +6,7 @@ import { type Coverage, noCoverage, SITUATIONS } from './coverage.ts';
 import { type DrawOptions, drawPlan } from './draw-plan.ts';
 import { FAULT_CLASSES, type FaultClass, type FaultCounts, noFaults, plannedClasses } from './faults.ts';
 import type { Plan } from './plan.ts';
-import { runPlan } from './run-plan.ts';
+import { type RunResult, runPlan } from './run-plan.ts';
 
 export interface SwarmOptions extends DrawOptions {
   from: bigint;
@@ -64,11 +64,11 @@ export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
   const planned = noFaults();
   const startMs = options.cpuMs();
   for (let seed = options.from; seed <= options.to; seed++) {
-    if (options.signal?.aborted) break;
     const plan = drawPlan(seed, options);
-    const result = await runPlan(plan);
-    const violations = [...result.violations];
-    if (seed % REPEAT_ONE_IN === 0n) violations.push(...(await compareTwice(plan, result.traceHash)));
+    const result = await runSeed(plan, options.signal);
+    if (result === null) break;
+
+    const { violations } = result;
     report.seeds++;
     report.nodeHours += result.nodeHours;
     report.blocks += result.blocks;
@@ -104,9 +104,22 @@ export function overdueClasses(planned: Readonly<FaultCounts>, faults: Readonly<
   return FAULT_CLASSES.filter((name) => planned[name] > 0 && faults[name] === 0);
 }
 
-async function compareTwice(plan: Plan, traceHash: string): Promise<Violation[]> {
-  const again = await runPlan(plan);
-  if (again.traceHash === traceHash) return [];
-  const detail = `trace hashes differ: ${traceHash} in the first run, ${again.traceHash} in the second`;
-  return [{ checker: 'determinism', atMs: 0, node: null, detail }];
+/** Null if the signal ends the run: the report then covers the earlier seeds. */
+async function runSeed(plan: Plan, signal: AbortSignal | undefined): Promise<RunResult | null> {
+  try {
+    signal?.throwIfAborted();
+    const result = await runPlan(plan, signal);
+    if (BigInt(plan.seed) % REPEAT_ONE_IN !== 0n) return result;
+
+    const { traceHash } = await runPlan(plan, signal);
+    if (traceHash === result.traceHash) return result;
+    const detail = `trace hashes differ: ${result.traceHash} in the first run, ${traceHash} in the second`;
+    return {
+      ...result,
+      violations: [...result.violations, { checker: 'determinism', atMs: 0, node: null, detail }],
+    };
+  } catch (error) {
+    if (signal?.aborted && error === signal.reason) return null;
+    throw error;
+  }
 }

@@ -45,7 +45,7 @@ export function withPrices(nodes: HouseholdNode[], prices: PriceReplay | null): 
 
 export function startRun(
   given: { seed: string; community?: LoadedCommunity | null },
-  network: Pick<Community, 'document' | 'nodes'> & { hashesPerSecond: number },
+  network: Pick<Community, 'document' | 'nodes'> & { hashesPerSecond: number; signal: AbortSignal },
   steps: number,
   findController: FindController,
 ) {

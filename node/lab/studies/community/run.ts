@@ -249,7 +249,7 @@ async function simulateNodes(
   const hashesPerSecond = floorHashesPerSecond(preset);
   const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
-  const run = await startRun(given, { document, nodes, hashesPerSecond }, steps, findController);
+  const run = await startRun(given, { document, nodes, hashesPerSecond, signal }, steps, findController);
   const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });
 
   const inspected = await inspectChain(run, document.genesis, finished, { ...given, steps });
@@ -269,6 +269,7 @@ async function simulateNodes(
     community: given.community ?? null,
     feeder: given.community?.feeder,
     optimum: given.optimum,
+    signal,
   };
   const settled = pricedSteps(data, homes);
   const effect = await findEffect(given, study, homes, settled);

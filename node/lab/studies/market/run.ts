@@ -34,6 +34,7 @@ import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import type { PriceReplay } from '../../../inputs/community/prices.ts';
 import { memberIncentiveRates } from '../../../inputs/tariffs/italy-rates.ts';
 import { supplierTermsForAgent } from '../../../inputs/tariffs/supplier.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import { getOrInsert } from '../../../platform/util/maps.ts';
@@ -356,7 +357,7 @@ export function replayBlock(
   return result.state;
 }
 
-/** Runs a study to the end of its series. Throws the reason of `signal`, checked daily, and on a broken invariant. */
+/** Runs a study to the end of its series. Throws the reason of `signal`, and on a broken invariant. */
 export async function runStudy(options: StudyOptions, signal?: AbortSignal): Promise<StudyResult> {
   const { steps } = options.exogenous;
   const perDay = stepsPerDay(options.genesis);
@@ -380,15 +381,13 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
       transactions += executed.bodies.length;
       replayed &&= replayBlock(options.genesis, replayed, executed);
     }
+    await yieldToSignal(signal);
     if ((step + 1) % perDay !== 0 && step !== steps + BLOCKS_AFTER - 1) continue;
     const stateRoot = toHex(study.state.root());
     if (replayed)
       assert(stateRoot === toHex(replayed.root()), `block ${height}: replayed state root differs`);
     dailyRoots.push({ height, stateRoot });
-    // Yields to the event loop so that an abort can be delivered.
-    await new Promise((resume) => setImmediate(resume));
     await daysAhead(step + 1);
-    signal?.throwIfAborted();
   }
   const { height: blocks, stateRoot } = dailyRoots.at(-1)!;
   const stores = study.members.map((member) => member.stores());

@@ -2,6 +2,7 @@
 
 import { localClock } from '../../../chain/protocol/locale.ts';
 import { homeBatteries } from '../../../home/analytics/kpi/stand-alone.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import type { StudiedCommunity } from '../market/community.ts';
 import { energyAt } from '../market/exogenous-series.ts';
 import { createOptimumSolver } from '../optimum/optimum.ts';
@@ -14,7 +15,7 @@ const IMPORT_WEIGHT = { warmUp: 1_000_000, run: 1_001_000 };
  * Dispatches all batteries, cars and water heaters with perfect foresight, through a warm-up of its own and the run,
  * and returns the run's grid import in Wh. It does not depend on the policy.
  */
-export async function solveLeastImport(community: StudiedCommunity): Promise<number> {
+export async function solveLeastImport(community: StudiedCommunity, signal?: AbortSignal): Promise<number> {
   const before = community.warmUpDays === 0 ? null : communityBefore(community);
   const warmUpSteps = before?.exogenous.steps ?? 0;
   const steps = warmUpSteps + community.exogenous.steps;
@@ -37,6 +38,7 @@ export async function solveLeastImport(community: StudiedCommunity): Promise<num
       before && step < warmUpSteps
         ? [before, step, IMPORT_WEIGHT.warmUp]
         : [community, step - warmUpSteps, IMPORT_WEIGHT.run];
+    await yieldToSignal(signal);
     solver.add({
       step,
       wholesaleMicroEurPerKwh: 0,

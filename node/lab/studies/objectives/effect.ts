@@ -66,7 +66,7 @@ export async function measureEffect(
 
   // A run can undercut the solver by importing more during its warm-up, which the stores allow too.
   const leastGridImportWh = Math.min(
-    await solveLeastImport(community),
+    await solveLeastImport(community, signal),
     withPolicy.gridImportWh,
     withoutPolicy.gridImportWh,
   );

@@ -77,14 +77,14 @@ export async function controlled(
   period: PlanPeriod,
   home: PlannedHome,
   { costNanoEur, netImportWh }: UncontrolledHome,
-  curtails: boolean,
+  { curtails, signal }: { curtails: boolean; signal: AbortSignal },
 ): Promise<ControlledHome> {
   const { model, supplier } = home;
   const isConstant = supplier.isConstant && supplier.terms.peakNanoEurPerKw === 0n;
   const canGain = hasDevices(model)
     ? !isConstant || gainsAtConstantPrices(home)
     : curtails && supplier.prices.some(({ sellMicroEurPerKwh }) => sellMicroEurPerKwh < 0);
-  const best = canGain ? await optimise(period, supplier, [home], { curtails }) : null;
+  const best = canGain ? await optimise(period, supplier, [home], { curtails, signal }) : null;
   if (best === null || best.costNanoEur >= costNanoEur) {
     return { bestNanoEur: costNanoEur, controlledNanoEur: costNanoEur, netImportWh };
   }

@@ -1,11 +1,11 @@
 /** The costs of one community, in currency units and not rounded. Unchanged homes are computed once for all variants. */
 
-import { setImmediate } from 'node:timers/promises';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { supplierOf } from '../../../inputs/community/file/suppliers.ts';
 import { isEligible } from '../../../inputs/tariffs/italy.ts';
 import { describeShortfalls } from '../../../outputs/reports/peaks.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { hasDevices } from '../optimum/members.ts';
 import { type ControlledHome, controlled, type UncontrolledHome, uncontrolled } from './alone.ts';
@@ -69,7 +69,7 @@ function createAlone(period: PlanPeriod, curtails: boolean, signal: AbortSignal)
       const supplier = period.pricesOf(supplierOf(plan.file, m));
       const home = { home: plan.homes[m]!, model, energy: energy[m]!, supplier };
       const flows = known.get(model)?.flows ?? uncontrolled(period, home);
-      const best = known.get(model)?.best ?? (await controlled(period, home, flows, curtails));
+      const best = known.get(model)?.best ?? (await controlled(period, home, flows, { curtails, signal }));
       known.set(model, { flows, best });
       members.push({
         ...home,
@@ -80,9 +80,7 @@ function createAlone(period: PlanPeriod, curtails: boolean, signal: AbortSignal)
         controlledAloneCost: units(best.controlledNanoEur),
         netImportWh: { netted: flows.netImportWh, optimum: best.netImportWh },
       });
-      // Lets a signal handler run.
-      await setImmediate();
-      signal.throwIfAborted();
+      await yieldToSignal(signal);
     }
     return members;
   };
@@ -92,6 +90,7 @@ async function optimumOf(
   period: PlanPeriod,
   { community: { plan }, members, netted, sharedWh }: ReturnType<typeof evaluateNetted>,
   curtails: boolean,
+  signal: AbortSignal,
 ) {
   const common = period.pricesOf(supplierOf(plan.file));
   const hasControl = members.some(
@@ -104,7 +103,7 @@ async function optimumOf(
   const terms = findInvoiceTerms(plan.file);
   const fees = members.length * computeFee(terms, period);
   const solve = async (incentive?: typeof plan.file.tariff.incentive): Promise<Operation> => {
-    const result = await optimise(period, common, members, { curtails, incentive, terms });
+    const result = await optimise(period, common, members, { curtails, incentive, terms, signal });
     const passedOn = units(result.incentiveNanoEur) * (terms?.incentiveShare ?? 1);
     return {
       cost: units(result.costNanoEur) + fees + (units(result.incentiveNanoEur) - passedOn),
@@ -173,7 +172,7 @@ export function createEvaluator(period: PlanPeriod, today: LoadedCommunity, sign
     alone,
     async evaluate(community) {
       const shared = evaluateNetted(period, community, await alone(community));
-      return { ...shared, ...(await optimumOf(period, shared, curtails)) };
+      return { ...shared, ...(await optimumOf(period, shared, curtails, signal)) };
     },
   };
 }

@@ -6,6 +6,7 @@ import { DEFAULT_EFFICIENCY_BPS } from '../../../home/household/battery.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { Home } from '../../../inputs/community/community.ts';
 import type { IncentiveSpec } from '../../../inputs/tariffs/schema.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { createOptimumSolver, type Optimum } from '../optimum/optimum.ts';
 import { computeMarkups, type InvoiceTerms } from './billing.ts';
 import type { MemberEnergy } from './energy.ts';
@@ -32,6 +33,9 @@ export function offsetsOf({ terms }: PricedSupplier): (utcMs: number) => number 
   return (utcMs) => offsetMsOf(calendar, utcMs);
 }
 
+/** Fewer than the solver takes at once. */
+const STEPS_PER_TURN = 72;
+
 /** `common` is the community's tariff. A single home shares nothing, so it pays no charges. */
 export async function optimise(
   { calendar, steps, wholesale }: PlanPeriod,
@@ -41,9 +45,10 @@ export async function optimise(
     readonly curtails: boolean;
     readonly incentive?: IncentiveSpec | undefined;
     readonly terms?: InvoiceTerms | null;
+    readonly signal: AbortSignal;
   },
 ): Promise<Optimum> {
-  const { terms = null, ...settings } = options;
+  const { terms = null, signal, ...settings } = options;
   // What buyers pay beyond what sellers get leaves the members, like a charge. The solver takes no negative one.
   const charges = common.prices.map((prices, step) => {
     const { poolMicroEurPerKwh, chargesMicroEurPerKwh } = computePoolPrices(
@@ -65,6 +70,7 @@ export async function optimise(
   });
   for (let step = 0; step < steps; step++) {
     const { buyMicroEurPerKwh, sellMicroEurPerKwh } = common.prices[step]!;
+    if (step % STEPS_PER_TURN === 0) await yieldToSignal(signal);
     solver.add({
       step,
       wholesaleMicroEurPerKwh: wholesale[step]!,
