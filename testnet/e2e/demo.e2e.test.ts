@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parse } from 'csv-parse/sync';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { NODE_FIGURE_KEYS } from '../../node/chain/accounting/figures.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { loadWholesaleFile } from '../../node/inputs/feeds/wholesale/load.ts';
 import { priceSeries } from '../../node/inputs/feeds/wholesale/series.ts';
@@ -152,14 +153,21 @@ it.runIf(findBrowser() !== null)(
     await openPage(page, url, 'live');
     await page.getByRole('status').getByText('ended').waitFor();
 
-    // The page rounds money to cents, and energy to 10 Wh.
-    const { savingsNanoEur } = summary.outcome!.withUnusedEnergy ?? summary.outcome!;
-    const readFigure = async (name: string) => {
-      const text = (await page.locator(`.figure:has(dt:text-is("${name}")) a`).textContent())!;
-      return Number.parseFloat(text) / (text.endsWith(' Wh') ? 1000 : 1);
+    const { stdout: kpis } = await wattmesh('community', 'kpis', '--rpc', url);
+    const saving = Number(summary.figures!.savingsWithStoresNanoEur) / 1e9;
+    expect(Number(/^saving +(\S+)/m.exec(kpis)?.[1])).toBeCloseTo(saving, 3);
+
+    // The page rounds to a cent, to 10 Wh and to a tenth of a per cent.
+    const expectShown = async (selector: string, value: string | number | null) => {
+      const [number, unit = ''] = (await page.locator(selector).textContent())!.split(' ');
+      const scale = { '€': 1e9, kWh: 1000, '%': 0.01 }[unit] ?? 1;
+      expect(Math.abs(Number(number) - Number(value) / scale), selector).toBeLessThan(
+        unit === '%' ? 0.051 : 0.0051,
+      );
     };
-    expect(await readFigure('Saving')).toBeCloseTo(Number(savingsNanoEur) / 1e9, 1.99);
-    expect(await readFigure('Shared energy')).toBeCloseTo(summary.outcome!.sharedWh / 1000, 1.99);
+    await expectShown('.figure:has(dt:text-is("Saving")) a', summary.figures!.savingsWithStoresNanoEur);
+    for (const key of ['membersWorseOffWithStores', ...NODE_FIGURE_KEYS] as const)
+      await expectShown(`[data-figure="${key}"] b`, summary.figures![key]);
 
     // Each step has one rectangle, and the range holds on the next page.
     const countSteps = () => page.locator('svg.day rect').count();

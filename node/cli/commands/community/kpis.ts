@@ -29,6 +29,18 @@ function listFigures(kpis: Kpis, currency: string): [string, string | null][] {
   ];
 }
 
+/** A finished run leads with the figures of its summary, which exist only for the run as a whole. */
+async function listRunFigures(client: RpcClient, { fromStep, toStep }: Kpis, currency: string) {
+  const run = (await client.call('chain_getInfo')).ended?.run;
+  if (!run?.saving || fromStep !== 0 || toStep !== run.steps - 1) return [];
+
+  const { savingNanoEur, membersWorseOff } = run.saving;
+  return figureFields(
+    { savingsWithStoresNanoEur: savingNanoEur, membersWorseOffWithStores: membersWorseOff },
+    currency,
+  );
+}
+
 export async function describeKpis(client: RpcClient, kpis: Kpis): Promise<string[]> {
   const [{ currency }, homes] = await Promise.all([nodeLocale(client), listHomeNames(client)]);
   const { balances, blocksPerMiner } = kpis;
@@ -36,6 +48,7 @@ export async function describeKpis(client: RpcClient, kpis: Kpis): Promise<strin
 
   return fieldLines([
     ['steps', `${kpis.fromStep} to ${kpis.toStep}, ${kpis.settledSteps} of them settled`],
+    ...(await listRunFigures(client, kpis, currency)),
     ...outcomeFields(kpis.outcome, currency),
     ...listFigures(kpis, currency),
     ['trades', kpis.trades],
