@@ -5,6 +5,7 @@ import { installHasher } from '../../node/platform/crypto/hasher.ts';
 import { benchAgeing } from './ageing.ts';
 import { benchApplyBlock } from './apply-block.ts';
 import { benchBilling } from './billing.ts';
+import { calibrate } from './calibration.ts';
 import { benchCatchUp } from './catch-up.ts';
 import { benchClearing } from './clearing.ts';
 import { benchCommunity } from './community.ts';
@@ -43,6 +44,12 @@ export async function main(options: {
   /** Communities of the savings benchmark. */
   communities: { presets: string[]; seeds: string[] };
 }): Promise<void> {
+  const calibration = calibrate();
+  if (!options.json) {
+    const { signatureChecksPerSecond, library } = calibration;
+    process.stdout.write(`calibration: ${signatureChecksPerSecond} signature checks a second (${library})\n`);
+  }
+
   // It takes minutes, so it runs only on request.
   if (options.only === 'savings') return benchSavings({ json: options.json, ...options.communities });
   const wanted = (...names: string[]) => names.some((name) => name.includes(options.only));
@@ -71,7 +78,7 @@ export async function main(options: {
   report(...benchSimulation(options.wattmesh, wanted));
   if (options.only.startsWith('ageing')) report(...(await benchAgeing(options)));
   if (options.json) {
-    process.stdout.write(`${JSON.stringify({ benchmarks })}\n`);
+    process.stdout.write(`${JSON.stringify({ benchmarks, calibration })}\n`);
     return;
   }
   process.stdout.write(

@@ -40,7 +40,7 @@ function adapters(): Pick<NodeAccess, 'network' | 'miner' | 'agent'> {
     bans: () => [],
     peers: () => [],
     meshPeers: () => [],
-    traffic: () => ({ receivedBytes: 0, sentBytes: 0 }),
+    traffic: () => ({ receivedBytes: 0, sentBytes: 0, connections: 0 }),
   };
   const stats = {
     running: true,

@@ -5,7 +5,7 @@ const FULL: RoleGroup = { role: 'full', count: 2, names: ['n01', 'n02'], pids: [
 const LIGHT: RoleGroup = { role: 'light', count: 2, names: ['n03', 'n04'], pids: [13] };
 const HOMES: RoleGroup = { role: 'homes', count: 4, names: [], pids: [14] };
 
-/** CPU seconds by pid and received bytes by node; sent bytes are half of those received. */
+/** CPU seconds by pid and received bytes by node; sent bytes are half of those received, and connections a tenth. */
 function counters(atMs: number, cpu: Record<number, number>, received: Record<string, number>): Counters {
   return {
     atMs,
@@ -13,7 +13,7 @@ function counters(atMs: number, cpu: Record<number, number>, received: Record<st
       Object.entries(cpu).map(([pid, cpuSeconds]) => [Number(pid), { cpuSeconds, memoryMb: 100 }]),
     ),
     traffic: new Map(
-      Object.entries(received).map(([name, bytes]) => [name, { receivedBytes: bytes, sentBytes: bytes / 2 }]),
+      Object.entries(received).map(([name, bytes]) => [name, { receivedBytes: bytes, sentBytes: bytes / 2, connections: bytes / 10 }]),
     ),
   };
 }
@@ -37,6 +37,7 @@ describe('testnet resource usage', () => {
         memoryMb: 200,
         receivedBytes: 10_000,
         sentBytes: 5000,
+        connections: 1000,
       },
       {
         role: 'light',
@@ -46,6 +47,7 @@ describe('testnet resource usage', () => {
         memoryMb: 100,
         receivedBytes: 60,
         sentBytes: 30,
+        connections: 6,
       },
       {
         role: 'homes',
@@ -55,11 +57,13 @@ describe('testnet resource usage', () => {
         memoryMb: 100,
         receivedBytes: null,
         sentBytes: null,
+        connections: null,
       },
     ]);
     expect(usageLines(usage)[1]).toContain(
       '2 full nodes in 2 processes: 3 s of CPU, 200 MB; each received 0.5 kB/s',
     );
+    expect(usageLines(usage)[2]).toContain('and had 3.0 new connections');
   });
 
   it('counts a restarted node from its restart', () => {

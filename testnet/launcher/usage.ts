@@ -34,7 +34,7 @@ export interface RoleGroup {
 }
 
 const TICKS_PER_SECOND = 100;
-const NONE: Traffic = { receivedBytes: 0, sentBytes: 0 };
+const NONE: Traffic = { receivedBytes: 0, sentBytes: 0, connections: 0 };
 
 /** Null: the process has ended. */
 function readFigures(pid: number): ProcessFigures | null {
@@ -94,7 +94,8 @@ export async function readCounters(
 
   const traffic = await mapPool(addresses, availableParallelism(), (address) =>
     nodeCall(address)('net_traffic', {}).then(
-      (counters) => [[address.name, counters] as const],
+      // A node of an earlier release counts no connections.
+      (counters) => [[address.name, { ...NONE, ...counters }] as const],
       () => [],
     ),
   );
@@ -130,6 +131,7 @@ export function usageBetween(groups: readonly RoleGroup[], before: Counters, aft
         memoryMb: sum(pids.map((pid) => after.processes.get(pid)?.memoryMb ?? 0)),
         receivedBytes: sumTraffic('receivedBytes'),
         sentBytes: sumTraffic('sentBytes'),
+        connections: sumTraffic('connections'),
       },
     ];
   });
@@ -160,13 +162,13 @@ export function usageLines(usage: Usage | null): string[] {
   const { seconds, roles } = usage;
   return [
     `Resource usage in the ${seconds.toFixed(0)} s since all nodes were ready`,
-    ...roles.map(({ role, count, processes, cpuSeconds, memoryMb, receivedBytes, sentBytes }) => {
+    ...roles.map(({ role, count, processes, cpuSeconds, memoryMb, receivedBytes, sentBytes, connections }) => {
       const used = `${cpuSeconds.toFixed(0)} s of CPU, ${memoryMb.toFixed(0)} MB`;
       const perSecond = (bytes: number) => `${(bytes / 1000 / seconds / count).toFixed(1)} kB/s`;
       const traffic =
-        receivedBytes === null || sentBytes === null
+        receivedBytes === null || sentBytes === null || connections === null
           ? ''
-          : `; each received ${perSecond(receivedBytes)} and sent ${perSecond(sentBytes)}`;
+          : `; each received ${perSecond(receivedBytes)} and sent ${perSecond(sentBytes)}, and had ${(connections / count).toFixed(1)} new connections`;
       return `  ${String(count).padStart(4)} ${ROLE_NAMES[role]} in ${processes} process${processes === 1 ? '' : 'es'}: ${used}${traffic}`;
     }),
   ];

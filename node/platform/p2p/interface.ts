@@ -54,6 +54,8 @@ export interface Ban {
 export interface Traffic {
   receivedBytes: number;
   sentBytes: number;
+  /** Connections that were dialled or accepted, relayed ones and failed handshakes included. */
+  connections: number;
 }
 
 export interface PortMappingFailure {

@@ -100,7 +100,7 @@ describe('link faults on real connections', () => {
     const outcomes = await Promise.allSettled([ask(a, b), ask(b, a)]);
 
     expect(outcomes.map(({ reason }) => reason.code)).toEqual(['P2P_REQUEST_TIMEOUT', 'P2P_REQUEST_TIMEOUT']);
-    expect(a.network.traffic()).toEqual({ receivedBytes, sentBytes });
+    expect(a.network.traffic()).toEqual({ receivedBytes, sentBytes, connections: 1 });
     expect([a.downs, b.downs]).toEqual([[], []]);
   });
 

@@ -10,8 +10,9 @@ import { tcp } from '@libp2p/tcp';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { gossipService } from './gossip.ts';
-import { decodePrivateKey } from './identity.ts';
+import { loadIdentityKey, noiseCrypto } from './handshake.ts';
 import type { GossipRouter } from './internals/gossip-router.ts';
+import { skipUnreadPeerData } from './internals/peer-store.ts';
 import { createMuxerFactory } from './muxer.ts';
 import type { Names } from './names.ts';
 import type { Penalties } from './penalties.ts';
@@ -77,7 +78,7 @@ export async function createNode(
   const node = (await createLibp2p({
     start: false,
     ...(process.env.DEBUG ? {} : { logger: { forComponent: () => SILENT } }),
-    privateKey: decodePrivateKey(settings.privateKey),
+    privateKey: loadIdentityKey(settings.privateKey),
     nodeInfo: { name: 'wattmesh', userAgent: settings.agent },
     addresses: {
       listen: [settings.listen ?? []].flat(),
@@ -85,7 +86,7 @@ export async function createNode(
     },
     transports: relay === null ? [tcp()] : [tcp(), relay.transport],
     connectionProtector: () => wire,
-    connectionEncrypters: [noise()],
+    connectionEncrypters: [noise({ crypto: noiseCrypto })],
     streamMuxers: [createMuxerFactory],
     connectionGater: gater,
     connectionManager: {
@@ -121,6 +122,7 @@ export async function createNode(
     },
   })) as Node;
 
+  skipUnreadPeerData(node);
   node.addEventListener('start', () => reportMissingIpv6(node, settings));
   // libp2p tells the router later, and only if the peer's record lists gossip.
   node.addEventListener('peer:disconnect', ({ detail }) => node.services.gossip.onPeerDisconnected(detail));

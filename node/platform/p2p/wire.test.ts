@@ -12,11 +12,12 @@ describe('the traffic of a node', () => {
     async (linkFaults) => {
       const b = await cluster.node({ linkFaults });
       const a = await cluster.node({ seeds: [b.address()], linkFaults });
-      expect(b.network.traffic()).toEqual({ receivedBytes: 0, sentBytes: 0 });
+      expect(b.network.traffic()).toEqual({ receivedBytes: 0, sentBytes: 0, connections: 0 });
       await until('they know each other', () => a.upPeers().length === 1 && b.upPeers().length === 1);
       const before = a.network.traffic();
       await a.network.request(b.network.peerId, 'echo', bytesOf('ping', 900), OPTIONS);
       const after = a.network.traffic();
+      expect([after.connections, b.network.traffic().connections]).toEqual([1, 1]);
       for (const key of ['receivedBytes', 'sentBytes'] as const) {
         expect(before[key]).toBeGreaterThan(0);
         expect(after[key] - before[key]).toBeGreaterThan(900);

@@ -12,10 +12,12 @@ export interface Wire extends ConnectionProtector {
 export function createWire(faults: LinkFaults | null): Wire {
   let receivedBytes = 0;
   let sentBytes = 0;
+  let connections = 0;
 
   return {
-    traffic: () => ({ receivedBytes, sentBytes }),
+    traffic: () => ({ receivedBytes, sentBytes, connections }),
     async protect(socket: MultiaddrConnection) {
+      connections++;
       // A circuit's bytes pass through the connection to its relay.
       if (socket.remoteAddr.toString().includes('/p2p-circuit')) return socket;
 

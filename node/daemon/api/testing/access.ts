@@ -218,7 +218,7 @@ function fakeParts(simulation: Simulation, core: () => Core) {
     addresses: () => ['/ip4/127.0.0.1/tcp/40000/p2p/12D3KooWSelf'],
     peers: () => [peer],
     meshPeers: () => [peer.peerId],
-    traffic: () => ({ receivedBytes: 5000, sentBytes: 3000 }),
+    traffic: () => ({ receivedBytes: 5000, sentBytes: 3000, connections: 4 }),
   } as unknown as Network;
   const miner = {
     stats: () => ({

@@ -328,6 +328,8 @@ export interface RoleUsage {
   /** Between nodes, encryption included; null: homes have no peers. */
   receivedBytes: number | null;
   sentBytes: number | null;
+  /** New connections, counted at each end. */
+  connections: number | null;
 }
 
 export interface Usage {
