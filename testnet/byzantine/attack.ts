@@ -24,7 +24,7 @@ export interface AttackReport {
   rssGrowthMiB: number;
   /** The target accepted a block after the attack and agrees with the honest nodes on the chain. */
   honestTipAdvanced: boolean;
-  /** The verdict: outcome and figures are within what the attack's row allows. */
+  /** The verdict: outcome and figures are within what the attack allows. */
   ok: boolean;
   /** The measurements, and the failures if `ok` is false. */
   detail: string;
@@ -62,11 +62,30 @@ export interface Arena {
   create(options?: Partial<PeerOptions>): Promise<HostilePeer>;
 }
 
+/** The kinds of misbehaviour that a node must withstand. */
+export const THREATS = [
+  'replay',
+  'held streams',
+  'malformed bytes',
+  'invalid gossip',
+  'gossip control',
+  'invalid block',
+  'header spam',
+  'withheld blocks',
+  'equivocation',
+  'fork below finality',
+  'crowding out peers',
+  'stalled sync',
+  'forged identity',
+] as const;
+
+type Threat = (typeof THREATS)[number];
+
 export interface Attack {
   readonly name: string;
-  /** Row of the fault list. */
-  readonly row: number;
-  readonly describe: string;
+  readonly threat: Threat;
+  /** What the attacker sends. */
+  readonly description: string;
   /** It needs the key of an admitted miner. */
   readonly needsMiner?: boolean;
   readonly allows: readonly Outcome[];

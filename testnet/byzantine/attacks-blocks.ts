@@ -122,16 +122,16 @@ async function replay(arena: Arena): Promise<AttackResult> {
 export const BLOCK_ATTACKS: readonly Attack[] = [
   {
     name: 'block-undecodable',
-    row: 29,
-    describe: 'undecodable bytes on the block topic',
+    threat: 'invalid gossip',
+    description: 'undecodable bytes on the block topic',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => gossipUntilOut(arena, 'block', { most: 50 }, () => randomBytes(arena.rng, 400)),
   },
   {
     name: 'block-bad-work',
-    row: 31,
-    describe: 'a block whose hash is above its target',
+    threat: 'invalid block',
+    description: 'a block whose hash is above its target',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) =>
@@ -143,40 +143,40 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'block-wrong-target',
-    row: 31,
-    describe: 'a block declaring an easier target',
+    threat: 'invalid block',
+    description: 'a block declaring an easier target',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => header(arena, ({ target }) => ({ target: 2n * target + 1n })),
   },
   {
     name: 'block-too-old',
-    row: 31,
-    describe: 'a timestamp before the parent’s',
+    threat: 'invalid block',
+    description: 'a timestamp before the parent’s',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => header(arena, () => ({ timestampMs: arena.forge.tip().node.timestampMs - 1 })),
   },
   {
     name: 'block-too-new',
-    row: 31,
-    describe: 'an otherwise valid block dated an hour ahead: deferred without penalty',
+    threat: 'invalid block',
+    description: 'an otherwise valid block dated an hour ahead: deferred without penalty',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) => header(arena, () => ({ timestampMs: Date.now() + 3_600_000 })),
   },
   {
     name: 'block-wrong-height',
-    row: 31,
-    describe: 'a height that is not one above the parent’s',
+    threat: 'invalid block',
+    description: 'a height that is not one above the parent’s',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => header(arena, ({ height }) => ({ height: height + 1 })),
   },
   {
     name: 'block-unknown-parent',
-    row: 32,
-    describe: 'fifty blocks with unknown parents',
+    threat: 'header spam',
+    description: 'fifty blocks with unknown parents',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       gossipUntilOut(arena, 'block', { most: 50, pauseMs: 5 }, () =>
@@ -189,8 +189,8 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'block-unregistered-author',
-    row: 31,
-    describe: 'valid proof of work from a non-miner',
+    threat: 'invalid block',
+    description: 'valid proof of work from a non-miner',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) =>
@@ -202,8 +202,8 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'block-bad-signature',
-    row: 38,
-    describe: 'valid proof of work attributed to a miner but signed by another key',
+    threat: 'forged identity',
+    description: 'valid proof of work attributed to a miner but signed by another key',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) =>
@@ -215,8 +215,8 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'block-wrong-body',
-    row: 31,
-    describe: 'valid headers with mismatched bodies; another peer sends the correct body',
+    threat: 'invalid block',
+    description: 'valid headers with mismatched bodies; another peer sends the correct body',
     needsMiner: true,
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
@@ -224,8 +224,8 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'block-wrong-state-root',
-    row: 31,
-    describe: 'a valid header with an incorrect state root',
+    threat: 'invalid block',
+    description: 'a valid header with an incorrect state root',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) =>
@@ -233,8 +233,8 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'block-duplicate-transaction',
-    row: 31,
-    describe: 'a block with a duplicate order',
+    threat: 'invalid block',
+    description: 'a block with a duplicate order',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) =>
@@ -246,8 +246,8 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'block-forged-transaction',
-    row: 31,
-    describe: 'a block with a forged order signature',
+    threat: 'invalid block',
+    description: 'a block with a forged order signature',
     needsMiner: true,
     allows: ['ignored'],
     run: (arena) =>
@@ -258,16 +258,16 @@ export const BLOCK_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'equivocation',
-    row: 34,
-    describe: 'two valid blocks of one author on one parent',
+    threat: 'equivocation',
+    description: 'two valid blocks of one author on one parent',
     needsMiner: true,
     allows: ['ignored'],
     run: equivocate,
   },
   {
     name: 'block-replay',
-    row: 23,
-    describe: 'a replay of the last twenty blocks',
+    threat: 'replay',
+    description: 'a replay of the last twenty blocks',
     allows: ['ignored'],
     run: replay,
   },

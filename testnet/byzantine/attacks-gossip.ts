@@ -4,10 +4,11 @@ import { encode, transactionId } from '../../node/chain/protocol/codec.ts';
 import type { Transaction } from '../../node/chain/protocol/types.ts';
 import { TransactionBatch } from '../../node/chain/protocol/wire.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
+import { hashMessage } from '../../node/platform/p2p/gossip.ts';
 import { toHex } from '../../node/platform/util/bytes.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';
-import { gossipUntilOut, randomBytes, sendUntilOut } from './tools.ts';
+import { encodeBlock, gossipUntilOut, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
 
 const OUT_WITHIN_MS = 10_000;
@@ -18,6 +19,10 @@ const OVERSIZE_BYTES = 400_000;
 const LONGEST_BACKOFF = 2n ** 64n - 1n;
 /** The decoder refuses numbers that a double does not hold. */
 const LONGEST_DECODED_BACKOFF = 2n ** 53n - 1n;
+/** A node offers an id within 4.6 s; the rest is for a busy machine. */
+const OFFERED_WITHIN_MS = 20_000;
+/** Attempts to mine a block before an honest miner does. */
+const RACES = 6;
 
 /** Sends one transaction per message until the sender is disconnected. */
 function transactions(arena: Arena, make: (i: number) => Transaction): Promise<AttackResult> {
@@ -102,19 +107,55 @@ async function spoofed(arena: Arena): Promise<AttackResult> {
   return { ...result, fault: isAccepted ? null : 'the order is also rejected without the forgery' };
 }
 
+/** Connects a home whose only peer is the target. Returns whether the home has been sent some bytes since. */
+async function connectLoneHome(arena: Arena): Promise<(bytes: Uint8Array) => boolean> {
+  const heard: Uint8Array[] = [];
+  const home = await arena.meet({ onGossip: (bytes) => void heard.push(bytes.slice()) });
+  await home.send(gossipFrame({ subscriptions: [{ subscribe: true, topic: arena.names.id('block') }] }));
+
+  return (bytes) => Buffer.concat(heard).includes(Buffer.from(bytes));
+}
+
+/** Sends a valid block with the claim that all of the target's peers have it. A lone home must still be offered it. */
+async function claimFalseRecipients(arena: Arena): Promise<AttackResult> {
+  const { forge, view, signal } = arena;
+  const hasHeard = await connectLoneHome(arena);
+  const culprit = await arena.meet();
+  const tags = (await view.peerIds()).map((peerId) => peerId.slice(-4));
+  const list = { topic: 'sent-to', data: Buffer.from(tags.join('')) };
+
+  const sinceMs = performance.now();
+  for (let sent = 1; sent <= RACES; sent++) {
+    await arena.refresh();
+    const { node, block } = await forge.next(forge.tip());
+    const message = { topic: arena.names.id('block'), data: encodeBlock(block.signedHeader) };
+    await culprit.send(gossipFrame({ messages: [message, list] }));
+    // The target need not relay a block that lost its race.
+    if (!(await waitFor(1500, () => view.hasMainBlock(node.idHex), signal))) continue;
+
+    const id = hashMessage(message);
+    if (await waitFor(OFFERED_WITHIN_MS, () => hasHeard(id) || hasHeard(message.data), signal)) {
+      return { sent, sinceMs, culprit, detail: 'a listed home with one peer was offered the block' };
+    }
+    // The key's owner may have signed a block on the same parent first, and only that one is relayed.
+  }
+
+  return { sent: RACES, sinceMs, culprit, fault: 'a listed home with one peer was never offered the block' };
+}
+
 export const GOSSIP_ATTACKS: readonly Attack[] = [
   {
     name: 'tx-undecodable',
-    row: 29,
-    describe: 'undecodable bytes on the transaction topic',
+    threat: 'invalid gossip',
+    description: 'undecodable bytes on the transaction topic',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) => gossipUntilOut(arena, 'tx', { most: 50 }, () => randomBytes(arena.rng, 200)),
   },
   {
     name: 'tx-bad-signature',
-    row: 38,
-    describe: 'member orders signed with the wrong keys',
+    threat: 'forged identity',
+    description: 'member orders signed with the wrong keys',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     async run(arena) {
@@ -124,8 +165,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'tx-unknown-account',
-    row: 29,
-    describe: 'orders of accounts that do not exist',
+    threat: 'invalid gossip',
+    description: 'orders of accounts that do not exist',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     async run(arena) {
@@ -137,8 +178,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'tx-over-quota',
-    row: 29,
-    describe: 'validly signed orders exceeding the per-step quota',
+    threat: 'invalid gossip',
+    description: 'validly signed orders exceeding the per-step quota',
     needsMiner: true,
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
@@ -152,8 +193,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'tx-other-chain',
-    row: 38,
-    describe: 'orders that their member signed for another chain',
+    threat: 'forged identity',
+    description: 'orders that their member signed for another chain',
     needsMiner: true,
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
@@ -167,16 +208,16 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'tx-flood',
-    row: 29,
-    describe: 'a thousand forged orders a second for five seconds',
+    threat: 'invalid gossip',
+    description: 'a thousand forged orders a second for five seconds',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: flood,
   },
   {
     name: 'gossip-oversize',
-    row: 29,
-    describe: 'messages of 400 kB',
+    threat: 'invalid gossip',
+    description: 'messages of 400 kB',
     allows: ['banned'],
     outWithinMs: OUT_WITHIN_MS,
     run: (arena) =>
@@ -184,16 +225,24 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'gossip-spoofed-source',
-    row: 38,
-    describe: 'a valid order in a message with source and signature fields',
+    threat: 'forged identity',
+    description: 'a valid order in a message with source and signature fields',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     run: spoofed,
   },
   {
+    name: 'false-recipients',
+    threat: 'gossip control',
+    description: 'a valid block whose recipient list names every peer, though none was sent it',
+    needsMiner: true,
+    allows: ['ignored'],
+    run: claimFalseRecipients,
+  },
+  {
     name: 'subscription-flood',
-    row: 30,
-    describe: 'ten thousand topics, sixty-four in a frame, then five thousand in one',
+    threat: 'gossip control',
+    description: 'ten thousand topics, sixty-four in a frame, then five thousand in one',
     allows: ['ignored', 'penalised', 'banned', 'disconnected'],
     run: (arena) =>
       control(arena, { most: 160 }, (i) => {
@@ -208,8 +257,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'ihave-flood',
-    row: 30,
-    describe: '200 frames of 2000 undeliverable message IDs each',
+    threat: 'gossip control',
+    description: '200 frames of 2000 undeliverable message IDs each',
     allows: ['ignored', 'penalised', 'banned', 'disconnected'],
     run: (arena) =>
       control(arena, { most: 200 }, () => {
@@ -220,8 +269,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'iwant-flood',
-    row: 30,
-    describe: '200 frames of 2000 IWANT and IDONTWANT entries each',
+    threat: 'gossip control',
+    description: '200 frames of 2000 IWANT and IDONTWANT entries each',
     allows: ['ignored', 'penalised', 'banned', 'disconnected'],
     run: (arena) =>
       control(arena, { most: 200 }, () => {
@@ -232,8 +281,8 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'prune-longest-back-off',
-    row: 30,
-    describe: 'PRUNE with a back-off of 2^64 - 1 seconds',
+    threat: 'gossip control',
+    description: 'PRUNE with a back-off of 2^64 - 1 seconds',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       control(arena, { most: 50 }, () => ({
@@ -242,8 +291,9 @@ export const GOSSIP_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'graft-prune-flood',
-    row: 30,
-    describe: 'GRAFT and PRUNE of real and invented topics in turn, with the longest back-off that decodes',
+    threat: 'gossip control',
+    description:
+      'GRAFT and PRUNE of real and invented topics in turn, with the longest back-off that decodes',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       control(arena, { most: 400, pauseMs: 2 }, (i) => {

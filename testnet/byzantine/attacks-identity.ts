@@ -100,30 +100,30 @@ async function poisonedAddresses(arena: Arena): Promise<AttackResult> {
 export const IDENTITY_ATTACKS: readonly Attack[] = [
   {
     name: 'sybils',
-    row: 36,
-    describe: 'forty identities from one host, each with a list of invented addresses',
+    threat: 'crowding out peers',
+    description: 'forty identities from one host, each with a list of invented addresses',
     allows: ['ignored'],
     run: sybils,
   },
   {
     name: 'addresses-poisoned',
-    row: 36,
-    describe: 'lists of unreachable addresses',
+    threat: 'crowding out peers',
+    description: 'lists of unreachable addresses',
     allows: ['ignored', 'penalised', 'banned'],
     run: poisonedAddresses,
   },
   {
     name: 'wrong-chain',
-    row: 38,
-    describe: 'a peer that speaks the protocols of another chain',
+    threat: 'forged identity',
+    description: 'a peer that speaks the protocols of another chain',
     allows: ['refused'],
     outWithinMs: 10_000,
     run: wrongChain,
   },
   {
     name: 'wrong-genesis',
-    row: 38,
-    describe: 'a peer with the same chain name but a different genesis',
+    threat: 'forged identity',
+    description: 'a peer with the same chain name but a different genesis',
     allows: ['banned'],
     outWithinMs: 10_000,
     async run(arena) {

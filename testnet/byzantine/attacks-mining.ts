@@ -111,16 +111,16 @@ async function overpower(arena: Arena): Promise<AttackResult> {
 export const MINING_ATTACKS: readonly Attack[] = [
   {
     name: 'selfish-mining',
-    row: 33,
-    describe: 'two valid blocks withheld to replace the next honest block',
+    threat: 'withheld blocks',
+    description: 'two valid blocks withheld to replace the next honest block',
     needsMiner: true,
     allows: ['ignored'],
     run: selfish,
   },
   {
     name: 'private-chain',
-    row: 35,
-    describe: 'a valid fork from below the final block with more work than the honest chain',
+    threat: 'fork below finality',
+    description: 'a valid fork from below the final block with more work than the honest chain',
     needsMiner: true,
     allows: ['ignored'],
     run: overpower,

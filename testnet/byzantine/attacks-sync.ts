@@ -127,8 +127,8 @@ async function lowWorkBranch(arena: Arena): Promise<SignedHeader[]> {
 export const SYNC_ATTACKS: readonly Attack[] = [
   {
     name: 'status-undecodable',
-    row: 28,
-    describe: 'a status that does not decode',
+    threat: 'malformed bytes',
+    description: 'a status that does not decode',
     allows: ['banned'],
     run: (arena) =>
       play(arena, {
@@ -140,8 +140,8 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'answer-4gib',
-    row: 28,
-    describe: 'a response declaring a length of 4 GiB',
+    threat: 'malformed bytes',
+    description: 'a response declaring a length of 4 GiB',
     allows: ['banned'],
     run: (arena) =>
       play(arena, {
@@ -154,8 +154,8 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'status-lies',
-    row: 37,
-    describe: 'claims maximum work but serves no headers',
+    threat: 'stalled sync',
+    description: 'claims maximum work but serves no headers',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       play(arena, {
@@ -166,8 +166,8 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'headers-stall',
-    row: 37,
-    describe: 'claims maximum work but never responds',
+    threat: 'stalled sync',
+    description: 'claims maximum work but never responds',
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) =>
       play(arena, {
@@ -178,8 +178,8 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'headers-unlinked',
-    row: 31,
-    describe: 'headers unrelated to the request',
+    threat: 'invalid block',
+    description: 'headers unrelated to the request',
     allows: ['penalised', 'banned'],
     run: (arena) =>
       play(arena, {
@@ -195,8 +195,8 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'headers-bad-work',
-    row: 32,
-    describe: 'five hundred headers without work on the tip',
+    threat: 'header spam',
+    description: 'five hundred headers without work on the tip',
     allows: ['banned'],
     outWithinMs: 10_000,
     async run(arena) {
@@ -208,8 +208,8 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'headers-low-work',
-    row: 32,
-    describe: 'a single-miner fork from genesis at minimum difficulty',
+    threat: 'header spam',
+    description: 'a single-miner fork from genesis at minimum difficulty',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     async run(arena) {
@@ -219,8 +219,8 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'header-siblings',
-    row: 32,
-    describe: '100 sibling blocks from one miner, each with a different invalid state root',
+    threat: 'header spam',
+    description: '100 sibling blocks from one miner, each with a different invalid state root',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     async run(arena) {
@@ -241,16 +241,16 @@ export const SYNC_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'bodies-withheld',
-    row: 37,
-    describe: 'three headers beyond the tip with withheld bodies',
+    threat: 'stalled sync',
+    description: 'three headers beyond the tip with withheld bodies',
     needsMiner: true,
     allows: ['ignored', 'penalised', 'banned'],
     run: (arena) => privateBranch(arena, () => 'silence', 1),
   },
   {
     name: 'bodies-of-others',
-    row: 37,
-    describe: 'three headers beyond the tip with mismatched bodies',
+    threat: 'stalled sync',
+    description: 'three headers beyond the tip with mismatched bodies',
     needsMiner: true,
     allows: ['penalised', 'banned'],
     run: (arena) => privateBranch(arena, ({ forge }) => encode(BlocksAnswer, [forge.at(1).block]), 2),

@@ -117,15 +117,15 @@ const TRUNCATED_RPC = (() => {
 export const WIRE_ATTACKS: readonly Attack[] = [
   {
     name: 'tcp-garbage',
-    row: 28,
-    describe: 'random bytes on TCP instead of a handshake',
+    threat: 'malformed bytes',
+    description: 'random bytes on TCP instead of a handshake',
     allows: ['refused'],
     run: (arena) => rawSockets(arena, () => randomBytes(arena.rng, 4096)),
   },
   {
     name: 'multistream-garbage',
-    row: 28,
-    describe: '1000 unsupported protocols, then a 2 GiB line',
+    threat: 'malformed bytes',
+    description: '1000 unsupported protocols, then a 2 GiB line',
     allows: ['refused'],
     run: (arena) =>
       rawSockets(arena, () => {
@@ -135,8 +135,8 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'noise-garbage',
-    row: 28,
-    describe: 'random bytes for the encrypted handshake',
+    threat: 'malformed bytes',
+    description: 'random bytes for the encrypted handshake',
     allows: ['refused'],
     run: (arena) =>
       rawSockets(arena, () => {
@@ -146,8 +146,8 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'request-4gib',
-    row: 28,
-    describe: 'requests declaring a length of 4 GiB',
+    threat: 'malformed bytes',
+    description: 'requests declaring a length of 4 GiB',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: (arena) =>
@@ -157,8 +157,8 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'request-truncated',
-    row: 28,
-    describe: 'truncated requests',
+    threat: 'malformed bytes',
+    description: 'truncated requests',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: (arena) =>
@@ -166,8 +166,8 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'request-truncated-ssz',
-    row: 28,
-    describe: 'complete frames with truncated SSZ',
+    threat: 'malformed bytes',
+    description: 'complete frames with truncated SSZ',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: (arena) => {
@@ -179,8 +179,8 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'request-oversized',
-    row: 28,
-    describe: 'requests of 64 KiB, four times what is allowed',
+    threat: 'malformed bytes',
+    description: 'requests of 64 KiB, four times what is allowed',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: (arena) =>
@@ -188,24 +188,24 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'slowloris',
-    row: 26,
-    describe: 'requests of one byte a second on 36 streams',
+    threat: 'held streams',
+    description: 'requests of one byte a second on 36 streams',
     allows: ['banned'],
     outWithinMs: 20_000,
     run: slowRequests,
   },
   {
     name: 'stream-flood',
-    row: 26,
-    describe: '1000 idle streams',
+    threat: 'held streams',
+    description: '1000 idle streams',
     allows: ['banned'],
     outWithinMs: 20_000,
     run: streamFlood,
   },
   {
     name: 'gossip-4gib',
-    row: 28,
-    describe: 'a gossip frame declaring a length of 4 GiB',
+    threat: 'malformed bytes',
+    description: 'a gossip frame declaring a length of 4 GiB',
     allows: ['banned', 'disconnected'],
     outWithinMs: 10_000,
     run: async (arena) =>
@@ -215,8 +215,8 @@ export const WIRE_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'gossip-truncated-protobuf',
-    row: 28,
-    describe: 'gossip frames with truncated protobuf',
+    threat: 'malformed bytes',
+    description: 'gossip frames with truncated protobuf',
     allows: ['banned'],
     outWithinMs: 10_000,
     run: async (arena) =>

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createTestGenesis } from '../../node/chain/market/testing/helpers.ts';
+import { THREATS } from './attack.ts';
 import { ATTACKS, runByzantinePeer } from './index.ts';
 
 const options = {
@@ -13,10 +14,8 @@ const options = {
 };
 
 describe('a hostile peer', () => {
-  it('has an attack for every Byzantine fault, rows 28 to 38 of the fault list', () => {
-    const rows = new Set(ATTACKS.map(({ row }) => row));
-    const missing = Array.from({ length: 11 }, (_, i) => 28 + i).filter((row) => !rows.has(row));
-    expect(missing).toEqual([]);
+  it('has an attack for every threat', () => {
+    expect(new Set(ATTACKS.map(({ threat }) => threat))).toEqual(new Set(THREATS));
   });
 
   it.each([

@@ -23,7 +23,7 @@ import { createHostilePeer, type HostilePeer, type PeerOptions } from './peer.ts
 import { randomBytes } from './tools.ts';
 import { createView, waitFor } from './view.ts';
 
-const ALL: readonly Attack[] = [
+export const ATTACKS: readonly Attack[] = [
   ...WIRE_ATTACKS,
   ...BLOCK_ATTACKS,
   ...MINING_ATTACKS,
@@ -31,11 +31,6 @@ const ALL: readonly Attack[] = [
   ...SYNC_ATTACKS,
   ...IDENTITY_ATTACKS,
 ];
-
-/** All attacks, each with its name, its row in the fault list and its messages. */
-export const ATTACKS: readonly { name: string; row: number; describe: string }[] = ALL.map(
-  ({ name, row, describe }) => ({ name, row, describe }),
-);
 
 export interface ByzantineOptions {
   /** Multiaddr with the peer id, and `http://HOST:PORT`; both on this machine. */
@@ -199,14 +194,14 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
 }
 
 function selectAttacks(names: readonly string[] | undefined): readonly Attack[] {
-  if (names === undefined) return ALL;
+  if (names === undefined) return ATTACKS;
   return names.map((name) => {
-    const attack = ALL.find((known) => known.name === name);
+    const attack = ATTACKS.find((known) => known.name === name);
     if (attack !== undefined) return attack;
     throw new WattmeshError({
       code: 'BYZANTINE_ATTACK',
       message: `unknown attack "${name}"`,
-      remedy: `choose one of: ${ALL.map((known) => known.name).join(', ')}`,
+      remedy: `choose one of: ${ATTACKS.map((known) => known.name).join(', ')}`,
       details: { attack: name },
     });
   });

@@ -28,6 +28,8 @@ export interface PeerOptions {
   /** Multiaddr of the target with its peer id. */
   target: string;
   answer(protocol: string, request: Uint8Array): Answer;
+  /** Receives the bytes of the target's gossip stream. Default: they are discarded. */
+  onGossip?(bytes: Uint8Array): void;
 }
 
 export interface HostilePeer {
@@ -128,12 +130,15 @@ export async function createHostilePeer(options: PeerOptions): Promise<HostilePe
   };
 }
 
-/** Registers handlers for all request protocols, and discards incoming gossip. */
-async function serve(node: Libp2p, { names, answer }: PeerOptions): Promise<void> {
+/** Registers handlers for all request protocols and for incoming gossip. */
+async function serve(node: Libp2p, { names, answer, onGossip }: PeerOptions): Promise<void> {
   for (const protocol of [...PROTOCOLS, 'peers']) {
     await node.handle(names.id(protocol), (stream) => reply(stream, (request) => answer(protocol, request)));
   }
-  await node.handle(GOSSIP_PROTOCOLS, swallow, { maxInboundStreams: 16 });
+
+  const readGossip = (stream: Stream): void =>
+    stream.addEventListener('message', ({ data }) => onGossip?.(data.subarray()));
+  await node.handle(GOSSIP_PROTOCOLS, readGossip, { maxInboundStreams: 16 });
 }
 
 async function reply(stream: Stream, answer: (request: Uint8Array) => Answer): Promise<void> {

@@ -20,6 +20,7 @@ export interface TargetView {
   height(): Promise<number>;
   /** The target's entry for a peer; null: not linked. */
   peer(peerId: string): Promise<Peer | null>;
+  peerIds(): Promise<string[]>;
   rssMiB(): Promise<number>;
   /** CPU time that the target's process has used since its start, ms. */
   cpuMs(): Promise<number>;
@@ -116,6 +117,7 @@ export function createView({ target, honest }: ViewOptions): TargetView {
     height: async () => (await timed(call('chain_getInfo', {}))).height,
     peer: async (peerId) =>
       (await timed(call('net_peers', {}))).find((peer) => peer.peerId === peerId) ?? null,
+    peerIds: async () => (await call('net_peers', {})).map(({ peerId }) => peerId),
     rssMiB: async () => (await metric(target.rpc, 'wattmesh_process_resident_memory_bytes')) / MIB,
     cpuMs: async () => (await metric(target.rpc, 'wattmesh_process_cpu_seconds_total')) * 1000,
     knowsTransaction: async (id) => (await found(call('tx_get', { id }))) !== null,

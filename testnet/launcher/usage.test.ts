@@ -13,7 +13,10 @@ function counters(atMs: number, cpu: Record<number, number>, received: Record<st
       Object.entries(cpu).map(([pid, cpuSeconds]) => [Number(pid), { cpuSeconds, memoryMb: 100 }]),
     ),
     traffic: new Map(
-      Object.entries(received).map(([name, bytes]) => [name, { receivedBytes: bytes, sentBytes: bytes / 2, connections: bytes / 10 }]),
+      Object.entries(received).map(([name, bytes]) => [
+        name,
+        { receivedBytes: bytes, sentBytes: bytes / 2, connections: bytes / 10 },
+      ]),
     ),
   };
 }

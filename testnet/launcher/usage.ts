@@ -162,14 +162,16 @@ export function usageLines(usage: Usage | null): string[] {
   const { seconds, roles } = usage;
   return [
     `Resource usage in the ${seconds.toFixed(0)} s since all nodes were ready`,
-    ...roles.map(({ role, count, processes, cpuSeconds, memoryMb, receivedBytes, sentBytes, connections }) => {
-      const used = `${cpuSeconds.toFixed(0)} s of CPU, ${memoryMb.toFixed(0)} MB`;
-      const perSecond = (bytes: number) => `${(bytes / 1000 / seconds / count).toFixed(1)} kB/s`;
-      const traffic =
-        receivedBytes === null || sentBytes === null || connections === null
-          ? ''
-          : `; each received ${perSecond(receivedBytes)} and sent ${perSecond(sentBytes)}, and had ${(connections / count).toFixed(1)} new connections`;
-      return `  ${String(count).padStart(4)} ${ROLE_NAMES[role]} in ${processes} process${processes === 1 ? '' : 'es'}: ${used}${traffic}`;
-    }),
+    ...roles.map(
+      ({ role, count, processes, cpuSeconds, memoryMb, receivedBytes, sentBytes, connections }) => {
+        const used = `${cpuSeconds.toFixed(0)} s of CPU, ${memoryMb.toFixed(0)} MB`;
+        const perSecond = (bytes: number) => `${(bytes / 1000 / seconds / count).toFixed(1)} kB/s`;
+        const traffic =
+          receivedBytes === null || sentBytes === null || connections === null
+            ? ''
+            : `; each received ${perSecond(receivedBytes)} and sent ${perSecond(sentBytes)}, and had ${(connections / count).toFixed(1)} new connections`;
+        return `  ${String(count).padStart(4)} ${ROLE_NAMES[role]} in ${processes} process${processes === 1 ? '' : 'es'}: ${used}${traffic}`;
+      },
+    ),
   ];
 }

@@ -28,7 +28,11 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       expect(info.genesisHash).toBe(fixture.core.chain.genesis.idHex);
       const [peer] = await fixture.call('net_peers');
       expect(peer).toMatchObject({ meshTopics: ['block', 'tx'], direction: 'outbound', rttMs: 0 });
-      expect(await fixture.call('net_traffic')).toEqual({ receivedBytes: 5000, sentBytes: 3000, connections: 4 });
+      expect(await fixture.call('net_traffic')).toEqual({
+        receivedBytes: 5000,
+        sentBytes: 3000,
+        connections: 4,
+      });
     });
 
     it("report the propagation delay of others' blocks, newest first", async () => {

@@ -110,6 +110,7 @@ export async function createPeerNetwork(
       topics: [...node.side.options.topics, ...ownTopics, ...forwardedTopics],
       forwardedTopics,
       batchedTopics: ['tx', ...ownTopics, ...forwardedTopics],
+      urgentTopics: ['block'],
       protocols: [...node.side.options.protocols, NEGOTIATION, TIME_PROTOCOL],
       ...access,
       maxMessageBytes: Math.max(document.genesis.params.maxBlockBytes, MAX_ANSWER_BYTES / 4) + 4096,

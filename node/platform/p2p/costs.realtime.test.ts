@@ -12,6 +12,7 @@ afterEach(async () => {
   vi.restoreAllMocks();
 });
 
+const TOPIC_ID = '/wattmesh/test/tx/2';
 /** Its dial loop stops at one peer. */
 const PASSIVE: TestOptions = { topics: ['tx'], batchedTopics: ['tx'], targetPeers: 1, exploreMs: 1e9 };
 
@@ -55,7 +56,7 @@ async function countCopies(nodes: readonly TestNode[]): Promise<number> {
 
   const copies = decode.mock.results
     .flatMap(({ value }) => (value as RPC).messages)
-    .filter(({ topic, data }) => topic === '/wattmesh/test/tx/2' && data![0] === bytesOf('1')[0]);
+    .filter(({ topic, data }) => topic === TOPIC_ID && data![0] === bytesOf('1')[0]);
   decode.mockRestore();
   return copies.length / (nodes.length * (nodes.length - 1));
 }
@@ -108,7 +109,7 @@ describe('a batched gossip message', () => {
 
     const encode = vi.spyOn(RPC, 'encode');
     const order = bytesOf('order');
-    const id = toHex(hashMessage({ topic: '/wattmesh/test/tx/2', data: order }));
+    const id = toHex(hashMessage({ topic: TOPIC_ID, data: order }));
     const countOffers = () =>
       encode.mock.calls
         .flatMap(([rpc]) => rpc.control?.ihave ?? [])
@@ -119,6 +120,76 @@ describe('a batched gossip message', () => {
 
     expect(countPruned()).toBeGreaterThan(2);
     expect(countOffers()).toBe(2);
+  });
+});
+
+describe('an urgent gossip message', () => {
+  const URGENT: TestOptions = { batchedTopics: [], urgentTopics: ['tx'] };
+  /** Releases up to 0.4.0 send blocks as plain gossipsub does. */
+  const RELEASED: TestOptions = { batchedTopics: [] };
+
+  /** A hub with homes that have no other peer, and a sender that claims to have sent its messages to all of them. */
+  async function createStarWithLiar(homeOptions: readonly TestOptions[]) {
+    const hub = await cluster.node({ ...PASSIVE, ...URGENT });
+    const homes: TestNode[] = [];
+    for (const options of homeOptions) {
+      homes.push(await cluster.node({ ...PASSIVE, ...options, listen: null, seeds: [hub.address()] }));
+    }
+    await until('subscribed', () => homes.every(({ network }) => network.meshPeers('tx').length === 1));
+    await until('meshed', () => hub.network.meshPeers('tx').length === homes.length);
+
+    const stream = await (await cluster.raw(hub)).connection.newStream('/meshsub/1.2.0');
+    const list = {
+      topic: 'sent-to',
+      data: bytesOf(homes.map(({ network }) => network.peerId.slice(-4)).join('')),
+    };
+    const lie = (text: string) => {
+      const frame = RPC.encode({
+        subscriptions: [],
+        messages: [{ topic: TOPIC_ID, data: bytesOf(text) }, list],
+      });
+      // A length below 128 is one byte.
+      stream.send(Uint8Array.of(frame.length, ...frame));
+    };
+    return { homes, lie };
+  }
+
+  const countOffers = (encode, text: string): number => {
+    const id = toHex(hashMessage({ topic: TOPIC_ID, data: bytesOf(text) }));
+    return encode.mock.calls
+      .flatMap(([rpc]) => rpc.control?.ihave ?? [])
+      .filter(({ messageIDs }) => messageIDs.map(toHex).includes(id)).length;
+  };
+
+  it('reaches each of six linked nodes about once', async () => {
+    // Plain gossipsub sends up to five copies.
+    expect(await countCopies(await createRing(6, 3, () => URGENT))).toBeLessThan(1.5);
+  });
+
+  it('passes between released nodes and new ones, in both directions', async () => {
+    const nodes = await createRing(6, 1, (i) => (i % 3 === 0 ? RELEASED : URGENT));
+
+    expect(await countCopies(nodes)).toBeLessThan(2);
+  });
+
+  it('costs falsely listed homes one offer each, and the next one none', async () => {
+    const { homes, lie } = await createStarWithLiar([URGENT, URGENT, URGENT, URGENT, URGENT]);
+    const encode = vi.spyOn(RPC, 'encode');
+
+    for (const text of ['first', 'second']) {
+      lie(text);
+      await until(`all have the ${text}`, () => homes.every(({ received }) => received.includes(text)));
+    }
+
+    expect([countOffers(encode, 'first'), countOffers(encode, 'second')]).toEqual([homes.length, 0]);
+  });
+
+  it('reaches falsely listed homes of a released version', async () => {
+    const { homes, lie } = await createStarWithLiar([RELEASED, RELEASED, RELEASED]);
+
+    lie('block');
+
+    await until('all have it', () => homes.every(({ received }) => received.includes('block')));
   });
 });
 

@@ -44,7 +44,7 @@ export function gossipService(options: {
     // Declining a smaller message costs as much as receiving it.
     idontwantMinDataSize: 8_192,
     // In heartbeats; a message must outlast the offer of its id.
-    mcacheLength: 8,
+    mcacheLength: 10,
     // Ids are offered to every subscriber outside the mesh, which may have no other peer.
     gossipFactor: 1,
     ...(hasRelays ? { Dhi: Number.MAX_SAFE_INTEGER } : {}),

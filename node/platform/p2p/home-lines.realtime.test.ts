@@ -93,7 +93,7 @@ test.each([
 });
 
 test('homes outside the mesh of their only hub get every transaction and block', async () => {
-  const options = { batchedTopics: ['tx'], targetPeers: 1, exploreMs: 1e9 };
+  const options = { batchedTopics: ['tx'], urgentTopics: ['block'], targetPeers: 1, exploreMs: 1e9 };
   const hub = await cluster.node(options);
   const homes: TestNode[] = [];
   for (let i = 0; i < 22; i++)

@@ -204,6 +204,8 @@ export interface NetworkOptions {
   publishTopics?: readonly string[];
   /** Topics whose messages are forwarded a moment later, together, and only to peers that probably lack them. */
   batchedTopics?: readonly string[];
+  /** Topics whose messages are forwarded at once, and only to peers that probably lack them. */
+  urgentTopics?: readonly string[];
   /** How many subscribers outside the mesh are offered the ids of those messages; default: all. */
   extraOfferPeers?: number;
   /** Off: every request opens a stream, as with peers that offer no channel. Default on. */

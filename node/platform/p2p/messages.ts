@@ -1,6 +1,6 @@
 import type { GossipsubMessage } from '@chainsafe/libp2p-gossipsub';
 import { WattmeshError } from '../util/errors.ts';
-import { batchForwarding } from './gossip-forwarding.ts';
+import { takeOverForwarding } from './gossip-forwarding.ts';
 import type { Network, NetworkHandlers } from './interface.ts';
 import { watchGossipFrames } from './internals/gossip-frames.ts';
 import type { Links } from './links.ts';
@@ -30,10 +30,12 @@ export interface MessageParts {
 export function createMessages(parts: MessageParts): Messages {
   const { settings, names, node, links } = parts;
   const { gossip } = node.services;
-  const { onFrame, stop } = batchForwarding(gossip, {
-    topics: new Set(settings.batchedTopics.map(names.id)),
+  const { onFrame, stop } = takeOverForwarding(gossip, {
+    batchedTopics: new Set(settings.batchedTopics.map(names.id)),
+    urgentTopics: new Set(settings.urgentTopics.map(names.id)),
     maxBatchBytes: settings.maxMessageBytes,
     extraOfferPeers: settings.extraOfferPeers,
+    heartbeatMs: settings.heartbeatMs,
     offersOnly: () => isBehindRouter(parts),
   });
   watchGossipFrames(gossip, links, settings.log, onFrame);

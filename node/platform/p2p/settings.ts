@@ -27,6 +27,7 @@ export function settingsOf(options: NetworkOptions): Settings {
     forwardedTopics: [],
     publishTopics: [],
     batchedTopics: [],
+    urgentTopics: [],
     extraOfferPeers: Number.POSITIVE_INFINITY,
     usesChannels: true,
     askedProtocols: [],

@@ -45,13 +45,16 @@ export const netMethods = {
     access: 'read',
     light: true,
     params: () => z.strictObject({}),
-    result: () => 
+    result: () =>
       z.strictObject({
         receivedBytes: uint(),
         sentBytes: uint(),
         connections: uint().describe('dialled or accepted, including those that have closed'),
       }),
-    example: () => ({ params: {}, result: { receivedBytes: 1_250_000, sentBytes: 980_000, connections: 14 } }),
+    example: () => ({
+      params: {},
+      result: { receivedBytes: 1_250_000, sentBytes: 980_000, connections: 14 },
+    }),
   }),
   net_peers: method({
     summary: 'List connected peers',
