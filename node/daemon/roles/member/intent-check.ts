@@ -12,6 +12,7 @@ import {
 } from '../../../chain/protocol/negotiation-wire.ts';
 import type { Verifier } from '../../../chain/protocol/signing.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
+import { countReadableIntents, MESSAGE_BUDGET } from '../../../home/agent/negotiation/message-budget.ts';
 import { intentFault } from '../../../home/agent/negotiation/messages.ts';
 
 /** A member sends one intent per step, and one more after a restart. Further intents are not relayed. */
@@ -19,18 +20,27 @@ const MAX_INTENTS_PER_STEP = 2;
 /** Intents are accepted for this many steps, starting with the next one to clear. */
 const MAX_STEPS_AHEAD = 64;
 const MAX_COUNTS = 8192;
+/** Up to this many members, a home can afford every intent and every partner. */
+const MAX_SMALL_COMMUNITY = 128;
+/**
+ * In a large community, the intents that a node relays per topic and step. An agent reads only the first so many that
+ * reach it, and those are among the first so many that reach each node on their way (ADR 50).
+ */
+const MAX_RELAYED = countReadableIntents(MESSAGE_BUDGET);
 
-/** Rate limiter: counts an intent and returns whether the member is within its limit for the step. */
-function createIntentCounts(): (member: number, step: number) => boolean {
+export const isLargeCommunity = (state: StateStore): boolean => state.memberCount() > MAX_SMALL_COMMUNITY;
+
+/** Counts the accepted intents of each step, by member or by topic. */
+function createIntentCounts<Key>() {
   const counts = new Map<string, number>();
-  return (member, step) => {
-    const key = `${step}/${member}`;
-    const received = counts.get(key) ?? 0;
-    if (received >= MAX_INTENTS_PER_STEP) return false;
+  const get = (step: number, key: Key): number => counts.get(`${step}/${key}`) ?? 0;
 
-    counts.set(key, received + 1);
-    if (counts.size > MAX_COUNTS) counts.delete(counts.keys().next().value!);
-    return true;
+  return {
+    get,
+    add(step: number, key: Key): void {
+      counts.set(`${step}/${key}`, get(step, key) + 1);
+      if (counts.size > MAX_COUNTS) counts.delete(counts.keys().next().value!);
+    },
   };
 }
 
@@ -49,7 +59,8 @@ export function createIntentCheck(options: {
   nowMs: () => number;
 }): (topic: string, bytes: Uint8Array) => IntentBody | 'ignore' | 'reject' {
   const { genesisRoot, verifier, state, nowMs } = options;
-  const isNew = createIntentCounts();
+  const byMember = createIntentCounts<number>();
+  const byTopic = createIntentCounts<string>();
 
   return (topic, bytes) => {
     if (bytes.length > MAX_INTENT_BYTES) return 'reject';
@@ -57,6 +68,9 @@ export function createIntentCheck(options: {
     if (intent === null) return 'reject';
     const { body } = intent;
     if (intentFault(body) !== null) return 'reject';
+
+    // This comes before the signature, whose check is most of an intent's cost.
+    if (byTopic.get(body.step, topic) >= MAX_RELAYED && isLargeCommunity(state())) return 'ignore';
 
     // A node that is behind may not know the member yet.
     const publicKey = activeKey(state(), body.account);
@@ -68,7 +82,11 @@ export function createIntentCheck(options: {
     // Old intents must not circulate for ever.
     const { nextToClear } = state().market();
     const isTimely = body.step >= nextToClear && body.step < nextToClear + MAX_STEPS_AHEAD;
-    if (!isTimely || body.expiryMs <= nowMs() || !isNew(body.account, body.step)) return 'ignore';
+    if (!isTimely || body.expiryMs <= nowMs()) return 'ignore';
+    if (byMember.get(body.step, body.account) >= MAX_INTENTS_PER_STEP) return 'ignore';
+
+    byMember.add(body.step, body.account);
+    byTopic.add(body.step, topic);
     return body;
   };
 }

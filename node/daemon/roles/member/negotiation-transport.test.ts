@@ -17,11 +17,8 @@ import {
 } from '../../../chain/protocol/negotiation-wire.ts';
 import type { Agent, AgentEffect, AgentEvent } from '../../../home/agent/interface.ts';
 import type { Intent, NegotiationMessage } from '../../../home/agent/negotiation/messages.ts';
-import {
-  createNegotiationTransport,
-  type NegotiationTransport,
-  type Route,
-} from './negotiation-transport.ts';
+import type { Route } from './contacts.ts';
+import { createNegotiationTransport, type NegotiationTransport } from './negotiation-transport.ts';
 
 const ROOT = new Uint8Array(32).fill(1);
 /** The member under test; members 1 and 3 are in the other neighbourhood. */
@@ -287,11 +284,88 @@ describe('a frame', () => {
     expect(sent).toMatchObject([{ route: ROUTE }]);
   });
 
+  it('of a later step than the last intent is answered through the peer that delivered it', () => {
+    const bytes = frameFrom(OTHER, PROPOSAL);
+    hear(encodedIntent({ step: STEP - 1 }));
+    reaction = [{ type: 'send', to: OTHER, message: MESSAGES[3]! }];
+    talks.onFrame('new key', bytes);
+    expect(sent).toMatchObject([{ route: { peerId: 'new key' } }]);
+  });
+
   it('of a member without an intent is answered through the peer that delivered it', () => {
     const bytes = frameFrom(OTHER, PROPOSAL);
     reaction = [{ type: 'send', to: OTHER, message: MESSAGES[3]! }];
     expect(talks.onFrame('peer', bytes)).toBe('taken');
     expect(sent).toMatchObject([{ route: { peerId: 'peer', addresses: [] } }]);
+  });
+});
+
+describe('the size of the community', () => {
+  /** Thirty members of the own neighbourhood. */
+  const NEIGHBOURS = Array.from({ length: 30 }, (_, i) => 2 * (i + 1));
+
+  function join(members: number): void {
+    talks = talksOf(OWN, createTestState(createTestGenesis({ members, zones: 2 })));
+  }
+
+  /** Negotiates with that many neighbours, and returns who of them all counts as a stranger in the next step. */
+  function listStrangersAfter(partners: number): number[] {
+    for (const account of NEIGHBOURS.slice(0, partners)) {
+      hear(encodedIntent({ account }));
+      talks.perform([{ type: 'send', to: account, message: PROPOSAL }]);
+    }
+
+    events = [];
+    for (const account of NEIGHBOURS.slice(0, 14)) hear(encodedIntent({ account, step: STEP + 1 }));
+    return events.filter(({ intent }) => intent.isStranger).map(({ intent }) => intent.account);
+  }
+
+  it('bounds nothing up to 128 members', () => {
+    join(128);
+
+    expect(listStrangersAfter(30)).toEqual([]);
+    expect(sent.map(({ route }) => route)).toEqual(NEIGHBOURS.map(() => ROUTE));
+  });
+
+  it('bounds the relayed intents of each topic and step to the 28 that an agent reads', () => {
+    join(129);
+
+    const verdicts = NEIGHBOURS.map((account) => hear(encodedIntent({ account })));
+    expect(verdicts).toEqual([...Array(28).fill('accept'), 'ignore', 'ignore']);
+    expect(hear(encodedIntent({ account: 3 }), intentTopic(1))).toBe('accept');
+    expect(hear(encodedIntent({ step: STEP + 1 }))).toBe('accept');
+  });
+
+  it('lets no forged intent use up that bound', () => {
+    join(129);
+
+    for (const account of NEIGHBOURS) hear(encodedIntent({ account }, { signer: accountSigner(1) }));
+    expect(hear(encodedIntent())).toBe('accept');
+  });
+
+  it('keeps no node of an earlier release from trading with one that ignored its intent', () => {
+    // A community of four bounds nothing, as releases up to 0.4.0 do at any size.
+    const proposal = frameFrom(OTHER, PROPOSAL);
+    join(129);
+    for (const account of NEIGHBOURS.slice(1)) hear(encodedIntent({ account }));
+    expect(hear(encodedIntent())).toBe('ignore');
+
+    const accept = { type: 'accept', step: STEP, opener: OTHER, number: 0, round: 1, sequence: 0 };
+    reaction = [{ type: 'send', to: OTHER, message: { ...accept, signature: new Uint8Array(64).fill(9) } }];
+    expect(talks.onFrame('earlier', proposal)).toBe('taken');
+
+    expect(sent).toMatchObject([{ route: { peerId: 'earlier' } }]);
+    expect(talksOf(OTHER).onFrame('own', sent[0]!.bytes)).toBe('taken');
+    expect(events.at(-1)).toMatchObject({ from: OWN, message: accept });
+  });
+
+  it.each([
+    [11, []],
+    [12, [26, 28]],
+  ])('makes strangers of the others once a home has twelve partners (it has %i)', (partners, strangers) => {
+    join(129);
+
+    expect(listStrangersAfter(partners)).toEqual(strangers);
   });
 });
 

@@ -20,13 +20,8 @@ import {
   type NegotiationMessage,
   REJECT_REASONS,
 } from '../../../home/agent/negotiation/messages.ts';
-import { activeKey, createIntentCheck } from './intent-check.ts';
-
-/** Addressing information for another member's node. */
-export interface Route {
-  readonly peerId: string;
-  readonly addresses: readonly string[];
-}
+import { createContacts, type Route } from './contacts.ts';
+import { activeKey, createIntentCheck, isLargeCommunity } from './intent-check.ts';
 
 /** Network and clock functions that the host provides for negotiation. */
 export interface NegotiationPorts {
@@ -51,8 +46,6 @@ export interface NegotiationTransport {
   perform(effects: readonly AgentEffect[]): AgentEffect[];
 }
 
-/** Maximum number of cached routes to members. */
-const MAX_ROUTES = 4096;
 const NO_SIGNATURE = new Uint8Array(64);
 
 export interface NegotiationTransportOptions {
@@ -69,15 +62,8 @@ export interface NegotiationTransportOptions {
 
 export function createNegotiationTransport(options: NegotiationTransportOptions): NegotiationTransport {
   const { genesisRoot, account, signer, verifier, agent, state, ports, onEffects } = options;
-  const routes = new Map<number, Route>();
+  const contacts = createContacts();
   const text = new TextDecoder();
-
-  const remember = (member: number, route: Route): void => {
-    // Deleting first moves the member to the end, so the stalest route is evicted.
-    routes.delete(member);
-    routes.set(member, route);
-    if (routes.size > MAX_ROUTES) routes.delete(routes.keys().next().value!);
-  };
 
   const checkIntent = createIntentCheck({ genesisRoot, verifier, state, nowMs: () => ports.nowMs() });
   const step = (event: AgentEvent): void => onEffects(agent.step(event));
@@ -96,10 +82,11 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
   };
 
   const send = (to: number, message: NegotiationMessage): void => {
-    const route = routes.get(to);
+    const route = contacts.findRoute(to);
     const failed = () => step({ type: 'failed', nowMs: ports.nowMs(), step: message.step, account: to });
     if (route === undefined) return failed();
 
+    contacts.notePartner(to);
     const dialling = (waitMs: number) =>
       step({ type: 'dialling', nowMs: ports.nowMs(), step: message.step, account: to, waitMs });
     const body = toFrame(account, to, message);
@@ -112,14 +99,15 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       if (typeof intent === 'string') return intent;
       if (intent.account === account) return 'ignore';
 
-      remember(intent.account, {
+      contacts.noteIntent(intent.account, intent.step, {
         peerId: text.decode(intent.peerId),
         addresses: intent.addresses.map((address) => text.decode(address)),
       });
 
       // Intents beyond the agent's budget are relayed but not passed to it.
       if (agent.hasRoomFor(intent.step, 'intent')) {
-        step({ type: 'intent', nowMs: ports.nowMs(), intent: withoutRoute(intent) });
+        const isStranger = isLargeCommunity(state()) && contacts.isStranger(intent.account);
+        step({ type: 'intent', nowMs: ports.nowMs(), intent: toHeardIntent(intent, isStranger) });
       }
       return 'accept';
     },
@@ -137,7 +125,7 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
       if (message === null || messageFault(message) !== null) return 'dishonest';
 
       const { from } = frame.body;
-      if (!routes.has(from)) remember(from, { peerId, addresses: [] });
+      contacts.noteFrame(from, message.step, peerId);
       if (message.type === 'propose' && !agent.hasRoomFor(message.step, 'proposal')) return 'busy';
       step({ type: 'message', nowMs: ports.nowMs(), from, message });
       return 'taken';
@@ -153,8 +141,8 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
   };
 }
 
-function withoutRoute({ account, step, side, minWh, maxWh, expiryMs }: Intent): Intent {
-  return { account, step, side, minWh, maxWh, expiryMs };
+function toHeardIntent({ account, step, side, minWh, maxWh, expiryMs }: Intent, isStranger: boolean): Intent {
+  return { account, step, side, minWh, maxWh, expiryMs, ...(isStranger && { isStranger }) };
 }
 
 const TYPES = ['propose', 'counter', 'accept', 'reject'] as const;

@@ -20,6 +20,7 @@ export interface IntentBook {
   marginMicroEurPerKwh(): number;
   /** Describes another member as a partner; null if the account is not one. */
   partner(account: number, offeredWh: number): Partner | null;
+  isStranger(account: number): boolean;
   /** Members with an intent on the other side, split into eligible partners and those currently excluded. */
   candidates(at: { nowMs: number; elapsedBps: number }): {
     partners: Partner[];
@@ -141,6 +142,7 @@ export function createIntentBook(options: NegotiatorOptions): IntentBook {
     expectedMicroEurPerKwh: expectedHere,
     marginMicroEurPerKwh: () => margin,
     partner,
+    isStranger: (account) => intents.get(account)?.isStranger === true,
     candidates(at) {
       const partners: Partner[] = [];
       const leftOut: { account: number; reason: string }[] = [];

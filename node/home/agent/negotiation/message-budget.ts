@@ -6,6 +6,9 @@ import type { MessageCount } from './interface.ts';
  */
 export const MESSAGE_BUDGET = 56;
 
+/** Intents may use half of a budget; the rest is for dialogues. */
+export const countReadableIntents = (budget: number): number => Math.floor(budget / 2);
+
 /**
  * Counts sent and read messages. Each open offer reserves capacity for its response and the reply to that, so the
  * budget never runs out in the middle of a dialogue: used + reserved <= limit.

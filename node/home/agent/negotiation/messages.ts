@@ -25,6 +25,8 @@ export interface Intent {
   minWh: number;
   maxWh: number;
   expiryMs: number;
+  /** Set by a receiving node that has enough partners, if the sender is none of them and would need a connection. */
+  isStranger?: true;
 }
 
 /** The terms that both parties sign: the body of the contract transaction. */

@@ -57,6 +57,7 @@ import type {
   NegotiatorOptions,
   Partner,
 } from './interface.ts';
+import { countReadableIntents } from './message-budget.ts';
 import {
   type ContractTerms,
   contractKey,
@@ -71,8 +72,8 @@ import { createSession, decide, elapsedBps, isNegotiating, type Session, viewOf 
 const GATHERING_BPS = 1_000;
 /** Attempts to open a dialogue are spaced by 1..3 times this share of the negotiation. */
 const PACE_BPS = 200;
-/** Maximum share of the message budget for intents; the rest is for dialogues. */
-const INTENT_SHARE_PERCENT = 50;
+/** Proposals to strangers per step. Each costs both homes a new connection. */
+const MAX_STRANGERS = 1;
 /** A member stops proposing after this many unavailable partners in a row. */
 const MAX_UNAVAILABLE = 3;
 
@@ -80,6 +81,8 @@ interface Pace {
   published: boolean;
   ended: boolean;
   nextAttemptMs: number;
+  /** Strangers that have been sent a proposal. */
+  readonly strangers: Set<number>;
   /** Last reason for waiting, logged once. */
   waiting: string;
 }
@@ -99,6 +102,7 @@ export function createNegotiator(options: NegotiatorOptions): Negotiator {
     published: false,
     ended: false,
     nextAttemptMs: options.startMs + gatheringMs,
+    strangers: new Set(),
     waiting: '',
   };
 
@@ -165,8 +169,7 @@ const otherParty = (session: Session, terms: ContractTerms) =>
   terms.seller === session.options.account ? terms.buyer : terms.seller;
 
 function hasRoomForIntent({ budget, options }: Session): boolean {
-  const share = Math.floor((options.messageBudget * INTENT_SHARE_PERCENT) / 100);
-  return budget.count().used < share && budget.hasRoom(1);
+  return budget.count().used < countReadableIntents(options.messageBudget) && budget.hasRoom(1);
 }
 
 function handleIntent(session: Session, intent: Intent): void {
@@ -347,12 +350,16 @@ function attempt(session: Session, pace: Pace): void {
   if (!ranked.ok) {
     return wait(session, pace, { kind: 'fault', reason: `${options.strategy.name}: ${ranked.fault}` });
   }
-  const [best, ...others] = ranked.value;
+  const isKnown = ({ account }: { account: number }): boolean =>
+    !session.intents.isStranger(account) || pace.strangers.has(account);
+  const best =
+    ranked.value.find(isKnown) ?? (pace.strangers.size < MAX_STRANGERS ? ranked.value[0] : undefined);
   if (best === undefined) {
     const reason = `no suitable partner; ${partners.length} considered, ${leftOut.length} excluded`;
     return wait(session, pace, { kind: 'wait', reason });
   }
   const partner = partners.find(({ account }) => account === best.account)!;
+  const others = ranked.value.filter((other) => other !== best);
   approach(session, pace, { view, partner, why: best.reason, others: [...others, ...leftOut] });
 }
 
@@ -377,6 +384,7 @@ function approach(
   if (!propose(session, partner, { energyWh, priceMicroEurPerKwh })) {
     return wait(session, pace, { kind: 'wait', reason: 'contract quota exhausted' });
   }
+  if (session.intents.isStranger(partner.account)) pace.strangers.add(partner.account);
   decide(session, {
     kind: 'propose',
     account: partner.account,
