@@ -30,7 +30,7 @@ interface Case {
 const CASES: Case[] = [
   { command: 'simulate run', flags: '--preset demo --warm-up-days 0 --steps 600 --out out', code: 130 },
   { command: 'simulate run', flags: '--market-only --preset demo --steps 87600 --out out', code: 130 },
-  { command: 'simulate compare', flags: '--preset demo --seeds 2 --steps 480 --out out', code: 130 },
+  { command: 'simulate compare', flags: '--seeds 1 --steps 8760 --out out', code: 130 },
   { command: 'simulate objectives', flags: '--seeds 1000', code: 130 },
   { command: 'simulate swarm', flags: '--seeds 1..1000 --nodes 40', code: 0 },
   { command: 'simulate replay', flags: '1 --nodes 40', code: null },

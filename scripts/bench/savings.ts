@@ -44,7 +44,7 @@ async function fullDay(name: string, seed: string): Promise<Tally> {
   const height = run.simulation.machines[0]!.core!.chain.tip().height;
   const { name: url, call } = run.nodes[0]!;
   const data = await collectFrom({ url, call }, { height, steps });
-  const settled = pricedSteps(data, homesOf(run, community, data, {}));
+  const settled = pricedSteps(data, await homesOf(run, community, data, {}));
   assert(settled.length === steps, `${name}, seed ${seed}: only ${settled.length} steps were settled`);
   const tally = createTally(genesis.members.length);
   for (const step of settled) tally.add(step);

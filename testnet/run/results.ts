@@ -112,7 +112,12 @@ async function readBooks(run: FinishedRun, evidence: Evidence, callAt: CallAt): 
 
   return {
     ...books,
-    flowsOf: withBaseline(data, { ...books, plan: manifest.community, publishedPrices }),
+    flowsOf: await withBaseline(data, {
+      ...books,
+      plan: manifest.community,
+      publishedPrices,
+      signal: run.startOptions.signal,
+    }),
     audit: await auditProofs(call, data, () => performance.now()),
     calendar: await askCalendar(call),
   };

@@ -137,7 +137,7 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
 /** More events than this at one instant indicate an infinite event loop. */
 const EVENTS_AT_ONCE = 100_000;
 
-const EVENTS_PER_TURN = 100;
+const EVENTS_PER_TURN = 20;
 
 /** Microtask turns to wait after a write completes; slightly more than the promise chain needs. */
 const WRITE_TURNS = 12;

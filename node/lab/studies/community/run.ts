@@ -29,6 +29,7 @@ import { settlementCheck } from '../../../outputs/reports/chain/verdict.ts';
 import { isIdle } from '../../../outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import type { HouseholdNode } from '../../simulation/engine/members.ts';
 import { formatChainFiles, measureChain } from '../chain-results.ts';
@@ -133,11 +134,12 @@ export interface SimulationOptions extends PolicyChoice, RunStart, Pick<RunLimit
 }
 
 /** The homes' flows with their stand-alone baselines. */
-export function homesOf(
+export async function homesOf(
   run: HouseholdRun,
   { document, nodes }: Community,
   data: ChainData,
   given: Pick<SimulationOptions, 'community' | 'prices'>,
+  signal?: AbortSignal,
 ) {
   const { genesis } = document;
   const publishedPrices = given.prices?.publishedPrices;
@@ -147,8 +149,9 @@ export function homesOf(
     plan: given.community?.plan,
     publishedPrices,
     flowsOf: flowsOf(run, nodes),
+    signal,
   };
-  return { genesis, models: modelsOf(finished), flowsOf: withBaseline(data, finished) };
+  return { genesis, models: modelsOf(finished), flowsOf: await withBaseline(data, finished) };
 }
 
 async function referencesOf(run: HouseholdRun, data: ChainData, period: { steps: number; stepMs: number }) {
@@ -249,6 +252,7 @@ async function simulateNodes(
   const hashesPerSecond = floorHashesPerSecond(preset);
   const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
+  await yieldToSignal(signal);
   const run = await startRun(given, { document, nodes, hashesPerSecond, signal }, steps, findController);
   const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });
 
@@ -256,7 +260,7 @@ async function simulateNodes(
   const { data, verdict, residualWh, residualNanoEur } = inspected;
   const miners = await minersOf(run, preset);
   const calendar = await askCalendar(run.nodes[0]!.call);
-  const homes = homesOf(run, community, data, given);
+  const homes = await homesOf(run, community, data, given, signal);
   const references = await referencesOf(run, data, { steps, stepMs: preset.params.stepNominalMs });
 
   const chain = {

@@ -18,16 +18,17 @@ import { policyChoiceOf } from '../../../inputs/community/policy-choice.ts';
 import { formatStartDate } from '../../../inputs/community/run-start.ts';
 import type { FigureData } from '../../../outputs/reports/html/data.ts';
 import type { PolicyReport } from '../../../outputs/reports/policy.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { createSavingsTracker, type SavingParts } from '../market/bill-breakdown.ts';
 import {
   type DispatcherName,
+  drawStudyCommunity,
   genesisUnder,
   knowledgeOf,
   type PricingName,
   pricingOf,
   type RuleName,
   type StudiedCommunity,
-  studyCommunity,
 } from '../market/community.ts';
 import type { CommunityOptions } from '../market/drawn-community.ts';
 import { figureDataOf } from '../market/figures.ts';
@@ -196,7 +197,7 @@ export async function compareSeed(
   seed: string,
   signal: AbortSignal,
 ): Promise<{ results: Map<string, { result: SchemeResult; worseOff: WorseOff[] }>; reference: SeedRun }> {
-  const community = studyCommunity({ ...choice, seed });
+  const community = await drawStudyCommunity({ ...choice, seed }, signal);
   const shared = { choice, signal, standAlone: [] };
   const reference = await runSeed(community, { ...shared, rule: REFERENCE_RULE, policy: 'none' });
   const { genesis, steps } = reference;
@@ -218,10 +219,12 @@ export async function compareSeed(
     { name: 'pay-as-bid', rule: payAsBid },
   ];
   for (const { name, rule } of replicas) {
+    await yieldToSignal(signal);
     const result = schemeOfRule(genesis, steps, { rule, yardstick });
     results.set(name, { result: countStores(result, reference), worseOff: [] });
   }
   for (const name of Object.keys(BASELINES) as BaselineName[]) {
+    await yieldToSignal(signal);
     const result = schemeOfBaseline(genesis, steps, { name, seed: BigInt(seed) });
     const counted = name === 'grid-only' ? result : countStores(result, reference);
     results.set(`baseline ${name}`, { result: counted, worseOff: [] });

@@ -15,10 +15,17 @@ import type { HomeModel } from '../../../home/household/model.ts';
 import type { LoadedCommunity } from '../../../inputs/community/file/plan.ts';
 import { homeModels, householdSeed } from '../../../inputs/community/home-models.ts';
 import { objectiveOf } from '../../../inputs/community/policy-choice.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { assert, WattmeshError } from '../../../platform/util/errors.ts';
 import { deriveSeed } from '../../../platform/util/rng.ts';
 import { type CommunityOptions, drawCommunity } from './drawn-community.ts';
-import { drawExogenousSeries, type ExogenousOptions, type ExogenousSeries } from './exogenous-series.ts';
+import {
+  createHomes,
+  drawExogenousSeries,
+  type ExogenousOptions,
+  type ExogenousSeries,
+  emptyExogenousSeries,
+} from './exogenous-series.ts';
 import { NODE_BATTERY, type StudyBattery } from './planner.ts';
 
 /** 10 000 EUR, a year's bill, so that credit limits do not affect market results. */
@@ -126,6 +133,31 @@ export function studyCommunity(
     controller: choice.controller,
     protectMembers,
   };
+}
+
+/** A year of a hundred homes takes many seconds to draw. */
+const STEPS_PER_TURN = 48;
+
+/** As `studyCommunity`, but throws the signal's reason while it draws. `select` may leave homes out. */
+export async function drawStudyCommunity(
+  choice: StudyChoice,
+  signal: AbortSignal,
+  select = (options: ExogenousOptions) => options,
+): Promise<StudiedCommunity> {
+  let drawUntil!: (step: number) => void;
+  const community = studyCommunity(choice, (all) => {
+    const options = select(all);
+    const exogenous = emptyExogenousSeries(options);
+    drawUntil = createHomes(options, exogenous);
+    return exogenous;
+  });
+
+  const { steps } = community.exogenous;
+  for (let step = 0; step < steps; step += STEPS_PER_TURN) {
+    await yieldToSignal(signal);
+    drawUntil(Math.min(steps, step + STEPS_PER_TURN));
+  }
+  return community;
 }
 
 /** The community's genesis under other terms. Throws USAGE where the policy is unknown. */

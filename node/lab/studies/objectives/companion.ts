@@ -4,7 +4,7 @@ import { stepsPerDay } from '../../../chain/market/windows.ts';
 import type { HomeModel } from '../../../home/household/model.ts';
 import type { ControllerEffect } from '../../../outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
-import { type StudyChoice, studyCommunity } from '../market/community.ts';
+import { drawStudyCommunity, type StudyChoice } from '../market/community.ts';
 import { drawCommunity } from '../market/drawn-community.ts';
 import { measureController } from './controller-effect.ts';
 import { hasMeasurableEffect, measureEffect } from './effect.ts';
@@ -29,17 +29,14 @@ export async function startCompanionStudy(
   const hasEffect = hasMeasurableEffect(genesis, { steps, policyFile });
 
   // The warm-up alone reads no further than the first day.
-  const draw = () =>
-    studyCommunity({
-      ...choice,
-      steps: hasEffect || choice.controller ? steps : Math.min(steps, stepsPerDay(genesis)),
-    });
-  const warmed = choice.warmUpDays ? await warmUp(draw(), { policyFile }, signal) : null;
+  const drawnSteps = hasEffect || choice.controller ? steps : Math.min(steps, stepsPerDay(genesis));
+  const draw = () => drawStudyCommunity({ ...choice, steps: drawnSteps }, signal);
+  const warmed = choice.warmUpDays ? await warmUp(await draw(), { policyFile }, signal) : null;
 
   return {
     models: warmed?.models ?? [],
     measureEffect: async () =>
-      hasEffect ? measureEffect(warmed ?? draw(), { policyFile, optimum }, signal) : null,
-    measureController: () => measureController(warmed ?? draw(), { policyFile }, signal),
+      hasEffect ? measureEffect(warmed ?? (await draw()), { policyFile, optimum }, signal) : null,
+    measureController: async () => measureController(warmed ?? (await draw()), { policyFile }, signal),
   };
 }

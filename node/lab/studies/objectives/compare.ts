@@ -5,7 +5,7 @@ import { type Summary, summarise } from '../../../home/analytics/kpi/statistics.
 import { CONFIGURED_PRESET } from '../../../inputs/community/configured.ts';
 import { chooseStart, formatStartDate, type RunStart } from '../../../inputs/community/run-start.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
-import { POLICY_NAMES, type StudyChoice, studyCommunity } from '../market/community.ts';
+import { drawStudyCommunity, POLICY_NAMES, type StudyChoice } from '../market/community.ts';
 import { type ObjectiveRun, runObjective } from './run.ts';
 import { warmUp } from './warm-up.ts';
 
@@ -121,7 +121,7 @@ async function runAll(
   let members = 0;
   let date = '';
   for (const [done, seed] of seeds.entries()) {
-    let community = studyCommunity({
+    const drawn = {
       ...choice,
       ...start,
       seed,
@@ -129,7 +129,8 @@ async function runAll(
       steps,
       protectMembers,
       keepsLoadModel: choice === MODEL,
-    });
+    };
+    let community = await drawStudyCommunity(drawn, signal);
     members = community.genesis.members.length;
     date = formatStartDate(community.genesis);
     const standAlone = members * steps <= MAX_RECORDED_FLOWS ? [] : undefined;

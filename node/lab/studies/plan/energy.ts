@@ -22,9 +22,12 @@ const withLoad = (model: HomeModel, loadWh: ArrayLike<number> | undefined): Home
     : model;
 
 /** Returns the series of `members`, in their order. */
-async function simulate(community: LoadedCommunity, members: readonly number[]): Promise<MemberEnergy[]> {
-  const { studyCommunity } = await import('../market/community.ts');
-  const { drawExogenousSeries } = await import('../market/exogenous-series.ts');
+async function simulate(
+  community: LoadedCommunity,
+  members: readonly number[],
+  signal: AbortSignal,
+): Promise<MemberEnergy[]> {
+  const { drawStudyCommunity } = await import('../market/community.ts');
   const { steps } = community.plan;
   const choice = {
     preset: basePresetOf(community.plan),
@@ -33,15 +36,13 @@ async function simulate(community: LoadedCommunity, members: readonly number[]):
     steps,
     community,
   };
-  const { exogenous } = studyCommunity(choice, (options) =>
-    drawExogenousSeries({
-      ...options,
-      pastSteps: 0,
-      genesis: { ...options.genesis, members: members.map((m) => options.genesis.members[m]!) },
-      householdSeeds: members.map((m) => options.householdSeeds[m]!),
-      models: members.map((m) => options.models[m]!),
-    }),
-  );
+  const { exogenous } = await drawStudyCommunity(choice, signal, (options) => ({
+    ...options,
+    pastSteps: 0,
+    genesis: { ...options.genesis, members: members.map((m) => options.genesis.members[m]!) },
+    householdSeeds: members.map((m) => options.householdSeeds[m]!),
+    models: members.map((m) => options.models[m]!),
+  }));
   return members.map((_, i) => ({
     loadWh: exogenous.loadWh.subarray(i * steps, (i + 1) * steps),
     pvWh: exogenous.pvWh.subarray(i * steps, (i + 1) * steps),
@@ -49,7 +50,9 @@ async function simulate(community: LoadedCommunity, members: readonly number[]):
 }
 
 /** The series are those of `simulate run` with its default seed. */
-export function createEnergySource(): (community: LoadedCommunity) => Promise<MemberEnergy[]> {
+export function createEnergySource(
+  signal: AbortSignal,
+): (community: LoadedCommunity) => Promise<MemberEnergy[]> {
   const simulated = new Map<string, MemberEnergy>();
   const loads = new Map<string, MemberEnergy['loadWh']>();
 
@@ -67,7 +70,7 @@ export function createEnergySource(): (community: LoadedCommunity) => Promise<Me
       const known = models.map((model, m) =>
         missing.includes(m) ? withLoad(model, loads.get(loadKeys[m]!)) : model,
       );
-      const energy = await simulate({ ...community, models: known }, missing);
+      const energy = await simulate({ ...community, models: known }, missing, signal);
       for (const [i, m] of missing.entries()) {
         simulated.set(keys[m]!, energy[i]!);
         loads.set(loadKeys[m]!, energy[i]!.loadWh);

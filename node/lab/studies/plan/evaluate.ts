@@ -59,7 +59,7 @@ export const units = (nanoEur: bigint): number => Number(nanoEur) / 1e9;
 const cheaper = (a: Operation, b: Operation): Operation => (b.cost < a.cost ? b : a);
 
 function createAlone(period: PlanPeriod, curtails: boolean, signal: AbortSignal): Evaluator['alone'] {
-  const energyOf = createEnergySource();
+  const energyOf = createEnergySource(signal);
   const known = new WeakMap<HomeModel, { flows: UncontrolledHome; best: ControlledHome }>();
   return async (community) => {
     const { models, plan } = community;

@@ -1,4 +1,5 @@
 /** Adds the stand-alone and off-chain parts to the flows of a finished run on nodes, real or simulated. */
+
 import { inferMetering } from '../../../chain/accounting/member-step.ts';
 import { deliveryStartMs } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
@@ -21,6 +22,7 @@ import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import type { ChainData, Clearing } from '../../../outputs/reports/chain/collect.ts';
 import { pricedSteps } from '../../../outputs/reports/chain/kpis.ts';
 import type { FlowsOf, HouseFlows } from '../../../outputs/reports/chain/steps.ts';
+import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import { createOffChainBook } from './off-chain.ts';
 import { createStandAloneHome, needsPlanner } from './stand-alone.ts';
@@ -36,6 +38,7 @@ interface FinishedRun {
   readonly plan: CommunityPlan | undefined;
   readonly nodes: readonly RunNode[];
   readonly publishedPrices?: PublishedPrices | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** By member. */
@@ -104,11 +107,11 @@ function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
 }
 
 /** By step and member. Null unless every home's flows are known in every step from the first on. */
-function replayAlone(
+async function replayAlone(
   data: ChainData,
   run: FinishedRun,
   steps: readonly SettledStep[],
-): StandAloneFlow[][] | null {
+): Promise<StandAloneFlow[][] | null> {
   const isMinerOnly = (member: number) =>
     run.nodes.some(({ config }) => config.member === member && !config.household);
   const isKnown = ({ step, lines, flows }: SettledStep, i: number) =>
@@ -124,7 +127,10 @@ function replayAlone(
     for (const home of homes.values()) home.decide(step, view);
   };
   decide(0);
-  return steps.map(({ step, lines }) => {
+
+  const byStep: StandAloneFlow[][] = [];
+  for (const { step, lines } of steps) {
+    await yieldToSignal(run.signal);
     decide(step + 1);
     const flows: StandAloneFlow[] = [];
     for (const line of lines) {
@@ -145,15 +151,16 @@ function replayAlone(
       const uncontrolledWh = home.isPassive ? netWh : alone.uncontrolledWh;
       flows[line.member] = isUnchanged ? { ...alone, netWh, uncontrolledWh, storedWh, loadWh, pvWh } : alone;
     }
-    return flows;
-  });
+    byStep.push(flows);
+  }
+  return byStep;
 }
 
 /** If any home's flows are unknown, every stand-alone cost is based on the metered flows. */
-export function withBaseline(data: ChainData, run: FinishedRun): FlowsOf {
+export async function withBaseline(data: ChainData, run: FinishedRun): Promise<FlowsOf> {
   const { genesis, flowsOf, plan } = run;
   const steps = pricedSteps(data, run);
-  const alone = replayAlone(data, run, steps);
+  const alone = await replayAlone(data, run, steps);
   const withOffChain = createOffChainBook(genesis, plan && { plan, models: modelsOf(run) });
   const known = new Map<string, HouseFlows>();
   for (const settled of steps) {
