@@ -44,7 +44,7 @@ const ORDER = [
   ...['repair', 'join', 'members-only', 'warnings', 'negotiation', 'lessons'].map(
     (name) => `/${name}.long.test.ts`,
   ),
-  ...['mistakes', 'simulate', 'policy', 'sealed'].map((name) => `/${name}.e2e.test.ts`),
+  ...['mistakes', 'simulate', 'sealed'].map((name) => `/${name}.e2e.test.ts`),
   ...['kills', 'dashboard', 'prometheus', 'chaos', 'timeline', 'shutdown'].map(
     (name) => `/${name}.testnet.test.ts`,
   ),

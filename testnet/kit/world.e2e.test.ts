@@ -23,7 +23,7 @@ const community = {
 };
 
 async function start(options) {
-  const net = await startTestnet(options);
+  const net = await startTestnet({ singleProcess: true, ...options });
   onTestFinished(async () => {
     await net.close();
     rmSync(net.dir, { recursive: true, force: true });
