@@ -1,5 +1,6 @@
 /** Follows a running testnet until its last step is final. */
 
+import { readingWindow } from '../../node/chain/market/windows.ts';
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../node/inputs/community/configured.ts';
 import type { LoadedCommunity } from '../../node/inputs/community/file/plan.ts';
@@ -99,6 +100,8 @@ interface RunWait {
   listRunning(): Promise<readonly NodeAddress[]>;
   /** How long nodes behind the others may take to make the last block final. */
   stragglerMs: number;
+  /** The time of a paced clock. The nodes are not asked for the last step before it can be settled. */
+  chainMs?: (() => number) | undefined;
 }
 
 /** Waits until the last step is settled in a final block, as are the decisions of a policy file, and the nodes hold it. */
@@ -117,7 +120,11 @@ export async function awaitLastStep(
       ? manifest.nodes.some((each) => each.name === node && each.roles.includes('regulator'))
       : !isLight;
 
-  const { awaited, height = 0 } = await wait.until(async () => {
+  const { untilMs: dueMs } = readingWindow(genesis, run.steps - 1);
+
+  const { awaited, height = 0 } = await wait.until(async (): ReturnType<typeof findStepFinal> => {
+    if (wait.chainMs && wait.chainMs() < dueMs) return { awaited: `the end of step ${run.steps - 1}` };
+
     // Read before the final height, so that it covers the policy's last transactions.
     const isDecided = !hasPolicy || (await askPolicyComplete(run));
     const finding = await findStepFinal(genesis, (await wait.listRunning()).filter(isWitness), run.steps - 1);
@@ -162,6 +169,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
     },
     listRunning: async () => listRunning(testnet),
     stragglerMs: STRAGGLER_MS,
+    chainMs: startOptions.pacer?.nowMs,
   });
 
   await draw();

@@ -110,10 +110,9 @@ export async function main(): Promise<void> {
     const pagesDir = fileURLToPath(new URL('./dashboard', import.meta.url));
     if (values.testnet !== undefined) {
       const metersUrl = new URL('./hosted-meters.mjs', import.meta.url);
-      nodes.set(
-        values.testnet,
-        serveSlots({ dir: values.testnet, workerUrl, pagesDir, metersUrl, describeError }),
-      );
+      const slots = serveSlots({ dir: values.testnet, workerUrl, pagesDir, metersUrl, describeError });
+      nodes.set(values.testnet, slots);
+      await slots.firstStart;
     }
 
     for (const dataDir of dataDirs) {

@@ -73,7 +73,8 @@ async function startTenant(
   }
 }
 
-export function serveSlots(options: SharedOptions): NodeControl {
+export function serveSlots(options: SharedOptions): NodeControl & { firstStart: Promise<void> } {
+  const { promise: firstStart, resolve: onStarted } = Promise.withResolvers<void>();
   const tenants = new Map<string, Tenant>();
   const running = new Set<Awaited<Tenant['started']>>();
   let lastStart: Promise<unknown> = Promise.resolve();
@@ -98,7 +99,10 @@ export function serveSlots(options: SharedOptions): NodeControl {
     const ends = { killed: killing.signal, end: () => void end(slot, 'stop') };
     const started = lastStart.then(() => startTenant(options, slot, ends));
 
-    lastStart = started.then((control) => running.add(control));
+    lastStart = started.then((control) => {
+      running.add(control);
+      onStarted();
+    });
     chainClock.hold(started);
     tenants.set(slot, { started, killing });
   };
@@ -111,6 +115,7 @@ export function serveSlots(options: SharedOptions): NodeControl {
   }, POLL_MS);
 
   return {
+    firstStart,
     logFatal(error) {
       for (const control of running) control?.logFatal?.(error);
     },
