@@ -20,7 +20,7 @@ const BROWSERS = [process.env.WATTMESH_BROWSER, '/usr/bin/chromium', '/usr/bin/c
 const LIMIT_MS = 600_000;
 const WINDOW = { width: 1280, height: 860 };
 /** The top of the Live page, for the README. */
-const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 706 };
+const OVERVIEW = { x: 0, y: 0, width: WINDOW.width, height: 730 };
 
 const { values } = readArguments(import.meta.url, {
   options: {

@@ -27,7 +27,8 @@ td:first-child,th:first-child,.prose tr>:last-child{text-align:left}.prose td:la
 .first th{vertical-align:bottom}.first .n{text-align:right}.sum{font-weight:bold}.loss{color:var(--loss)}
 .first+.appendix{margin-top:3rem;break-before:page}@page{size:A4;margin:15mm}
 @media screen{.plot+svg{display:none}}
-@media screen and (max-width:32rem){body{margin:1rem auto}h1{font-size:1.4rem}figure{margin:1.5rem 0}td,th{padding:.2rem .3rem}}
+@media screen and (max-width:32rem){body{margin:1rem auto}h1{font-size:1.4rem}figure{margin:1.5rem 0}td,th{padding:.2rem .3rem}
+.prose thead{display:none}.prose tr{display:grid;grid-template-columns:1fr auto;border-top:1px solid var(--line)}.prose td{border:0}.prose td:last-child{grid-column:1/-1;color:var(--quiet)}}
 @media print{html{font-size:12px}body{font-size:1rem;margin:0;padding:0;max-width:none}.plot,details:not([open]){display:none}.wide{overflow:visible}.first+.appendix{margin-top:0}}`;
 
 export const paragraphs = (texts: readonly string[]): string =>
