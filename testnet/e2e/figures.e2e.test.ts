@@ -1,0 +1,133 @@
+/** Reads every figure of one small run from each of its outputs, and finds one value. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'csv-parse/sync';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { FIGURES, type FigureKey, type RunFigures } from '../../node/chain/accounting/figures.ts';
+import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import { findBrowser, launchBrowser, openPage } from '../testing/browser.ts';
+import { launchWattmesh, wattmesh } from '../testing/daemon.ts';
+import { makeTestnetHome } from '../testing/testnet.ts';
+
+const LIMIT_MS = 600_000;
+const STEPS = 3;
+
+const { dir, remove } = makeTestnetHome();
+const read = (name: string) => readFileSync(join(dir, name), 'utf8');
+const readCsv = (name: string) => parse<Record<string, string>>(read(name), { columns: true });
+
+let figures: RunFigures;
+let printed: string;
+let url: string;
+let opened: ReturnType<typeof launchWattmesh> | undefined;
+
+beforeAll(async () => {
+  // In the late afternoon, the homes both share energy and import it, so that the regulator levies and rewards.
+  const size = ['--miners', '1', '--prosumers', '7', '--steps', String(STEPS), '--start-hour', '17'];
+  const { code, out, err } = await wattmesh('testnet', 'run', '--single-process', ...size, '--verbose', '--dir', dir);
+  expect(code, out + err).toBe(0);
+  printed = out.slice(out.indexOf('\nFigures\n'));
+  figures = JSON.parse(read('summary.json')).figures;
+
+  opened = launchWattmesh('testnet', 'open', '--dir', dir, '--json');
+  url = JSON.parse(String(await Promise.race([once(opened.child.stdout!, 'data'), opened.exit]))).url;
+}, LIMIT_MS);
+
+afterAll(async () => {
+  await Promise.all([wattmesh('testnet', 'down', '--dir', dir), opened?.exit]);
+  await remove();
+}, LIMIT_MS);
+
+/** A node does not report the grid import. */
+const listKeys = ({ onNode }: { onNode: boolean }) =>
+  (Object.keys(figures) as (keyof RunFigures)[]).filter((key) => !onNode || key !== 'gridImportWh');
+
+const SCALES = { EUR: 1e9, kWh: 1000, Wh: 1, '%': 0.01, '': 1 };
+
+/** The text, such as `0.42 EUR`, must agree with the summary up to its last digit. */
+function expectShown(key: keyof RunFigures, text: string | null | undefined): void {
+  const shown = text?.replace('a loss under 0.0001', '-0.0000').replace('−', '-') ?? '';
+  const [, number, decimals = '', unit = ''] = /^(-?\d+(?:\.(\d+))?)\s?(EUR|kWh|Wh|%)?/.exec(shown) ?? [];
+  const scale = SCALES[unit as keyof typeof SCALES];
+
+  const gap = Math.abs(Number(number) * scale - Number(figures[key]));
+  expect(gap, `${key} is ${figures[key]}, but shown as ${text}`).toBeLessThan(scale / 10 ** decimals.length);
+}
+
+/** The text after a figure's name, in the terminal's two columns. */
+const findField = (output: string, key: FigureKey) =>
+  new RegExp(`^ *${FIGURES[key].name}  +(.*)$`, 'm').exec(output)?.[1];
+
+it('has figures that tell the savings and payments apart', () => {
+  const { savingsWithStoresNanoEur, meteredSavingNanoEur, sharingChargesNanoEur, leviesNanoEur } = figures;
+  expect(new Set([savingsWithStoresNanoEur, meteredSavingNanoEur, sharingChargesNanoEur, '0']).size).toBe(4);
+  expect(leviesNanoEur).not.toBe('0');
+});
+
+it('prints them in the summary', () => {
+  for (const key of listKeys({ onNode: false })) expectShown(key, findField(printed, key));
+});
+
+it('writes them to kpis.csv, and as the sums of the other files', () => {
+  const kpis = new Map(readCsv('kpis.csv').map(({ kpi, value }) => [kpi, value]));
+  for (const key of listKeys({ onNode: false })) expect(kpis.get(key), key).toBe(String(figures[key]));
+
+  // In savings.csv, money has nine decimals.
+  const sum = (file: string, column: string) =>
+    String(readCsv(file).reduce((total, row) => total + BigInt(row[column]!.replace('.', '')), 0n));
+  expect(sum('savings.csv', 'saving_with_stores')).toBe(figures.savingsWithStoresNanoEur);
+  expect(sum('savings.csv', 'saving')).toBe(kpis.get('membersSavingsNanoEur'));
+  expect(sum('prosumer_stats.csv', 'saving_nano_eur')).toBe(kpis.get('membersSavingsNanoEur'));
+
+  const columns = {
+    cost_nano_eur: ['settledCostNanoEur'],
+    netted_bought_wh: ['nettedWh'],
+    bought_from_members_wh: ['boughtContractWh', 'boughtAuctionWh'],
+    bought_from_aggregator_wh: ['boughtGridWh'],
+    sold_to_aggregator_wh: ['soldGridWh'],
+    network_fee_nano_eur: ['feesOnTradesNanoEur'],
+    sharing_charges_nano_eur: ['sharingChargesNanoEur'],
+    levy_nano_eur: ['leviesNanoEur'],
+    penalty_nano_eur: ['penaltiesNanoEur', 'leviesNanoEur'],
+    bonus_nano_eur: ['bonusesNanoEur', 'rewardsNanoEur'],
+    refund_nano_eur: ['refundsNanoEur'],
+  } as const;
+  for (const [column, keys] of Object.entries(columns)) {
+    const expected = keys.reduce((total, key) => total + BigInt(figures[key]!), 0n);
+    expect(sum('prosumer_stats.csv', column), column).toBe(String(expected));
+  }
+});
+
+it('serves them by RPC', async () => {
+  const call = callOf({ url, timeoutMs: LIMIT_MS });
+  const kpis = await call('community_getKpis');
+  const { saving } = (await call('chain_getInfo')).ended!.run!;
+
+  expect(kpis).toMatchObject({ fromStep: 0, toStep: STEPS - 1, settledSteps: STEPS });
+  expect({
+    ...kpis.figures,
+    savingsWithStoresNanoEur: saving!.savingNanoEur,
+    membersWorseOffWithStores: saving!.membersWorseOff,
+    gridImportWh: figures.gridImportWh,
+  }).toEqual(figures);
+});
+
+it('prints them in community kpis, led by the saving', { timeout: LIMIT_MS }, async () => {
+  const { code, out, err } = await wattmesh('community', 'kpis', '--dir', dir);
+
+  expect(code, err).toBe(0);
+  expect(out).toMatch(/^saving /);
+  for (const key of listKeys({ onNode: true })) expectShown(key, findField(out, key));
+});
+
+it.runIf(findBrowser() !== null)('shows them on the dashboard', { timeout: LIMIT_MS }, async () => {
+  const browser = await launchBrowser(findBrowser()!);
+  onTestFinished(() => browser.close(), LIMIT_MS);
+  const page = await browser.newPage();
+  page.setDefaultTimeout(LIMIT_MS);
+  await openPage(page, url, 'live');
+
+  for (const key of listKeys({ onNode: true }))
+    expectShown(key, await page.locator(`[data-figure="${key}"] b`).textContent());
+});
