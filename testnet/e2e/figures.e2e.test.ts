@@ -43,12 +43,12 @@ afterAll(async () => {
 const listKeys = ({ onNode }: { onNode: boolean }) =>
   (Object.keys(figures) as (keyof RunFigures)[]).filter((key) => !onNode || key !== 'gridImportWh');
 
-const SCALES = { EUR: 1e9, kWh: 1000, Wh: 1, '%': 0.01, '': 1 };
+const SCALES = { EUR: 1e9, '€': 1e9, kWh: 1000, Wh: 1, '%': 0.01, '': 1 };
 
 /** The text, such as `0.42 EUR`, must agree with the summary up to its last digit. */
 function expectShown(key: keyof RunFigures, text: string | null | undefined): void {
   const shown = text?.replace('a loss under 0.0001', '-0.0000').replace('−', '-') ?? '';
-  const [, number, decimals = '', unit = ''] = /^(-?\d+(?:\.(\d+))?)\s?(EUR|kWh|Wh|%)?/.exec(shown) ?? [];
+  const [, number, decimals = '', unit = ''] = /^(-?\d+(?:\.(\d+))?)\s?(EUR|€|kWh|Wh|%)?/.exec(shown) ?? [];
   const scale = SCALES[unit as keyof typeof SCALES];
 
   const gap = Math.abs(Number(number) * scale - Number(figures[key]));
@@ -117,7 +117,7 @@ it('prints them in community kpis, led by the saving', { timeout: LIMIT_MS }, as
   const { code, out, err } = await wattmesh('community', 'kpis', '--dir', dir);
 
   expect(code, err).toBe(0);
-  expect(out).toMatch(/^saving /);
+  expect(out).toMatch(/^steps .*\nsaving /);
   for (const key of listKeys({ onNode: true })) expectShown(key, findField(out, key));
 });
 

@@ -1,5 +1,6 @@
 /** Handlers of `community_*`. */
 
+import { ACTION_KINDS } from '../../chain/protocol/action-kinds.ts';
 import { residualWh, type Totals } from '../../chain/accounting/digest.ts';
 import type { NodeFigures } from '../../chain/accounting/figures.ts';
 import { totalBalanceNanoEur } from '../../chain/market/ledger.ts';
@@ -12,7 +13,7 @@ import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { firstHeightAt } from './history/branch.ts';
+import { blocksFrom, firstHeightAt } from './history/branch.ts';
 import { combine, outcomeOf, type Sums } from './history/sums.ts';
 import type { View } from './history/view.ts';
 import { clampToStoredSteps, openView } from './history/view.ts';
@@ -33,10 +34,27 @@ async function sumSteps(view: View, fromStep: number, toStep: number) {
   return { sums, residualWh: residualWh(settled.market) };
 }
 
+/** A policy file answers a step once it is settled, so a finished run's last rewards and penalties are booked after it. */
+async function addLatePostings({ access, walk }: Queries, view: View, sums: Sums, steps: number): Promise<Sums> {
+  const posted = { ...sums.posted };
+  const { startHeight } = await view.boundary(steps);
+
+  for (const node of blocksFrom(access.core.chain, startHeight, view.tip)) {
+    for (const { kind, untilStep, posting } of (await walk.receipts(node)).receipts.actions) {
+      const name = ACTION_KINDS[kind];
+      if (name !== 'reward' && name !== 'penalty') continue;
+      if (posting && posting.bookedStep >= steps && untilStep <= steps) posted[name] += posting.amountNanoEur;
+    }
+  }
+
+  return { ...sums, posted };
+}
+
 function computeFigures(sums: Sums, chainName: Uint8Array): NodeFigures {
   const { market, posted, netImportWh } = sums;
   const outcome = outcomeOf(sums);
   const relabelledWh = usesSeedLabels(chainName) ? market.auctionWh : 0;
+  const payment = (nanoEur: bigint) => (sums.unsplitBlocks === 0 ? moneyToJson(nanoEur) : null);
 
   return {
     meteredSavingNanoEur: outcome.savingNanoEur,
@@ -50,13 +68,13 @@ function computeFigures(sums: Sums, chainName: Uint8Array): NodeFigures {
     nettedWh: outcome.nettedWh,
     boughtGridWh: market.gridBuyWh,
     soldGridWh: market.gridSellWh,
-    feesOnTradesNanoEur: moneyToJson(market.feesOnTradesNanoEur),
-    sharingChargesNanoEur: moneyToJson(market.sharingChargesNanoEur),
-    leviesNanoEur: moneyToJson(market.leviesNanoEur),
-    penaltiesNanoEur: moneyToJson(market.penaltiesNanoEur + posted.penalty),
-    rewardsNanoEur: moneyToJson(market.rewardsNanoEur + posted.reward),
-    bonusesNanoEur: moneyToJson(market.bonusesNanoEur),
-    refundsNanoEur: moneyToJson(market.refundsNanoEur),
+    feesOnTradesNanoEur: payment(market.feesOnTradesNanoEur),
+    sharingChargesNanoEur: payment(market.sharingChargesNanoEur),
+    leviesNanoEur: payment(market.leviesNanoEur),
+    penaltiesNanoEur: payment(market.penaltiesNanoEur + posted.penalty),
+    rewardsNanoEur: payment(market.rewardsNanoEur + posted.reward),
+    bonusesNanoEur: payment(market.bonusesNanoEur),
+    refundsNanoEur: payment(market.refundsNanoEur),
   };
 }
 
@@ -128,11 +146,14 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
       const { market: totals, netImportWh, sharedWh } = sums;
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
 
+      const endsRun = toStep + 1 === access.ending?.run?.steps;
+      const counted = endsRun ? await addLatePostings(queries, view, sums, toStep + 1) : sums;
+
       return {
         fromStep,
         toStep,
         settledSteps: Math.max(0, Math.min(toStep + 1, nextToSettle) - fromStep),
-        figures: computeFigures(sums, genesisOf(access).name),
+        figures: computeFigures(counted, genesisOf(access).name),
         outcome: outcomeOf(sums),
         trades: totals.trades,
         energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },

@@ -1,5 +1,6 @@
 /** Bills worked out by hand. The aggregator sells at 30 ct/kWh and buys at 10, so the pool price is 20 without charges. */
 
+import { POSTING_KINDS } from '../../../chain/protocol/membership.ts';
 import { parse } from 'csv-parse/sync';
 import { describe, expect, it } from 'vitest';
 import { flatTariff } from '../../../chain/market/sharing/testing/community.ts';
@@ -228,6 +229,23 @@ it('shows only the steps of a finished run, unless a caller names later ones', a
   expect((await call('price_getHistory')).items.map(({ step }) => step)).toEqual([1, 0]);
 
   expect(await call('community_getKpis', { toStep: 2 })).toMatchObject({ outcome: { sharedWh: 7000 } });
+});
+
+it('counts a posted penalty when it is booked, and in the finished run that it answers', async () => {
+  const period = { fromStep: 0, untilStep: 2, importWh: 0, exportWh: 0 };
+  const penalty = { kind: POSTING_KINDS.indexOf('penalty'), account: 0, amountNanoEur: EUR, reference: 0n, ...period };
+  const bodies = [decree('post', { step: 2, sequence: 0 }, { entries: [penalty] })];
+  const { access, call } = plannedChain([{ flowsWh: [1000, 0], bodies }, ...Array(3).fill({ flowsWh: [1000, 0] })]);
+
+  // The released field keeps its value.
+  expect(await call('community_getKpis')).toMatchObject({ figures: { penaltiesNanoEur: ct(100) }, penaltiesNanoEur: '0' });
+  expect((await call('community_getKpis', { toStep: 1 })).figures!.penaltiesNanoEur).toBe('0');
+
+  const openAfter = async (steps: number) => {
+    const ending = { run: { steps, blocksMined: 9, blocksStale: 0, saving: null }, areReorgsKnown: true, reorgs: [] };
+    return (await callersOf({ ...access, ending }).call('community_getKpis')).figures!.penaltiesNanoEur;
+  };
+  expect([await openAfter(1), await openAfter(2), await openAfter(3)]).toEqual(['0', ct(100), ct(100)]);
 });
 
 it('a statement of protocol 7 shows each levy and reward with its energy and rate', async () => {

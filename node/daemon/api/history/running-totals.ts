@@ -17,7 +17,7 @@ import { blockAt, blocksFrom } from './branch.ts';
 import { outcomesIn } from './outcomes.ts';
 import { readEntries } from './statement-entries.ts';
 import { type PolicyHistory, policiesAtBase } from './statement-policies.ts';
-import { addOutcome, combine, memberSums, type Sums, zeroSums } from './sums.ts';
+import { addOutcome, combine, convertOldSums, memberSums, type Sums, zeroSums } from './sums.ts';
 
 /** Pruning stops at snapshots, so the base always has a record from which the totals continue. */
 export const TOTALS_INTERVAL = SNAPSHOT_INTERVAL;
@@ -207,17 +207,23 @@ async function addBlock(
   };
 }
 
+/** A pruned node cannot sum its chain again, so it keeps the records of release 0.4.0. */
+function readRecord({ queries, base }: Accumulator, node: HeaderNode): Promise<RunningTotals | null> {
+  const convert = (old: RunningTotals) => ({ ...old, sums: convertOldSums(old.sums, node.height) });
+  return readTotals(queries.access.store.raw, node, base.node.height > 0 ? convert : undefined);
+}
+
 async function findNearestTotals(accumulator: Accumulator, top: HeaderNode) {
   const { queries, base } = accumulator;
-  const { core, store } = queries.access;
-  accumulator.atBase ??= (await readTotals<RunningTotals>(store.raw, base.node)) ?? initialTotals(base);
+  const { core } = queries.access;
+  accumulator.atBase ??= (await readRecord(accumulator, base.node)) ?? initialTotals(base);
 
   for (let height = top.height; height > base.node.height; ) {
     const node = blockAt(core.chain, top, height);
     const hasRecord = height % TOTALS_INTERVAL === 0;
     const totals =
       accumulator.totals.get(node.idHex) ??
-      (hasRecord ? await readTotals<RunningTotals>(store.raw, node) : null);
+      (hasRecord ? await readRecord(accumulator, node) : null);
     if (totals?.origin === accumulator.atBase.origin) return { height, totals };
     height -= hasRecord ? TOTALS_INTERVAL : 1;
   }

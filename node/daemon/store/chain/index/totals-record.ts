@@ -6,15 +6,24 @@ import { totalsKey } from '../../../../platform/storage/layout.ts';
 import { isLackOfSpace } from '../../../../platform/storage/retrying-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
 
-/** Increase it when `RunningTotals` or the way it is summed changes: older records are then recomputed. */
+/** Increase it when `RunningTotals` or the way it is summed changes. */
 const FORMAT = 3;
 
-/** Returns null if the totals must be recomputed. */
-export async function readTotals<T>(store: Store, { height, id }: HeaderNode): Promise<T | null> {
+/** Returns null if the totals must be recomputed. `convert` takes a record of the previous format instead. */
+export async function readTotals<T>(
+  store: Store,
+  { height, id }: HeaderNode,
+  convert?: (previous: T) => T,
+): Promise<T | null> {
   const bytes = await nullIfDamaged(store.get(totalsKey(height, id)));
-  if (bytes === null || bytes[0] !== FORMAT) return null;
-  const text = inflateRawSync(bytes.subarray(1)).toString();
-  return JSON.parse(text, (_, value) => (typeof value === 'string' ? BigInt(value) : value));
+  if (bytes === null) return null;
+
+  const parse = (): T => {
+    const text = inflateRawSync(bytes.subarray(1)).toString();
+    return JSON.parse(text, (_, value) => (typeof value === 'string' ? BigInt(value) : value));
+  };
+  if (bytes[0] === FORMAT) return parse();
+  return convert && bytes[0] === FORMAT - 1 ? convert(parse()) : null;
 }
 
 export async function writeTotals(store: Store, { height, id }: HeaderNode, totals: object) {
