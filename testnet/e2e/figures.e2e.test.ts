@@ -23,9 +23,9 @@ let url: string;
 let opened: ReturnType<typeof launchWattmesh> | undefined;
 
 beforeAll(async () => {
-  // In the late afternoon, the homes both share energy and import it, so that the regulator levies and rewards.
-  const size = ['--miners', '1', '--prosumers', '7', '--steps', String(STEPS), '--start-hour', '17'];
-  const { code, out, err } = await wattmesh('testnet', 'run', '--single-process', ...size, '--verbose', '--dir', dir);
+  // In the morning the demo's homes both share energy and import it, so the regulator levies and rewards.
+  const options = ['--single-process', '--steps', String(STEPS), '--verbose', '--dir', dir];
+  const { code, out, err } = await wattmesh('testnet', 'run', ...options);
   expect(code, out + err).toBe(0);
   printed = out.slice(out.indexOf('\nFigures\n'));
   figures = JSON.parse(read('summary.json')).figures;

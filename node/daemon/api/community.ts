@@ -1,11 +1,11 @@
 /** Handlers of `community_*`. */
 
-import { ACTION_KINDS } from '../../chain/protocol/action-kinds.ts';
 import { residualWh, type Totals } from '../../chain/accounting/digest.ts';
 import type { NodeFigures } from '../../chain/accounting/figures.ts';
 import { totalBalanceNanoEur } from '../../chain/market/ledger.ts';
 import { deliveryStartMs } from '../../chain/market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../../chain/protocol/accounts.ts';
+import { ACTION_KINDS } from '../../chain/protocol/action-kinds.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../../chain/protocol/units.ts';
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
@@ -35,7 +35,12 @@ async function sumSteps(view: View, fromStep: number, toStep: number) {
 }
 
 /** A policy file answers a step once it is settled, so a finished run's last rewards and penalties are booked after it. */
-async function addLatePostings({ access, walk }: Queries, view: View, sums: Sums, steps: number): Promise<Sums> {
+async function addLatePostings(
+  { access, walk }: Queries,
+  view: View,
+  sums: Sums,
+  steps: number,
+): Promise<Sums> {
   const posted = { ...sums.posted };
   const { startHeight } = await view.boundary(steps);
 

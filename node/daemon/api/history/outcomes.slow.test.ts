@@ -1,11 +1,11 @@
 /** Bills worked out by hand. The aggregator sells at 30 ct/kWh and buys at 10, so the pool price is 20 without charges. */
 
-import { POSTING_KINDS } from '../../../chain/protocol/membership.ts';
 import { parse } from 'csv-parse/sync';
 import { describe, expect, it } from 'vitest';
 import { flatTariff } from '../../../chain/market/sharing/testing/community.ts';
 import { ask, bid, contract, decree, EUR, TEST_POLICY } from '../../../chain/market/testing/helpers.ts';
 import { upgradeFileBody } from '../../../chain/market/upgrade.ts';
+import { POSTING_KINDS } from '../../../chain/protocol/membership.ts';
 import { factText } from '../../../cli/commands/proof/verify.ts';
 import { verifyProof } from '../../../library/proof.ts';
 import { certificateText, requireCertificate } from '../../../outputs/proofs/certificate-file.ts';
@@ -232,20 +232,36 @@ it('shows only the steps of a finished run, unless a caller names later ones', a
 });
 
 it('counts a posted penalty when it is booked, and in the finished run that it answers', async () => {
-  const period = { fromStep: 0, untilStep: 2, importWh: 0, exportWh: 0 };
-  const penalty = { kind: POSTING_KINDS.indexOf('penalty'), account: 0, amountNanoEur: EUR, reference: 0n, ...period };
-  const bodies = [decree('post', { step: 2, sequence: 0 }, { entries: [penalty] })];
-  const { access, call } = plannedChain([{ flowsWh: [1000, 0], bodies }, ...Array(3).fill({ flowsWh: [1000, 0] })]);
+  const period = { fromStep: 0, untilStep: 4, importWh: 0, exportWh: 0 };
+  const penalty = {
+    kind: POSTING_KINDS.indexOf('penalty'),
+    account: 0,
+    amountNanoEur: EUR / 20n,
+    reference: 0n,
+    ...period,
+  };
+  const bodies = [decree('post', { step: 9, sequence: 0 }, { entries: [penalty] })];
+  const { access, call } = plannedChain([
+    { flowsWh: [1000, 0], bodies },
+    ...Array(10).fill({ flowsWh: [1000, 0] }),
+  ]);
 
   // The released field keeps its value.
-  expect(await call('community_getKpis')).toMatchObject({ figures: { penaltiesNanoEur: ct(100) }, penaltiesNanoEur: '0' });
-  expect((await call('community_getKpis', { toStep: 1 })).figures!.penaltiesNanoEur).toBe('0');
+  expect(await call('community_getKpis')).toMatchObject({
+    figures: { penaltiesNanoEur: ct(5) },
+    penaltiesNanoEur: '0',
+  });
+  expect((await call('community_getKpis', { toStep: 3 })).figures!.penaltiesNanoEur).toBe('0');
 
   const openAfter = async (steps: number) => {
-    const ending = { run: { steps, blocksMined: 9, blocksStale: 0, saving: null }, areReorgsKnown: true, reorgs: [] };
+    const ending = {
+      run: { steps, blocksMined: 9, blocksStale: 0, saving: null },
+      areReorgsKnown: true,
+      reorgs: [],
+    };
     return (await callersOf({ ...access, ending }).call('community_getKpis')).figures!.penaltiesNanoEur;
   };
-  expect([await openAfter(1), await openAfter(2), await openAfter(3)]).toEqual(['0', ct(100), ct(100)]);
+  expect([await openAfter(3), await openAfter(4), await openAfter(10)]).toEqual(['0', ct(5), ct(5)]);
 });
 
 it('a statement of protocol 7 shows each levy and reward with its energy and rate', async () => {

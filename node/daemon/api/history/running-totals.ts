@@ -222,8 +222,7 @@ async function findNearestTotals(accumulator: Accumulator, top: HeaderNode) {
     const node = blockAt(core.chain, top, height);
     const hasRecord = height % TOTALS_INTERVAL === 0;
     const totals =
-      accumulator.totals.get(node.idHex) ??
-      (hasRecord ? await readRecord(accumulator, node) : null);
+      accumulator.totals.get(node.idHex) ?? (hasRecord ? await readRecord(accumulator, node) : null);
     if (totals?.origin === accumulator.atBase.origin) return { height, totals };
     height -= hasRecord ? TOTALS_INTERVAL : 1;
   }

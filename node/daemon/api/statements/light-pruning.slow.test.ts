@@ -1,18 +1,19 @@
 /** A pruning light node gives its member the same statements as one that keeps everything. */
-import { openView } from '../history/view.ts';
+
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { describe, expect, it, vi } from 'vitest';
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
 import { accountSigner, decree } from '../../../chain/market/testing/helpers.ts';
 import { POSTING_KINDS } from '../../../chain/protocol/membership.ts';
 import { readActivity } from '../../../outputs/billing/activity.ts';
-import { familyRange, keptStepKey, totalsKey, tipKey } from '../../../platform/storage/layout.ts';
+import { familyRange, keptStepKey, tipKey, totalsKey } from '../../../platform/storage/layout.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { deletionsOf } from '../../store/chain/pruning.ts';
 import { serving, syncTo } from '../../store/chain/testing/long-chain.ts';
 import { readLightChain } from '../../store/light/open-light-chain.ts';
 import { verifyHeaders } from '../../store/light/verify.ts';
+import { openView } from '../history/view.ts';
 import { queriesOf } from '../queries.ts';
 import { callersOf } from '../testing/access.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
@@ -39,10 +40,16 @@ async function storeOldTotals({ raw, core: { chain } }): Promise<number> {
     const totals = JSON.parse(inflateRawSync((await raw.get(key)).subarray(1)).toString());
 
     const { posted: _, unsplitBlocks: __, market, ...sums } = totals.sums;
-    const kept = Object.entries(market).filter(([name]) => !/^(margin|levies|rewards|refunds|fees|sharing)/.test(name));
+    const kept = Object.entries(market).filter(
+      ([name]) => !/^(margin|levies|rewards|refunds|fees|sharing)/.test(name),
+    );
     const feesNanoEur = String(BigInt(market.feesOnTradesNanoEur) + BigInt(market.sharingChargesNanoEur));
     const old = { ...totals, sums: { ...sums, market: { ...Object.fromEntries(kept), feesNanoEur } } };
-    ops.push({ type: 'put', key, value: Buffer.concat([Uint8Array.of(2), deflateRawSync(JSON.stringify(old))]) });
+    ops.push({
+      type: 'put',
+      key,
+      value: Buffer.concat([Uint8Array.of(2), deflateRawSync(JSON.stringify(old))]),
+    });
   }
 
   await raw.write(ops, { sync: true });
