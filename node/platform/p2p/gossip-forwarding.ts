@@ -124,7 +124,10 @@ function forwardUrgent({ router, urgentIds, pushes }: Forwarding, entry: Entry):
   urgentIds.add(entry.id);
   if (urgentIds.size > MAX_URGENT_IDS) urgentIds.delete(urgentIds.values().next().value!);
 
-  const pushed = [...pushes.keys()].filter((peerId) => isTrusted(router, peerId));
+  // A peer that has left must not be listed as a recipient.
+  const pushed = [...pushes.keys()].filter(
+    (peerId) => router.streamsOutbound.has(peerId) && isTrusted(router, peerId),
+  );
   for (const [peerId, left] of pushes) {
     if (left > 1) pushes.set(peerId, left - 1);
     else pushes.delete(peerId);
