@@ -139,6 +139,7 @@ function handle(session: Session, pace: Pace, event: NegotiationEvent): void {
         lapse(session, dialogue, 'the connection failed');
         session.unavailable++;
       }
+      pace.strangers.delete(event.account);
       return;
     case 'dialling':
       return restartDeadlines(session, event.account, event.waitMs);
