@@ -76,7 +76,7 @@ const MISTAKES: readonly (readonly [string, (url: string) => readonly string[], 
   [
     'bad number',
     () => ['market', 'order', 'buy', '--kwh', '1,5', '--max', '0.2'],
-    'kwh is not a number',
+    '--kwh "1,5" is not a number',
     'wattmesh market order --help',
   ],
   [
