@@ -2,12 +2,13 @@
  * Bundles the programs into dist/: the command line, the daemon, the threads of the miner, of a user's strategy, of price
  * weights, of a study's homes and of the test kit, the library and the dashboard.
  *
- * Usage: node scripts/build.mjs [--force] [--package]
+ * Usage: node scripts/build.mjs [--force] [--package | --library] [--watch]
  *
  * --package adds what a checkout builds only on demand: the library, its type declarations and all source maps.
+ * --library does the same, but keeps the declarations if nothing was built. --watch builds again after each change.
  * Only bundles whose sources have changed are built. `ensureBuilt` does the same for other scripts and tests.
  */
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import {
   existsSync,
   mkdirSync,
@@ -20,24 +21,21 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { BUILD_INPUTS, fingerprint, listSources, ROOT, sha256, watchSources } from './build-sources.mjs';
 import {
   BANNER,
   CACHED_PLUGINS,
   CLI_BOOT,
-  COMMONJS,
   COMMONJS_BANNER,
-  COMMONJS_ON_DEMAND,
-  LIBRARY,
+  ENTRY_FILES,
   LIBRARY_ENTRIES,
-  LIBRARY_ON_DEMAND,
-  TESTNET,
-  TESTNET_ON_DEMAND,
   toAscii,
 } from './bundle-plugins.mjs';
+import { listCheckoutFiles } from './checkout-files.mjs';
 import { licencesText, packageOf } from './licences.mjs';
 import { sharedShapes } from './shared-shapes.mjs';
 
-export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
+export { ROOT };
 export const DIST = join(ROOT, 'dist');
 const STAMP = join(DIST, 'build.json');
 /** For each bundle: its sources, their hash, its files and the packages in it. */
@@ -58,46 +56,17 @@ const PROGRAMS = {
   'testnet-owner': 'testnet/kit/owner-thread.ts',
   'holiday-program': 'node/inputs/tariffs/holiday-program.ts',
 };
-const BUILD_SCRIPTS = ['build', 'bundle-plugins', 'licences', 'shared-shapes'].map(
-  (name) => `scripts/${name}.mjs`,
-);
-/** Every bundle depends on these. */
-const BUILD_INPUTS = ['package.json', 'package-lock.json', ...BUILD_SCRIPTS];
 /** In dist/: the licences of the packages that are in the bundles. */
 const LICENCES = 'THIRD-PARTY-LICENSES.txt';
+/** What programs need from the build even when they run from source. */
+const BROWSER_BUNDLES = ['dashboard', 'report-viewer'];
 const PART = /^part-.*\.mjs(\.map)?$/;
 /** Programs that run while dist/ is built anew may still load parts of before. */
 const KEEP_PARTS_MS = 24 * 3_600_000;
 /** Compiled code: found in node_modules at run time, and partly optional. */
 const NATIVE = ['classic-level', 'sodium-native', '@chainsafe/hashtree', '@chainsafe/hashtree-*', 'esbuild'];
 
-/** Paths from the repository root, with forward slashes. */
-function listSources() {
-  const files = [...BUILD_INPUTS];
-  const folders = ['node', 'testnet'];
-  for (const folder of folders) {
-    for (const entry of readdirSync(`${ROOT}/${folder}`, { withFileTypes: true })) {
-      const { name } = entry;
-      if (name === 'testing' || name.includes('.test.')) continue;
-      if (entry.isDirectory()) folders.push(`${folder}/${name}`);
-      else if (/\.(tsx?|mjs|json|css|html|svg)$/.test(name)) files.push(`${folder}/${name}`);
-    }
-  }
-  return files;
-}
-
 const fromRoot = (path) => relative(ROOT, path).replaceAll('\\', '/');
-const sha256 = (content) => createHash('sha256').update(content).digest('hex');
-
-/** Cheap: names, sizes and times. Equal to the stamp's: nothing can have changed. */
-function fingerprint(files) {
-  const marks = new Float64Array(2 * files.length);
-  files.forEach((file, index) => {
-    const { size, mtimeMs } = statSync(`${ROOT}/${file}`);
-    marks.set([size, mtimeMs], 2 * index);
-  });
-  return sha256(files.join() + sha256(marks));
-}
 
 function readJson(path) {
   try {
@@ -287,7 +256,7 @@ function listBundles(sources, complete) {
 }
 
 /** Builds and writes the bundles that are out of date. Returns the records of all that are now current. */
-async function updateBundles(sources, { force, complete, onBuild }) {
+async function updateBundles(sources, { force, complete, onBuild, only }) {
   // Hashed first, so that an edit during the build causes another build.
   const hashes = new Map(sources.map((path) => [path, sha256(readFileSync(join(ROOT, path)))]));
   const hashAll = (paths) => sha256([...BUILD_INPUTS, ...paths].map((path) => hashes.get(path)).join());
@@ -295,10 +264,12 @@ async function updateBundles(sources, { force, complete, onBuild }) {
     !force && record.hash === hashAll(record.sources) && allExist(record.files);
   const records = Object.fromEntries(Object.entries(readJson(RECORDS) ?? {}).filter(isCurrent));
 
-  const due = listBundles(sources, complete).filter(
-    ({ name, hasMap }) => !records[name] || (hasMap && !records[name].hasMap),
-  );
-  if (due.length > 0) onBuild?.();
+  const due = listBundles(sources, complete)
+    .filter(({ name }) => only?.includes(name) ?? true)
+    .filter(({ name, hasMap }) => !records[name] || (hasMap && !records[name].hasMap));
+  if (due.length === 0) return { records, built: false };
+
+  onBuild?.();
   const results = await Promise.all(due.map(async (one) => ({ ...one, ...(await one.build()) })));
 
   // If the build is interrupted, no record may describe a file that was replaced.
@@ -321,7 +292,7 @@ async function updateBundles(sources, { force, complete, onBuild }) {
     };
   }
   writeAtomic(RECORDS, JSON.stringify(records));
-  return { records, built: due.length > 0 };
+  return { records, built: true };
 }
 
 /** Takes away parts and the dashboard's files of earlier builds: their names carry a hash of their content. */
@@ -368,6 +339,17 @@ function missingToolsError() {
   ].join('\n');
 }
 
+function writeTexts(texts) {
+  for (const [name, text] of Object.entries(texts)) writeAtomic(join(DIST, name), text);
+}
+
+/** Writes dist/source/ and builds the browser's code, but bundles no program. */
+export async function prepareSourceRun({ onBuild }) {
+  if (!existsSync(join(DIST, 'node.mjs'))) await ensureBuilt({ onBuild });
+  await updateBundles(listSources(), { onBuild, only: BROWSER_BUNDLES });
+  writeTexts(listCheckoutFiles(PROGRAMS));
+}
+
 /** Builds what differs from its sources; says whether it did. `complete` adds the library and all source maps. */
 export async function ensureBuilt(options = {}) {
   const sources = listSources();
@@ -381,12 +363,10 @@ export async function ensureBuilt(options = {}) {
   const bundles = Object.values(records);
   const generated = {
     'cli.mjs': CLI_BOOT,
-    'library.mjs': 'library-main' in records ? LIBRARY : LIBRARY_ON_DEMAND,
-    'testnet.mjs': 'library-main' in records ? TESTNET : TESTNET_ON_DEMAND,
-    'commonjs.cjs': 'commonjs-main' in records ? COMMONJS : COMMONJS_ON_DEMAND,
+    ...ENTRY_FILES,
     [LICENCES]: licencesText(bundles.flatMap(({ packages }) => packages.map((folder) => join(ROOT, folder)))),
   };
-  for (const [name, text] of Object.entries(generated)) writeAtomic(join(DIST, name), text);
+  writeTexts({ ...listCheckoutFiles(PROGRAMS), ...generated });
 
   const files = [...new Set(bundles.flatMap((record) => record.files)), ...Object.keys(generated)];
   dropOldFiles(files);
@@ -411,11 +391,16 @@ async function main() {
     process.exitCode = 1;
     return;
   }
-  const complete = process.argv.includes('--package') || isPreparingPackage();
+  if (process.argv.includes('--watch')) {
+    return watchSources(process.argv.slice(1).filter((word) => word !== '--watch'));
+  }
+
+  const isPackage = process.argv.includes('--package') || isPreparingPackage();
+  const complete = isPackage || process.argv.includes('--library');
   const startedMs = performance.now();
   try {
     const { built } = await ensureBuilt({ force: process.argv.includes('--force'), complete });
-    if (complete) await buildDeclarations();
+    if (isPackage || (complete && (built || !existsSync(join(DIST, 'types'))))) await buildDeclarations();
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     // `npm pack` reserves stdout for the tarball's name.
     const output = process.env.npm_command === 'pack' ? process.stderr : process.stdout;

@@ -40,19 +40,13 @@ export const LIBRARY_ENTRIES = {
   'library-main': 'node/library/index.ts',
   'testnet-main': 'testnet/kit/index.ts',
 };
-export const LIBRARY = "export * from './library-main.mjs';\n";
-export const TESTNET = "export * from './testnet-main.mjs';\n";
-/** Stands in for the library in a checkout, and builds it on first use. It is synchronous, so that `require` works. */
-export const LIBRARY_ON_DEMAND = `import { execFileSync } from 'node:child_process';
-import { createRequire } from 'node:module';
-const require = createRequire(import.meta.url);
-execFileSync(process.execPath, [require.resolve('../scripts/build.mjs'), '--package']);
-export const { WattmeshError, createClient, plan, simulate, verifyProof } = require('./library-main.mjs');
-`;
-export const TESTNET_ON_DEMAND = `import './library.mjs';
-export const startTestnet = async (options) => (await import('./testnet-main.mjs')).startTestnet(options);
-`;
-export const COMMONJS = "module.exports = require('./commonjs-main.cjs');\n";
-export const COMMONJS_ON_DEMAND = `const build = require.resolve('../scripts/build.mjs');
-require('node:child_process').execFileSync(process.execPath, [build, '--package']);
-${COMMONJS}`;
+/** The package's entry points. scripts/checkout-files.mjs explains the indirection. */
+export const ENTRY_FILES = {
+  'library.mjs': "export * from '#library';\n",
+  'testnet.mjs': "export * from '#testnet';\n",
+  // Jest before 29.4 cannot resolve `imports`.
+  'commonjs.cjs': `const refresh = __dirname + '/checkout/refresh.cjs';
+if (require('node:fs').existsSync(refresh)) require(refresh);
+module.exports = require('./commonjs-main.cjs');
+`,
+};

@@ -26,7 +26,7 @@ async function run(name) {
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 const passed = await Promise.all(
   Object.keys(scripts)
-    .filter((name) => name.startsWith('check:'))
+    .filter((name) => name.startsWith('check:') && name !== 'check:changed')
     .map(run),
 );
 process.exitCode = passed.every(Boolean) ? 0 : 1;

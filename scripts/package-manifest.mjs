@@ -21,6 +21,7 @@ export function publishedManifest(manifest, versionOf) {
     ...{ name, version, description, license, type, bin, man, engines, files },
     types: manifest.types,
     exports: manifest.exports,
+    imports: manifest.imports,
     dependencies: { 'classic-level': versionOf('classic-level') },
     optionalDependencies,
   };

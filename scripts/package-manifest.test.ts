@@ -12,6 +12,7 @@ it('depends only on the compiled packages, and has no install scripts', () => {
   const published = publishedManifest(manifest, () => '3.0.0') as Record<string, object>;
   expect(published.dependencies).toEqual({ 'classic-level': '3.0.0' });
   expect(published.optionalDependencies).toEqual(manifest.optionalDependencies);
+  expect(published.imports).toHaveProperty('#library', './dist/library-main.mjs');
   for (const left of ['scripts', 'devDependencies', 'overrides', 'private']) {
     expect(published).not.toHaveProperty(left);
   }

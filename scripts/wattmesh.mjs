@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /**
- * The `wattmesh` command. In a checkout it first builds the bundles when a source is newer.
+ * The `wattmesh` command. In a checkout it first builds the bundles when a source is newer, or with WATTMESH_SOURCE=1
+ * runs the sources themselves.
  *
  * Usage: node scripts/wattmesh.mjs COMMAND [OPTIONS]   (npx wattmesh --help)
  */
@@ -19,10 +20,12 @@ if (!supported) {
 }
 
 async function run() {
-  if (existsSync(new URL('../node/cli/main.ts', import.meta.url))) {
+  const isCheckout = existsSync(new URL('../node/cli/main.ts', import.meta.url));
+  const runsSource = isCheckout && Boolean(process.env.WATTMESH_SOURCE);
+  if (isCheckout) {
     try {
-      const { ensureBuilt } = await import('./build.mjs');
-      await ensureBuilt({
+      const { ensureBuilt, prepareSourceRun } = await import('./build.mjs');
+      await (runsSource ? prepareSourceRun : ensureBuilt)({
         complete: Boolean(process.env.WATTMESH_DEBUG),
         onBuild: () => process.stderr.write('building dist/ ...\n'),
       });
@@ -33,6 +36,6 @@ async function run() {
       return;
     }
   }
-  const { main } = await import('../dist/wattmesh.mjs');
+  const { main } = await import(runsSource ? '../dist/source/wattmesh.mjs' : '../dist/wattmesh.mjs');
   await main(process.argv.slice(2));
 }

@@ -9,6 +9,7 @@ import { usageError } from '../../node/platform/util/usage-error.ts';
 import type { Testnet, TestnetNode, TestnetOptions } from './interface.ts';
 import { type Launched, type NetMethod, type Operation, type Reply, rebuildError } from './messages.ts';
 import { findNode, type NamedNode } from './names.ts';
+import { refreshBuild } from './refresh-build.ts';
 
 /** How many arguments each method takes. A runner's hook passes its own, as in `afterAll(net.heal)`. */
 const ARGUMENTS: Record<Exclude<NetMethod, 'close'>, number> = {
@@ -145,6 +146,7 @@ function detachSignal(options: TestnetOptions): { sent: unknown; signal?: AbortS
 
 export async function startRemote(options: TestnetOptions): Promise<Testnet> {
   const { sent, signal } = detachSignal(options);
+  await refreshBuild();
   signal?.throwIfAborted();
 
   const owner = startOwner(signal);

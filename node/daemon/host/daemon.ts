@@ -12,6 +12,7 @@ import { asPathError } from '../../platform/files/path-errors.ts';
 import { isEndedLink } from '../../platform/p2p/stream-errors.ts';
 import { followLauncher } from '../../platform/time/launcher-link.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { locateAsset, locateProgram } from '../../platform/util/program-url.ts';
 import { escapeControls } from '../../platform/util/terminal-text.ts';
 import type { NodeControl } from './assembly.ts';
 import { startNode } from './node.ts';
@@ -106,10 +107,10 @@ export async function main(): Promise<void> {
     await waitUntilRecorded();
     await followLauncher();
 
-    const workerUrl = new URL('./miner-worker.mjs', import.meta.url);
-    const pagesDir = fileURLToPath(new URL('./dashboard', import.meta.url));
+    const workerUrl = locateProgram('miner-worker');
+    const pagesDir = fileURLToPath(locateAsset('dashboard'));
     if (values.testnet !== undefined) {
-      const metersUrl = new URL('./hosted-meters.mjs', import.meta.url);
+      const metersUrl = locateProgram('hosted-meters');
       const slots = serveSlots({ dir: values.testnet, workerUrl, pagesDir, metersUrl, describeError });
       nodes.set(values.testnet, slots);
       await slots.firstStart;

@@ -185,7 +185,7 @@ describe('the layers of a configuration', () => {
     const variables = [...SETTINGS.keys()].map(variableOf);
     expect(variables).toContain('WATTMESH_P2P_TARGET_PEERS');
     expect(new Set(variables).size).toBe(variables.length);
-    for (const taken of ['WATTMESH_RPC', 'WATTMESH_DEBUG', 'WATTMESH_BROWSER']) {
+    for (const taken of ['WATTMESH_RPC', 'WATTMESH_DEBUG', 'WATTMESH_SOURCE', 'WATTMESH_BROWSER']) {
       expect(variables).not.toContain(taken);
     }
   });

@@ -1,8 +1,8 @@
 /** Per-node JSON Lines logging with pino. */
 
-import { type Logger, type LoggerOptions, pino } from 'pino';
+import { type Logger, pino } from 'pino';
 import { openRotatingFile } from './rotating-file.ts';
-import { mapStack } from './source-maps.ts';
+import { createLocationMapper } from './source-maps.ts';
 
 export type { Logger };
 
@@ -13,20 +13,8 @@ const SECRETS = ['keys', 'privateKey', 'token', 'seed', 'password', 'secret'].fl
   `*.*.${name}`,
 ]);
 
-/** Applies source maps to the stack of a fatal error and of its causes. */
-const hooks: NonNullable<LoggerOptions['hooks']> = {
-  logMethod(args, method, level) {
-    const error = (args[0] as { err?: unknown } | undefined)?.err;
-    if (level === this.levels.values.fatal && error instanceof Error) {
-      const chain = new Set([error]);
-      for (const link of chain) {
-        link.stack &&= mapStack(link.stack);
-        if (link.cause instanceof Error) chain.add(link.cause);
-      }
-    }
-    method.apply(this, args);
-  },
-};
+/** Gives the stack traces in a line their source locations. All nodes of a process share its maps. */
+const mapLocations = createLocationMapper(new URL(import.meta.url));
 
 /** Writes to a file synchronously, so that the last lines before a crash are not lost. */
 export function createLogger(options: {
@@ -48,7 +36,7 @@ export function createLogger(options: {
       level: options.level,
       base: { node: options.node },
       redact: { paths: SECRETS, censor: '[secret]' },
-      hooks,
+      hooks: { streamWrite: mapLocations },
     },
     destination,
   );

@@ -23,6 +23,7 @@ export interface ConfigArguments {
 const OTHER_VARIABLES = [
   'WATTMESH_RPC',
   'WATTMESH_DEBUG',
+  'WATTMESH_SOURCE',
   'WATTMESH_BROWSER',
   'WATTMESH_GENESIS_TIME',
   'WATTMESH_IMAGE',

@@ -5,11 +5,10 @@ import type { Language } from '../../../inputs/community/file/billing-schema.ts'
 import { makeOutFolder, writeOutFiles } from '../../../lab/studies/market/files.ts';
 import { renderReport } from '../../../lab/studies/report/page.ts';
 import { readReportInput } from '../../../lab/studies/report/read.ts';
-import { nodeScriptPath } from '../../../platform/files/node-script.ts';
+import { findBuild } from '../../../platform/files/node-script.ts';
 import { printLine } from '../../output.ts';
 
-export const bundledViewer = (): string =>
-  readFileSync(join(dirname(nodeScriptPath()), 'report-viewer.mjs'), 'utf8');
+export const bundledViewer = (): string => readFileSync(join(findBuild(), 'report-viewer.mjs'), 'utf8');
 
 /**
  * Writes the page and returns its path. Without `out`, its charts are also saved in the run's figures/ folder. Throws

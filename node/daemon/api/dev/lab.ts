@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { locateProgram } from '../../../platform/util/program-url.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
 import { trimBranches } from '../../testnet-support/branches.ts';
@@ -31,7 +32,7 @@ function buildArguments(given: Params<'lab_act'>): string[] {
 
 /** Runs `wattmesh testnet ...` to completion, detached so that it survives killing this node. */
 function runCommand(words: readonly string[]): Promise<{ exitCode: number; output: string }> {
-  const program = fileURLToPath(new URL('./cli.mjs', import.meta.url));
+  const program = fileURLToPath(locateProgram('cli'));
   return new Promise((done, reject) => {
     const child = spawn(process.execPath, [program, 'testnet', ...words], {
       stdio: ['ignore', 'pipe', 'pipe'],

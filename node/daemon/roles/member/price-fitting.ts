@@ -9,6 +9,7 @@ import {
 } from '../../../home/forecast/prices/forecaster.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { type PriceReadOptions, pickReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
+import { locateProgram } from '../../../platform/util/program-url.ts';
 import { PRIORS } from './priors.ts';
 
 export interface PriceThreadData extends PriceReadOptions {
@@ -43,7 +44,7 @@ export function createFittedPrices({ onError, workerUrl, ...data }: FittedPrices
     close,
     create() {
       close();
-      const url = workerUrl ?? new URL('./price-worker.mjs', import.meta.url);
+      const url = workerUrl ?? locateProgram('price-worker');
       const thread = new Worker(url, { workerData: data satisfies PriceThreadData, execArgv: [] });
       worker = thread;
 

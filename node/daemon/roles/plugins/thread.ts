@@ -7,6 +7,7 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { locateProgram } from '../../../platform/util/program-url.ts';
 import type { Rng } from '../../../platform/util/rng.ts';
 import { escapeControls } from '../../../platform/util/terminal-text.ts';
 import type { PluginAnswer, PluginCall, PluginKind, PluginThreadData } from './messages.ts';
@@ -114,7 +115,7 @@ function load(
 /** Blocks until the file is loaded. Throws `fileError`. */
 export function loadPlugin(options: PluginOptions) {
   const { path, fileError, answerMs, reloadMs = RELOAD_MS } = options;
-  const workerUrl = options.workerUrl ?? new URL('./strategy-worker.mjs', import.meta.url);
+  const workerUrl = options.workerUrl ?? locateProgram('strategy-worker');
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) throw fileError('file not found');
 
   const url = pathToFileURL(path).href;

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { locateProgram } from '../../../platform/util/program-url.ts';
 
 export interface SeedThreads {
   /** Workers besides this thread. */
@@ -23,7 +24,7 @@ const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
 
 export function planThreads(seeds: number): SeedThreads {
   const threads = Math.min(availableParallelism(), MAX_THREADS, Math.floor(seeds / MIN_SEEDS_PER_THREAD));
-  return { count: Math.max(0, threads - 1), workerUrl: new URL('./compare-worker.mjs', import.meta.url) };
+  return { count: Math.max(0, threads - 1), workerUrl: locateProgram('compare-worker') };
 }
 
 interface SeedWork<T> {

@@ -3,6 +3,7 @@
 import { Worker } from 'node:worker_threads';
 import { stepsPerDay } from '../../../chain/market/windows.ts';
 import { isMeasured } from '../../../home/household/model.ts';
+import { locateProgram } from '../../../platform/util/program-url.ts';
 import {
   createHomes,
   type ExogenousOptions,
@@ -27,9 +28,7 @@ const shared = (length: number): Uint32Array =>
   new Uint32Array(new SharedArrayBuffer(length * Uint32Array.BYTES_PER_ELEMENT));
 
 /** `workerUrl` is the worker's script; by default it is next to the caller's bundle. */
-export function createExogenousThread(
-  workerUrl = new URL('./exogenous-worker.mjs', import.meta.url),
-): ExogenousThread {
+export function createExogenousThread(workerUrl = locateProgram('exogenous-worker')): ExogenousThread {
   let worker: Worker | null = null;
   let steps = 0;
   let drawn = 0;
