@@ -2,7 +2,7 @@ version: 2
 
 updates:
   - package-ecosystem: npm
-    directories: [/, /scripts/clients]
+    directories: [/, /scripts/clients, /scripts/site]
     schedule:
       interval: weekly
     # Leaves time for a compromised release to be withdrawn. Security updates do not wait.

@@ -45,6 +45,13 @@ jobs:
         env:
           STAGE: ${{ matrix.stage }}
           WATTMESH_CI_STRICT: '1'
+      - if: ${{ matrix.stage == 'site' }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: site
+          path: dist/site
+          retention-days: 14
+          overwrite: true
       - if: ${{ failure() }}
         uses: actions/upload-artifact@v4
         with:

@@ -77,7 +77,20 @@ function parseAddress(text: string): Pick<RpcClientOptions, 'url' | 'login'> {
   };
 }
 
-/** Creates a client for one node; it connects at the first call. Throws `USAGE` for invalid options. */
+/**
+ * Creates a client for one node; it connects at the first call. Throws `USAGE` for invalid options.
+ *
+ * @example
+ * ```js
+ * // node height.mjs http://127.0.0.1:8645
+ * import { createClient } from 'wattmesh';
+ *
+ * const client = createClient(process.argv[2]);
+ * const { height } = await client.call('chain_getInfo');
+ * console.log(`height ${height}`);
+ * client.close();
+ * ```
+ */
 export function createClient(target: string | ClientOptions): Client {
   const { url, ca, token, timeoutMs }: ClientOptions =
     typeof target === 'string' ? { url: target } : { ...target };

@@ -13,7 +13,19 @@ const Options = z.strictObject({
   onProgress: z.function().optional(),
 });
 
-/** Deterministic for the same input. Rejects with a `WattmeshError` or the signal's reason, and prints nothing. */
+/**
+ * Deterministic for the same input. Rejects with a `WattmeshError` or the signal's reason, and prints nothing.
+ *
+ * @example
+ * ```js
+ * import { plan } from 'wattmesh';
+ *
+ * const { variants, currency } = await plan({ community: './community.json5' });
+ * for (const { name, saving } of variants) {
+ *   console.log(`${name}: sharing saves ${saving.netted.toFixed(2)} ${currency}`);
+ * }
+ * ```
+ */
 export async function plan(options: PlanOptions): Promise<PlanReport> {
   checkOptions('plan', Options, options);
   const { signal = new AbortController().signal } = options;

@@ -141,6 +141,17 @@ function textOf(proof: string | Uint8Array | ProofResponse): string {
 /**
  * Verifies the content of a proof file, or a result of `chain_getProof`. Rely only on returned facts that are `final`.
  * Throws a WattmeshError with code `PROOF_INVALID` and `details.check` and `details.where`.
+ *
+ * @example
+ * ```js
+ * import { readFileSync } from 'node:fs';
+ * import { verifyProof } from 'wattmesh';
+ *
+ * const { facts } = verifyProof(readFileSync('trade.json'), { genesis: readFileSync('genesis.json') });
+ * for (const { subject, value, final } of facts) {
+ *   if (subject === 'trade') console.log(`${value.energyWh} Wh, ${final ? 'final' : 'not shown to be final'}`);
+ * }
+ * ```
  */
 export function verifyProof(
   proof: string | Uint8Array | ProofResponse,

@@ -1,7 +1,7 @@
 /**
- * Writes the library's type declarations to dist/types/. They import no package, so they compile in any project.
+ * Writes the library's type declarations to OUT, by default dist/types/. They import no package, so they compile in any project.
  *
- * Usage: npx tsx scripts/build/declarations.ts   (npm runs it when it prepares or packs the package)
+ * Usage: npx tsx scripts/build/declarations.ts [OUT]   (npm runs it when it prepares or packs the package)
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { isolatedDeclarationSync } from 'rolldown/experimental';
 import { optionDeclarations, rpcDeclarations } from './rpc-declarations.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const OUT = join(ROOT, 'dist/types');
+const OUT = process.argv[2] ?? join(ROOT, 'dist/types');
 const ENTRIES = ['node/library/index.ts', 'testnet/kit/index.ts'];
 const RPC_TYPES = 'node/library/rpc-types.ts';
 const OPTION_TYPES = 'node/library/option-types.ts';
@@ -77,7 +77,8 @@ function writeReachable(scratch: string): void {
 
 const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-declarations-'));
 try {
-  rmSync(OUT, { recursive: true, force: true });
+  // A folder that the caller names is not ours to empty.
+  if (process.argv[2] === undefined) rmSync(OUT, { recursive: true, force: true });
   writeReachable(scratch);
 } finally {
   rmSync(scratch, { recursive: true, force: true });

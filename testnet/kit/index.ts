@@ -11,7 +11,23 @@ export type {
   TestnetOptions,
 } from './interface.ts';
 
-/** Starts real nodes, and resolves when all are connected and hold a block. Its clock then stands. Prints nothing. */
+/**
+ * Starts real nodes, and resolves when all are connected and hold a block. Its clock then stands. Prints nothing.
+ *
+ * @example
+ * ```js
+ * import { startTestnet } from 'wattmesh/testnet';
+ *
+ * const net = await startTestnet({ miners: 1, prosumers: 0, warmUpDays: 0 });
+ * try {
+ *   await net.advance({ blocks: 2 });
+ *   const { height } = await net.node('n01').call('chain_getInfo');
+ *   console.log(`height ${height}`);
+ * } finally {
+ *   await net.close();
+ * }
+ * ```
+ */
 export function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
   return startRemote(options);
 }

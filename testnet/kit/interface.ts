@@ -120,7 +120,22 @@ export interface Testnet extends ScenarioNet, Record<DisposeKey, () => Promise<v
   close(): Promise<void>;
 }
 
-/** The default export of a file for `wattmesh testnet chaos FILE`. */
+/**
+ * The default export of a file for `wattmesh testnet chaos FILE`.
+ *
+ * @group Plug-ins
+ * @example
+ * ```js
+ * export default {
+ *   name: 'restart',
+ *   async run(net) {
+ *     await net.kill('n01');
+ *     await net.start('n01');
+ *     await net.advance({ blocks: 2 });
+ *   },
+ * };
+ * ```
+ */
 export interface Scenario {
   name: string;
   run(net: ScenarioNet): Promise<void>;

@@ -20,10 +20,10 @@ export function findBrowser(): string | null {
   return CANDIDATES.find((path): path is string => path !== undefined && existsSync(path)) ?? null;
 }
 
-export function launchBrowser(executablePath: string): Promise<Browser> {
+export function launchBrowser(executablePath: string, timeout = 180_000): Promise<Browser> {
   // Root may not use the browser's own sandbox, and in containers tests run as root.
   const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  return chromium.launch({ executablePath, args });
+  return chromium.launch({ executablePath, args, timeout });
 }
 
 /** Errors and cross-origin requests recorded from a page. */

@@ -3,6 +3,18 @@ import type { ErrorCode } from './error-codes/registry.ts';
 /**
  * An operational error: a stable code, a readable cause and a remedy. Programmer errors are plain `Error`s thrown by
  * `assert` and end the process.
+ *
+ * @example
+ * ```js
+ * const { createClient, WattmeshError } = require('wattmesh');
+ *
+ * try {
+ *   createClient('not a URL');
+ * } catch (error) {
+ *   if (!(error instanceof WattmeshError)) throw error;
+ *   console.log(`${error.code}: ${error.remedy}`);
+ * }
+ * ```
  */
 export class WattmeshError extends Error {
   readonly code: ErrorCode;

@@ -90,7 +90,21 @@ export interface PolicyDecision {
 
 type Announcement = Pick<PolicyDecision, 'incentives'>;
 
-/** The default export of a file for `--policy`: docs/guides/policies.md. */
+/**
+ * The default export of a file for `--policy`: docs/guides/policies.md.
+ *
+ * @group Plug-ins
+ * @example
+ * ```js
+ * // Charges 0.01 to each home that sells to the grid in a step.
+ * export default {
+ *   name: 'grid-fee',
+ *   decide: ({ members }) => ({
+ *     penalties: members.filter((home) => home.gridSoldWh > 0).map(({ id }) => ({ member: id, amount: 0.01 })),
+ *   }),
+ * };
+ * ```
+ */
 export interface RegulatorPolicy {
   readonly name?: string;
   /** What the policy aims to change. It leads the summary and the report; default: grid import. */

@@ -47,7 +47,19 @@ export interface ControllerCharge {
   readonly chargeWh: number;
 }
 
-/** A file for `--controller`. `battery` is called first, and the proposed order follows from its result. */
+/**
+ * A file for `--controller`. `battery` is called first, and the proposed order follows from its result.
+ *
+ * @group Plug-ins
+ * @example
+ * ```js
+ * // Trades only half of what the planner proposes.
+ * export default {
+ *   name: 'cautious',
+ *   order: (view, proposed) => proposed && { ...proposed, energyWh: Math.ceil(proposed.energyWh / 2) },
+ * };
+ * ```
+ */
 export interface Controller {
   readonly name?: string;
   order?(view: ControllerView, proposed: ControllerOrder | null, rng: Rng): ControllerOrder | null;
