@@ -9,13 +9,13 @@ import type { TargetView } from './view.ts';
  * banned: disconnected and refused on reconnection. disconnected: may reconnect. penalised: still connected, with
  * penalty points. refused: every attempt was rejected. ignored: no harm and no penalty. skipped: not run.
  */
-export type Outcome = 'banned' | 'disconnected' | 'penalised' | 'refused' | 'ignored' | 'skipped';
+export type AttackOutcome = 'banned' | 'disconnected' | 'penalised' | 'refused' | 'ignored' | 'skipped';
 
 export interface AttackReport {
   attack: string;
   /** Bad messages, frames, streams or sockets sent. */
   sent: number;
-  outcome: Outcome;
+  outcome: AttackOutcome;
   /** Time from the first bad byte to the disconnection; null while connected. */
   disconnectedAfterMs: number | null;
   /** The target's process exited, restarted or stopped responding. */
@@ -37,7 +37,7 @@ export interface AttackResult {
   sinceMs: number;
   /** The peer whose connection is checked afterwards; null if the attack determines the outcome itself. */
   culprit: HostilePeer | null;
-  outcome?: Outcome;
+  outcome?: AttackOutcome;
   disconnectedAfterMs?: number | null;
   detail?: string;
   /** Failure of an attack-specific check. */
@@ -88,7 +88,7 @@ export interface Attack {
   readonly description: string;
   /** It needs the key of an admitted miner. */
   readonly needsMiner?: boolean;
-  readonly allows: readonly Outcome[];
+  readonly allows: readonly AttackOutcome[];
   /** The link must have ended within this time of the first bad byte, or within 100 bad messages. */
   readonly outWithinMs?: number;
   run(arena: Arena): Promise<AttackResult>;

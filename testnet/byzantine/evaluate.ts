@@ -3,11 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   type Arena,
   type Attack,
+  type AttackOutcome,
   type AttackReport,
   type AttackResult,
   MAX_RSS_GROWTH_MIB,
   OUT_WITHIN_MESSAGES,
-  type Outcome,
 } from './attack.ts';
 import type { HostilePeer } from './peer.ts';
 import { waitFor } from './view.ts';
@@ -54,7 +54,7 @@ async function observeOutcome(
   arena: Arena,
   result: AttackResult,
   attack: Attack,
-): Promise<{ outcome: Outcome; outMs: number | null }> {
+): Promise<{ outcome: AttackOutcome; outMs: number | null }> {
   const { culprit } = result;
   const known = result.disconnectedAfterMs ?? null;
   if (result.outcome !== undefined) return { outcome: result.outcome, outMs: known };
@@ -144,7 +144,7 @@ async function networkProblems(arena: Arena, before: Baseline): Promise<string[]
 function listFaults(
   attack: Attack,
   result: AttackResult,
-  seen: { outcome: Outcome; outMs: number | null },
+  seen: { outcome: AttackOutcome; outMs: number | null },
 ): string[] {
   const { outcome, outMs } = seen;
   const faults: string[] = [];
@@ -178,7 +178,7 @@ export async function evaluateAttack(
   const { attack, before, result } = given;
   const report = { attack: attack.name, sent: result.sent };
   const seen = {
-    outcome: 'ignored' as Outcome,
+    outcome: 'ignored' as AttackOutcome,
     outMs: null as number | null,
     rssGrowthMiB: 0,
     cpuMs: 0,

@@ -6,7 +6,7 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { Network } from '../network/network.ts';
 import { waitUntil } from '../network/observer.ts';
-import { type Outcome, outcomeOf } from '../network/outcomes.ts';
+import { outcomeOf, type TransactionOutcome } from '../network/outcomes.ts';
 import { compareSides, type HealOutcome, isUnited, type RevertedTransaction } from './heal-outcome.ts';
 
 const ONE_CHAIN_LIMIT_MS = 120_000;
@@ -63,7 +63,7 @@ async function readBodies(network: LabNetwork, bodies: Bodies): Promise<void> {
 
 async function awaitFates(testnet: Testnet, network: LabNetwork, sent: readonly Sent[], signal: AbortSignal) {
   const asking = { addresses: listFullNodes(network), nodes: testnet.manifest.nodes, anybody: true };
-  const outcomes = new Map<string, Outcome>();
+  const outcomes = new Map<string, TransactionOutcome>();
   const endMs = performance.now() + PENDING_LIMIT_MS;
 
   const isOpen = ({ id }: Sent): boolean => (outcomes.get(id) ?? 'pending') === 'pending';

@@ -6,8 +6,8 @@ import {
   summariseChecks,
 } from '../../node/outputs/reports/chain/check.ts';
 import type { Violation } from '../network/ledger.ts';
-import type { Outcome } from '../network/outcomes.ts';
-import type { Verdict } from '../network/verdict.ts';
+import type { TransactionOutcome } from '../network/outcomes.ts';
+import type { NetworkVerdict } from '../network/verdict.ts';
 import { type Calibration, quantile } from './calibrate.ts';
 import type { Figures, TimingTarget } from './scenario.ts';
 
@@ -58,7 +58,7 @@ export function evaluateTiming(bar: TimingTarget, { sane }: Pick<Calibration, 's
   return { ...bar, verdict: sane ? 'failed' : 'inconclusive' };
 }
 
-export interface ReportParts extends Verdict {
+export interface ReportParts extends NetworkVerdict {
   scenario: string;
   seed: bigint;
   dir: string;
@@ -71,7 +71,8 @@ export interface ReportParts extends Verdict {
 export function makeReport(parts: ReportParts): ChaosReport {
   const { figures, observation, calibration, checks } = parts;
   const { accounts, questions } = observation;
-  const count = (outcome: Outcome): number => questions.filter((each) => each.outcome === outcome).length;
+  const count = (outcome: TransactionOutcome): number =>
+    questions.filter((each) => each.outcome === outcome).length;
 
   const bars = parts.bars.map((bar) => evaluateTiming(bar, calibration));
   const round = (values: readonly number[], q: number) => Math.round(quantile(values, q));

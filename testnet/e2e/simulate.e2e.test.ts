@@ -34,13 +34,13 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-interface Outcome {
+interface CommandResult {
   code: number;
   out: string;
   err: string;
 }
 
-function wattmesh(...argv: string[]): Promise<Outcome> {
+function wattmesh(...argv: string[]): Promise<CommandResult> {
   return new Promise((resolve) => {
     const env = { ...process.env, NO_COLOR: '1' };
     execFile(process.execPath, [COMMAND, ...argv], { env, maxBuffer: 64 * 1024 * 1024 }, (error, out, err) =>
@@ -49,7 +49,7 @@ function wattmesh(...argv: string[]): Promise<Outcome> {
   });
 }
 
-const demo = (dir: string, ...more: string[]): Promise<Outcome> =>
+const demo = (dir: string, ...more: string[]): Promise<CommandResult> =>
   wattmesh('simulate', 'run', '--preset', 'demo', '--steps', '1', '--seed', '7', '--out', dir, ...more);
 
 describe('wattmesh simulate run', () => {

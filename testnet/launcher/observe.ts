@@ -1,6 +1,6 @@
 /** The state of a testnet for the status table and the live view. Nothing waits on it. */
 
-import type { Outcome } from '../../node/daemon/rpc/client-errors.ts';
+import type { CallOutcome } from '../../node/daemon/rpc/client-errors.ts';
 import { callOf, clientOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
@@ -58,7 +58,7 @@ export function nodeCall(address: { url: string }): RpcCall {
   return callOf({ url: address.url, timeoutMs: ANSWER_LIMIT_MS });
 }
 
-function resultOf<T>(outcome: Outcome<T>): T {
+function resultOf<T>(outcome: CallOutcome<T>): T {
   if (outcome.ok) return outcome.result;
   throw outcome.error;
 }

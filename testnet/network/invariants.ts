@@ -4,11 +4,11 @@ import { type Check, concludeCheck, type Findings } from '../../node/outputs/rep
 import { findOwner } from '../checks/causes.ts';
 import { checkFinality, FINALITY, type FinalityEvidence } from '../checks/finality.ts';
 import type { Accounts, Held, TransactionOutside, Violation } from './ledger.ts';
-import type { Outcome } from './outcomes.ts';
+import type { TransactionOutcome } from './outcomes.ts';
 
 export interface Question {
   transaction: TransactionOutside;
-  outcome: Outcome;
+  outcome: TransactionOutcome;
 }
 
 export interface Observation {
@@ -92,7 +92,8 @@ function listTransactionInvariants(observation: Observation, nodes: readonly Man
   const { accounts, questions, forkedHeights, finalBeforeFault } = observation;
   const { final = 0, confirmed = 0, transactions = 0 } = accounts ?? {};
   const unread = accounts === null && UNREAD;
-  const count = (outcome: Outcome): number => questions.filter((each) => each.outcome === outcome).length;
+  const count = (outcome: TransactionOutcome): number =>
+    questions.filter((each) => each.outcome === outcome).length;
 
   const [finalName, confirmedName] = ['no final transaction is lost', 'no confirmed transaction is lost'];
   const reverted = accounts?.confirmedLost.length ?? 0;

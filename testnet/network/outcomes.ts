@@ -8,11 +8,11 @@ import { findOwner } from '../checks/causes.ts';
 import type { SeenTransaction } from './ledger.ts';
 
 /** `expired`: dropped, with a reason from the node; `silent`: unknown to every queried node; `unread`: one did not respond. */
-export type Outcome = 'pending' | 'included' | 'expired' | 'silent' | 'unread';
+export type TransactionOutcome = 'pending' | 'included' | 'expired' | 'silent' | 'unread';
 
 const ANSWER_LIMIT_MS = 10_000;
 
-async function outcomeAt({ url }: NodeAddress, id: string): Promise<Outcome> {
+async function outcomeAt({ url }: NodeAddress, id: string): Promise<TransactionOutcome> {
   try {
     const { status } = await callOf({ url, timeoutMs: ANSWER_LIMIT_MS })('tx_get', { id });
     return status === 'pending' ? 'pending' : 'included';
@@ -27,7 +27,7 @@ async function outcomeAt({ url }: NodeAddress, id: string): Promise<Outcome> {
 export async function outcomeOf(
   transaction: SeenTransaction,
   parts: { addresses: readonly NodeAddress[]; nodes: readonly ManifestNode[]; anybody: boolean },
-): Promise<Outcome> {
+): Promise<TransactionOutcome> {
   // The party that signs last submits a contract, and a partition can keep it from the other.
   const accounts = [transaction.account, ...(transaction.buyer === undefined ? [] : [transaction.buyer])];
   const names = accounts.map((account) => findOwner(account, parts.nodes)?.name);
@@ -37,7 +37,7 @@ export async function outcomeOf(
   const owners = full.filter(({ name }) => names.includes(name));
   const asked = parts.anybody || owners.length < accounts.length ? new Set([...owners, ...full]) : owners;
 
-  let unknown: Outcome = 'silent';
+  let unknown: TransactionOutcome = 'silent';
   for (const address of asked) {
     const outcome = await outcomeAt(address, transaction.id);
     if (outcome === 'unread') unknown = outcome;

@@ -48,7 +48,7 @@ const LOG_LINES = 8;
 /** The steps just before the watch began are judged too: a fault may leave no other undisturbed. */
 const EARLIER_STEPS = 8;
 
-export interface Verdict {
+export interface NetworkVerdict {
   checks: Check[];
   violations: Violation[];
   observation: Observation;
@@ -63,7 +63,7 @@ export interface Watch {
   onFault(event: FaultEvent): void;
   /** Returns each node's time until it shared the highest tip. A node that times out fails the verdict. */
   waitOneTip(options: { names?: readonly string[]; limitMs: number }): Promise<Map<string, number>>;
-  judge(): Promise<Verdict>;
+  judge(): Promise<NetworkVerdict>;
 }
 
 interface State extends NetworkParts, Pick<Observation, 'exits' | 'splits' | 'finalBeforeFault'> {
@@ -243,7 +243,7 @@ function keepFailures({ failures }: State, checks: readonly Check[], stopped: re
   });
 }
 
-async function judge(state: State): Promise<Verdict> {
+async function judge(state: State): Promise<NetworkVerdict> {
   const { testnet, genesis, clock, start } = state;
   const { dir, manifest } = testnet;
   const recovery = await observeRecovery(state);

@@ -61,7 +61,7 @@ export interface FinishedRun
     'testnet' | 'addresses' | 'preset' | 'steps' | 'measureEffect' | 'measureController' | 'feeder'
   > {
   output: Pick<RunOutput, 'line' | 'isVerbose'>;
-  /** See `Outcome`. */
+  /** See `RunOutcome`. */
   unknownTariffs?: number;
   /** Set where the manifest comes from another node, whose paths are never opened. */
   localCopies?: { prices: string | undefined };

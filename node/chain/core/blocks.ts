@@ -13,10 +13,10 @@ import type { HeaderResult } from './headers.ts';
 import {
   advance,
   emit,
+  type GossipVerdict,
   type IncompleteAnnouncement,
   type Machine,
   penalise,
-  type Verdict,
 } from './machine.ts';
 import { PENALTY } from './penalties.ts';
 import { checkSharedKey } from './shared-key.ts';
@@ -39,7 +39,11 @@ export function onBlockGossip(
  * Adds a block's header and body. The verdict needs no execution, so relay is not delayed. If transactions are unknown,
  * the verdict waits for the body, which any relaying peer has.
  */
-function addBlock(machine: Machine, announcement: BlockAnnouncement, from: string): Verdict | 'incomplete' {
+function addBlock(
+  machine: Machine,
+  announcement: BlockAnnouncement,
+  from: string,
+): GossipVerdict | 'incomplete' {
   const { chain, sync, futureBlocks } = machine;
   const { signedHeader } = announcement;
   const { parent: parentId, author } = signedHeader.header.body;

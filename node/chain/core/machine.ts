@@ -30,7 +30,7 @@ export function noStats(): CoreStats {
 }
 
 /** Gossip validation result. */
-export type Verdict = 'accept' | 'ignore' | 'reject';
+export type GossipVerdict = 'accept' | 'ignore' | 'reject';
 
 /** A gossip message that awaits its verdict. */
 export interface IncompleteAnnouncement {

@@ -4,7 +4,7 @@ import type { SyncReport } from '../rpc/schema/node.ts';
 import type { NodeAccess } from './node-access.ts';
 
 type SyncAccess = Pick<NodeAccess, 'core' | 'config' | 'store' | 'rejoinNote'>;
-type Verdict = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy'>;
+type SyncExplanation = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy'>;
 
 const CHECKPOINT_REMEDY =
   'connect it to a node that keeps all blocks (p2p.seeds); or run wattmesh chain checkpoint on a node that you trust, and restart this one with wattmesh start --from-checkpoint HEIGHT:HASH';
@@ -20,16 +20,16 @@ function describeLag({ core: { chain }, store }: SyncAccess, { targetHeight }: S
   return targetHeight > height ? `at block ${height} of ${targetHeight}` : `at block ${height}`;
 }
 
-function explainStatus(access: SyncAccess, status: SyncStatus): Verdict {
+function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation {
   const { state, cause, isBehind, gap } = status;
   const at = describeLag(access, status);
-  const stuck = (why: string, remedy: string): Verdict => ({
+  const stuck = (why: string, remedy: string): SyncExplanation => ({
     state,
     cause,
     detail: `stuck ${at}: ${why}`,
     remedy,
   });
-  const inSync: Verdict = { state: 'in-sync', cause: null, detail: `in sync ${at}`, remedy: null };
+  const inSync: SyncExplanation = { state: 'in-sync', cause: null, detail: `in sync ${at}`, remedy: null };
 
   const diskFull = access.store.waiting();
   if (diskFull !== null && isBehind)

@@ -4,12 +4,12 @@ import type { ErrorCode } from '../../platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 
 /** The outcome of one call in a batch. */
-export type Outcome<T> = { ok: true; result: T } | { ok: false; error: WattmeshError };
+export type CallOutcome<T> = { ok: true; result: T } | { ok: false; error: WattmeshError };
 
 export const RETRY = Symbol('retry');
 
 /** Extracts the result or the error from a server response. */
-export function answerOf(answer: unknown, url: string): Outcome<unknown> {
+export function answerOf(answer: unknown, url: string): CallOutcome<unknown> {
   const given = (typeof answer === 'object' && answer !== null ? answer : {}) as Record<string, unknown>;
   if (typeof given.error === 'object' && given.error !== null) {
     return { ok: false, error: serverError(given.error as Record<string, unknown>) };

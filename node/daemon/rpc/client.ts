@@ -2,7 +2,7 @@
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, Agent as TlsAgent } from 'node:https';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { answerOf, connectionError, foreignResponse, type Outcome, RETRY } from './client-errors.ts';
+import { answerOf, type CallOutcome, connectionError, foreignResponse, RETRY } from './client-errors.ts';
 import {
   type ClientSocket,
   type ConnectionOptions,
@@ -32,7 +32,7 @@ export interface RpcClient {
   /** One request over the wire; outcomes in the order of the calls. */
   batch<const C extends readonly BatchCall[]>(
     calls: C,
-  ): Promise<{ [K in keyof C]: Outcome<Result<C[K]['method']>> }>;
+  ): Promise<{ [K in keyof C]: CallOutcome<Result<C[K]['method']>> }>;
   /** Over WebSocket, opened at the first subscription. `closed` resolves when the connection has ended. */
   subscribe<T extends Topic>(
     topic: T,

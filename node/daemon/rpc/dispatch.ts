@@ -47,7 +47,7 @@ export interface DispatcherOptions {
 }
 
 type Method = (params: unknown, context: CallContext) => unknown;
-type Outcome = { result: unknown } | { error: unknown };
+type HandlerOutcome = { result: unknown } | { error: unknown };
 
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   const { limits, log } = options;
@@ -129,7 +129,7 @@ const measured = (text: string): Answer => ({ text, bytes: Buffer.byteLength(tex
 const refusalBytes = (entry: ParsedEntry, limits: RpcLimits): number =>
   Buffer.byteLength(tooLarge(entry, limits, { executed: false }) ?? '');
 
-function responseText(idJson: string, outcome: Outcome): string {
+function responseText(idJson: string, outcome: HandlerOutcome): string {
   return `{"jsonrpc":"2.0","id":${idJson},${JSON.stringify(outcome).slice(1)}`;
 }
 
@@ -158,7 +158,7 @@ async function execute(
   request: RpcRequest,
   context: CallContext,
   options: DispatcherOptions,
-): Promise<Outcome> {
+): Promise<HandlerOutcome> {
   const { method: name, params } = request;
   const definition = findMethod(name);
   if (!definition) return { error: toRpcError(methodNotFound(name)) };

@@ -20,11 +20,15 @@ export interface GuardOptions {
 }
 
 type Refusal = { status: number; error: WattmeshError };
-export type Verdict = { access: Access } | Refusal;
+export type AccessDecision = { access: Access } | Refusal;
 type HostOptions = Omit<GuardOptions, 'token'>;
 
 /** As `checkSource`, and refuses a wrong token. */
-export function checkHeaders(method: string, headers: IncomingHttpHeaders, options: GuardOptions): Verdict {
+export function checkHeaders(
+  method: string,
+  headers: IncomingHttpHeaders,
+  options: GuardOptions,
+): AccessDecision {
   return checkSource(method, headers, options) ?? checkToken(headers, options.token);
 }
 
@@ -98,7 +102,7 @@ function isProxyLogin(authorization: string): boolean {
 }
 
 /** `X-Wattmesh-Token` carries the token when a proxy's login occupies `Authorization`. */
-function checkToken(headers: IncomingHttpHeaders, token: Token): Verdict {
+function checkToken(headers: IncomingHttpHeaders, token: Token): AccessDecision {
   const { authorization, 'x-wattmesh-token': explicit } = headers;
   const isAnonymous = authorization === undefined || isProxyLogin(authorization);
   if (explicit === undefined && isAnonymous) return { access: 'read' };

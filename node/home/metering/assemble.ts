@@ -9,7 +9,7 @@ import { netMessage, nettedRegisters, openNetting, passMessage } from './phase-n
 import {
   isSameReading,
   MAX_POWER_W,
-  type Outcome,
+  type MessageOutcome,
   type Reading,
   type Registers,
   type StoredReading,
@@ -37,7 +37,7 @@ export interface Delivery {
 
 export interface Assembled {
   /** The reading, or why there is none. */
-  readonly result: Reading | Outcome;
+  readonly result: Reading | MessageOutcome;
   /** The new counter state, to be stored even without a reading. */
   readonly tracking?: Tracking;
   readonly event?: CounterEvent | null;
@@ -203,7 +203,7 @@ export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) 
     };
     if (!isInRange(opening)) return { result: 'out-of-range' };
     const head = store.head(meterId);
-    const build = (registers: Registers): Reading | Outcome => {
+    const build = (registers: Registers): Reading | MessageOutcome => {
       if (!isInRange(registers)) return 'out-of-range';
       const reading = {
         meterId,

@@ -42,7 +42,7 @@ export interface Counter {
 }
 
 /** `corrected`: the last rise was a spike and is reverted. `restarted`: a suspect was confirmed. */
-export type Verdict = 'counted' | 'corrected' | 'restarted' | 'backwards' | 'implausible';
+export type CounterVerdict = 'counted' | 'corrected' | 'restarted' | 'backwards' | 'implausible';
 
 /** A larger difference between two timestamps is a clock being set, not time passing. */
 export const MAX_CLOCK_STEP_MS = 24 * HOUR_MS;
@@ -154,7 +154,7 @@ export function observe(
   counter: Counter,
   point: Point,
   limits: Limits,
-): { counter: Counter; verdict: Verdict } {
+): { counter: Counter; verdict: CounterVerdict } {
   const { series, previous, suspects } = counter;
   const riseWh = point.valueWh - series.point.valueWh;
   const from = (base: Series, spareWh = 0, spareUntilMs = 0) => ({

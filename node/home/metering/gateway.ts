@@ -8,7 +8,7 @@ import { createRouter, type MeterSource } from './meter-source.ts';
 import type { Figures } from './payload.ts';
 import {
   isRefused,
-  type Outcome,
+  type MessageOutcome,
   type Reading,
   type Refusal,
   readingMessage,
@@ -105,7 +105,7 @@ function attestation(options: GatewayOptions, meter: MeterSource, reading: Readi
 }
 
 export interface Receipt {
-  outcome: Outcome;
+  outcome: MessageOutcome;
   /** Null if the message has no sequence. */
   sequence: number | null;
   event?: CounterEvent;
@@ -145,7 +145,7 @@ function createTiming(options: GatewayOptions) {
   };
 }
 
-function counted(store: ReadingStore, outcome: Outcome, sequence: number | null = null): Receipt {
+function counted(store: ReadingStore, outcome: MessageOutcome, sequence: number | null = null): Receipt {
   store.count(outcome);
   return { outcome, sequence };
 }

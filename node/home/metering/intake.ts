@@ -2,7 +2,13 @@
 
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { elapsedMs, IMPLAUSIBLE_SLACK_WH } from './counter.ts';
-import { isSameReading, type Outcome, type Reading, type Stored, type StoredReading } from './reading.ts';
+import {
+  isSameReading,
+  type MessageOutcome,
+  type Reading,
+  type Stored,
+  type StoredReading,
+} from './reading.ts';
 import { decodeReading, encodeReading, readingKey } from './records.ts';
 import { findReading, type MeterState, type PendingWrite, type StoreParts } from './store-parts.ts';
 
@@ -34,13 +40,18 @@ function isImplausible(head: StoredReading, reading: Reading, arrival: Arrival):
   return reading.importWh - head.importWh > limitWh || reading.exportWh - head.exportWh > limitWh;
 }
 
-function countOutcome(parts: StoreParts, outcome: Outcome): Outcome {
+function countOutcome(parts: StoreParts, outcome: MessageOutcome): MessageOutcome {
   parts.tally.counts[outcome] += 1;
   return outcome;
 }
 
 /** Writes an accepted reading, and notifies the listeners once it is on disk. */
-function put(parts: StoreParts, state: MeterState, reading: Reading, arrival: Arrival): Promise<Outcome> {
+function put(
+  parts: StoreParts,
+  state: MeterState,
+  reading: Reading,
+  arrival: Arrival,
+): Promise<MessageOutcome> {
   const { meterId, sequence, atMs, importWh, exportWh, powerW, pvW } = reading;
   const { receivedMs, attested, as } = arrival;
   // Listed, because adding fields to a spread takes microseconds on Node 20.
@@ -84,7 +95,7 @@ async function handleDuplicateInFlight(
   parts: StoreParts,
   flight: PendingWrite,
   reading: Reading,
-): Promise<Outcome> {
+): Promise<MessageOutcome> {
   await flight.done;
   return countOutcome(parts, isSameReading(flight.reading, reading) ? 'duplicate' : 'conflict');
 }
@@ -98,7 +109,7 @@ async function classifyEarlier(
   state: MeterState,
   reading: Reading,
   arrival: Arrival,
-): Promise<{ done: Promise<Outcome> | Outcome }> {
+): Promise<{ done: Promise<MessageOutcome> | MessageOutcome }> {
   const { meterId, sequence } = reading;
   const flight = parts.inFlight.get(flightName(meterId, sequence));
   if (flight !== undefined) return { done: handleDuplicateInFlight(parts, flight, reading) };
@@ -124,7 +135,11 @@ async function classifyEarlier(
  * Adds a reading; resolves once it is on disk, or immediately if it will not be stored. A duplicate resolves once the
  * first copy is on disk. Rejects with METER_STORE_FAILED if the write fails; nothing may be acknowledged then.
  */
-export async function addReading(parts: StoreParts, reading: Reading, arrival: Arrival): Promise<Outcome> {
+export async function addReading(
+  parts: StoreParts,
+  reading: Reading,
+  arrival: Arrival,
+): Promise<MessageOutcome> {
   const state = parts.stateOf(reading.meterId);
   const { head } = state;
   if (head !== null && reading.sequence <= head.sequence) {

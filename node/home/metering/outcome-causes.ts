@@ -1,7 +1,7 @@
 /** Each outcome of a message, explained for users. */
-import { MAX_PAYLOAD_BYTES, type Outcome } from './reading.ts';
+import { MAX_PAYLOAD_BYTES, type MessageOutcome } from './reading.ts';
 
-export const OUTCOME_CAUSES: Readonly<Record<Outcome, string>> = {
+export const OUTCOME_CAUSES: Readonly<Record<MessageOutcome, string>> = {
   stored: 'the reading is new and in order',
   delayed: 'the reading was measured more than a minute before it arrived',
   'out-of-order': 'the reading fills a gap in the sequence',

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { createGroupCommit, type Op } from './group-commit.ts';
 import { openReadings } from './open-readings.ts';
-import type { Outcome } from './reading.ts';
+import type { MessageOutcome } from './reading.ts';
 import { readingBytes } from './reading.ts';
 import { MAX_REFUSED, openReadingStore } from './reading-store.ts';
 import { readingKey } from './records.ts';
@@ -124,7 +124,7 @@ describe('the reading store', () => {
       expect(await store.add(readingOf(7, { importWh: 18, exportWh: 9 }), ARRIVAL)).toBe('out-of-order');
       expect(await store.add(readingOf(8, { importWh: 19 }), ARRIVAL)).toBe('backwards');
       // Duplicates are looked up while another write is in progress.
-      const copies: Promise<Outcome>[] = [];
+      const copies: Promise<MessageOutcome>[] = [];
       for (let copy = 0; copy < 20; copy++) {
         copies.push(store.add(readingOf(4), ARRIVAL));
         for (let turn = 0; turn < copy % 5; turn++) await new Promise((resolve) => setImmediate(resolve));
@@ -198,7 +198,7 @@ describe('the reading store', () => {
           round += 1;
           const folder = join(dir, String(round));
           let store = await openStore(folder);
-          const outcomes: Outcome[] = [];
+          const outcomes: MessageOutcome[] = [];
           for (const [index, n] of order.entries()) {
             outcomes.push(await store.add(readingOf(n), ARRIVAL));
             if (index !== restartAfter) continue;

@@ -2,7 +2,7 @@
 import type { Op } from './group-commit.ts';
 import { type Arrival, addReading } from './intake.ts';
 import { type MeteringLog, openReadings, readingsError } from './open-readings.ts';
-import type { Outcome, Reading, Stored, StoredReading } from './reading.ts';
+import type { MessageOutcome, Reading, Stored, StoredReading } from './reading.ts';
 import {
   decodeJson,
   encodeJson,
@@ -28,7 +28,7 @@ export interface ReadingStore {
    * Adds a reading; resolves once it is on disk, or immediately if it will not be stored. A duplicate resolves once the
    * first copy is on disk. Rejects with METER_STORE_FAILED if the write fails; nothing may be acknowledged then.
    */
-  add(reading: Reading, arrival: Arrival): Promise<Outcome>;
+  add(reading: Reading, arrival: Arrival): Promise<MessageOutcome>;
   /** The state of a meter's counters; null: none yet. */
   tracking(meterId: string): Tracking | null;
   /** Replaces that state. It is written atomically with a new reading that is added in the same tick. */
@@ -36,7 +36,7 @@ export interface ReadingStore {
   /** Stores a refused message; the newest 1000 are kept. */
   putAside(refused: Refused): Promise<void>;
   /** Counts an outcome that needs no record; persisted with the next write. */
-  count(outcome: Outcome): void;
+  count(outcome: MessageOutcome): void;
   /** The newest reading on disk. */
   latest(meterId: string): StoredReading | null;
   /** The newest accepted reading, even if it is still being written. */

@@ -80,8 +80,14 @@ export const REFUSED = [
 export type Stored = (typeof STORED)[number];
 export type Refusal = (typeof REFUSED)[number];
 /** `ignored`: a message of the device that carries no register, such as its power. `retained`: a broker's old copy. */
-export type Outcome = Stored | Refusal | 'duplicate' | 'ignored' | 'retained';
-export const OUTCOMES: readonly Outcome[] = [...STORED, 'duplicate', 'ignored', 'retained', ...REFUSED];
+export type MessageOutcome = Stored | Refusal | 'duplicate' | 'ignored' | 'retained';
+export const OUTCOMES: readonly MessageOutcome[] = [
+  ...STORED,
+  'duplicate',
+  'ignored',
+  'retained',
+  ...REFUSED,
+];
 
 /** Maximum payload size that a gateway accepts. */
 export const MAX_PAYLOAD_BYTES = 4096;
@@ -89,7 +95,7 @@ export const MAX_POWER_W = 0x7fff_ffff;
 /** Letters, digits, dashes, underscores: safe in a topic, a file name and a key. */
 export const METER_ID = /^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/;
 
-export function isRefused(outcome: Outcome): outcome is Refusal {
+export function isRefused(outcome: MessageOutcome): outcome is Refusal {
   return (REFUSED as readonly string[]).includes(outcome);
 }
 

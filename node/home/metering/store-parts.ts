@@ -3,7 +3,7 @@ import { writeBatch } from '../../platform/storage/level-walk.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { createGroupCommit, type GroupCommit, type Op } from './group-commit.ts';
 import { type MeteringLog, type ReadingsDb, readingsError } from './open-readings.ts';
-import { OUTCOMES, type Outcome, type Stored, type StoredReading } from './reading.ts';
+import { type MessageOutcome, OUTCOMES, type Stored, type StoredReading } from './reading.ts';
 import {
   COUNTERS_KEY,
   decodeJson,
@@ -19,7 +19,7 @@ import {
   trackingKey,
 } from './records.ts';
 
-export type Counters = Record<Outcome, number>;
+export type Counters = Record<MessageOutcome, number>;
 
 export interface MeterState {
   /** Newest on disk, and newest accepted. */
@@ -38,7 +38,7 @@ export interface MeterState {
 /** A reading that is being written. */
 export interface PendingWrite {
   readonly reading: StoredReading;
-  readonly done: Promise<Outcome>;
+  readonly done: Promise<MessageOutcome>;
 }
 
 /** Saved with every group commit, so the counts always match the stored readings. */

@@ -12,7 +12,7 @@ import { addPayments } from '../../home/analytics/kpi/regulation.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import type { LoadedCommunity } from '../../inputs/community/file/plan.ts';
 import { countStores } from '../../outputs/reports/closing.ts';
-import { type Outcome, outcomeOf, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
+import { outcomeOf, type RunOutcome, withUnusedEnergy } from '../../outputs/reports/outcome.ts';
 import { policyWarnings } from '../../outputs/reports/policy.ts';
 import { type Regulation, regulatorReportOf } from '../../outputs/reports/regulator.ts';
 import { sumBy } from '../../platform/util/sums.ts';
@@ -28,7 +28,7 @@ export interface Findings extends Regulation {
   readonly references: KpiReferences;
 }
 
-function listSavings(outcome: Outcome | null) {
+function listSavings(outcome: RunOutcome | null) {
   // Without simulated stand-alone homes, the outcome holds another figure than the saving.
   const counted = outcome?.basis === 'own-home' ? countStores(outcome) : null;
   return {

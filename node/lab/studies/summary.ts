@@ -15,7 +15,7 @@ import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
 import { type ControllerReport, isIdle } from '../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../outputs/reports/feeder.ts';
-import type { Outcome } from '../../outputs/reports/outcome.ts';
+import type { RunOutcome } from '../../outputs/reports/outcome.ts';
 import type { PolicyReport } from '../../outputs/reports/policy.ts';
 import type { RegulatorReport } from '../../outputs/reports/regulator.ts';
 import { withController } from './controller.ts';
@@ -54,7 +54,7 @@ export interface MarketOnlySummary {
   kind: 'market-only';
   /** Missing in summaries of earlier releases. */
   figures?: RunFigures;
-  outcome: Outcome | null;
+  outcome: RunOutcome | null;
   /** Missing in summaries of earlier releases. */
   regulator?: RegulatorReport;
   /** Missing in summaries of earlier releases. */

@@ -8,18 +8,18 @@ import { describeController } from './controller.ts';
 import { computeLocalShare, type EffectSource, includeExpelled } from './effect.ts';
 import { feederLines } from './feeder.ts';
 import { kwhText } from './format.ts';
-import type { Outcome } from './outcome.ts';
+import type { RunOutcome } from './outcome.ts';
 import { describeGridUse } from './peaks.ts';
 import { regulatorLines, smallAmountText } from './regulator.ts';
 import { describeStrategy } from './strategy.ts';
 
 export interface RunResult
   extends Pick<Summary, 'preset' | 'regulator' | 'controller' | 'feeder' | 'gridUse'> {
-  readonly outcome?: Outcome | null;
+  readonly outcome?: RunOutcome | null;
 }
 
 /** The outcome with the energy in stores counted, where it is known. */
-export const countStores = (outcome: Outcome) => ({ ...outcome, ...outcome.withUnusedEnergy });
+export const countStores = (outcome: RunOutcome) => ({ ...outcome, ...outcome.withUnusedEnergy });
 
 /** Says so where the Prosumers project's penalties cause members' losses. */
 export function explainSeedLosses({ preset, outcome, regulator }: RunResult): string[] {
@@ -34,7 +34,7 @@ export function explainSeedLosses({ preset, outcome, regulator }: RunResult): st
   return [`${cause} ${rest >= 0n ? 'cause' : 'add to'} the losses; ${without}.`];
 }
 
-function savedText(nanoEur: string, { locale }: Outcome): string {
+function savedText(nanoEur: string, { locale }: RunOutcome): string {
   return `${nanoEur.startsWith('-') ? 'lost' : 'saved'} ${smallAmountText(nanoEur.replace('-', ''))} ${locale.currency}`;
 }
 

@@ -7,7 +7,7 @@ import { type HomeModels, sumPostponedAtStart } from '../../home/analytics/kpi/s
 import { kwhText, moneyText } from './format.ts';
 
 /** Money is decimal nanoEUR. */
-export interface Outcome {
+export interface RunOutcome {
   /** The stand-alone cost runs each home's planner against its supplier's tariff, or prices the metered flows. */
   basis: 'own-home' | 'metered';
   /** Saving from sharing: stand-alone cost minus cost plus incentive. */
@@ -49,7 +49,7 @@ interface MemberEnd {
 }
 
 /** Null if nothing was settled. */
-export function outcomeOf(kpis: KpiTable, locale = DEFAULT_LOCALE): Outcome | null {
+export function outcomeOf(kpis: KpiTable, locale = DEFAULT_LOCALE): RunOutcome | null {
   if (kpis.members === 0) return null;
   const isSimulated = kpis.standAloneStoredWh !== null;
   return {
@@ -70,7 +70,10 @@ export function outcomeOf(kpis: KpiTable, locale = DEFAULT_LOCALE): Outcome | nu
 }
 
 /** Energy left in a device is paid for but not yet used, which distorts the savings of a short run either way. */
-export function withUnusedEnergy(outcome: Outcome | null, members: readonly MemberEnd[]): Outcome | null {
+export function withUnusedEnergy(
+  outcome: RunOutcome | null,
+  members: readonly MemberEnd[],
+): RunOutcome | null {
   if (outcome?.basis !== 'own-home') return outcome;
   const values = members.map((member) => BigInt(member.storedDifferenceNanoEur));
   if (values.every((value) => value === 0n)) return outcome;
@@ -90,7 +93,7 @@ export function withUnusedEnergy(outcome: Outcome | null, members: readonly Memb
 export function postponedCharging(
   steps: readonly Pick<SettledStep, 'flows'>[],
   models: HomeModels = [],
-): NonNullable<Outcome['postponedWh']> {
+): NonNullable<RunOutcome['postponedWh']> {
   const postponed = sumPostponedAtStart(models);
   for (const home of steps.flatMap(({ flows }) => flows)) {
     if (!home?.standAlone) continue;
@@ -104,7 +107,7 @@ export function postponedCharging(
 /** Smaller amounts are rounding noise from the homes' counters. */
 const MIN_POSTPONED_WH = 100;
 
-function basisSentence({ basis, ownDevicesGainNanoEur }: Outcome): string {
+function basisSentence({ basis, ownDevicesGainNanoEur }: RunOutcome): string {
   if (basis === 'metered') return "Stand-alone means the same metered flows at the aggregator's prices.";
   return ownDevicesGainNanoEur === undefined
     ? 'Stand-alone means no community, with each battery serving its own home only.'
@@ -113,7 +116,7 @@ function basisSentence({ basis, ownDevicesGainNanoEur }: Outcome): string {
 
 const isNegative = (nanoEur: string): boolean => nanoEur.startsWith('-');
 
-export function outcomeSentences(outcome: Outcome | null): string[] {
+export function outcomeSentences(outcome: RunOutcome | null): string[] {
   if (outcome === null) return ['No settled step is available.'];
   const { savingsNanoEur: savings, fundChangeNanoEur: fund, withUnusedEnergy: counted } = outcome;
   const amount = (nanoEur: string): string =>
@@ -125,7 +128,7 @@ export function outcomeSentences(outcome: Outcome | null): string[] {
   const worseOff = ({
     membersWorseOff,
     leastSavingNanoEur: least,
-  }: Pick<Outcome, 'membersWorseOff' | 'leastSavingNanoEur'>): string =>
+  }: Pick<RunOutcome, 'membersWorseOff' | 'leastSavingNanoEur'>): string =>
     `${membersWorseOff} of ${outcome.members} members (${isNegative(least) ? `largest loss ${loss(least)}` : `smallest saving ${amount(least)}`})`;
   const stored = outcome.storedDifferenceWh;
   const { incentiveNanoEur: incentive = '0', ownDevicesGainNanoEur: own } = outcome;
@@ -165,11 +168,11 @@ export function outcomeSentences(outcome: Outcome | null): string[] {
   return sentences;
 }
 
-export function outcomeLines(outcome: Outcome | null): string[] {
+export function outcomeLines(outcome: RunOutcome | null): string[] {
   return ['Outcome', ...outcomeSentences(outcome).map((sentence) => `  ${sentence}`)];
 }
 
-export function explainUnknownTariffs({ unknownTariffs = 0 }: Pick<Outcome, 'unknownTariffs'>): string[] {
+export function explainUnknownTariffs({ unknownTariffs = 0 }: Pick<RunOutcome, 'unknownTariffs'>): string[] {
   if (unknownTariffs === 0) return [];
 
   return [

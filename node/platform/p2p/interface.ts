@@ -2,7 +2,7 @@ import type { Signer, Verifier } from '../../chain/protocol/signing.ts';
 import type { SeedStatus } from './dial-results.ts';
 
 /** The host's validation result for a gossip message: forward, drop silently, or drop and penalise the sender. */
-export type Verdict = 'accept' | 'ignore' | 'reject';
+export type GossipVerdict = 'accept' | 'ignore' | 'reject';
 
 export type LinkDirection = 'inbound' | 'outbound';
 
@@ -123,7 +123,7 @@ export interface Network {
    * Errors: `P2P_UNKNOWN_TOPIC`, `P2P_MESSAGE_TOO_LARGE`, `P2P_NOT_RUNNING`.
    */
   publish(topic: string, bytes: Uint8Array): Promise<{ recipients: number; duplicate: boolean }>;
-  report(messageId: string, from: string, verdict: Verdict): void;
+  report(messageId: string, from: string, verdict: GossipVerdict): void;
   /**
    * Sends one request and reads one response. Errors: `P2P_UNKNOWN_PROTOCOL`,
    * `P2P_NOT_CONNECTED`, `P2P_REQUEST_TOO_LARGE`, `P2P_REQUEST_TIMEOUT`, `P2P_REQUEST_REFUSED`,

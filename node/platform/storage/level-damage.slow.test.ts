@@ -13,7 +13,7 @@ import { openForTest, withFolder } from './testing/folder.ts';
 const BLOCKS = 60;
 
 /** The symptoms of a corrupted folder that a caller can detect. */
-type Outcome = 'intact' | 'reported' | 'missing' | 'older' | 'refused';
+type Symptom = 'intact' | 'reported' | 'missing' | 'older' | 'refused';
 
 function id(height: number): Uint8Array {
   return new Uint8Array(32).fill(height & 255, 0, 31);
@@ -56,7 +56,7 @@ async function read(store: Store, key: Uint8Array): Promise<Read> {
 }
 
 /** Reads everything like a caller that trusts only the commit record; throws on any wrong value. */
-async function judge(store: LevelStore): Promise<Outcome> {
+async function judge(store: LevelStore): Promise<Symptom> {
   const tip = await read(store, tipKey());
   const commit = tip === 'damaged' || tip.value === null ? null : decodeCommit(tip.value);
   const height = commit?.tipHeight ?? 0;
@@ -115,7 +115,7 @@ async function keysOf(store: Store): Promise<string[]> {
   return keys;
 }
 
-async function outcomeOf(dir: string): Promise<Outcome> {
+async function outcomeOf(dir: string): Promise<Symptom> {
   let store: LevelStore;
   try {
     store = await openForTest(dir);
@@ -154,7 +154,7 @@ async function flipBit(dir: string, pattern: RegExp, rng: Rng): Promise<string> 
 }
 
 async function tally(dir: string, trials: number, damage: (copy: string) => Promise<string>) {
-  const seen: Record<Outcome, number> = { intact: 0, reported: 0, missing: 0, older: 0, refused: 0 };
+  const seen: Record<Symptom, number> = { intact: 0, reported: 0, missing: 0, older: 0, refused: 0 };
   for (let trial = 0; trial < trials; trial++) {
     const copy = `${dir}-copy-${trial}`;
     await cp(dir, copy, { recursive: true });
@@ -189,7 +189,7 @@ async function fill(dir: string, heights: readonly number[]): Promise<void> {
 const TRIALS = 40;
 
 describe('a folder with one flipped bit', () => {
-  const cases: [string, RegExp, readonly Outcome[]][] = [
+  const cases: [string, RegExp, readonly Symptom[]][] = [
     ['log', /\.log$/, ['missing', 'older']],
     ['tables', /\.ldb$/, ['reported', 'intact']],
     ['log and table', /\.(log|ldb)$/, ['missing', 'older', 'reported', 'intact']],
@@ -203,7 +203,7 @@ describe('a folder with one flipped bit', () => {
         const rng = createRng(7n);
         const seen = await tally(data, TRIALS, (copy) => flipBit(join(copy, 'data'), files, rng));
         expect(seen[possible[0]!]).toBeGreaterThan(0);
-        const rest = (Object.keys(seen) as Outcome[]).filter((outcome) => !possible.includes(outcome));
+        const rest = (Object.keys(seen) as Symptom[]).filter((outcome) => !possible.includes(outcome));
         for (const outcome of rest) expect(seen[outcome], outcome).toBe(0);
       }));
   }

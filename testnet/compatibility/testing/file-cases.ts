@@ -11,11 +11,11 @@ import { DAY_MS } from '../../../node/platform/util/time.ts';
 export type Program = (...argv: string[]) => Promise<{ code: number; out: string; err: string }>;
 
 /** The amounts that a command gave, or null if it refused the file. */
-export type Outcome = string | null;
+export type FileAmounts = string | null;
 
 export interface FileCase {
   readonly name: string;
-  read(program: Program): Promise<Outcome>;
+  read(program: Program): Promise<FileAmounts>;
 }
 
 export const RECORDS = join(import.meta.dirname, 'files');

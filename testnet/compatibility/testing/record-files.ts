@@ -19,10 +19,10 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { unzipSync, zipSync } from 'fflate';
 import {
+  type FileAmounts,
   listOutsideCases,
   listOwnCases,
   NOW_MS,
-  type Outcome,
   type Program,
   RECORDS,
   SAMPLES,
@@ -85,7 +85,9 @@ async function loadProgram(checkout: string): Promise<Program> {
 async function recordRelease(checkout: string, dir: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
   const path = join(RECORDS, `${version}.json`);
-  const outcomes: Record<string, Outcome> = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+  const outcomes: Record<string, FileAmounts> = existsSync(path)
+    ? JSON.parse(readFileSync(path, 'utf8'))
+    : {};
 
   Date.now = () => NOW_MS;
   const program = await loadProgram(checkout);

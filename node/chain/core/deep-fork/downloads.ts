@@ -21,7 +21,7 @@ export interface Source {
 }
 
 /** `failed`: the peer claimed a better branch and did not deliver it. */
-export type Outcome = 'done' | 'failed';
+export type DownloadOutcome = 'done' | 'failed';
 
 /** Context of the event being handled. */
 interface Step {
@@ -42,7 +42,7 @@ export interface DeepForks {
 
 interface Running {
   readonly peer: string;
-  readonly task: Task<Outcome>;
+  readonly task: Task<DownloadOutcome>;
   /** Null once `answer` is ready. */
   requestId: number | null;
   answer: Uint8Array | null;
@@ -52,7 +52,7 @@ interface Running {
 /** The backoff starts at one block spacing and doubles after each failure, at most this many times. */
 const MAX_DOUBLINGS = 5;
 
-export function createDeepForks(chain: Chain, start: (source: Source) => Task<Outcome>): DeepForks {
+export function createDeepForks(chain: Chain, start: (source: Source) => Task<DownloadOutcome>): DeepForks {
   const queue = new Set<string>();
   const backoffs = new Map<string, { failures: number; untilMs: number }>();
   let running: Running | null = null;
@@ -68,7 +68,7 @@ export function createDeepForks(chain: Chain, start: (source: Source) => Task<Ou
     return null;
   }
 
-  function finish(peer: string, outcome: Outcome, monoMs: number): void {
+  function finish(peer: string, outcome: DownloadOutcome, monoMs: number): void {
     if (outcome === 'done') return void backoffs.delete(peer);
 
     const failures = backoffs.get(peer)?.failures ?? 0;

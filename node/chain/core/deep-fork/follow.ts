@@ -29,7 +29,7 @@ import {
   ownJustified,
   startCompetingBranch,
 } from './competing-branch.ts';
-import type { Outcome, Source, Task } from './downloads.ts';
+import type { DownloadOutcome, Source, Task } from './downloads.ts';
 import { type Branch, requestFromPeer, requestStatus, search, walk } from './search.ts';
 import { type Executed, switchBranch } from './switch.ts';
 
@@ -43,7 +43,7 @@ interface Download {
 }
 
 /** Finishes when the peer has no better branch, or its branch stops being better. */
-export function* followDeepFork(machine: Machine, source: Source): Task<Outcome> {
+export function* followDeepFork(machine: Machine, source: Source): Task<DownloadOutcome> {
   const { chain } = source;
   if (chain.safeMode() !== null) return 'done';
 

@@ -6,12 +6,12 @@ import { blockId } from '../../protocol/codec.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { MAX_HEADERS } from '../../protocol/wire.ts';
 import { mayWin } from '../deep-fork/competing-branch.ts';
-import type { Outcome, Source, Task } from '../deep-fork/downloads.ts';
+import type { DownloadOutcome, Source, Task } from '../deep-fork/downloads.ts';
 import { requestStatus, search } from '../deep-fork/search.ts';
 import { describeAbandonedBranch } from '../deep-fork/switch.ts';
 import { emit, type LightMachine } from './machine.ts';
 
-export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<Outcome> {
+export function* rewindToDeepFork(machine: LightMachine, source: Source): Task<DownloadOutcome> {
   const { chain, peer } = source;
   const claim = yield* requestStatus(source);
   if (claim === null) return 'failed';

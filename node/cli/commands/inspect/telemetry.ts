@@ -6,7 +6,7 @@ import { captureError, parseCapture } from '../../../home/metering/capture.ts';
 import { isPower, mappingOf } from '../../../home/metering/mappings.ts';
 import type { MeterSource } from '../../../home/metering/meter-source.ts';
 import { OUTCOME_CAUSES } from '../../../home/metering/outcome-causes.ts';
-import type { Outcome, StoredReading } from '../../../home/metering/reading.ts';
+import type { MessageOutcome, StoredReading } from '../../../home/metering/reading.ts';
 import { readJsonText } from '../../../inputs/config/json-text.ts';
 import { MeterConfig } from '../../../inputs/config/metering-config.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -107,7 +107,7 @@ export async function telemetryReport(path: string, options: TelemetryOptions) {
   const { readings, receipts, problems, ...energy } = await replayTelemetry(meter, captured, log);
   const { fields, filters } = mappingOf(meter);
   const units = new Set(fields.filter((field) => !isPower(field)).map(({ unit }) => unit));
-  const outcomes: Partial<Record<Outcome, number>> = {};
+  const outcomes: Partial<Record<MessageOutcome, number>> = {};
   for (const { outcome } of receipts) outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
   return {
     payload: meter.map,

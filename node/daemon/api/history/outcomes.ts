@@ -6,7 +6,7 @@ import { sharedEnergyWh } from '../../../chain/market/sharing/savings.ts';
 import { stepPrices } from '../../../chain/market/tariff.ts';
 import { deliveryStartMs, readingWindow, stepAt } from '../../../chain/market/windows.ts';
 import { genesisOf } from '../../access/node-access.ts';
-import type { Outcome } from '../../rpc/schema/outcome.ts';
+import type { SharingOutcome } from '../../rpc/schema/outcome.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import type { Queries } from '../queries.ts';
 import { blocksFrom, firstHeightAt, lookUp } from './branch.ts';
@@ -92,7 +92,7 @@ export function ofMember(steps: readonly StepOutcome[], member: number): StepOut
   });
 }
 
-export function totalOutcome(steps: readonly StepOutcome[]): Outcome {
+export function totalOutcome(steps: readonly StepOutcome[]): SharingOutcome {
   const sums = zeroSums();
   for (const step of steps) addOutcome(sums, step);
   return outcomeOf(sums);

@@ -3,7 +3,7 @@
 import { type Totals, zeroTotals } from '../../../chain/accounting/digest.ts';
 import type { StepOutcome } from '../../../chain/accounting/step-outcome.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
-import type { Outcome } from '../../rpc/schema/outcome.ts';
+import type { SharingOutcome } from '../../rpc/schema/outcome.ts';
 
 const ZERO_MEMBER = {
   /** Sum of the statement lines. */
@@ -109,7 +109,7 @@ export function addOutcome(sums: Sums, step: StepOutcome): void {
 }
 
 /** The outcome for the community, or for one member. */
-export function outcomeOf(sums: Sums, member: number | null = null): Outcome {
+export function outcomeOf(sums: Sums, member: number | null = null): SharingOutcome {
   const own = member === null ? null : (sums.members[member] ?? ZERO_MEMBER);
   const settled = (own ? [own] : Object.values(sums.members)).filter(({ settledSteps }) => settledSteps > 0);
   const total = settled.reduce((sum, part) => combineFields(sum, part, 1), ZERO_MEMBER);

@@ -20,7 +20,7 @@ import { toHex } from '../../../platform/util/bytes.ts';
 import { genesisOf } from '../../access/node-access.ts';
 import type { HomeAccount, HomeMonth, HomeSaving } from '../../rpc/home/document.ts';
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
-import type { Outcome } from '../../rpc/schema/outcome.ts';
+import type { SharingOutcome } from '../../rpc/schema/outcome.ts';
 import { readFinalSavings } from '../../store/chain/final-savings.ts';
 import { firstHeightOfStep } from '../history/branch.ts';
 import { amountOf, combine, outcomeOf, type Sums } from '../history/sums.ts';
@@ -98,7 +98,12 @@ const isCleared = ({ corrections }: Ledger, span: Span): boolean =>
 const isInvoiced = (ledger: Ledger, span: MonthSpan, chargedNanoEur: bigint): boolean =>
   span.isWhole && isCleared(ledger, span) && chargedNanoEur % CENT_NANO_EUR === 0n;
 
-function chooseSaving(ledger: Ledger, span: MonthSpan, outcome: Outcome, final?: FinalSaving): HomeSaving {
+function chooseSaving(
+  ledger: Ledger,
+  span: MonthSpan,
+  outcome: SharingOutcome,
+  final?: FinalSaving,
+): HomeSaving {
   const settled = settledIn(ledger.corrections, span);
   if (span.isWhole && final?.untilStep === span.untilStep && settled.equals(final.differenceNanoEur)) {
     return { basis: 'final', standAloneNanoEur: final.standAloneNanoEur, savingNanoEur: final.savingNanoEur };

@@ -15,9 +15,9 @@ import { nameOf, type Queries } from '../queries.ts';
 import { statementHandlers } from '../statements/statement.ts';
 
 type Trade = NonNullable<Result<'tx_getTimeline'>['trade']>;
-type Outcome = Omit<NonNullable<Trade['clearing']>, 'block'>;
-type Lines = Outcome['lines'];
-type Unfilled = NonNullable<Outcome['unfilled']>;
+type TradeClearing = Omit<NonNullable<Trade['clearing']>, 'block'>;
+type Lines = TradeClearing['lines'];
+type Unfilled = NonNullable<TradeClearing['unfilled']>;
 type Cause = Omit<Unfilled, 'energyWh'>;
 
 const TRADING_KINDS = ['order', 'sealedOrder', 'reveal', 'contract'];
@@ -28,7 +28,7 @@ export function describeBlock({ height, idHex, author, timestampMs }: HeaderNode
   return { height, hash: idHex, author: nameOf(author), timestampMs };
 }
 
-function makeOutcome(energyWh: number, lines: Lines, cause: Cause): Outcome {
+function makeOutcome(energyWh: number, lines: Lines, cause: Cause): TradeClearing {
   const leftWh = lines.reduce((left, line) => left - line.energyWh, energyWh);
   return { lines, combined: false, unfilled: leftWh > 0 ? { energyWh: leftWh, ...cause } : null };
 }
@@ -58,7 +58,7 @@ async function replayAuction(
   book: StepBook,
   order: StepOrder,
   lines: Lines,
-): Promise<Outcome | null> {
+): Promise<TradeClearing | null> {
   // The auction left out members who were suspended after ordering. Only the latest suspensions are in the state.
   const state = tipState(queries.access);
   const orders =
@@ -88,7 +88,12 @@ async function replayAuction(
   );
 }
 
-async function followOrder(queries: Queries, book: StepBook, order: StepOrder, all: Lines): Promise<Outcome> {
+async function followOrder(
+  queries: Queries,
+  book: StepBook,
+  order: StepOrder,
+  all: Lines,
+): Promise<TradeClearing> {
   if (book.cancelled.includes(order)) return makeOutcome(order.energyWh, [], because('cancelled'));
 
   // A light node holds only its own member's orders, so it cannot run the auction.
@@ -101,7 +106,7 @@ async function followOrder(queries: Queries, book: StepBook, order: StepOrder, a
   return { lines, combined: true, unfilled: null };
 }
 
-function followContract(body: TransactionBody, all: Lines): Outcome {
+function followContract(body: TransactionBody, all: Lines): TradeClearing {
   const { buyer, energyWh, priceMicroEurPerKwh } = payloadOf(body, 'contract');
   const line = all.find(
     (sold) =>
@@ -146,7 +151,7 @@ export async function followTrade(
     access: 'read',
   });
 
-  const follow = (): Promise<Outcome> | Outcome => {
+  const follow = (): Promise<TradeClearing> | TradeClearing => {
     if (kind === 'contract') return followContract(body, lines);
     if (order !== undefined) return followOrder(queries, book, order, lines);
     const deposit = lines.filter(({ receiptId }) => receiptId === id);

@@ -25,12 +25,12 @@ import { createTestPeer, SILENT, startTestNode, type TestNode, until } from './n
  * everything was restored. refused: startup fails with a named error whose remedy works. silent: a wrong record is
  * accepted. stuck: none of these.
  */
-export type Outcome = 'harmless' | 'healed' | 'refused' | 'silent' | 'stuck';
+export type CorruptionOutcome = 'harmless' | 'healed' | 'refused' | 'silent' | 'stuck';
 
 export interface Trial {
   seed: number;
   what: string;
-  outcome: Outcome;
+  outcome: CorruptionOutcome;
   detail: string;
   /** Number of own blocks above the final height whose signing records were lost to the damage. */
   guardsLost: number;
@@ -247,7 +247,7 @@ function wrongRecords(
   return null;
 }
 
-export interface Figures extends Record<Outcome, number> {
+export interface Figures extends Record<CorruptionOutcome, number> {
   trials: number;
   guardsLost: number;
   healMsP50: number;

@@ -14,7 +14,7 @@ import {
   Status,
 } from '../../../chain/protocol/wire.ts';
 import type { Miner } from '../../../platform/miner/miner.ts';
-import type { Network, Verdict } from '../../../platform/p2p/interface.ts';
+import type { GossipVerdict, Network } from '../../../platform/p2p/interface.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import type { ChainStore } from '../../store/chain/chain-store.ts';
 import { createRepair, type Repair } from '../../store/chain/repair.ts';
@@ -61,7 +61,7 @@ export interface TestNode {
   readonly published: Block[];
   readonly fatal: unknown[];
   /** The last verdict on each gossip message. */
-  readonly verdicts: ReadonlyMap<string, Verdict>;
+  readonly verdicts: ReadonlyMap<string, GossipVerdict>;
   stop(): Promise<void>;
 }
 
@@ -77,13 +77,14 @@ export function startTestNode(
   const { core, store } = chain;
   const published = parts.published ?? [];
   const fatal: unknown[] = [];
-  const verdicts = new Map<string, Verdict>();
+  const verdicts = new Map<string, GossipVerdict>();
   const network = {
     publish: async (topic: string, bytes: Uint8Array) => {
       if (topic === 'block') published.push(decode(BlockAnnouncement, bytes)!);
       return { recipients: 1, duplicate: false };
     },
-    report: (messageId: string, _from: string, verdict: Verdict) => void verdicts.set(messageId, verdict),
+    report: (messageId: string, _from: string, verdict: GossipVerdict) =>
+      void verdicts.set(messageId, verdict),
     penalise: () => {},
     request: async (_peer: string, protocol: string, bytes: Uint8Array) => {
       const answer = parts.peer?.(protocol, bytes) ?? null;

@@ -25,9 +25,9 @@ export function outcome() {
   });
 }
 
-export type Outcome = z.infer<ReturnType<typeof outcome>>;
+export type SharingOutcome = z.infer<ReturnType<typeof outcome>>;
 
-export const SAMPLE_OUTCOME: Outcome = {
+export const SAMPLE_OUTCOME: SharingOutcome = {
   savingNanoEur: '55987500',
   standAloneNanoEur: '165000000',
   costNanoEur: '109012500',

@@ -3,15 +3,15 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { meanBy } from '../../../platform/util/statistics.ts';
 import { concession } from './concession.ts';
 import { NEGOTIATION_STRATEGIES } from './strategies.ts';
-import { type Outcome, runMarket, type Scenario, STANDARD } from './testing/market.ts';
+import { type MarketMeasures, runMarket, type Scenario, STANDARD } from './testing/market.ts';
 
 /** Baseline: 100 prosumers matched at random (the same values, costs and energies). */
 const RANDOM_BILATERAL = 0.74;
 
-const markets = new Map<string, Outcome>();
+const markets = new Map<string, MarketMeasures>();
 
 /** Each market runs once, however many comparisons it is in. */
-function runs(count: number, variant: Partial<Scenario> = {}): Outcome[] {
+function runs(count: number, variant: Partial<Scenario> = {}): MarketMeasures[] {
   return Array.from({ length: count }, (_, i) => {
     const scenario = { ...STANDARD, strategy: concession, ...variant, seed: BigInt(i + 1) };
     const key = JSON.stringify({ ...scenario, strategy: scenario.strategy.name, seed: i });
@@ -21,9 +21,10 @@ function runs(count: number, variant: Partial<Scenario> = {}): Outcome[] {
   });
 }
 
-const negotiated = (outcomes: readonly Outcome[]) => meanBy(outcomes, (outcome) => outcome.negotiated);
-const withAuction = (outcomes: readonly Outcome[]) => meanBy(outcomes, (outcome) => outcome.withAuction);
-const mostMessages = (outcomes: readonly Outcome[]) =>
+const negotiated = (outcomes: readonly MarketMeasures[]) => meanBy(outcomes, (outcome) => outcome.negotiated);
+const withAuction = (outcomes: readonly MarketMeasures[]) =>
+  meanBy(outcomes, (outcome) => outcome.withAuction);
+const mostMessages = (outcomes: readonly MarketMeasures[]) =>
   Math.max(...outcomes.map((outcome) => outcome.mostMessages));
 
 describe('welfare of 100 truthful prosumers over 10 seeds', () => {
@@ -58,14 +59,17 @@ describe('welfare under other circumstances, 5 seeds each', () => {
 });
 
 describe('the shipped strategies over 8 seeds', () => {
-  const results = new Map<string, Outcome[]>();
+  const results = new Map<string, MarketMeasures[]>();
   beforeAll(() => {
     for (const [name, strategy] of Object.entries(NEGOTIATION_STRATEGIES))
       results.set(name, runs(8, { strategy }));
   });
 
   it('default to the best one, alone and with the auction', () => {
-    const [[, best], ...others] = [...results] as [[string, Outcome[]], ...[string, Outcome[]][]];
+    const [[, best], ...others] = [...results] as [
+      [string, MarketMeasures[]],
+      ...[string, MarketMeasures[]][],
+    ];
     expect(others).toHaveLength(2);
     for (const [name, outcomes] of others) {
       expect(negotiated(best), name).toBeGreaterThan(negotiated(outcomes));
@@ -81,7 +85,7 @@ describe('the shipped strategies over 8 seeds', () => {
 
 describe('a run', () => {
   it('is deterministic per seed and differs between seeds', () => {
-    const [first, second] = runs(2) as [Outcome, Outcome];
+    const [first, second] = runs(2) as [MarketMeasures, MarketMeasures];
     expect(runMarket({ ...STANDARD, strategy: concession, seed: 1n })).toEqual(first);
     expect(second).not.toEqual(first);
     expect(first.contracts).toBeGreaterThan(20);

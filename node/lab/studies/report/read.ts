@@ -8,7 +8,7 @@ import type { ControllerReport } from '../../../outputs/reports/controller.ts';
 import type { FeederReport } from '../../../outputs/reports/feeder.ts';
 import { chainFigures, parseCsv } from '../../../outputs/reports/html/chain.ts';
 import { damaged, type FigureData, sumFlows } from '../../../outputs/reports/html/data.ts';
-import type { Outcome } from '../../../outputs/reports/outcome.ts';
+import type { RunOutcome } from '../../../outputs/reports/outcome.ts';
 import type { RegulatorReport } from '../../../outputs/reports/regulator.ts';
 import type { StrategyReport } from '../../../outputs/reports/strategy.ts';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
@@ -22,7 +22,7 @@ import type { MarketOnlySummary } from '../summary.ts';
 export interface RunSummary {
   ok: boolean;
   /** Missing in a summary of release 0.1.0. */
-  outcome?: Outcome | null;
+  outcome?: RunOutcome | null;
   /** Missing in summaries of earlier releases. */
   regulator?: RegulatorReport;
   gridUse?: GridUse;

@@ -20,7 +20,7 @@ import {
 } from './members.ts';
 import { checkIssuer, checkPrices } from './terms.ts';
 
-interface Verdict {
+interface IssueFindings {
   readonly stops: readonly Finding[];
   /** Whether a warning needs the confirmation of a user at a terminal. */
   readonly hasDoubts: boolean;
@@ -28,7 +28,7 @@ interface Verdict {
 }
 
 /** `issue` comes from `prepareIssue`, which has already refused a file that lacks a member of the books. */
-export function checkIssue(request: IssueRequest, issue: Issue): Verdict {
+export function checkIssue(request: IssueRequest, issue: Issue): IssueFindings {
   const { file } = request.source;
   const findings = [
     checkSecondBooks,
@@ -61,7 +61,7 @@ export function checkIssue(request: IssueRequest, issue: Issue): Verdict {
 }
 
 /** Throws BILLING_MISMATCH for the first stop, and lists the others with it. */
-export function requireNoStops({ stops: [first, ...others] }: Verdict): void {
+export function requireNoStops({ stops: [first, ...others] }: IssueFindings): void {
   if (first === undefined) return;
 
   throw new WattmeshError({

@@ -1,7 +1,7 @@
 /** Headline figures of the Live and Member pages: saving, shared energy, members worse off, and the day's energy. */
 import type { ReactNode } from 'react';
 import type { FigureKey } from '../../../chain/accounting/figures.ts';
-import type { Outcome } from '../../../daemon/rpc/schema/outcome.ts';
+import type { SharingOutcome } from '../../../daemon/rpc/schema/outcome.ts';
 import { nameFigure } from '../app/figures.ts';
 import { Await, Figure, Figures, Panel } from '../app/parts.tsx';
 import { useRange } from '../app/range.tsx';
@@ -113,7 +113,11 @@ function Saving({ figure, nanoEur, hint }: { figure: FigureKey; nanoEur: string;
   );
 }
 
-function MeteredSaving({ outcome: { savingNanoEur, standAloneNanoEur, costNanoEur } }: { outcome: Outcome }) {
+function MeteredSaving({
+  outcome: { savingNanoEur, standAloneNanoEur, costNanoEur },
+}: {
+  outcome: SharingOutcome;
+}) {
   if (savingNanoEur === null || standAloneNanoEur === null) {
     return <Figure label={nameFigure('meteredSavingNanoEur')} value="–" hint={text.unknown} />;
   }

@@ -15,7 +15,7 @@ import type { FeederReport } from '../feeder.ts';
 import { figureLines } from '../figures.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
 import { type FigureForecast, listForecasts } from '../html/data.ts';
-import { type Outcome, outcomeLines } from '../outcome.ts';
+import { outcomeLines, type RunOutcome } from '../outcome.ts';
 import { describeGridUse } from '../peaks.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
 import { type RegulatorReport, regulatorLines } from '../regulator.ts';
@@ -26,7 +26,7 @@ import type { BlockSeen, ChainData } from './collect.ts';
 import { eurText } from './csv.ts';
 import { staleRateAt } from './stale-rate.ts';
 import { groupByStep, lineOf } from './steps.ts';
-import type { NodeVerdict, Verdict } from './verdict.ts';
+import type { ChainVerdict, NodeVerdict } from './verdict.ts';
 
 export interface TierSummary {
   trades: number;
@@ -56,7 +56,7 @@ export interface Summary {
   ok: boolean;
   /** By their keys in the table of figures. Absent without a complete chain, and in summaries of earlier releases. */
   figures?: RunFigures;
-  outcome: Outcome | null;
+  outcome: RunOutcome | null;
   regulator?: RegulatorReport;
   /** Absent without a complete chain. */
   gridUse?: GridUse;
@@ -164,7 +164,7 @@ export interface SummaryInput {
   date: string;
   warmUpDays?: number | undefined;
   priceForecasts?: readonly PricePair[] | undefined;
-  verdict: Verdict;
+  verdict: ChainVerdict;
   kpis?: Pick<KpiTable, 'priceMaeMicroEurPerKwh'> | undefined;
   data: ChainData;
   blocksMined: number;

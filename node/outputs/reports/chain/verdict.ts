@@ -22,7 +22,7 @@ export interface NodeVerdict {
   failedHeight: number | null;
 }
 
-export interface Verdict {
+export interface ChainVerdict {
   nodes: NodeVerdict[];
   checks: Check[];
 }

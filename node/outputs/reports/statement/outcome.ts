@@ -1,6 +1,6 @@
 /** The headline figures of statements and community totals. */
 import { FIGURES } from '../../../chain/accounting/figures.ts';
-import type { Outcome } from '../../../daemon/rpc/schema/outcome.ts';
+import type { SharingOutcome } from '../../../daemon/rpc/schema/outcome.ts';
 import { withCurrency, withKwh } from '../format.ts';
 
 const costText = (nanoEur: string, currency: string): string =>
@@ -13,7 +13,7 @@ function formatSaving(nanoEur: string, currency: string): string {
 }
 
 /** Name and text of each figure; none before the first settled step. */
-export function outcomeFields(outcome: Outcome | undefined, currency: string): [string, string][] {
+export function outcomeFields(outcome: SharingOutcome | undefined, currency: string): [string, string][] {
   if (outcome === undefined || outcome.members === 0) return [];
   const { savingNanoEur, standAloneNanoEur, members, membersWorseOff, estimatedReadings } = outcome;
   const fields: [string, string][] = [];

@@ -8,7 +8,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { expect } from 'vitest';
 import { generateIdentity } from '../identity.ts';
-import type { Network, NetworkHandlers, NetworkOptions, Verdict } from '../interface.ts';
+import type { GossipVerdict, Network, NetworkHandlers, NetworkOptions } from '../interface.ts';
 import { createNames } from '../names.ts';
 import { createNetwork } from '../network.ts';
 
@@ -29,7 +29,7 @@ export interface TestNode {
 }
 
 export interface TestOptions extends Partial<NetworkOptions> {
-  verdict?: (text: string) => Verdict;
+  verdict?: (text: string) => GossipVerdict;
   onRequest?: NetworkHandlers['onRequest'];
 }
 

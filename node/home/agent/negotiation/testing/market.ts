@@ -58,7 +58,7 @@ export const STANDARD: Omit<Scenario, 'seed' | 'strategy'> = {
   limits: 'spread',
 };
 
-export interface Outcome {
+export interface MarketMeasures {
   /** Relative to the fee-aware optimum of the call auction. */
   negotiated: number;
   withAuction: number;
@@ -227,7 +227,7 @@ function optionsOf(world: World, account: number, expected: readonly number[]): 
 }
 
 /** Runs one step of a community and measures it. */
-export function runMarket(scenario: Scenario): Outcome {
+export function runMarket(scenario: Scenario): MarketMeasures {
   const rng = createRng(deriveSeed(scenario.seed, 'market'));
   const prosumers = drawProsumers(rng, scenario);
   const expected = expectations(createRng(deriveSeed(scenario.seed, 'past')), scenario);
@@ -264,7 +264,7 @@ export function runMarket(scenario: Scenario): Outcome {
 }
 
 /** Checks the included contracts and compares welfare with the optimum; throws if an invariant is violated. */
-function measure(world: World): Outcome {
+function measure(world: World): MarketMeasures {
   const { prosumers, chain, negotiators } = world;
   const rest = prosumers.map((prosumer) => ({ ...prosumer }));
   let welfare = 0;

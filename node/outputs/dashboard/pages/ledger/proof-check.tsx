@@ -6,7 +6,7 @@ import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call } from '../../rpc/client.ts';
 import { Values } from './values.tsx';
-import type { Verdict } from './verify.ts';
+import type { ProofVerdict } from './verify.ts';
 
 const text = messages.ledger;
 /** Number of following headers that are also verified, as confirmations. */
@@ -29,7 +29,7 @@ async function proofOf({ balance, policy, ...asked }: Asked) {
 type State =
   | { at: 'idle' }
   | { at: 'working' }
-  | { at: 'done'; verdict: Verdict }
+  | { at: 'done'; verdict: ProofVerdict }
   | { at: 'failed'; why: string };
 
 export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: boolean }) {
@@ -71,7 +71,7 @@ export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: b
   );
 }
 
-function VerdictView({ verdict }: { verdict: Verdict }) {
+function VerdictView({ verdict }: { verdict: ProofVerdict }) {
   if (!verdict.ok) {
     return (
       <div role="status" className="notice bad" data-verdict="refused">

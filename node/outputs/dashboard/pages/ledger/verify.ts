@@ -9,7 +9,7 @@ import { toHex } from '../../../../platform/util/bytes.ts';
 import { type Facts, factsOf } from './facts.ts';
 import { browserVerifier } from './signature.ts';
 
-export type Verdict =
+export type ProofVerdict =
   | {
       ok: true;
       ms: number;
@@ -35,7 +35,7 @@ function tampered(text: string): { text: string; at: number } {
   return { text: text.slice(0, at) + digit + text.slice(at + 1), at };
 }
 
-export function verifyProof(row: Result<'chain_getProof'>, { tamper }: { tamper: boolean }): Verdict {
+export function verifyProof(row: Result<'chain_getProof'>, { tamper }: { tamper: boolean }): ProofVerdict {
   const text = proofTextOf([row]);
   const { text: given, at } = tamper ? tampered(text) : { text, at: null };
   const startedMs = performance.now();
