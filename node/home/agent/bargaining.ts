@@ -121,6 +121,7 @@ export function createBargaining(options: BargainingOptions): Bargaining {
   return {
     open(mandate, view) {
       if (negotiators.has(mandate.step)) return;
+
       const negotiator = openNegotiator(options, table, mandate, view);
       negotiators.set(mandate.step, { negotiator, endMs: mandate.endMs, nowMs: table.nowMs });
       table.idleUntilMs = 0;
@@ -130,11 +131,15 @@ export function createBargaining(options: BargainingOptions): Bargaining {
       // The system clock may be set back. Time stands still for the open negotiations, but not for later ones.
       table.nowMs = event.nowMs;
       for (const open of negotiators.values()) open.nowMs = Math.max(open.nowMs, event.nowMs);
+
       if (event.type === 'tip') remember(table, event.news, view);
       if (event.type === 'intent' && !negotiators.has(event.intent.step)) keepEarly(table, event.intent);
+
       const height = view?.height ?? 0;
+      // Without a new block, no negotiation acts before `idleUntilMs`.
       if (event.type === 'tick' && height === table.height && table.nowMs < table.idleUntilMs) return [];
       table.height = height;
+
       const effects: AgentEffect[] = [];
       for (const wanted of eventsOf(event, height, table.nowMs)) effects.push(...deliver(table, wanted));
       return effects;
@@ -159,11 +164,13 @@ export function createBargaining(options: BargainingOptions): Bargaining {
     decisions: () => table.decisions,
     closeBefore(step) {
       table.closedBefore = step;
+
       for (const open of negotiators.keys()) {
         if (open >= step) continue;
         deliver(table, { step: open, event: { type: 'closed', nowMs: table.nowMs } });
         negotiators.delete(open);
       }
+
       for (const open of table.early.keys()) if (open < step) table.early.delete(open);
     },
   };
@@ -211,6 +218,7 @@ function openNegotiator(
   const { fromMs, untilMs } = orderWindow(genesis, mandate.step);
   const wholesaleMicroEurPerKwh = referenceOf(view, mandate.step);
   const tariff = outsidePrices({ genesis, step: mandate.step, view });
+
   return createNegotiator({
     account,
     step: mandate.step,
@@ -225,6 +233,7 @@ function openNegotiator(
     member(other) {
       const zone = options.neighbourhoodOf(other);
       if (zone === null) return null;
+
       const history = table.history.get(other) ?? { contractedWh: 0, deliveredWh: 0 };
       return { neighbourhood: zone, reliabilityBps: reliabilityBps(history) };
     },
@@ -296,6 +305,7 @@ function deliver(table: Table, { step, event }: Wanted): AgentEffect[] {
   const effects: AgentEffect[] = [];
   let idleUntilMs = event.type === 'tick' ? Number.POSITIVE_INFINITY : 0;
   table.idleUntilMs = 0;
+
   for (const [open, { negotiator, nowMs }] of table.negotiators) {
     if (step !== null && step !== open) continue;
     for (const effect of negotiator.step(nowMs > event.nowMs ? { ...event, nowMs } : event)) {
@@ -304,6 +314,7 @@ function deliver(table: Table, { step, event }: Wanted): AgentEffect[] {
     }
     if (event.type === 'tick') idleUntilMs = Math.min(idleUntilMs, negotiator.idleUntilMs());
   }
+
   table.idleUntilMs = idleUntilMs;
   return effects;
 }

@@ -103,11 +103,13 @@ export function createBatteryControl(options: BatteryControlOptions): BatteryCon
     salesShare: 1,
     valued: null,
   };
+
   const book = (contracts: ChainNews['included'], sign: number) => {
     for (const { step, buyer, energyWh } of contracts) {
       bookingOf(control, step).contractedWh += sign * (buyer === account ? energyWh : -energyWh);
     }
   };
+
   return {
     following: createFollowing(control),
     plan: (step, view, planned) => planStep(control, step, view, planned),
@@ -197,9 +199,11 @@ function lookAhead(
   isTrading: boolean,
 ): BatteryPlan {
   const { genesis, battery, reserveWh, trainedHours } = control;
+
   // A battery that does not export must not buy for resale.
   const salesShare = control.compliance.ask.isOnProbation(step) ? 0 : control.salesShare;
   const experience = Math.max(0, Math.min(1, (trainedHours - UNTRAINED_HOURS) / TRAINING_HOURS));
+
   const { firstStep, validSteps, day, limits, isTariffKnown, currencyScale } = prospects;
   if (
     control.valued?.prospects !== prospects ||
@@ -219,6 +223,7 @@ function lookAhead(
     };
     control.valued = { prospects, values: valueBattery(options, day, validSteps) };
   }
+
   return planBattery(control.valued.values, step - firstStep, forecast);
 }
 
@@ -245,23 +250,28 @@ function offerOf(
 ): StepPlan['offer'] {
   const { demandWh } = planned.forecast;
   const probeWh = computeProbeWh(control);
+
   // Try the side that the neighbours need first; otherwise leftover offers would keep the battery empty in a surplus.
   for (const side of demandWh < 0 ? SIDES : (['ask'] as const)) {
     const sign = side === 'bid' ? 1 : -1;
     const ownWh = Math.max(0, sign * imbalanceWh);
     const wantedWh = Math.max(0, -sign * demandWh);
+
     // If neighbours are on the same side, the home's imbalance needs a more aggressive limit than the battery's.
     if (wantedWh === 0 && ownWh > 0) continue;
+
     const storedWh = projectWh(control, steps, sign);
     const shares = side === 'bid' ? bidShares(control, planned, steps.until, storedWh) : OFFER_SHARES;
     const mostWh = Math.min(
       computeAllowanceWh(control, side, steps.until),
       Math.max(probeWh, shares * wantedWh),
     );
+
     const quote = plan[side](storedWh, ownWh + Math.min(wantedWh, mostWh));
     const energyWh = Math.min(quote.energyWh, ownWh + Math.floor(mostWh));
     if (energyWh > ownWh) return { side, energyWh, limitMicroEurPerKwh: quote.limitMicroEurPerKwh };
   }
+
   return null;
 }
 
@@ -271,20 +281,25 @@ function planStep(control: Control, step: number, view: MarketView, planned: Pla
   const steps = { from: Math.max(control.nextStep, currentStep - MAX_REPORT_AGE), until: step };
   const energy = planned?.forecast ?? control.energyAt(step);
   control.plannedStep = step;
+
   const obstacles = findObstacles(control, currentStep);
   const isTrading = control.isEnabled && obstacles.every(({ cause }) => cause === 'ignored');
+
   const storedBeforeWh = projectWh(control, steps, 0);
   const greedy = run(control, energy, storedBeforeWh, null);
   let flow = greedy;
   let offer: StepPlan['offer'] = null;
+
   if (planned !== null && control.storedWh !== null) {
     const plan = lookAhead(control, step, planned, isTrading);
     const access = isTrading ? planned.access : 'none';
     const booking = bookingOf(control, step);
+
     flow = run(control, energy, storedBeforeWh, plan.bounds);
     // Bounds are set only where they are expected to bind, so that forecast errors go to the battery first.
     if (flow.storedWh !== greedy.storedWh) booking.bounds = plan.bounds;
     booking.netLoadWh = energy.loadWh - energy.pvWh;
+
     // Only netting settles a flow that differs from the trades.
     if (access !== 'none' && view.isNetted(step)) {
       const { prospects, forecast, share } = planned;
@@ -300,12 +315,14 @@ function planStep(control: Control, step: number, view: MarketView, planned: Pla
     } else if (access === 'market') {
       offer = offerOf(control, { plan, planned }, steps, flow.gridImportWh - flow.gridExportWh);
     }
+
     if (offer !== null) {
       booking.offeredWh = offer.side === 'bid' ? offer.energyWh : -offer.energyWh;
       booking.expectedWh = Math.max(0, Math.min(-booking.offeredWh, planned.forecast.demandWh));
       flow = run(control, energy, storedBeforeWh, guideOf(control, step, booking.offeredWh));
     }
   }
+
   const deviation = flow.storedWh > greedy.storedWh ? 'keeps' : 'leaves-room';
   return {
     loadWh: energy.loadWh,

@@ -130,6 +130,7 @@ function planningOf(options: PlanOptions, day: readonly StepForecast[]): Plannin
     ownSurplusWh += Math.max(0, pvWh - loadWh);
     if (demandWh > 0) bestAsk = Math.max(bestAsk, localIncome(rates, priceAt(rates.band, SHORTAGE_POSITION)));
   }
+
   const planning: Planning = {
     options,
     efficiency,
@@ -139,6 +140,7 @@ function planningOf(options: PlanOptions, day: readonly StepForecast[]): Plannin
     refillPrice: Number.POSITIVE_INFINITY,
   };
   if (!isTrading) return planning;
+
   const needsSurplus = ownSurplusWh < battery.capacityWh;
   const refillPrice = (): number => {
     let price = Number.POSITIVE_INFINITY;
@@ -149,10 +151,12 @@ function planningOf(options: PlanOptions, day: readonly StepForecast[]): Plannin
     }
     return price + battery.wearMicroEurPerKwh;
   };
+
   if (needsSurplus && bestAsk > Number.NEGATIVE_INFINITY) {
     planning.bidDiscount = Math.max(0, Math.round((refillPrice() - bestAsk) * SELLERS_PART));
   }
   planning.refillPrice = refillPrice();
+
   return planning;
 }
 
@@ -189,8 +193,10 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
   const { efficiency, gridMargin } = planning;
   const { battery, durationMs, limits, isTrading, isTariffKnown, salesShare } = planning.options;
   const limitWh = powerLimitWh(battery.powerW, durationMs);
+
   const curve = new ValueCurve(battery.capacityWh, day.finalPrice);
   let cheapest = 0;
+
   const store = (wh: number, pricePerStoredKwh: number): void => {
     if (pricePerStoredKwh < cheapest) cheapest = pricePerStoredKwh;
     curve.offerCharge(wh * efficiency, pricePerStoredKwh);
@@ -199,9 +205,11 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
   // At a negative price, losses would otherwise make charging and discharging at once look profitable.
   const discharge = (wh: number, price: number): void =>
     curve.offerDischarge(wh, Math.min(cheapest, price - battery.wearMicroEurPerKwh));
+
   const curves: ValueCurve[] = [];
   for (let t = Math.max(count, Math.round(scenario.days * day.steps.length)) - 1; t >= 1; t--) {
     if (t < count || day.tieEnds.buy.includes(t) || day.tieEnds.sell.includes(t)) curves[t] = curve.copy();
+
     const index = t % day.steps.length;
     const step = day.steps[index]!;
     const { rates } = step;
@@ -210,13 +218,16 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
       step.demandWh * (step.demandWh > 0 ? scenario.demand * salesShare : scenario.surplus),
     );
     const ladder = { rates, limits, demandWh, localPrice: day.laterPrices[index]! };
+
     // Between these flows the battery trades with its home and the neighbours; beyond them, with the supplier.
     const highWh = Math.min(netWh + limitWh, Math.max(netWh, 0, -demandWh));
     const lowWh = Math.max(netWh - limitWh, Math.min(netWh, 0, -demandWh));
+
     cheapest = Number.POSITIVE_INFINITY;
     forEachTranche(ladder, netWh, highWh, charge);
     if (isTrading)
       store(Math.min(netWh + limitWh, limits.importWh) - highWh, gridChargePrice(planning, rates));
+
     forEachTranche(ladder, lowWh, netWh, discharge);
     if (isTrading && isTariffKnown) {
       discharge(
@@ -224,8 +235,10 @@ function curvesOf(planning: Planning, day: Day, scenario: Scenario, count: numbe
         rates.sell - gridMargin,
       );
     }
+
     curve.stepBack();
   }
+
   curves[0] = curve;
   return curves;
 }
@@ -237,10 +250,12 @@ export function valueBattery(options: PlanOptions, steps: readonly StepForecast[
   const laterPrices = steps.map((step) => laterPrice(planning, step));
   const tieEnds = findTieEnds(steps, count);
   const day = { steps, laterPrices, finalPrice: finalPrice(planning, steps), tieEnds };
+
   const scenarios = (isTrading ? [BRIGHT, USUAL, DULL] : [OWN_HOME]).map((scenario) =>
     curvesOf(planning, day, scenario, count),
   );
   const curves = scenarios[0]!.map((_, t) => ValueCurve.mean(scenarios.map((each) => each[t]!)));
+
   const isTraining = isTrading && experience < 1;
   return {
     planning,

@@ -116,9 +116,11 @@ export function createCommunityForecast(given: CommunityForecastOptions): Commun
       usual: priorOf(registry.homes, outlook, step, hours),
       days: 0.5,
     }));
+
   const learn = (step: number, membersWh: readonly number[]): void => {
     const slot = slotOf(step);
     const weight = Math.max(LATEST_WEIGHT, 1 / ++slot.days);
+
     const [usual, errors] = [noFlows(), noFlows()];
     for (let account = 0; account < Math.max(membersWh.length, slot.usual.membersWh.length); account++) {
       const meanWh = slot.usual.membersWh[account] ?? 0;
@@ -126,10 +128,12 @@ export function createCommunityForecast(given: CommunityForecastOptions): Commun
       addFlow(errors, account, registry.homes[account], errorWh);
       addFlow(usual, account, registry.homes[account], meanWh + weight * errorWh);
     }
+
     slot.usual = usual;
     latest = { step, errors };
     if (step % perDay === 0) registry = registryOf(given.homes());
   };
+
   const at = (step: number, view: MarketView): Expected =>
     cache.get(step) ??
     getOrInsert(cache, step, () => {
@@ -137,11 +141,13 @@ export function createCommunityForecast(given: CommunityForecastOptions): Commun
       const { usual } = slotOf(step);
       const passiveWh = usual.passiveWh + persistence * latest.errors.passiveWh;
       const totalWh = usual.totalWh + persistence * latest.errors.totalWh;
+
       const wholesale = followsWholesale(view.policy.tariff) ? outlook.wholesaleMicroEurPerKwh(step) : 0;
       const prices = priceBand({ genesis, step, view }, wholesale);
       const demandWh = Math.round(demandOf(passiveWh, totalWh));
       return { prices, demandWh, passiveWh, totalWh, usual, persistence };
     });
+
   const ownWh = ({ usual, persistence }: Expected, account: number): number =>
     (usual.membersWh[account] ?? 0) + persistence * (latest.errors.membersWh[account] ?? 0);
   const storageShare = (capacityWh: number): number => capacityWh / Math.max(capacityWh, registry.storageWh);
@@ -154,11 +160,13 @@ export function createCommunityForecast(given: CommunityForecastOptions): Commun
     wholesaleMicroEurPerKwh: outlook.wholesaleMicroEurPerKwh,
     observe(settled) {
       cache.clear();
+
       const steps = new Map<number, Flows>();
       for (const { step, member, importWh, exportWh, flags } of settled) {
         if (step <= latest.step || (flags & SUBSTITUTED) !== 0) continue;
         addFlow(getOrInsert(steps, step, noFlows), member, registry.homes[member], importWh - exportWh);
       }
+
       for (const [step, flows] of steps) learn(step, flows.membersWh);
     },
     batteryDemandWh(step, view, account, capacityWh) {

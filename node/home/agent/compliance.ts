@@ -23,6 +23,7 @@ export function createCompliance(stepsPerHour: number, resolutionWh: number): Co
   let misses = 0;
   let pauseHours = 0;
   let pausedUntil = 0;
+
   return {
     check(step, { measured, followed, ignored }) {
       if (step < pausedUntil) return;

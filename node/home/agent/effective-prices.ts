@@ -66,15 +66,18 @@ export function createEffectivePricing(options: EffectivePricingOptions): Effect
   // The fund pays bonuses as far as it can, and penalties apply to avoidable purchases only: learn both shares.
   const record = { bonusPaid: 1, bonusDue: 1, avoidableWh: 0, boughtWh: 1000 };
   let bonusShare = 0;
+
   return {
     observe(settled) {
       for (const { member, importWh, sharing } of settled) {
         if (member !== account || sharing === undefined) continue;
         const due = sharing.deliveredWh * Math.max(0, sharing.poolMicroEurPerKwh) * bonusShare;
+
         if (due > 0) {
           record.bonusPaid = TIER_MEMORY * record.bonusPaid + Number(sharing.bonusNanoEur);
           record.bonusDue = TIER_MEMORY * record.bonusDue + due;
         }
+
         if (importWh <= sharing.sharedWh) continue;
         record.avoidableWh = TIER_MEMORY * record.avoidableWh + sharing.avoidableWh;
         record.boughtWh = TIER_MEMORY * record.boughtWh + importWh - sharing.sharedWh;
@@ -84,22 +87,27 @@ export function createEffectivePricing(options: EffectivePricingOptions): Effect
       const band = community.at(step, view).prices;
       const own = supplierPrices?.(step, community.wholesaleMicroEurPerKwh(step)) ?? band;
       const tariff = own.buyMicroEurPerKwh;
+
       let [buy, sell, importReward, exportReward] = [tariff, own.sellMicroEurPerKwh, 0, 0];
       if (!isAlone()) {
         bonusShare = view.isNetted(step) ? Math.max(0, view.bonusBps / BPS_ONE - 1) : 0;
         const bonus =
           Math.max(0, priceAt(band, 0.5)) * bonusShare * Math.min(1, record.bonusPaid / record.bonusDue);
+
         const penaltyShare = Math.max(0, view.penaltyBps / BPS_ONE - 1);
         const penalty =
           Math.max(0, tariff) * penaltyShare * Math.min(1, record.avoidableWh / record.boughtWh);
+
         const announced = view.incentives?.get(step) ?? start?.firstIncentives[step];
         const scheme = schemeRates?.(step, community.wholesaleMicroEurPerKwh(step));
         const reward = Math.round(bonus) + (announced?.sharedRewardMicroEurPerKwh ?? 0);
+
         buy += Math.round(penalty) + (announced?.importLevyMicroEurPerKwh ?? 0);
         sell -= announced?.exportLevyMicroEurPerKwh ?? 0;
         importReward = reward + (scheme?.importMicroEurPerKwh ?? 0);
         exportReward = reward + (scheme?.exportMicroEurPerKwh ?? 0);
       }
+
       // A fixed feed-in price can exceed a negative purchase price; plans need prices that rise with the import.
       return { band, tariff, buy, sell: Math.min(buy, sell), importReward, exportReward };
     },

@@ -42,6 +42,7 @@ export function createDeviceSteps(
   const calendar = { ...period, offsetMs: (utcMs: number) => clock(utcMs).offsetMs };
   const connectionWh = powerLimitWh(connectionLimitW, genesis.params.stepNominalMs);
   const steps = new Map<number, DeviceStep[]>();
+
   return (step) =>
     steps.get(step) ??
     getOrInsert(steps, step, () => {
@@ -103,6 +104,7 @@ export function createFlexibleControl(genesis: Genesis, terms: DeviceOptions): F
 
   const chargeAsDecided = (step: number, owedWh: readonly number[]) =>
     stepsAt(step).map((limits, i) => chargeFlexible(limits, owedWh[i]!, decided.get(step)?.[i]));
+
   const owedBefore = (step: number): number[] => {
     let { owedWh } = lastMetered;
     for (let at = Math.max(lastMetered.step, step - KEPT_STEPS); at < step; at++) {

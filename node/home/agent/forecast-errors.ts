@@ -63,10 +63,12 @@ export function createForecastErrors(): ForecastErrors {
   /** Cached sorted sample per class; null when invalidated by a new error. */
   const samples: (Float64Array | null)[] = seen.map(() => null);
   const classOf = ({ hour, imbalanceWh }: ExpectedStep) => 2 * hourClass(hour) + (imbalanceWh > 0 ? 0 : 1);
+
   const drawSample = (expected: ExpectedStep): Float64Array => {
     const errors = seen[classOf(expected)]!;
     const prior = expected.imbalanceWh > 0 ? PRIOR_DEFICIT_BPS : PRIOR_SURPLUS_BPS;
     const weight = Math.max(0, prior.length - Math.floor(errors.length / ERRORS_PER_PRIOR));
+
     const sample = new Float64Array(weight + errors.length);
     for (let i = 0; i < weight; i++) {
       sample[i] = hazenQuantile(prior, Math.floor(((2 * i + 1) * BPS_ONE) / (2 * weight)));
@@ -74,6 +76,7 @@ export function createForecastErrors(): ForecastErrors {
     sample.set(errors, weight);
     return sample.sort();
   };
+
   const sampleBps = (expected: ExpectedStep): Float64Array => {
     const at = classOf(expected);
     samples[at] ??= drawSample(expected);
@@ -84,9 +87,11 @@ export function createForecastErrors(): ForecastErrors {
     learn(expected, realisedWh) {
       const { imbalanceWh } = expected;
       if (Math.abs(imbalanceWh) < LEAST_WH) return;
+
       const missedWh = imbalanceWh > 0 ? realisedWh - imbalanceWh : imbalanceWh - realisedWh;
       const at = classOf(expected);
       const errors = seen[at]!;
+
       samples[at] = null;
       errors.push(Math.floor((missedWh * BPS_ONE) / scaleWh(expected)));
       if (errors.length > REMEMBERED) errors.shift();
@@ -97,6 +102,7 @@ export function createForecastErrors(): ForecastErrors {
     },
     shortfallBps(expected, energyWh) {
       if (energyWh <= 0) return 0;
+
       const sample = sampleBps(expected);
       let missingWh = 0;
       for (const errorBps of sample) missingWh += Math.max(0, energyWh - reachedWh(expected, errorBps));

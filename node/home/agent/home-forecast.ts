@@ -26,18 +26,21 @@ export function createHomeForecast(
   const { latitudeMicroDeg, longitudeMicroDeg, pvWp } = home;
   const place = { latitudeMicroDeg, longitudeMicroDeg };
   const stepOf = (startMs: number) => Math.floor((startMs - calendarStartMs) / stepMs);
+
   const cloudlessAt = outlook.cloudlessAt(place);
   const pv = createPvForecaster({
     system: { ...place, pvWp },
     stepMs,
     cloudlessAt: (startMs) => cloudlessAt(stepOf(startMs)),
   });
+
   const load = createLoadForecaster({
     attributes: home.attributes,
     stepMs,
     mostW: home.connectionW,
     localTime: (startMs) => outlook.localTime(stepOf(startMs)),
   });
+
   return {
     learn(step, { loadWh, pvWh, temperatureCentiC = outlook.temperatureCentiC(step) }) {
       const startMs = calendarMs(genesis, step);

@@ -74,13 +74,16 @@ function createMeterLimits(options: HomePlannerOptions) {
     exportLimitW === undefined
       ? Number.POSITIVE_INFINITY
       : powerLimitWh(exportLimitW, genesis.params.stepNominalMs);
+
   const clock = localClock(genesis.policy);
   const monthOf = (step: number) => clock(calendarMs(genesis, step)).month;
   let peak = { month: 0, wh: 0 };
   let storedBeforeWh: number | null = null;
+
   return {
     learn({ step, loadWh, pvWh, storedWh }: MeteredStep): void {
       if (!hasPeakCharge) return;
+
       const chargedWh = storedWh === null || storedBeforeWh === null ? 0 : storedWh - storedBeforeWh;
       storedBeforeWh = storedWh;
       const month = monthOf(step);
@@ -88,6 +91,7 @@ function createMeterLimits(options: HomePlannerOptions) {
     },
     at(step: number, day: readonly HomeEnergy[]): MeterLimits {
       if (!hasPeakCharge) return { exportWh, importWh: connectionWh, connectionWh };
+
       const soFarWh = monthOf(step) === peak.month ? peak.wh : 0;
       const peakWh = Math.max(soFarWh, ...day.map(({ loadWh, pvWh }) => loadWh - pvWh));
       return { exportWh, importWh: Math.min(connectionWh, peakWh), connectionWh };
@@ -123,15 +127,18 @@ function batteryStep(
 function planDay(planner: Planner, firstStep: number, view: MarketView): PlanningHorizon {
   const { options, pricing, devices, meter, isAlone } = planner;
   const { genesis, account, battery, forecast, community, supplierPrices } = options;
+
   const day: StepForecast[] = [];
   for (let step = firstStep; step < firstStep + stepsPerDay(genesis); step++) {
     const { loadWh, pvWh } = forecast.forecast(step);
     const demandWh = devices === null || isAlone() ? 0 : community.deviceDemandWh(step, view, account);
     day.push({ loadWh, pvWh, rates: pricing.at(step, view), demandWh });
   }
+
   const limits = meter.at(firstStep, day);
   const scale = currencyScale(view.policy.tariff);
   devices?.plan(firstStep, day, limits, scale);
+
   return {
     firstStep,
     validSteps: Math.max(1, Math.floor((REPLAN_HOURS * HOUR_MS) / genesis.params.stepNominalMs)),
@@ -161,6 +168,7 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
   const devices = flexible.length === 0 ? null : createFlexibleControl(genesis, options);
   const meter = createMeterLimits(options);
   const planner: Planner = { options, pricing, devices, meter, isAlone };
+
   const control = createBatteryControl({
     ...options,
     energyAt(step) {
@@ -170,6 +178,7 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
         : { loadWh: energy.loadWh + devices.expectedWh(step), pvWh: energy.pvWh };
     },
   });
+
   let prospects: PlanningHorizon | null = null;
   return {
     isAlone,
@@ -183,11 +192,13 @@ export function createHomePlanner(options: HomePlannerOptions): HomePlanner {
     plan(step, view) {
       if (dispatcher === 'greedy' || (devices === null && battery.capacityWh === 0))
         return control.plan(step, view, null);
+
       if (prospects === null || step >= prospects.firstStep + prospects.validSteps) {
         prospects = planDay(planner, step, view);
       }
       devices?.decide(step);
       if (battery.capacityWh === 0) return control.plan(step, view, null);
+
       const { loadWh, pvWh } = forecast.forecast(step);
       const rates = pricing.at(step, view);
       const latest = batteryStep(planner, step, view, { loadWh, pvWh, rates });

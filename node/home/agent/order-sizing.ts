@@ -46,6 +46,7 @@ export function createOrderSizing(given: {
     map.set(step, value);
     if (map.size > MAX_WAITING) map.delete(map.keys().next().value!);
   };
+
   const expectedOf = (step: number, plan: { imbalanceWh: number; loadWh: number; pvWh: number }) => {
     const { imbalanceWh, loadWh, pvWh } = plan;
     const coming = { hour: hourOf(step), imbalanceWh, turnoverWh: loadWh + pvWh };
@@ -57,11 +58,13 @@ export function createOrderSizing(given: {
     learn: sizing.learn,
     order(step, plan, { view, limitMicroEurPerKwh }) {
       const coming = expectedOf(step, plan);
+
       const wholesaleMicroEurPerKwh = referenceOf(view, step);
       const isNetted = view.isNetted(step);
       const own = outsidePrices({ genesis, step, view });
       const tariff = isNetted ? own : stepPrices(genesis, view.policy, { step, wholesaleMicroEurPerKwh });
       const { chargesMicroEurPerKwh } = priceBand({ genesis, step, view }, wholesaleMicroEurPerKwh);
+
       keep(tariffs, step, tariff);
       const expectedMicroEurPerKwh = memory.expected({ step, hour: coming.hour }, tariff);
       return sizing.order(step, coming, {
@@ -80,17 +83,21 @@ export function createOrderSizing(given: {
         const tariff = tariffs.get(step);
         const price = zonePrices.find(({ zone }) => zone === neighbourhood)?.priceMicroEurPerKwh;
         if (tariff === undefined || price === undefined) continue;
+
         tariffs.delete(step);
         memory.learn({ step, hour: hourOf(step), priceMicroEurPerKwh: price }, tariff);
         keep(cleared, step, price);
       }
+
       for (const position of news.settled) {
         if (position.member !== account) continue;
         const { step, importWh, exportWh, flags } = position;
         sizing.settle(position, cleared.get(step) ?? null);
+
         const coming = expected.get(step);
         // A substituted reading carries no information about the home.
         if (coming !== undefined && (flags & SUBSTITUTED) === 0) sizing.learn(coming, importWh - exportWh);
+
         expected.delete(step);
         cleared.delete(step);
       }

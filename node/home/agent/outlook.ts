@@ -51,6 +51,7 @@ const KEPT_STEPS = 512;
 function byStep<T>(of: (step: number) => T): (step: number) => T {
   const steps = new Array<number>(KEPT_STEPS).fill(Number.NaN);
   const values = new Array<T>(KEPT_STEPS);
+
   return (step) => {
     // The mask also works for negative steps.
     const at = step & (KEPT_STEPS - 1);
@@ -103,10 +104,12 @@ function createPrices({ genesis, usual, forecastPrices, history = [] }: OutlookO
     observe(references: MarketView['references']): void {
       for (const [step, price] of references) {
         if (reported.get(step) === price) continue;
+
         const isNew = !reported.has(step);
         reported.set(step, price);
         if (reported.size > KEPT_STEPS) reported.delete(reported.keys().next().value!);
         if (put(step, price) || !isNew) continue;
+
         // No reports for weeks: the forecaster's history is stale, so restart it.
         forecaster = create();
         put(step, price);
@@ -118,6 +121,7 @@ function createPrices({ genesis, usual, forecastPrices, history = [] }: OutlookO
       const coming = forecaster.forecast();
       const [first] = coming;
       if (first === undefined) return null;
+
       // Reuse the forecast day for later days and for earlier unreported steps.
       const hours = Math.floor((calendarMs(genesis, step) - first.startUtcMs) / HOUR_MS) % DAY_HOURS;
       return coming[(hours + DAY_HOURS) % DAY_HOURS]!.priceMicroEurPerKwh;
@@ -147,6 +151,7 @@ export function createOutlook(options: OutlookOptions): Outlook {
   const usualTemperature = byStep((step) => usual.temperatureCentiC(calendarMs(genesis, step)));
   const clock = localClock(genesis.policy);
   const skies = new Map<string, (step: number) => number>();
+
   /** Null before the first observation. */
   let last: { step: number; wholesaleMicroEurPerKwh: number; temperatureCentiC: number } | null = null;
   let nowStep = -1;
@@ -162,6 +167,7 @@ export function createOutlook(options: OutlookOptions): Outlook {
       const price = prices.reportedAt(step) ?? publishedAt(step) ?? prices.forecastAt(step);
       if (price !== null) return price;
       if (last === null) return Math.round(1000 * usualPrice(step));
+
       const [here, there] = [usualPrice(last.step), usualPrice(step)];
       if (here <= 0 || there <= 0) return last.wholesaleMicroEurPerKwh;
       return Math.round((last.wholesaleMicroEurPerKwh * there) / here);

@@ -107,6 +107,7 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
   const netWh = step.loadWh - step.pvWh;
   const wear = battery.wearMicroEurPerKwh;
   const limitWh = powerLimitWh(battery.powerW, durationMs);
+
   /** The best import minus export if energy at the meter has this price. */
   const meterWh = (worth: ValueCurve, storedWh: number, price: number, keptWh: number): number => {
     const spareWh = storedWh - Math.max(keptWh, worth.levelWh(price - wear));
@@ -115,10 +116,12 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
     );
     return netWh + (spareWh > 0 ? -Math.min(limitWh, spareWh) : Math.min(limitWh, Math.max(0, wantedWh)));
   };
+
   const soldWh = (storedWh: number, income: number): number =>
     Math.min(limits.exportWh, limits.connectionWh, Math.max(0, -meterWh(curve, storedWh, income, reserveWh)));
   const boughtWh = (storedWh: number, cost: number): number =>
     Math.min(limits.importWh, Math.max(0, meterWh(buyingCurve, storedWh, cost, 0)));
+
   const poolRange: BatteryPlan['poolRange'] = (storedWh) => {
     const pool = priceAt(rates.band, POOL_POSITION);
     return {
@@ -126,11 +129,13 @@ export function planBattery(values: BatteryValues, index: number, step: StepFore
       importWh: boughtWh(storedWh, localCost(rates, pool)),
     };
   };
+
   const caution = CAUTION_MICRO_EUR_PER_KWH * currencyScale;
   const keptAbove = rates.buy - wear + caution;
   // Importing in order to keep the charge is a purchase, and is judged like one.
   const floorWh =
     netWh > limits.importWh ? 0 : Math.min(curve.levelWh(keptAbove), buyingCurve.levelWh(keptAbove));
+
   return {
     bounds: { floorWh, capWh: Math.max(reserveWh, curve.levelWh(rates.sell / efficiency - caution)) },
     gridWh(storedWh) {

@@ -29,8 +29,10 @@ export function createPriceMemory(): PriceMemory {
     learn({ step, hour, priceMicroEurPerKwh }, { buyMicroEurPerKwh, sellMicroEurPerKwh }) {
       const width = buyMicroEurPerKwh - sellMicroEurPerKwh;
       if (width <= 0) return;
+
       const above = Math.max(0, Math.min(width, priceMicroEurPerKwh - sellMicroEurPerKwh));
       const positionBps = Math.round((above * BPS_ONE) / width);
+
       const known = byHour.get(hour) ?? positionBps;
       byHour.set(hour, known + Math.round(((positionBps - known) * LATEST_BPS) / BPS_ONE));
       last = { step, positionBps };

@@ -92,6 +92,7 @@ const zeroIntelligence: PricingStrategy = {
   limit(side, situation, rng) {
     const own = outsidePrices(situation);
     const width = Math.max(0, own.buyMicroEurPerKwh - own.sellMicroEurPerKwh);
+
     // Sellers use the lower half and buyers the upper, so both beat the tariff and usually match. Under netting they
     // use the outer thirds, so that PV sells before stored energy and homes buy before batteries.
     const isNetted = situation.view.isNetted(situation.step);

@@ -80,6 +80,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
   const { genesis, home, trading = null, negotiation, rng, sizing = 'point', past = [] } = options;
   const { account, neighbourhood } = options;
   const own = { genesis, account, neighbourhood };
+
   const history = options.start?.history;
   const outlook = createOutlook({ ...options, history });
   const community = createCommunityForecast({
@@ -88,6 +89,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     history,
     homes: options.homes ?? (() => []),
   });
+
   if (options.recalled?.market) outlook.observe(options.recalled.market);
   community.observe(options.recalled?.settled ?? []);
 
@@ -108,6 +110,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     },
     forecast,
   });
+
   const prosumer: Prosumer = {
     options,
     outlook,
@@ -120,6 +123,7 @@ export function createProsumer(options: ProsumerOptions): Agent {
     reportedStep: null,
     view: null,
   };
+
   return {
     step: (event) => onEvent(prosumer, event),
     guide: trader.guide,
@@ -154,14 +158,17 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     prosumer.trader.news({ cleared: event.cleared, settled: [], included: [], excluded: [] });
     return [];
   }
+
   if (event.type === 'expected') {
     prosumer.trader.expectFill(event.step, event.filledWh);
     return [];
   }
+
   if (event.type === 'delivered') {
     prosumer.trader.learn(event.delivered);
     return [];
   }
+
   if (event.type === 'tip') {
     prosumer.view = event.view;
     prosumer.outlook.observe(event.view);
@@ -169,6 +176,7 @@ function onEvent(prosumer: Prosumer, event: AgentEvent): AgentEffect[] {
     prosumer.trader.news(event.news);
     decide(prosumer, event.view, event.nowMs);
   }
+
   const effects = prosumer.bargaining?.step(event, prosumer.view) ?? [];
   // Runs after the tip's events, which may include a contract for a step that has closed.
   if (event.type === 'tip')
@@ -182,6 +190,7 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
   const { options, bargaining, decisions } = prosumer;
   const { genesis } = options;
   const { first, end } = openSteps(genesis, view.clockMs);
+
   // After a restart, the battery also needs a plan for the step in delivery.
   const earliest = options.recalled === undefined ? first : first - 1;
   for (
@@ -201,9 +210,13 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
 
     prosumer.decidedUntil = step + 1;
     const decision = prosumer.trader.decide(step, view);
+
+    // A suspended member may not trade, but its battery still needs the plan that was just made.
     if (view.suspendedUntilStep > step) continue;
+
     decisions.push(decision);
     if (decisions.length > MAX_DECISIONS) decisions.shift();
+
     // Once a step's commitments have closed, only the battery plan applies.
     if (decision.side === 'none' || view.clockMs >= untilMs) continue;
 
@@ -242,21 +255,25 @@ function placeOrders(prosumer: Prosumer, nowMs: number): AgentEffect[] {
   const effects: AgentEffect[] = [];
   for (const { decision, orderAtMs } of prosumer.open.values()) {
     if (nowMs < orderAtMs) continue;
+
     const { step } = decision;
     // A partner that has just accepted leaves this energy out of its own order.
     if (prosumer.bargaining?.hasOpenOffer(step)) {
       prosumer.open.set(step, { decision, orderAtMs: nowMs + TICK_MS });
       continue;
     }
+
     prosumer.open.delete(step);
     const energyWh = prosumer.bargaining?.remainingWh(step) ?? decision.energyWh;
     decision.contractedWh = decision.energyWh - energyWh;
     if (energyWh < MIN_ORDER_WH) continue;
+
     const { limitMicroEurPerKwh } = decision;
     const payload = { side: decision.side === 'bid' ? BID : ASK, energyWh, limitMicroEurPerKwh };
     const { account } = prosumer.options;
     const body = createBody({ kind: 'order', step, account, sequence: 0, payload });
     effects.push({ type: 'order', body, decision });
   }
+
   return effects;
 }

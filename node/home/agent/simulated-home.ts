@@ -44,6 +44,7 @@ export function createSimulatedHome(options: TraderOptions): SimulatedHome {
     deliver(step, { loadWh, pvWh }) {
       const result = runStep(step, { loadWh, pvWh });
       state = result;
+
       // A node decides on the step after next while this one is still running, so it knows only the previous one.
       if (previous !== null) trader.learn(previous);
       previous = { step, loadWh: result.loadWh, pvWh, storedWh: result.storedWh, flexible: result.flexible };

@@ -102,30 +102,36 @@ function createHedgedSizing(): Sizing {
   const errors = createForecastErrors();
   const open = new Map<number, OpenOrder>();
   let savedNanoEur = 0;
+
   const freeNanoEur = () => {
     let free = savedNanoEur;
     for (const { stakeNanoEur } of open.values()) free -= stakeNanoEur;
     return Math.max(0, free);
   };
+
   return {
     learn: errors.learn,
     order(step, expected, market) {
       const { own, limitMicroEurPerKwh } = market;
       const isDeficit = expected.imbalanceWh > 0;
       const width = own.buyMicroEurPerKwh - own.sellMicroEurPerKwh;
+
       // Deviations cost nothing.
       if (width <= 0) return { energyWh: Math.abs(expected.imbalanceWh), limitMicroEurPerKwh };
       if (market.isNetted) return nettedOrder(errors, expected, market);
+
       const gain = gainMicroEurPerKwh(isDeficit, market);
       const shareBps = Math.floor((gain * BPS_ONE) / width);
       const bestWh = errors.quantileWh(
         expected,
         Math.max(LEAST_SHARE_BPS, Math.min(MOST_SHARE_BPS, shareBps)),
       );
+
       const sureWh = Math.min(bestWh, errors.quantileWh(expected, SURE_BPS));
       const lossMicroEurPerKwh = Math.max(1, width - gain);
       const energyWh = Math.min(bestWh, sureWh + Math.floor(freeNanoEur() / lossMicroEurPerKwh));
       const limit = hedgedLimit(isDeficit, market, errors.shortfallBps(expected, energyWh));
+
       const stakeNanoEur = (energyWh - sureWh) * lossMicroEurPerKwh;
       open.set(step, { stakeNanoEur, own, limitMicroEurPerKwh: limit });
       if (open.size > MAX_OPEN) open.delete(open.keys().next().value!);
@@ -135,6 +141,7 @@ function createHedgedSizing(): Sizing {
       const order = open.get(step);
       if (order === undefined) return;
       open.delete(step);
+
       const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = order.own;
       const grid = (netWh: number) => netWh * (netWh > 0 ? buy : sell);
       const agreedWh = boughtWh - soldWh;
@@ -164,9 +171,11 @@ function nettedOrder(errors: ForecastErrors, expected: ExpectedStep, market: Siz
   const { buyMicroEurPerKwh: buy, sellMicroEurPerKwh: sell } = market.own;
   const isDeficit = expected.imbalanceWh > 0;
   const charges = market.chargesMicroEurPerKwh ?? 0;
+
   const deficitBps =
     NETTED_DEFICIT_BPS - Math.round((CHARGED_DEFICIT_BPS * charges) / (buy - sell + charges));
   const energyWh = errors.quantileWh(expected, isDeficit ? deficitBps : NETTED_SURPLUS_BPS);
+
   // A seller buys its shortfall back at the full retail price.
   const loss = isDeficit ? (buy - sell) * UNNETTED_EXCESS : buy - sell + charges;
   const margin = Math.ceil((loss * errors.shortfallBps(expected, energyWh)) / BPS_ONE);
@@ -193,10 +202,12 @@ function hedgedLimit(isDeficit: boolean, market: SizingMarket, shortfallBps: num
   const { tariff, own, legMicroEurPerKwh: leg, limitMicroEurPerKwh: limit } = market;
   const width = own.buyMicroEurPerKwh - own.sellMicroEurPerKwh;
   const shortfall = Math.ceil((width * shortfallBps) / BPS_ONE);
+
   if (isDeficit) {
     const margin = Math.max(shortfall, Math.floor(width / 2) - leg, 0);
     return Math.min(limit, rewardedLimit('bid', own.buyMicroEurPerKwh - margin, market));
   }
+
   // Midpoint of the public tariff: only penalised members bid above it.
   const middle = Math.floor((tariff.buyMicroEurPerKwh - tariff.sellMicroEurPerKwh) / 2);
   const least = own.sellMicroEurPerKwh + Math.max(shortfall, middle - leg, 0);

@@ -29,6 +29,7 @@ export class ValueCurve {
     const { capacityWh } = curves[0]!;
     const mean = new ValueCurve(capacityWh, 0);
     const tranches = curves.map(({ wh, bottom }) => ({ index: bottom, topWh: wh[bottom]! }));
+
     for (let levelWh = 0, count = 0; levelWh < capacityWh; count++) {
       let [nextWh, total] = [capacityWh, 0];
       for (let i = 0; i < curves.length; i++) {
@@ -38,10 +39,12 @@ export class ValueCurve {
         nextWh = Math.min(nextWh, tranche.topWh);
         total += prices[tranche.index]!;
       }
+
       mean.wh[count] = nextWh - levelWh;
       mean.prices[count] = total / curves.length;
       levelWh = nextWh;
     }
+
     return mean;
   }
 
@@ -70,15 +73,18 @@ export class ValueCurve {
     const { wh, prices } = this;
     let topWh = this.dischargedWh + usedWh;
     let bottomWh = Math.max(0, this.capacityWh + this.chargedWh - usedWh) - capacityWh;
+
     while (wh.length > this.bottom + 1 && wh[wh.length - 1]! <= topWh) {
       topWh -= wh.pop()!;
       prices.pop();
     }
     wh[wh.length - 1] = Math.max(0, wh[wh.length - 1]! - topWh);
+
     while (this.bottom + 1 < wh.length && wh[this.bottom]! <= bottomWh) bottomWh -= wh[this.bottom++]!;
     // Energy that no later step can supply has no price.
     if (bottomWh < 0) this.merge(-bottomWh, Number.POSITIVE_INFINITY);
     else wh[this.bottom]! -= bottomWh;
+
     this.capacityWh = capacityWh;
     this.chargedWh = 0;
     this.dischargedWh = 0;
@@ -105,16 +111,19 @@ export class ValueCurve {
     const { wh, prices } = this;
     let at = this.bottom;
     while (at < wh.length && prices[at]! > price) at++;
+
     if (at < wh.length && prices[at] === price) {
       wh[at]! += addedWh;
       return addedWh;
     }
+
     wh.push(addedWh);
     prices.push(price);
     for (let i = wh.length - 1; i > at; i--) {
       wh[i] = wh[i - 1]!;
       prices[i] = prices[i - 1]!;
     }
+
     wh[at] = addedWh;
     prices[at] = price;
     return addedWh;

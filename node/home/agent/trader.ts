@@ -75,6 +75,7 @@ export function createTrader(options: TraderOptions): Trader {
   const connectionWh = connectionLimitWh(genesis, options.connectionW);
   const clock = localClock(genesis.policy);
   const hourOf = (step: number) => clock(calendarMs(genesis, step)).hour;
+
   warmUp(
     { battery, durationMs: genesis.params.stepNominalMs, forecast, hourOf, learn: sizing.learn },
     options.past,
@@ -85,19 +86,23 @@ export function createTrader(options: TraderOptions): Trader {
   const orderOf = (step: number, plan: StepPlan, view: MarketView): Order => {
     if (control.isAlone()) return noOrder('the member has no neighbours');
     if (view.suspendedUntilStep > step) return noOrder('the member is suspended');
+
     const leftWh = Math.min(Math.abs(plan.imbalanceWh), connectionWh);
     if (leftWh < MIN_ORDER_WH) return noOrder(`the battery balances all but ${leftWh} Wh`);
+
     // A limit based on an older wholesale price can lie outside this step's spread; the pool never does.
     const isPriceLate = reportedStep < step && step - reportedStep <= MAX_LATE_STEPS;
     if (isPriceLate && view.isNetted(step) && followsWholesale(view.policy.tariff)) {
       return noOrder(`the wholesale price is not reported yet, so ${leftWh} Wh are left to netting`);
     }
+
     const { prices, demandWh } = options.community.at(step, view);
     if (isInverted(prices))
       return noOrder('the feed-in price exceeds the purchase price, which voids trades');
     if (!hasMarket(prices)) {
       return noOrder(`charges on shared energy leave no gain, so ${leftWh} Wh are left to netting`);
     }
+
     if (plan.offer !== null) {
       const { side, limitMicroEurPerKwh } = plan.offer;
       const reason =
@@ -106,15 +111,18 @@ export function createTrader(options: TraderOptions): Trader {
           : `the battery can use ${leftWh} Wh of neighbours' surplus`;
       return { side, energyWh: leftWh, limitMicroEurPerKwh, reason };
     }
+
     const side = plan.imbalanceWh > 0 ? 'bid' : 'ask';
     const isCrowded = demandWh * plan.imbalanceWh > 0;
     const order = sizing.order(step, plan, {
       view,
       limitMicroEurPerKwh: pricing.limit(side, { genesis, step, view, isCrowded }, rng),
     });
+
     const energyWh = Math.min(order.energyWh, leftWh);
     const what = `${side === 'bid' ? 'deficit' : 'surplus'} of ${leftWh} Wh after the battery`;
     if (energyWh < MIN_ORDER_WH) return noOrder(`${what}, limited to ${energyWh} Wh by forecast uncertainty`);
+
     const part = energyWh === leftWh ? '' : `, ${energyWh} Wh of it hedged against forecast errors`;
     const reason = `${what}${part}, priced by ${pricing.name}`;
     return { side, energyWh, limitMicroEurPerKwh: order.limitMicroEurPerKwh, reason };

@@ -26,6 +26,7 @@ export function warmUp(options: WarmUpOptions, past: readonly PastStep[]): void 
   const { battery, durationMs, forecast, hourOf, learn } = options;
   const balance = ({ loadWh, pvWh }: HomeEnergy, storedWh: number) =>
     greedyBattery({ netLoadWh: loadWh - pvWh, storedWh, durationMs, ...battery });
+
   let storedWh = 0;
   let expected: ExpectedStep | null = null;
   for (const { step, ...delivered } of past) {
@@ -33,13 +34,16 @@ export function warmUp(options: WarmUpOptions, past: readonly PastStep[]): void 
     const beforeWh = balance(forecast.forecast(step), storedWh).storedWh;
     const coming = forecast.forecast(step + 1);
     const { gridImportWh, gridExportWh } = balance(coming, beforeWh);
+
     const realised = balance(delivered, storedWh);
     if (expected !== null) learn(expected, realised.gridImportWh - realised.gridExportWh);
+
     expected = {
       hour: hourOf(step + 1),
       imbalanceWh: gridImportWh - gridExportWh,
       turnoverWh: coming.loadWh + coming.pvWh,
     };
+
     storedWh = realised.storedWh;
     forecast.learn(step, delivered);
   }

@@ -64,9 +64,11 @@ function remember(ratio: Ratio, kept: number, used: number, expected: number): v
 export function createLoadForecaster(options: LoadForecasterOptions): LoadForecaster {
   const { attributes, stepMs, mostW, localTime = centralEuropeanTime } = options;
   assert(Number.isSafeInteger(stepMs) && stepMs > 0, 'steps of whole milliseconds');
+
   const stepHours = stepMs / HOUR_MS;
   const keptOf = ({ hours }: { readonly hours: number }) => Math.exp(-stepHours / hours);
   const kept = { season: keptOf(SEASON), hour: keptOf(HOUR_OF_DAY), today: keptOf(TODAY) };
+
   const season = emptyRatio();
   const today = emptyRatio();
   /** By hour of the day, workdays before weekends. */
@@ -82,9 +84,11 @@ export function createLoadForecaster(options: LoadForecasterOptions): LoadForeca
       1,
       expectedLoadW(attributes, { localHour: hour, weekday, month, temperatureCentiC }),
     );
+
     const isWeekend = weekday >= 6;
     const own = hours[hour + (isWeekend ? 24 : 0)]!;
     const other = hours[hour + (isWeekend ? 0 : 24)]!;
+
     const seasonWh = SEASON.typicalHours * typicalW;
     const level = (season.used + seasonWh) / (season.expected + seasonWh);
     const hourWh = HOUR_OF_DAY.typicalHours * typicalW;
@@ -99,8 +103,10 @@ export function createLoadForecaster(options: LoadForecasterOptions): LoadForeca
       if (!Number.isSafeInteger(energyWh) || energyWh < 0 || !Number.isSafeInteger(startMs)) return false;
       if (startMs < knownUntilMs) return false;
       knownUntilMs = startMs + stepMs;
+
       const usedWh = Math.min(energyWh, mostW * stepHours);
       const { own, typicalW, usualW } = usualAt(startMs, temperatureCentiC);
+
       errorW += Math.min(1, stepHours) * (usedWh / stepHours - usualW - errorW);
       remember(today, kept.today, usedWh, usualW * stepHours);
       remember(season, kept.season, usedWh, typicalW * stepHours);

@@ -132,10 +132,12 @@ export function expectedLoadW(home: HomeAttributes, moment: LoadMoment): number 
   assert(Number.isInteger(localHour) && localHour >= 0 && localHour <= 23, 'localHour in 0..23');
   assert(Number.isInteger(weekday) && weekday >= 1 && weekday <= 7, 'weekday in 1..7');
   assert(Number.isInteger(month) && month >= 1 && month <= 12, 'month in 1..12');
+
   const season = SHAPE_MILLI[Math.floor((month % 12) / 3)]!;
   const shapeMilli = (weekday >= 6 ? season.weekend : season.workday)[localHour]!;
   const meanW = (applianceKwhPerYear(home) * 1000) / HOURS_PER_YEAR;
   const applianceW = (meanW * shapeMilli * MONTH_MILLI[month - 1]!) / 1_000_000;
+
   const coolingKelvin = Math.max(0, moment.temperatureCentiC / 100 - COOLING_THRESHOLD_C);
   const coolingW = coolingKelvin * COOLING_W_PER_KELVIN_M2 * Math.min(home.areaM2, 200);
   return Math.round(applianceW + heatingW(home, moment) + coolingW);

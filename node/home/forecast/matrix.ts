@@ -5,12 +5,14 @@ export function dot(a: Float64Array, aStart: number, b: Float64Array, bStart: nu
   let [s0, s1, s2, s3] = [0, 0, 0, 0];
   const whole = count - (count & 3);
   let k = 0;
+
   for (; k < whole; k += 4) {
     s0 += a[aStart + k]! * b[bStart + k]!;
     s1 += a[aStart + k + 1]! * b[bStart + k + 1]!;
     s2 += a[aStart + k + 2]! * b[bStart + k + 2]!;
     s3 += a[aStart + k + 3]! * b[bStart + k + 3]!;
   }
+
   for (; k < count; k++) s0 += a[aStart + k]! * b[bStart + k]!;
   return s0 + s1 + (s2 + s3);
 }
@@ -43,6 +45,7 @@ function dot4x2(
   const [a, b] = [i * size, j * size];
   const [a1, a2, a3, b1] = [a + size, a + 2 * size, a + 3 * size, b + size];
   let [s00, s01, s10, s11, s20, s21, s30, s31] = [0, 0, 0, 0, 0, 0, 0, 0];
+
   for (let k = 0; k < count; k++) {
     const [x, y] = [m[b + k]!, m[b1 + k]!];
     const p = m[a + k]!;
@@ -58,6 +61,7 @@ function dot4x2(
     s30 += t * x;
     s31 += t * y;
   }
+
   sums[0] = s00;
   sums[1] = s01;
   sums[2] = s10;
@@ -75,10 +79,12 @@ function dot4x2(
 export function factor(matrix: Float64Array, size: number, count = size): void {
   const sums = new Float64Array(8);
   let i = 0;
+
   for (; i + 4 <= count; i += 4) {
     let j = 0;
     for (; j + 2 <= i; j += 2) {
       dot4x2(matrix, size, i, j, j, sums);
+
       const below = j * size + size;
       const [pivot, link, next] = [matrix[j * size + j]!, matrix[below + j]!, matrix[below + j + 1]!];
       for (let r = 0; r < 4; r++) {
@@ -88,8 +94,10 @@ export function factor(matrix: Float64Array, size: number, count = size): void {
         matrix[at + 1] = (matrix[at + 1]! - sums[2 * r + 1]! - first * link) / next;
       }
     }
+
     for (let r = 0; r < 4; r++) factorRow(matrix, size, i + r, j);
   }
+
   for (; i < count; i++) factorRow(matrix, size, i);
 }
 

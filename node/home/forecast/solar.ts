@@ -81,6 +81,7 @@ export function sunAt(utcMs: number): SunInstant {
   const { dayOfYear, msOfDay } = utcTime(utcMs);
   const g = (2 * Math.PI * (dayOfYear - 1 + msOfDay / 86_400_000 - 0.5)) / 365;
   const [c1, s1, c2, s2] = [Math.cos(g), Math.sin(g), Math.cos(2 * g), Math.sin(2 * g)];
+
   const equationOfTimeMin =
     229.18 * (0.000075 + 0.001868 * c1 - 0.032077 * s1 - 0.014615 * c2 - 0.040849 * s2);
   const declination =
@@ -92,6 +93,7 @@ export function sunAt(utcMs: number): SunInstant {
     0.002697 * Math.cos(3 * g) +
     0.00148 * Math.sin(3 * g);
   const distanceFactor = 1.00011 + 0.034221 * c1 + 0.00128 * s1 + 0.000719 * c2 + 0.000077 * s2;
+
   return {
     dayOfYear,
     solarMinutes: msOfDay / 60_000 + equationOfTimeMin,
@@ -109,6 +111,7 @@ function sunGeometry(sun: SunInstant, place: Place): SunGeometry {
   const [sinLat, cosLat] = [Math.sin(latitude), Math.cos(latitude)];
   const { sinDeclination: sinDec, cosDeclination: cosDec, extraterrestrialWM2, dayOfYear, turbidity } = sun;
   const cosHour = Math.cos(hourAngle);
+
   return {
     east: -cosDec * Math.sin(hourAngle),
     north: cosLat * sinDec - sinLat * cosDec * cosHour,
@@ -145,11 +148,13 @@ function clearSkyIrradiance(sun: SunGeometry): { global: number; direct: number;
   const zenithDeg = Math.acos(Math.min(1, cosZenith)) / RAD;
   const airMass = PRESSURE / (cosZenith + 0.50572 * (96.07995 - zenithDeg) ** -1.6364);
   const { turbidity } = sun;
+
   const global =
     (5.09e-5 * ALTITUDE_M + 0.868) *
     sun.extraterrestrialWM2 *
     cosZenith *
     Math.exp(-(3.92e-5 * ALTITUDE_M + 0.0387) * airMass * (FH1 + FH2 * (turbidity - 1)));
+
   const direct = Math.min(
     (0.664 + 0.163 / FH1) * sun.extraterrestrialWM2 * Math.exp(-0.09 * airMass * (turbidity - 1)),
     (0.95 * global) / cosZenith,

@@ -139,6 +139,7 @@ export function greedyBattery(interval: BatteryInterval, guide: BatteryGuide | n
     cap: Math.min(capacityWh, bounds?.capWh ?? capacityWh),
     efficiencyBps,
   });
+
   const grid = netLoadWh + taken;
   return {
     storedWh: storedWh + taken - loss,

@@ -56,11 +56,13 @@ function carLimits(car: Car, calendar: FlexibleCalendar, startMs: number, endMs:
   const { fromMs = Number.NEGATIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY } = calendar;
   const today = Math.floor((startMs + calendar.offsetMs(startMs)) / DAY_MS);
   const limits = { needWh: 0, maxWh: 0, slackWh: 0 };
+
   for (let day = today - 1; day <= today + 1; day++) {
     const lastDay = car.untilMinute > car.fromMinute ? day : day + 1;
     const arrivalMs = utcOf(day * DAY_MS + car.fromMinute * MINUTE_MS, calendar);
     const departureMs = utcOf(lastDay * DAY_MS + car.untilMinute * MINUTE_MS, calendar);
     if (arrivalMs >= endMs || departureMs <= startMs || arrivalMs < fromMs || departureMs > untilMs) continue;
+
     const chargeableWh = (sinceMs: number): number =>
       Math.floor((car.powerW * Math.max(0, departureMs - Math.max(sinceMs, arrivalMs))) / HOUR_MS);
     const needWh = Math.min(car.dailyWh, chargeableWh(arrivalMs));
@@ -68,6 +70,7 @@ function carLimits(car: Car, calendar: FlexibleCalendar, startMs: number, endMs:
     limits.maxWh += chargeableWh(startMs) - chargeableWh(endMs);
     limits.slackWh += Math.min(needWh, chargeableWh(endMs));
   }
+
   return limits;
 }
 

@@ -73,6 +73,7 @@ function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | nu
       details,
     );
   }
+
   if (nextStartMs === null) return startMs;
   if (startMs < nextStartMs) {
     throw invalid(
@@ -82,6 +83,7 @@ function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | nu
       details,
     );
   }
+
   if ((startMs - nextStartMs) / durationMs > MAX_GAP_INTERVALS) {
     throw invalid(
       'HOUSEHOLD_GAP_TOO_LONG',
@@ -90,6 +92,7 @@ function lifeStartMs({ startMs, durationMs }: Interval, nextStartMs: number | nu
       details,
     );
   }
+
   return nextStartMs;
 }
 
@@ -145,6 +148,7 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
   const battery = homeBattery(options);
   const calendar = homeCalendar(options, world);
   const { flexible: devices = [], exportLimitW, connectionLimitW, start } = options.model ?? {};
+
   let state: HouseholdSnapshot = {
     version: 1,
     seed: options.seed.toString(),
@@ -156,6 +160,7 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
     importRegisterWh: 0,
     exportRegisterWh: 0,
   };
+
   const live = (startMs: number, durationMs: number, guide?: HomeGuide): Delivery => {
     const endMs = startMs + durationMs;
     const { loadWh, pvWh, loadWattMs, pvWattMs } = draw(hourAt, state, { startMs, durationMs });
@@ -163,6 +168,7 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
     const before = { storedWh: state.storedWh, flexible: (state.owedWh ?? []).map((owedWh) => ({ owedWh })) };
     const equipment = { battery, exportLimitW, connectionLimitW, durationMs };
     const result = stepHome(equipment, before, { loadWh, pvWh, limits }, guide);
+
     const importRegisterWh = state.importRegisterWh + result.importWh;
     const exportRegisterWh = state.exportRegisterWh + result.exportWh;
     state = {
@@ -177,13 +183,17 @@ export function createHousehold<Attributes extends HouseholdAttributes>(
     };
     return { ...result, importRegisterWh, exportRegisterWh };
   };
+
   return {
     deliver(interval, guide) {
       const { startMs, durationMs } = interval;
       let lifeMs = lifeStartMs(interval, state.nextStartMs);
+
+      // A gap since the last delivery is simulated without a guide, so that the registers keep counting.
       const rest = (startMs - lifeMs) % durationMs;
       if (rest > 0) live(lifeMs, rest);
       for (lifeMs += rest; lifeMs < startMs; lifeMs += durationMs) live(lifeMs, durationMs);
+
       return live(startMs, durationMs, guide);
     },
     snapshot: () => ({ ...state }),

@@ -130,6 +130,7 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
     ? createTypicalResident(house, options.attributes, world.expectedLoadW, typical.levels)
     : drawResident(house, options.attributes, world.expectedLoadW);
   const drafts = createHourlyDraws(options, world, resident);
+
   /** Noise per minute, followed by noise per slot. */
   const noise = new Float64Array(MINUTES + SLOTS_PER_HOUR);
   const trace: HourTrace = {
@@ -146,6 +147,7 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
     const startMs = index * HOUR_MS;
     const load = trace.loadW;
     fillNoise(noise, draft.noiseSeed);
+
     const { restW } = draft;
     for (let minute = 0, slot = 0; minute < MINUTES; minute++) {
       const watts = resident.standbyW + restW * (1 + MINUTE_SIGMA * noise[minute]!);
@@ -153,12 +155,14 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
         load[slot] = watts + SLOT_SIGMA * restW * noise[MINUTES + slot]!;
       }
     }
+
     addPeriodic(load, startMs, resident.fridge, resident.fridge);
     for (let k = 0; k <= LONGEST_CYCLE_HOURS; k++) {
       for (const cycle of drafts.hourAt(index - k).cycles) {
         add(load, cycle.startMs - startMs, cycle.endMs - startMs, cycle.watts);
       }
     }
+
     capLoad(load, resident.limitW, typical !== undefined);
     const { rated, thermostat } = resident;
     addPeriodic(load, startMs, thermostat, runningAt(draft.heatingW, rated.heatingW));
@@ -177,6 +181,7 @@ function createSyntheticPower<Attributes extends HouseholdAttributes>(
 
   return (index) => {
     if (trace.index === index) return trace;
+
     const draft = drawHour(index);
     trace.index = index;
     if (options.pvWp > 0) drawPv(options, world, draft, trace);
@@ -201,6 +206,7 @@ export function createPower<Attributes extends HouseholdAttributes>(
 ): (index: number) => HourTrace {
   const { model } = options;
   if (model === undefined) return createSyntheticPower(options, world);
+
   const attributes = { ...options.attributes, hasWaterHeater: hasWaterHeater(model) };
   const syntheticAt = createSyntheticPower(
     { ...options, attributes, location: { ...options.location, ...model.roof } },
@@ -210,30 +216,37 @@ export function createPower<Attributes extends HouseholdAttributes>(
       clearnessBpsAt: localWeather(model, 'clearnessBps', world.clearnessBpsAt),
     },
   );
+
   const { series, added, dailyLoadW, loadLimitW } = model;
   const addedShare = added?.pvWp ? added.pvWp / options.pvWp : 0;
   let trace: HourTrace | undefined;
+
   return (index) => {
     if (trace?.index === index) return trace;
+
     trace = syntheticAt(index);
     if (loadLimitW !== undefined) {
       capLoad(trace.loadW, loadLimitW, true);
       sumUp(trace.loadW, SLOT_MS, trace.loadWattMs);
     }
+
     if (dailyLoadW) {
       trace.loadW.fill(dailyLoadW[world.localTime(index * HOUR_MS).hour]!);
       sumUp(trace.loadW, SLOT_MS, trace.loadWattMs);
     }
+
     if (series?.loadWh) {
       trace.loadW.fill(added?.heating ? trace.heatingW : 0);
       replay(series, series.loadWh, index, trace.loadW);
       sumUp(trace.loadW, SLOT_MS, trace.loadWattMs);
     }
+
     if (series?.pvWh) {
       for (let tick = 0; tick < TICKS_PER_HOUR; tick++) trace.pvW[tick]! *= addedShare;
       replay(series, series.pvWh, index, trace.pvW);
       sumUp(trace.pvW, TICK_MS, trace.pvWattMs);
     }
+
     return trace;
   };
 }

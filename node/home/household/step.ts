@@ -95,6 +95,7 @@ export function stepHome(
     flow = greedyBattery(interval, { floorWh, capWh: capacityWh, gridWh: -limitWh });
     curtailedWh = Math.max(0, flow.gridExportWh - limitWh);
   }
+
   return {
     loadWh,
     pvWh: input.pvWh - curtailedWh,

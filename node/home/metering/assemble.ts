@@ -81,6 +81,7 @@ function resume(meter: MeterSource, head: StoredReading, tracking: Tracking | nu
     return tracking.format === format ? tracking.state : openRegisters(head);
   }
   if (head.attested && meter.map !== 'wattmesh') return openRegisters(head);
+
   const time = { receivedMs: head.receivedMs, clockMs: null };
   // Export is also stored as 0 when it was never read; continuing from there would credit its lifetime total.
   const hasExport = head.exportWh > 0 || head.attested;
@@ -120,6 +121,7 @@ function createPowers() {
     const powers = meters.get(meter.meterId) ?? new Map<string, Sample>();
     meters.set(meter.meterId, powers);
     for (const sample of samples.filter(isPower)) powers.set(sample.channel, sample);
+
     const sumW = sumBy(
       countedOf(meter, withoutParts([...powers.values()], isKnown)),
       ({ quantity, value }) => (quantity === 'power' ? value : -value),
@@ -145,6 +147,7 @@ function countMessage(
     limits,
   );
   const { state, skipped, event } = update;
+
   const isNetted = meter.netPhases ?? sumsPhases(observation.samples, state);
   if (skipped !== null || (!isNetted && state.netting === undefined)) {
     // Import derived from a gross register dips while only the export register is up to date.
@@ -152,11 +155,13 @@ function countMessage(
     const registers = { importWh: Math.max(state.importWh, leastImportWh), exportWh: state.exportWh };
     return { state, skipped, event, registers };
   }
+
   const channelsOf = (samples: readonly (Sample | null)[]) =>
     samples.flatMap((sample) => (sample && isCounted(sample, state) ? [sample.channel] : []));
   const { receivedMs, clockMs } = observation;
   const { importWh, exportWh } = state;
   const message = { importWh, exportWh, receivedMs, clockMs, channels: channelsOf(observation.samples) };
+
   // Netting begins at the newest stored reading, so the registers of a running meter do not jump.
   const start = head === null ? message : { ...head, clockMs: null };
   const known = state.netting ?? openNetting(start, channelsOf(Object.values(state.newest ?? {})));
@@ -184,24 +189,29 @@ function unmeteredExportOf(
 
 export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) {
   const netPowerW = createPowers();
+
   return (meter: MeterSource, telemetry: Telemetry, delivery: Delivery): Assembled => {
     const { meterId } = meter;
     const { sequence, atMs, pvW } = telemetry.figures;
     const { receivedMs, isSigned } = delivery;
+
     const known = store.tracking(meterId);
     const { format, offsets } = settingsOf(meter);
     const channels = known?.format === format ? known.state : { counters: {} };
     const { used, emptyTotals, hasCounter } = chooseSamples(telemetry.samples, channels);
+
     const powerW = netPowerW(meter, used, hasCounter);
     const measured = { powerW: used.some(isPower) ? powerW : undefined };
     const samples = used.filter((sample) => !isPower(sample));
     if (samples.length === 0) return { result: 'ignored', ...measured };
+
     const shown = shownRegisters(countedOf(meter, samples));
     const opening = {
       importWh: shown.importWh + meter.importOffsetWh,
       exportWh: shown.exportWh + meter.exportOffsetWh,
     };
     if (!isInRange(opening)) return { result: 'out-of-range' };
+
     const head = store.head(meterId);
     const build = (registers: Registers): Reading | MessageOutcome => {
       if (!isInRange(registers)) return 'out-of-range';
@@ -216,21 +226,27 @@ export function createAssembler(store: Pick<ReadingStore, 'head' | 'tracking'>) 
       };
       return sequence === null ? inArrivalOrder(reading, head, receivedMs) : reading;
     };
+
     if (isSigned) return { result: build(translate(meter, telemetry, head, null)), ...measured };
+
     // Before the first reading, only an input that does not count can have a counter.
     const resumed =
       head === null
         ? { ...openRegisters(opening), counters: known?.state.counters ?? {} }
         : resume(meter, head, known);
     const before = dropCounters(resumed, emptyTotals);
+
+    // A reading that is no newer than the stored head does not advance the counters.
     if (sequence !== null && head !== null && sequence <= head.sequence) {
       return { result: build(translate(meter, telemetry, head, before)) };
     }
+
     const isRedelivery = delivery.isRedelivery && sequence === null;
     const observation = { samples, receivedMs, clockMs: telemetry.clockMs, isRedelivery };
     const counted = countMessage(meter, { before, head }, observation, delivery.limits);
     const { state, event } = counted;
     const result = counted.skipped ?? build(counted.registers);
+
     const newest = typeof result === 'string' ? head : result;
     const unmetered = unmeteredExportOf(known, state, powerW, receivedMs);
     const tracking = { format, offsets, sequence: newest?.sequence ?? -1, state, ...unmetered };

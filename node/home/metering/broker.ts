@@ -172,6 +172,7 @@ function isReading(payload: string | Buffer): boolean {
 function createAedes(options: BrokerOptions, stats: BrokerStats, users: Users): Aedes {
   const { receive, log, meterOf, maxClients = MAX_CLIENTS } = options;
   const { authenticate, userOf, isDevice } = users;
+
   return new Aedes({
     heartbeatInterval: 60_000,
     connectTimeout: 10_000,
@@ -183,6 +184,8 @@ function createAedes(options: BrokerOptions, stats: BrokerStats, users: Users): 
         users.refused.add({ user: packet.username ?? null, clientId: packet.clientId, cause: 'mqtt-5' });
         log.warn({ client: packet.clientId }, NO_MQTT_5);
       }
+
+      // A session would queue messages for a subscriber that never returns (ADR 22).
       packet.clean = true;
       done(null, true);
     },
@@ -191,12 +194,14 @@ function createAedes(options: BrokerOptions, stats: BrokerStats, users: Users): 
     authorizeForward: (client, packet) => (mayReceive(userOf(client), packet.topic) ? packet : null),
     authorizePublish(client, packet, done) {
       if (client === null) return done(null);
+
       const user = userOf(client);
       if (user !== null && packet.topic === homeTopic(user)) {
         packet.retain = false;
         options.onHome?.(user, Buffer.from(packet.payload));
         return done(null);
       }
+
       const owner = meterOf(packet.topic);
       if (owner === null && user !== null && (isDevice(client) || !isReading(packet.payload))) {
         // Birth, status and discovery messages are discarded: MQTT 3.1.1 can refuse one only by disconnecting.
@@ -204,11 +209,13 @@ function createAedes(options: BrokerOptions, stats: BrokerStats, users: Users): 
         packet.retain = false;
         return done(null);
       }
+
       if (owner === null || !mayPublish(user, owner, options.meters)) {
         stats.forbidden += 1;
         log.warn({ client: client.id, topic: packet.topic.slice(0, 100) }, 'topic belongs to another client');
         return done(refusal('not authorised for this topic', NOT_AUTHORISED));
       }
+
       packet.retain = false;
       const payload = typeof packet.payload === 'string' ? Buffer.from(packet.payload) : packet.payload;
       receive({ topic: packet.topic, payload }).then(
@@ -225,9 +232,11 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
   const users = createUsers(options, stats);
   const aedes = createAedes(options, stats, users);
   await aedes.listen();
+
   const onClientError = (client: Client, error: Error) =>
     options.log.info({ client: client.id, err: error.message }, 'MQTT client disconnected');
   aedes.on('clientError', onClientError).on('connectionError', onClientError);
+
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
@@ -236,6 +245,7 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
       sockets.delete(socket);
       stats.connected = sockets.size;
     });
+
     const client = aedes.handle(socket);
     const maxBytes = () => (users.isDevice(client) ? MAX_DEVICE_PACKET_BYTES : MAX_PACKET_BYTES);
     limitPackets(socket, client, maxBytes, () => {
@@ -243,6 +253,7 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
       options.log.warn({ client: client.id, maxBytes: maxBytes() }, 'MQTT packet too large: disconnecting');
     });
   });
+
   let port: number;
   try {
     port = await listen(server, options);
@@ -250,6 +261,7 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
     aedes.close();
     throw error;
   }
+
   let published = Promise.resolve();
   return {
     port,
@@ -265,6 +277,7 @@ export async function startBroker(options: BrokerOptions): Promise<Broker> {
     async close() {
       // The last message releases the battery, but a stalled subscriber must not block the node.
       await Promise.race([published, delay(CLOSE_GRACE_MS, null, { ref: false })]);
+
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       await new Promise<void>((resolve) => aedes.close(resolve));
       for (const socket of sockets) socket.destroy();

@@ -55,6 +55,7 @@ export function parseCapture(text: string, timeZone: string | null): CapturedMes
   const messages: CapturedMessage[] = [];
   for (const [index, row] of text.split(/\r\n|\r|\n/).entries()) {
     if (row.trim() === '') continue;
+
     const line = index + 1;
     let read: ReturnType<typeof readLine>;
     try {
@@ -62,6 +63,7 @@ export function parseCapture(text: string, timeZone: string | null): CapturedMes
     } catch (cause) {
       throw captureError(`line ${line} is not an MQTT message: ${(cause as Error).message}`);
     }
+
     const { at, ...message } = read;
     const { atMs } = readDeviceTime(
       typeof at === 'string' ? toIso(at) : at,
@@ -73,8 +75,10 @@ export function parseCapture(text: string, timeZone: string | null): CapturedMes
         `line ${line}: "at" must be Unix seconds, or an ISO 8601 time with an offset or --time-zone`,
       );
     }
+
     messages.push({ ...message, line, atMs });
   }
+
   if (messages.length === 0) throw captureError('the file has no messages');
   return messages.sort((a, b) => a.atMs - b.atMs);
 }

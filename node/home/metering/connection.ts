@@ -49,8 +49,10 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
 
   function retry(): void {
     if (isClosed || timer !== null) return;
+
     const delayMs = Math.min(maxRetryMs, retryMs * 2 ** Math.min(attempts, 16));
     attempts += 1;
+    // The jitter keeps the clients of a restarted broker from all returning at once.
     timer = setTimeout(
       () => {
         timer = null;
@@ -70,15 +72,18 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       // The caller, not the client, resends the messages of a lost connection.
       queueQoSZero: false,
     });
+
     current = client;
     // Otherwise a reading waits until the broker's system acknowledges the message before it.
     (client.stream as Partial<Socket>).setNoDelay?.(true);
     options.prepare?.(client);
+
     client.on('connect', () => {
       if (isClosed) return;
       attempts = 0;
       lastError = null;
       isUp = true;
+
       try {
         options.onUp(client);
       } catch (error) {
@@ -86,6 +91,7 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
         client.end(true);
       }
     });
+
     client.on('error', (error) => {
       // A name with several addresses fails with an AggregateError, which has a code but no message.
       const cause = error.message || String((error as NodeJS.ErrnoException).code);
@@ -94,27 +100,32 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       const advice = /certificate/i.test(cause) ? { remedy: TLS_REMEDY } : {};
       log.warn({ url, err: cause, ...advice }, 'the connection to the broker failed');
     });
+
     client.on('close', () => {
       if (current !== client) return;
       current = null;
       const wasUp = isUp;
       isUp = false;
       client.end(true);
+
       if (wasUp) options.onDown?.();
       retry();
     });
   }
 
   attempt();
+
   return {
     isUp: () => isUp,
     lastError: () => lastError,
     async close() {
       isClosed = true;
       if (timer !== null) clearTimeout(timer);
+
       const client = current;
       current = null;
       if (client === null) return;
+
       // The library waits for outstanding acknowledgements, so a stalled broker would block the close.
       let grace: NodeJS.Timeout | undefined;
       const closeTimeout = new Promise((resolve) => {
@@ -122,6 +133,7 @@ export async function connect(options: ConnectionOptions): Promise<Connection> {
       });
       await Promise.race([client.endAsync(!isUp).catch(() => null), closeTimeout]);
       clearTimeout(grace);
+
       client.stream.destroy();
       isUp = false;
     },

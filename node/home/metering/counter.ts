@@ -92,10 +92,12 @@ function advance(series: Series, point: Point): Series {
   const riseWh = point.valueWh - series.point.valueWh;
   const totalWh = series.totalWh + riseWh;
   if (former === null) return { point, totalWh, former };
+
   if (former.fallWh < 0 || point.valueWh < former.point.valueWh) {
     const risesLeft = former.risesLeft - 1;
     return { point, totalWh, former: risesLeft > 0 ? { ...former, risesLeft } : null };
   }
+
   // Regaining the whole fall at once is a return to the former series, not consumption.
   return riseWh >= former.fallWh
     ? advance({ ...former, former: null }, point)
@@ -157,6 +159,7 @@ export function observe(
 ): { counter: Counter; verdict: CounterVerdict } {
   const { series, previous, suspects } = counter;
   const riseWh = point.valueWh - series.point.valueWh;
+
   const from = (base: Series, spareWh = 0, spareUntilMs = 0) => ({
     series: advance(base, point),
     previous: base,
@@ -164,17 +167,20 @@ export function observe(
     spareWh,
     spareUntilMs,
   });
+
   if (riseWh <= 0 && riseWh >= -JITTER_WH) {
     const kept =
       series.point.valueWh === 0 ? { point, totalWh: series.totalWh, former: series.former } : series;
     const { spareWh, spareUntilMs } = counter;
     return { counter: { series: kept, previous, suspects: [], spareWh, spareUntilMs }, verdict: 'counted' };
   }
+
   const start = confirmedSuspect(counter, point, limits);
   // The allowance grows with time, but a jump that was once too high never becomes consumption.
   const isAfterJump = suspects.some(
     ({ valueWh }) => valueWh > series.point.valueWh && valueWh <= point.valueWh,
   );
+
   const isBurst = Math.abs(point.receivedMs - series.point.receivedMs) < limits.burstMs;
   const spareMs = counter.spareUntilMs - point.receivedMs;
   const spareWh = isBurst || (spareMs > 0 && spareMs <= CATCH_UP_MS) ? counter.spareWh : 0;
@@ -183,12 +189,16 @@ export function observe(
     const untilMs = allowedWh > spareWh ? point.receivedMs + CATCH_UP_MS : counter.spareUntilMs;
     return { counter: from(series, Math.max(0, allowedWh - riseWh), untilMs), verdict: 'counted' };
   }
+
   if (riseWh < 0 && start === undefined && previous !== null && point.valueWh >= previous.point.valueWh) {
     // Keeps the earlier time: if this value is the faulty one, the rise must be allowed again.
     const corrected = advance(previous, { ...previous.point, valueWh: point.valueWh });
     return { counter: { ...counter, series: corrected, suspects: [] }, verdict: 'corrected' };
   }
+
   if (start !== undefined) return { counter: from(restartAt(counter, start, limits)), verdict: 'restarted' };
+
+  // The value fits no series: it counts nothing, and waits as a suspect for a later one to confirm it.
   const others = suspects.filter(({ valueWh }) => valueWh !== point.valueWh);
   return {
     counter: { ...counter, suspects: [...others, point].slice(-MAX_SUSPECTS) },

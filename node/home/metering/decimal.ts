@@ -13,14 +13,17 @@ interface Scaled {
 function scale(value: number | string, shift: number): Scaled | null {
   const match = DECIMAL.exec(typeof value === 'number' ? String(value) : value.trim());
   if (match === null) return null;
+
   const [, sign, integer = '', fraction = '', exponent = '0'] = match;
   const digits = BigInt(integer + fraction);
   const power = Number(exponent) - fraction.length + shift;
   const negative = sign === '-' && digits > 0n;
+
   if (power >= 0) {
     // 10^40 lies far beyond every bound.
     return { negative, whole: digits * 10n ** BigInt(Math.min(power, 40)), tenths: 0, hasRest: false };
   }
+
   const divisor = 10n ** BigInt(Math.min(-power, 90));
   const rest = digits % divisor;
   return { negative, whole: digits / divisor, tenths: Number((rest * 10n) / divisor), hasRest: rest > 0n };

@@ -42,7 +42,9 @@ export function deleteReadings(dir: string): void {
         remedy: 'mount the disk that holds the readings, or remove the link',
       });
     }
+
     for (const copy of copies) removeStore(copy);
   }
+
   for (const path of [...siblingsOf(dir), dir]) rmSync(path, { recursive: true, force: true });
 }

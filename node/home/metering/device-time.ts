@@ -20,12 +20,15 @@ const absolute = (ms: number | null) => (ms !== null && isClockSet(ms) ? { atMs:
 /** Reads Unix seconds or ISO 8601. Around a DST change, the offset that lands nearest to `wallMs` applies. */
 export function readDeviceTime(value: unknown, timeZone: string | null, wallMs: number): DeviceTime {
   if (typeof value === 'number') return absolute(scaledFloor(value, 3));
+
   const match = typeof value === 'string' ? ISO_TIME.exec(value) : null;
   if (match === null) return NO_TIME;
   if (match[1] !== undefined) return absolute(Date.parse(match[0]));
+
   const localMs = Date.parse(`${match[0]}Z`);
   if (!isClockSet(localMs)) return NO_TIME;
   if (timeZone === null) return { atMs: null, clockMs: localMs };
+
   const [nearest] = wallClockResolver(timeZone)(localMs).sort(
     (a, b) => Math.abs(a - wallMs) - Math.abs(b - wallMs),
   );

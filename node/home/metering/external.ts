@@ -53,6 +53,7 @@ const EVICTION = { count: 3, withinMs: 20_000 };
 function createConfirmations(publish: (topic: string, payload: string) => void) {
   const waiting = new Map<string, number[]>();
   let scheduled = false;
+
   function flush(): void {
     scheduled = false;
     for (const [meterId, sequences] of waiting) {
@@ -60,10 +61,12 @@ function createConfirmations(publish: (topic: string, payload: string) => void) 
     }
     waiting.clear();
   }
+
   return (meterId: string, sequence: number): void => {
     const sequences = waiting.get(meterId) ?? [];
     waiting.set(meterId, sequences);
     sequences.push(sequence);
+
     if (sequences.length >= CONFIRM_AFTER) flush();
     else if (!scheduled) {
       scheduled = true;
@@ -83,6 +86,7 @@ function acknowledgeLater(client: MqttClient, store: (packet: IPublishPacket) =>
       store(packet as IPublishPacket).catch(() => null);
       return done();
     }
+
     store(packet as IPublishPacket).then(
       () => {
         // Message ids are only valid within their connection.
@@ -95,6 +99,7 @@ function acknowledgeLater(client: MqttClient, store: (packet: IPublishPacket) =>
       // Not on disk: the broker will send it again at the next connection.
       () => client.end(true),
     );
+
     done(new Error('acknowledged once it is on disk'));
   };
 }
@@ -102,6 +107,7 @@ function acknowledgeLater(client: MqttClient, store: (packet: IPublishPacket) =>
 /** Publishes at QoS 0. While the broker is down, the newest retained message of each topic waits for `flush`. */
 function createOutbox(client: () => MqttClient | null, protocolVersion: 4 | 5) {
   const waiting = new Map<string, { payload: string; untilMs: number | undefined }>();
+
   function publish(
     topic: string,
     payload: string,
@@ -113,12 +119,14 @@ function createOutbox(client: () => MqttClient | null, protocolVersion: 4 | 5) {
       if (retain) waiting.set(topic, { payload, untilMs });
       return;
     }
+
     const expiry =
       expiresInMs === undefined || protocolVersion !== 5
         ? {}
         : { properties: { messageExpiryInterval: Math.max(1, Math.ceil(expiresInMs / 1000)) } };
     up.publish(topic, payload, { qos: 0, retain, ...expiry });
   }
+
   function flush(): void {
     for (const [topic, { payload, untilMs }] of waiting) {
       const expiresInMs = untilMs === undefined ? undefined : untilMs - performance.now();
@@ -126,6 +134,7 @@ function createOutbox(client: () => MqttClient | null, protocolVersion: 4 | 5) {
     }
     waiting.clear();
   }
+
   return { publish, flush };
 }
 
@@ -217,6 +226,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     const payload = typeof packet.payload === 'string' ? Buffer.from(packet.payload) : packet.payload;
     const home = homes.get(packet.topic);
     if (home !== undefined) return options.onHome?.(home, payload);
+
     const { topic, retain, dup } = packet;
     const meter = gateway.meterOf(topic);
     if (meter === null && isOutputTopic(topic)) return outputs.receive(packet);
@@ -243,6 +253,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
 
   const clientOptions = buildClientOptions(options);
   const evictions = watchEvictions(options, clientOptions);
+
   const connection: Connection = await connect({
     url,
     log,
@@ -263,6 +274,7 @@ export async function connectGateway(options: ExternalOptions): Promise<External
     },
     prepare: (client) => acknowledgeLater(client, store),
   });
+
   return {
     url,
     isUp: connection.isUp,

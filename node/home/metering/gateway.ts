@@ -132,14 +132,18 @@ function createLagWatch(maxAheadMs: number, delayedMs: number) {
 function createTiming(options: GatewayOptions) {
   const { store, nowMs, wallMs = nowMs, maxAheadMs = MAX_AHEAD_MS, delayedMs = DELAYED_MS } = options;
   const isBehind = createLagWatch(maxAheadMs, delayedMs);
+
   return ({ meterId, map }: MeterSource, atMs: number, receivedMs: number): Stored => {
     const lagMs = receivedMs - atMs;
+    // A constant lag, or a time in the future, shows that the meter's clock is wrong.
     if (isBehind(meterId, receivedMs, lagMs) || -lagMs > maxAheadMs) return 'restamped';
+
     const isDevice = map !== 'wattmesh';
     // A real clock cannot be compared with a shifted or accelerated calendar.
     const isOffCalendar = Math.abs(wallMs() - receivedMs) > MAX_AHEAD_MS;
     const followsWall = isDevice || Math.abs(wallMs() - atMs) <= DELAYED_MS;
     if (isOffCalendar && followsWall && Math.abs(lagMs) > DELAYED_MS) return 'restamped';
+
     if (lagMs <= delayedMs) return 'stored';
     return isDevice && atMs < (store.head(meterId)?.atMs ?? 0) ? 'restamped' : 'delayed';
   };
@@ -171,6 +175,7 @@ function createIngester(
   const { store, nowMs } = options;
   const assemble = createAssembler(store);
   const timing = createTiming(options);
+
   return async (meter: MeterSource, telemetry: Telemetry, isRedelivery: boolean): Promise<Receipt> => {
     const { figures } = telemetry;
     const receivedMs = nowMs();
@@ -178,15 +183,18 @@ function createIngester(
     const delivery = { receivedMs, isRedelivery, isSigned, limits: limitsOf(meter) };
     const { result, tracking, event, powerW } = assemble(meter, telemetry, delivery);
     const track = () => tracking && store.track(meter.meterId, tracking);
+
     if (typeof result === 'string') {
       if (result === 'ignored') powers.record(meter.meterId, powerW, receivedMs);
       const receipt = counted(store, result, figures.sequence);
       await track();
       return receipt;
     }
+
     const { sequence } = result;
     const attested = attestation(options, meter, result, figures);
     if (attested === null) return counted(store, 'bad-signature', sequence);
+
     const as = timing(meter, result.atMs, receivedMs);
     const stamped = as === 'restamped' ? { ...result, atMs: receivedMs } : result;
     const arrival = {
@@ -196,6 +204,7 @@ function createIngester(
       maxPowerW: meter.maxPowerW,
       isTracked: tracking !== undefined,
     };
+
     const [outcome] = await Promise.all([store.add(stamped, arrival), track()]);
     if (outcome === as) powers.record(meter.meterId, powerW, Math.min(stamped.atMs, receivedMs));
     return { outcome, sequence, ...(event ? { event } : {}) };
@@ -206,6 +215,7 @@ function createIngester(
 function createDiagnosis({ store, meters, nowMs, wallMs = nowMs }: GatewayOptions) {
   const devices = meters.filter(({ map }) => map !== 'wattmesh');
   const watches = new Map(devices.map((meter) => [meter.meterId, new RegisterWatch(meter)]));
+
   return {
     observe({ meterId }: MeterSource, telemetry: Telemetry): void {
       watches.get(meterId)?.observe(telemetry, store.head(meterId), store.tracking(meterId)?.state, wallMs());
@@ -225,10 +235,12 @@ export function createGateway(options: GatewayOptions): Gateway {
   const connections = new Map<string, number>();
   const listeners = new Set<(refusal: RefusalEvent) => void>();
   const meterOf = (topic: string) => aliases.get(topic)?.renamed ?? route(topic);
+
   const limitsOf = ({ meterId, maxPowerW }: MeterSource): Limits => ({
     maxPowerW: maxPowerW ?? Math.max(DEFAULT_MAX_POWER_W, 2 * (connections.get(meterId) ?? 0)),
     burstMs: delayedMs / BURSTS_PER_DELAY,
   });
+
   const powers = createPowerLog(options);
   const take = createIngester(options, limitsOf, powers);
   const { observe, findProblems } = createDiagnosis(options);
@@ -241,11 +253,15 @@ export function createGateway(options: GatewayOptions): Gateway {
 
   function classify(message: Message, meter: MeterSource | null): Receipt | Promise<Receipt> {
     if (meter === null) return counted(store, 'unknown-meter');
+
     const telemetry = readMessage(meter, message, wallMs());
     if (typeof telemetry === 'string') return counted(store, telemetry);
+
     const { meterId, atMs } = telemetry.figures;
     if (meterId !== null && meterId !== meterOf(message.topic)?.meterId) return counted(store, 'wrong-meter');
     if (atMs !== null && !message.retain) options.onMeterTime?.(meter.meterId, atMs);
+
+    // A broker repeats its retained message at every subscription, so an old one is no new measurement.
     const isRecent = atMs !== null && Math.abs(wallMs() - atMs) < DELAYED_MS;
     if (message.retain && !isRecent) return counted(store, 'retained');
 
@@ -266,6 +282,7 @@ export function createGateway(options: GatewayOptions): Gateway {
     addAlias(meter, alias) {
       const topic = readingTopic(alias);
       if (meterOf(topic) !== null) return;
+
       aliases.set(topic, { meter, renamed: { ...meter, meterId: alias } });
       filters.push(topic);
     },

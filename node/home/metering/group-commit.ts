@@ -39,9 +39,11 @@ export function createGroupCommit(options: {
     while (queue.length > 0 && failure === null) {
       const group = queue;
       queue = [];
+
       const ops: Op[] = [];
       for (const waiter of group) for (const op of waiter.ops) ops.push(op);
       ops.push(...(options.finish?.() ?? []));
+
       const startedMs = options.nowMs();
       try {
         await options.write(ops);
@@ -52,18 +54,22 @@ export function createGroupCommit(options: {
         failure = { error };
         for (const waiter of group) waiter.reject(error);
       }
+
       count -= group.reduce((sum, waiter) => sum + waiter.ops.length, 0);
     }
+
     if (failure !== null) {
       for (const waiter of queue) waiter.reject(failure.error);
       queue = [];
       count = 0;
     }
+
     running = null;
   }
 
   return {
     commit(ops) {
+      // After one failed write, nothing is acknowledged until the store is reopened.
       if (failure !== null) return Promise.reject(failure.error);
       return new Promise((resolve, reject) => {
         queue.push({ ops, resolve, reject });

@@ -45,7 +45,6 @@ const Bounds = z
   .nullable();
 const Plan = z.array(z.object({ fromMs: wh, untilMs: wh, chargeWh: z.array(wh).readonly() })).readonly();
 
-/** Where a home publishes its figures. */
 export function homeTopic(meterId: string): string {
   return `${readingTopic(meterId)}/home`;
 }

@@ -86,6 +86,7 @@ function put(
       throw error;
     },
   );
+
   parts.inFlight.set(id, { reading: stored, done });
   return done;
 }

@@ -97,10 +97,12 @@ function findValue(json: unknown, field: Field): unknown {
 function wiringOf(json: unknown, mapping: Mapping, format: MeterFormat): Wiring | undefined {
   if (mapping.phasePaths?.some((path) => valueAt(json, keysOf(path)) !== undefined)) return 'phases';
   if (!mapping.listsInputs) return undefined;
+
   const lists = mapping.fields.flatMap((field) => {
     const found = findValue(json, field);
     return Array.isArray(found) ? [{ quantity: field.quantity, values: found }] : [];
   });
+
   // Inputs can be told apart only if import is listed, too.
   const imports = lists.find(({ quantity }) => quantity === 'import');
   if (imports !== undefined && (imports.values.length !== 3 || format.inputs)) return 'circuit';
@@ -117,9 +119,11 @@ function readField(
   const { quantity, topic, path, input = 0, channel = `${topic} ${path}`, negativeIf } = field;
   if (path.length > 0 && (typeof json !== 'object' || json === null)) return 'malformed';
   if (Array.isArray(json) && !/^(?:\d+|\*)$/.test(keysOf(path)[0] ?? '*')) return 'malformed';
+
   const found = findValue(json, field);
   const wiring = field.wiring ?? deviceWiring;
   const samples: Sample[] = [];
+
   for (const [index, given] of (Array.isArray(found) ? found : [found]).entries()) {
     if (given === undefined || given === null) continue;
     const value = readNumber(given, field);
@@ -141,6 +145,7 @@ function readField(
     const isNegated = negativeIf !== undefined && valueAt(json, keysOf(negativeIf[0])) === negativeIf[1];
     samples.push({ value: isNegated ? 0 - Math.abs(value) : value, ...source });
   }
+
   return samples;
 }
 
@@ -154,11 +159,13 @@ function readNative(json: unknown): Telemetry | Refusal {
   const parsed = readPayload(json);
   if ('refused' in parsed) return parsed.refused;
   const { figures } = parsed;
+
   const values = [
     ['import', figures.importWh],
     ['export', figures.exportWh],
     ['power', figures.powerW],
   ] as const;
+
   const samples: Sample[] = [];
   for (const [quantity, value] of values) {
     if (value !== null) samples.push({ channel: quantity, quantity, input: 0, value });
@@ -175,20 +182,24 @@ export function readMessage(
   const parsed = parseJson(message.payload);
   if ('refused' in parsed) return parsed.refused;
   if (format.map === 'wattmesh') return readNative(parsed.json);
+
   const mapping = mappingOf(format);
   const { fields, timePath } = mapping;
   const wiring = wiringOf(parsed.json, mapping, format);
   const samples: Sample[] = [];
   const invalid: InvalidRegister[] = [];
+
   for (const field of fields.filter(({ topic }) => topic === message.topic)) {
     const read = readField(parsed.json, field, wiring, invalid);
     if (typeof read === 'string') return read;
     samples.push(...read);
   }
+
   if (hasNegativeRegister(format, samples)) return 'negative';
   const { atMs, clockMs } =
     timePath === undefined
       ? NO_TIME
       : readDeviceTime(valueAt(parsed.json, keysOf(timePath)), format.timeZone ?? null, wallMs);
+
   return { samples, invalid, json: parsed.json, figures: { ...NO_FIGURES, atMs }, clockMs };
 }

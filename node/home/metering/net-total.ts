@@ -67,15 +67,18 @@ export function watchNetTotal(
 ): NetState {
   if (NET_CHANNEL in state.counters || !hasBoth(samples) || samples.some(({ input }) => input > 0))
     return state;
+
   const shown = Object.fromEntries(samples.map(({ channel, value }) => [channel, value]));
   const point = { valueWh: sumWh(samples), receivedMs, clockMs };
   const watch = state.netWatch;
   const next = watch === undefined ? null : continued(watch, samples, shown);
+
   const isNegative = watch !== undefined && isBelowZero(watch, samples, next);
   const netWatch = isNegative
     ? watch
     : (next ?? { shown, falls: 0, start: { point, importWh: state.importWh } });
   if (!isNegative && netWatch.falls < CONFIRMING_FALLS) return { ...state, netWatch };
+
   const counters: Record<string, Counter> = {
     ...state.counters,
     [NET_CHANNEL]: openCounter(netWatch.start.point),

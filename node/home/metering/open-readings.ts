@@ -20,6 +20,7 @@ export interface MeteringLog {
 export function readingsError(error: unknown, dir: string): WattmeshError {
   const named = storeError(error, dir);
   if (!named.code.startsWith('STORE_')) return named;
+
   const { text } = causesOf(named.cause ?? named);
   if (named.code === 'STORE_LOCKED') {
     return new WattmeshError({
@@ -30,6 +31,7 @@ export function readingsError(error: unknown, dir: string): WattmeshError {
       cause: error,
     });
   }
+
   const isDamaged = named.code === 'STORE_DAMAGED';
   return new WattmeshError({
     code: isDamaged ? 'METER_STORE_DAMAGED' : 'METER_STORE_FAILED',
@@ -80,6 +82,7 @@ export async function openReadings(
     if (named.code !== 'METER_STORE_DAMAGED' || !existsSync(root)) throw named;
     log.warn({ dir, aside: keepDamagedAs(), err: named }, 'the readings are set aside');
   }
+
   try {
     await rename(root, aside);
     return (await openGuardedDb(root, foldersOf, log)).db;

@@ -68,6 +68,7 @@ export function parseJson(payload: Uint8Array): { json: unknown } | { refused: R
 function refusalOf(json: unknown, error: z.ZodError): Refusal {
   const given = typeof json === 'object' && json !== null ? (json as Record<string, unknown>) : null;
   if (given === null || Array.isArray(json)) return 'malformed';
+
   const found = new Set(
     error.issues.map((issue): Refusal => {
       const value = given[String(issue.path[0])];
@@ -78,6 +79,7 @@ function refusalOf(json: unknown, error: z.ZodError): Refusal {
       return 'malformed';
     }),
   );
+
   const order: Refusal[] = ['malformed', 'not-finite', 'negative', 'out-of-range', 'no-register'];
   return order.find((refusal) => found.has(refusal)) ?? 'malformed';
 }
@@ -86,9 +88,11 @@ function refusalOf(json: unknown, error: z.ZodError): Refusal {
 export function readPayload(json: unknown): Parsed {
   const checked = ReadingPayload.safeParse(json);
   if (!checked.success) return { refused: refusalOf(json, checked.error) };
+
   const given = checked.data;
   const atMs = given.timestamp === undefined ? null : Date.parse(given.timestamp);
   if (atMs !== null && !(atMs >= 0)) return { refused: 'malformed' };
+
   return {
     figures: {
       meterId: given.meterId,

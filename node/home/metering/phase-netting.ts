@@ -70,9 +70,11 @@ function nextMark(from: Mark, to: Registers & Instant, { maxPowerW }: Limits): M
   const rise = eachRegister((name) => Math.max(0, to[name] - from[name]));
   const overlapWh = Math.min(rise.importWh, rise.exportWh);
   const ms = elapsedMs(from, to);
+
   // More energy than one phase can carry also indicates a gap, as when a broker's queue dropped messages.
   const isGap = ms > MAX_REPORT_MS || overlapWh > ((maxPowerW / 3) * Math.max(ms, MINUTE_MS)) / HOUR_MS;
   const cancelledWh = isGap ? cancelledInGapWh(from, overlapWh, ms) : overlapWh;
+
   const kept = (value: number) => (from.history.ms > HISTORY_MS ? Math.floor(value / 2) : value);
   const history = isGap
     ? from.history
@@ -82,6 +84,7 @@ function nextMark(from: Mark, to: Registers & Instant, { maxPowerW }: Limits): M
         cancelledWh: kept(from.history.cancelledWh) + cancelledWh,
         ms: kept(from.history.ms) + ms,
       };
+
   return { importWh, exportWh, receivedMs, clockMs, cancelledWh: from.cancelledWh + cancelledWh, history };
 }
 
@@ -104,13 +107,16 @@ function closeReport(netting: Netting, end: Registers & Instant, limits: Limits)
 export function netMessage(before: Netting, message: SummedMessage, limits: Limits): Netting {
   const { channels: carried, ...last } = message;
   const { receivedMs } = last;
+
   const isOverdue =
     before.open !== null && apartMs(receivedMs, before.open.sinceMs) >= WAIT_BURSTS * limits.burstMs;
   const netting = isOverdue ? closeReport(before, before.open.last, limits) : before;
+
   const { open } = netting;
   const continues =
     open !== null && apartMs(receivedMs, open.last.receivedMs) < PAUSE_BURSTS * limits.burstMs;
   const channels = [...new Set([...(continues ? open.channels : []), ...carried])];
+
   const heardMs = { ...netting.heardMs, ...Object.fromEntries(carried.map((name) => [name, receivedMs])) };
   return Object.keys(heardMs).every((channel) => channels.includes(channel))
     ? closeReport({ ...netting, heardMs }, last, limits)

@@ -117,14 +117,17 @@ function confirm(sendQueue: SendQueue, sequence: number): void {
 function pump(sendQueue: SendQueue, options: PublisherOptions): void {
   const { client, queue, stats } = sendQueue;
   if (client === null) return;
+
   const { windowSize = WINDOW_SIZE, meterId } = options;
   while (sendQueue.inFlight < windowSize && sendQueue.unsent.length > 0) {
     const entry = queue.get(sendQueue.unsent.shift()!);
     if (entry === undefined) continue;
+
     sendQueue.inFlight += 1;
     if (entry.sends > 0) stats.resent += 1;
     entry.sends += 1;
     entry.sentMs = performance.now();
+
     client.publish(readingTopic(meterId), entry.payload, { qos: 1 }, (error) => {
       if (error || sendQueue.client !== client || options.confirm === 'stored') return;
       confirm(sendQueue, entry.sequence);
@@ -143,6 +146,7 @@ function rewind(sendQueue: SendQueue): void {
 function enqueue(sendQueue: SendQueue, options: PublisherOptions, entry: Entry): void {
   const { queue, stats, spool } = sendQueue;
   const { queueLimit = QUEUE_LIMIT } = options;
+
   if (queue.size >= queueLimit) {
     const [oldest] = queue.values();
     queue.delete(oldest!.sequence);
@@ -150,6 +154,7 @@ function enqueue(sendQueue: SendQueue, options: PublisherOptions, entry: Entry):
     if (oldest!.sentMs >= 0) sendQueue.inFlight -= 1;
     stats.dropped += 1;
   }
+
   queue.set(entry.sequence, { ...entry, sends: 0, sentMs: -1 });
   sendQueue.unsent.push(entry.sequence);
 }
@@ -167,6 +172,7 @@ function onStored(sendQueue: SendQueue, options: PublisherOptions, payload: Buff
 function onUp(sendQueue: SendQueue, options: PublisherOptions, client: MqttClient): void {
   sendQueue.client = client;
   rewind(sendQueue);
+
   const { meterId, onBattery, onCharging } = options;
   const [stored, charging] = [storedTopic(meterId), chargingTopic(meterId)];
   const topics = [
@@ -175,6 +181,7 @@ function onUp(sendQueue: SendQueue, options: PublisherOptions, client: MqttClien
     ...(onCharging ? [charging] : []),
   ];
   if (topics.length === 0) return pump(sendQueue, options);
+
   client.on('message', (topic, payload) => {
     if (topic === stored) return onStored(sendQueue, options, payload);
     if (topic === charging) {
@@ -185,6 +192,7 @@ function onUp(sendQueue: SendQueue, options: PublisherOptions, client: MqttClien
       if (bounds !== undefined) onBattery?.(bounds);
     }
   });
+
   client.subscribe(topics, { qos: 0 }, (error) => {
     if (error) client.end(true);
     else if (sendQueue.client === client) pump(sendQueue, options);
@@ -227,6 +235,7 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
   const sendQueue = createSendQueue(options);
   const { queue, stats, spool } = sendQueue;
   let last = spool?.lastSequence ?? null;
+
   const connection = await connect({
     url: options.url,
     log,
@@ -244,11 +253,13 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
       sendQueue.client = null;
     },
   });
+
   const timer =
     options.confirm === 'stored'
       ? setInterval(() => resendOverdue(sendQueue, options), (options.resendMs ?? RESEND_MS) / 4)
       : null;
   timer?.unref();
+
   return {
     meterId,
     publish(figures) {
@@ -258,9 +269,11 @@ export async function createMeterPublisher(options: PublisherOptions): Promise<M
           ? (figures.sequence ?? options.nowMs() * SEQUENCES_PER_MS)
           : Math.max(next, figures.sequence ?? 0);
       last = sequence;
+
       const entry = { sequence, payload: write(options, figures, sequence) };
       spool?.append(entry);
       enqueue(sendQueue, options, entry);
+
       stats.published += 1;
       pump(sendQueue, options);
       return sequence;

@@ -161,14 +161,17 @@ async function prune(
   const state = parts.stateOf(meterId);
   const needed = isReported ? state.lastClose : state.latest;
   if (state.latest === null || needed === null) return 0;
+
   const last = Math.min(state.latest.sequence, needed.sequence) - 1;
   // An expired newest reading may be the misdated one, so it proves nothing about the others.
   const newestMs = state.latest.atMs < beforeMs ? Number.POSITIVE_INFINITY : state.latest.atMs;
   const key = pruneKey(meterId);
+
   for (let count = 0; ; ) {
     const ops: Op[] = [];
     const waiting: Op[] = [];
     let through = state.prunedThrough;
+
     for await (const reading of readingsBetween(parts, meterId, { after: through, through: last })) {
       const isExpired = reading.atMs < beforeMs;
       if ((!isExpired && reading.atMs <= newestMs) || ops.length >= PRUNED_AT_ONCE) break;
@@ -180,6 +183,7 @@ async function prune(
       through = reading.sequence;
     }
     if (ops.length === 0) return count;
+
     state.prunedThrough = Math.max(state.prunedThrough, through);
     await parts.group.commit([...ops, { type: 'put', key, value: encodeJson(key, state.prunedThrough) }]);
     count += ops.length;
@@ -199,6 +203,8 @@ async function listRefused({ db, tally }: StoreParts): Promise<Refused[]> {
 
 function createReadingStore(holder: Holder, listeners: Listeners): ReadingStore {
   const stateOf = (meterId: string) => holder.parts.stateOf(meterId);
+
+  // Changes to one meter's closes run one after another, also after one of them has failed.
   const changeCloses = <T>(meterId: string, change: (parts: StoreParts) => Promise<T>): Promise<T> => {
     const { parts } = holder;
     const state = parts.stateOf(meterId);

@@ -131,6 +131,7 @@ export function readingBytes(reading: Reading): Uint8Array {
   const id = new TextEncoder().encode(reading.meterId);
   const bytes = new Uint8Array(id.length + 1 + FIGURES_BYTES);
   bytes.set(id);
+
   const view = new DataView(bytes.buffer, id.length + 1);
   view.setBigUint64(0, BigInt(reading.sequence));
   view.setBigUint64(8, BigInt(reading.atMs));

@@ -126,8 +126,10 @@ export const COUNTERS_KEY = Uint8Array.of(COUNTERS);
 export function encodeReading(key: Uint8Array, reading: StoredReading): Uint8Array {
   const bytes = new Uint8Array(VALUE_BYTES);
   const view = new DataView(bytes.buffer);
+
   bytes[0] = VERSION;
   bytes[1] = (reading.attested ? ATTESTED : 0) | (reading.pvW === null ? 0 : HAS_PV);
+
   writeUint53(view, 3, reading.atMs);
   writeUint53(view, 11, reading.receivedMs);
   writeUint53(view, 19, reading.importWh);
@@ -135,6 +137,7 @@ export function encodeReading(key: Uint8Array, reading: StoredReading): Uint8Arr
   writeUint53(view, 35, reading.storedIndex);
   view.setInt32(43, reading.powerW);
   view.setInt32(47, reading.pvW ?? 0);
+
   view.setUint32(51, crc32(bytes.subarray(0, 51), crc32(key)));
   return bytes;
 }
@@ -144,6 +147,7 @@ export function decodeReading(meterId: string, key: Uint8Array, bytes: Uint8Arra
   if (bytes.length !== VALUE_BYTES || bytes[0] !== VERSION) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (view.getUint32(51) !== crc32(bytes.subarray(0, 51), crc32(key))) return null;
+
   const flags = bytes[1]!;
   const tail = new DataView(key.buffer, key.byteOffset + key.length - 8, 8);
   return {

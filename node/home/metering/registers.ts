@@ -88,12 +88,14 @@ function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Ob
   const isThreePhase = state.isThreePhase || hasThirdInput(samples);
   const hasGross = state.hasGross || samples.some(({ quantity }) => quantity === 'gross');
   if (added.length === 0 && isThreePhase === state.isThreePhase && hasGross === state.hasGross) return state;
+
   const counters = { ...state.counters };
   const inherited = { ...state.inherited };
   for (const sample of added) {
     const register = registerOf(sample);
     const last = sample.input === 0 ? inherited[register] : undefined;
     counters[sample.channel] = openCounter({ valueWh: sample.value, receivedMs, clockMs });
+
     if (last === undefined) continue;
     delete inherited[register];
     // The inherited value is a sum: this counter takes the whole difference.
@@ -101,6 +103,7 @@ function withCounters(state: RegisterState, { samples, receivedMs, clockMs }: Ob
     const valueWh = sample.value - (shownWh(primary, register) - last.valueWh);
     if (valueWh >= 0) counters[sample.channel] = openCounter({ ...last, valueWh });
   }
+
   return { ...state, counters, inherited, isThreePhase, hasGross };
 }
 
@@ -111,8 +114,10 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
   const samples = [...countedSamples(before, own), ...shown.samples.filter(isOther)];
   const observation = { samples, receivedMs, clockMs, isRedelivery };
   if (isReplay(before, observation)) return { state: before, skipped: 'duplicate', event: null };
+
   const opened = withCounters(before, observation);
   const state = { ...opened, counters: { ...opened.counters }, newest: { ...opened.newest } };
+
   let skipped: RegisterUpdate['skipped'] = samples.some((sample) => isCounted(sample, state))
     ? null
     : 'ignored';
@@ -121,16 +126,20 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
   let isAlive = false;
   const trustsZero = Object.values(before.counters).some(isRunning);
   const trusting = { maxPowerW: limits.maxPowerW, burstMs: limits.burstMs, trustsZero };
+
   for (const sample of samples) {
     const old = state.counters[sample.channel]!;
     const { counter, verdict } = observe(old, { valueWh: sample.value, receivedMs, clockMs }, trusting);
     state.counters[sample.channel] = counter;
+
     const isSteady = counter.suspects.length === 0 || old.suspects.at(-1)?.valueWh === sample.value;
     state.newest[sample.channel] = isSteady ? sample : null;
     if (!isCounted(sample, state)) continue;
+
     const energyWh = counter.series.totalWh - old.series.totalWh;
     state[registerOf(sample)] += energyWh;
     if (state.hasGross && sample.quantity === 'export') state.importWh -= energyWh;
+
     if (verdict === 'backwards' || verdict === 'implausible') {
       if (old.suspects.at(-1)?.valueWh === sample.value) stuck = verdict;
       else skipped = verdict;
@@ -140,6 +149,7 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
       else if (verdict === 'restarted') event ??= verdict;
     }
   }
+
   // A counter that stays at a suspect value, such as an idle export register after a reset, does not block the others.
   if (stuck !== null && !isAlive) {
     const isOtherAlive = Object.values(state.counters).some(
@@ -147,6 +157,7 @@ function count(before: RegisterState, shown: Observation, limits: Limits): Regis
     );
     skipped ??= isOtherAlive ? 'ignored' : stuck;
   }
+
   return { state, skipped, event };
 }
 

@@ -30,11 +30,13 @@ function missingExport({ meterId }: MeterSource, tracking: Tracking, nowMs: numb
 /** A second clamp usually measures PV. Three circuits, or those that Tasmota lists, may be the phases of one line. */
 function uncountedInputs({ meterId, map, inputs }: MeterSource, { state }: Tracking): SetupProblem[] {
   if (inputs || !(state.isThreePhase || map === 'tasmota')) return [];
+
   const circuits = Object.values(state.newest ?? {}).flatMap((sample) =>
     sample?.wiring === 'circuit' ? [sample] : [],
   );
   const isRunning = (channel: string) => (state.counters[channel]?.series.totalWh ?? 0) > 0;
   if (!circuits.some(({ input, channel }) => input > 0 && isRunning(channel))) return [];
+
   const all = [...new Set(circuits.map(({ input }) => input))].sort();
   return [
     {

@@ -43,10 +43,12 @@ function readContent(file: string): Content {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
+
   const lines = text.split('\n').slice(0, -1);
   for (const line of lines) {
     const match = /^([+=-]) (\d{1,16})(?: (.*))?$/.exec(line);
     if (match === null) continue;
+
     const sequence = Number(match[2]);
     if (match[1] === '-') left.delete(sequence);
     else {
@@ -54,6 +56,7 @@ function readContent(file: string): Content {
       if (match[1] === '+') left.set(sequence, { sequence, payload: match[3] ?? '' });
     }
   }
+
   return { left, last, lines: lines.length };
 }
 
@@ -77,6 +80,7 @@ export function openSpool(file: string): Spool {
     appendFileAtomic(fd, line);
     lines += 1;
     if (lines < COMPACT_AFTER + 2 * content.left.size) return;
+
     closeSync(fd);
     try {
       writeContent(file, content);

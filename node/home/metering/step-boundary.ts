@@ -33,20 +33,26 @@ export async function boundaryAt(store: ReadingHistory, query: BoundaryQuery): P
   const { meterId, atMs, toleranceMs, burstMs } = query;
   let last = await store.readingAt(meterId, atMs);
   if (last === null) return null;
+
   const later: StoredReading[] = [];
   for await (const reading of store.readings(meterId, { after: last.sequence })) {
     if (later.push(reading) === LOOK_AHEAD) break;
   }
+
+  // Registers never fall, so a reading that a later one undercuts was a spike.
   const isSpike = ({ sequence, importWh, exportWh }: StoredReading) =>
     later.some((next) => next.sequence > sequence && (next.importWh < importWh || next.exportWh < exportWh));
   while (last !== null && isSpike(last)) last = await store.readingAt(meterId, last.atMs - 1);
   if (last === null) return null;
+
   const before = last;
   const plain = { importWh: before.importWh, exportWh: before.exportWh, before, followers: later.length };
   if (atMs - before.atMs <= toleranceMs) return { ...plain, basis: 'measured' };
+
   const valid = later.filter((reading) => reading.atMs > atMs && !isSpike(reading));
   const after = valid.findLast((reading) => reading.atMs - valid[0]!.atMs < burstMs);
   if (after === undefined || before.attested) return { ...plain, basis: 'stale' };
+
   const [partMs, wholeMs] = [BigInt(atMs - before.atMs), BigInt(after.atMs - before.atMs)];
   return {
     ...eachRegister((name) => before[name] + Number((BigInt(after[name] - before[name]) * partMs) / wholeMs)),

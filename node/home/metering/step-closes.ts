@@ -126,10 +126,13 @@ export async function closeStep(
   const key = stepKey(meterId, step);
   const known = decodeStep(key, await parts.db.get(key));
   if (known !== null) return known;
+
   const { lastClose } = state;
   if (lastClose !== null && step < lastClose.step) return null;
+
   const reading = await readingAt(parts, meterId, untilMs);
   if (reading === null) return null;
+
   const before = lastClose ?? (await readingAt(parts, meterId, fromMs));
   // A step never reverts energy that an earlier step reported.
   const last = lastClose !== null && reading.sequence < lastClose.sequence ? lastClose : reading;
@@ -146,8 +149,10 @@ export async function closeStep(
     attested: last.attested,
     ...report,
   };
+
   const telemetry = await telemetryOf(parts, close);
   const whole = { ...close, readings: telemetry.length, telemetryRoot: telemetryRoot(telemetry) };
+
   const expired = await expiredCloses(parts, meterId, keepFromStep);
   await parts.group.commit([...expired, { type: 'put', key, value: encodeStep(key, whole) }]);
   state.lastClose = whole;

@@ -157,8 +157,10 @@ function createGroup(
 export async function loadParts(db: ReadingsDb, given: PartsOptions): Promise<StoreParts> {
   const { log } = given;
   const kept = decodeJson(COUNTERS_KEY, await db.get(COUNTERS_KEY)) as Partial<Tally> | null;
+
   const meters = new Map<string, MeterState>();
   for (const meterId of given.meters) meters.set(meterId, await loadMeter(db, log, meterId));
+
   const newest = [...meters.values()].map(({ latest }) => (latest?.storedIndex ?? -1) + 1);
   const nextIndex = Math.max(kept?.nextIndex ?? 0, ...newest);
   const counts = OUTCOMES.map((outcome) => [outcome, kept?.counts?.[outcome] ?? 0] as const);
@@ -167,6 +169,7 @@ export async function loadParts(db: ReadingsDb, given: PartsOptions): Promise<St
     nextIndex,
     nextRefused: kept?.nextRefused ?? 0,
   };
+
   const unsavedTracking = new Map<string, Tracking>();
   return {
     db,

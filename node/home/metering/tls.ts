@@ -73,12 +73,14 @@ export function readBrokerTls(settings: TlsSettings, dataDir: string): BrokerTls
       'use an mqtts:// or wss:// broker, or remove metering.caFile, certFile and keyFile',
     );
   }
+
   if ((certFile === null) !== (keyFile === null)) {
     throw invalid(
       'a client certificate needs both metering.certFile and metering.keyFile',
       'set both (they may name the same file) or neither',
     );
   }
+
   const tls: BrokerTls =
     certFile === null || keyFile === null
       ? {}

@@ -48,11 +48,14 @@ export async function withPolicyFile<T>(
     if (view.step >= steps) return {};
     return phase === 'warm-up' ? keepIncentives(file.decide(view)) : file.decide(view);
   };
+
   const regulator = createRegulator(genesis, { decide, onStart: file.onStart }, (result) =>
     results.push(result),
   );
+
   const isComplete = () => results.some(({ step }) => step >= steps - 1);
   const result = await run({ regulator, isComplete }).finally(file.close);
+
   const counted = results.filter(({ step }) => step < steps);
   return {
     result,

@@ -121,6 +121,7 @@ async function measureStudy(
   const knowledge = knowledgeOf(community, options);
   const sanctions: Sanction[] = [];
   const { steps, heldSteps } = exogenous;
+
   const hasEffect =
     options.effect && heldSteps === steps && hasMeasurableEffect(genesis, { ...options, steps });
   const tally = hasEffect ? createFlowTally(genesis, models) : null;
@@ -138,6 +139,7 @@ async function measureStudy(
     steps: exogenous.steps,
     optimum: options.optimum,
   });
+
   const result = await runStudy(
     {
       ...options,

@@ -53,13 +53,16 @@ export const bestResponse: NegotiationStrategy = {
   },
   respond(offer, view) {
     const { partner, priceMicroEurPerKwh: price } = offer;
+
     const gain =
       (direction(view) * (price - partner.reservationMicroEurPerKwh) * partner.reliabilityBps) / BPS_ONE;
     const waiting = worthWaiting(view, partner);
+
     if (gain >= 0 && gain >= waiting)
       return { action: 'accept', reason: `gains ${Math.round(gain)}, waiting ${Math.round(waiting)}` };
     if (expectedSurplus(view, partner) <= 0)
       return { action: 'reject', reason: `${price} is beyond the reservation price` };
+
     return {
       action: 'counter',
       energyWh: Math.min(offer.energyWh, view.freeWh),

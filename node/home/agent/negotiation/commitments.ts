@@ -43,6 +43,7 @@ export function createCommitments(given: {
   const held = new Map<string, number>();
   const signed = new Map<string, SignedContract>();
   const sequences = new Set<number>();
+
   const sum = (values: Iterable<number>) => {
     let total = 0;
     for (const value of values) total += value;
@@ -66,9 +67,11 @@ export function createCommitments(given: {
       for (let i = 0; i < given.sequenceCount; i++) {
         const sequence = given.firstSequence + i;
         if (sequences.has(sequence)) continue;
+
         sequences.add(sequence);
         return sequence;
       }
+
       return null;
     },
     returnSequence: (sequence) => void sequences.delete(sequence),
@@ -79,6 +82,7 @@ export function createCommitments(given: {
     include(terms) {
       const known = signed.get(contractKey(terms));
       if (known?.included) return 'again';
+
       const sequence = sequenceOf(terms);
       // The chain's terms override the local record.
       signed.set(contractKey(terms), { terms, sequence, included: true });
@@ -95,10 +99,12 @@ export function createCommitments(given: {
       const expired: ContractTerms[] = [];
       for (const [key, { terms, included, sequence }] of signed) {
         if (included || height <= terms.expiryHeight + given.releaseDepth) continue;
+
         signed.delete(key);
         sequences.delete(sequence);
         expired.push(terms);
       }
+
       return expired;
     },
     contracts: () => [...signed.values()],

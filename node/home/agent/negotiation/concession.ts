@@ -88,6 +88,7 @@ export const concession: NegotiationStrategy = {
     const settleFor = aspiration(view, partner);
     const price =
       sign * (settleFor - partner.expectedMicroEurPerKwh) > 0 ? settleFor : partner.expectedMicroEurPerKwh;
+
     return {
       energyWh: Math.min(view.freeWh, partner.maxWh),
       priceMicroEurPerKwh: price,
@@ -99,6 +100,7 @@ export const concession: NegotiationStrategy = {
     const sign = direction(view);
     const hurried = { ...view, elapsedBps: inRound(view.elapsedBps, offer.round) };
     const settleFor = aspiration(hurried, partner);
+
     if (sign * (offer.priceMicroEurPerKwh - settleFor) >= 0)
       return { action: 'accept', reason: `${offer.priceMicroEurPerKwh} meets the target ${settleFor}` };
     if (offer.round < MAX_ROUNDS && sign * (partnerWouldTake(hurried, partner) - settleFor) >= 0) {
@@ -109,6 +111,7 @@ export const concession: NegotiationStrategy = {
         reason: `would settle for ${settleFor} now`,
       };
     }
+
     return { action: 'reject', reason: `${offer.priceMicroEurPerKwh} misses the target ${settleFor}` };
   },
 };

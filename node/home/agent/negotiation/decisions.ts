@@ -49,6 +49,7 @@ const shorten = (text: string) =>
 
 export function createDecisionLog(step: number, nowMs: () => number): DecisionLog {
   const decisions: NegotiationDecision[] = [];
+
   return {
     add(given) {
       const decision: NegotiationDecision = {
@@ -64,6 +65,7 @@ export function createDecisionLog(step: number, nowMs: () => number): DecisionLo
           reason: shorten(other.reason),
         })),
       };
+
       decisions.push(decision);
       if (decisions.length > MAX_DECISIONS) decisions.shift();
       return decision;

@@ -75,6 +75,7 @@ function makeOffer(
   const { options, commitments } = session;
   dialogue.sequence ??= commitments.takeSequence();
   if (dialogue.sequence === null) return false;
+
   const isSeller = options.side === ASK;
   const offer: OfferMessage = {
     type: terms.round === 1 ? 'propose' : 'counter',
@@ -88,10 +89,12 @@ function makeOffer(
     expiryHeight: terms.round === 1 ? NO_EXPIRY_HEIGHT : dialogue.offer.expiryHeight,
     sequence: dialogue.sequence,
   };
+
   commitments.hold(dialogue.key, terms.energyWh);
   dialogue.offer = offer;
   dialogue.phase = 'open';
   dialogue.deadlineMs = session.nowMs + options.answerMs;
+
   send(session, dialogue.partner, offer);
   return true;
 }
@@ -114,7 +117,9 @@ export function propose(
     sequence: null,
     deadlineMs: 0,
   };
+
   if (!makeOffer(session, dialogue, { round: 1, ...terms })) return false;
+
   session.opened++;
   session.dialogues.set(dialogue.key, dialogue);
   return true;
@@ -125,6 +130,7 @@ export function contextFault(session: Session, from: number, message: Negotiatio
   const { account, step, side } = session.options;
   if (message.step !== step) return `step ${message.step} is not ${step}`;
   if (from === account) return 'sent by this account';
+
   const dialogue = session.dialogues.get(keyOf(message));
   if (message.type === 'propose') {
     if (message.opener !== from) return 'proposer is not the sender';
@@ -133,12 +139,14 @@ export function contextFault(session: Session, from: number, message: Negotiatio
     if (dialogue === undefined) return 'unknown dialogue';
     if (dialogue.partner !== from) return 'a dialogue with another member';
   }
+
   if (message.type === 'propose' || message.type === 'counter') {
     const [seller, buyer] = side === ASK ? [account, from] : [from, account];
     if (message.seller !== seller || message.buyer !== buyer) return 'parties or sides do not match';
     if (speakerOf(message.round, message.opener, from === message.opener ? account : from) !== from)
       return 'out of turn';
   }
+
   return null;
 }
 
@@ -159,12 +167,14 @@ export function handlePropose(session: Session, from: number, offer: OfferMessag
   const crossing = [...session.dialogues.values()].find(
     ({ partner, phase, opener }) => partner === from && phase === 'open' && opener !== from,
   );
+
   // If two members propose to each other at once, the lower account's proposal wins.
   if (crossing !== undefined && from < session.options.account) {
     release(session, crossing);
     crossing.phase = 'lapsed';
     decide(session, { kind: 'lapsed', account: from, reason: 'proposals crossed: the lower account leads' });
   }
+
   const dialogue: Dialogue = {
     key: keyOf(offer),
     opener: offer.opener,
@@ -182,12 +192,14 @@ export function handlePropose(session: Session, from: number, offer: OfferMessag
 export function handleCounter(session: Session, from: number, offer: OfferMessage): void {
   const dialogue = session.dialogues.get(keyOf(offer))!;
   const expected = dialogue.offer.round + 1;
+
   if (dialogue.phase === 'lapsed') {
     end(session, dialogue);
     decide(session, { kind: 'reject', account: from, reason: 'the counter-offer came too late' });
     reject(session, from, offer, 'late');
     return;
   }
+
   if (dialogue.phase !== 'open' || offer.round !== expected) {
     decide(session, {
       kind: 'ignore',
@@ -196,6 +208,7 @@ export function handleCounter(session: Session, from: number, offer: OfferMessag
     });
     return;
   }
+
   release(session, dialogue);
   dialogue.phase = 'ended';
   dialogue.offer = offer;
@@ -205,20 +218,24 @@ export function handleCounter(session: Session, from: number, offer: OfferMessag
 /** Responds as the strategy decides. The dialogue has no energy reserved at this point. */
 function answer(session: Session, dialogue: Dialogue, offer: OfferMessage): void {
   const { partner: from } = dialogue;
+
   const refuse = (reason: RejectReason, why: string, kind: 'reject' | 'fault' = 'reject') => {
     end(session, dialogue);
     decide(session, { kind, account: from, ...offerFacts(offer), reason: why });
     reject(session, from, offer, reason);
   };
+
   const blocked = obstacle(session, offer);
   if (blocked !== null) return refuse(blocked, `no contract is possible: ${blocked}`);
   const partner = session.intents.partner(from, offer.energyWh);
   if (partner === null) return refuse('no-agreement', `account ${from} is not an active member`);
+
   const view = viewOf(session);
   const received: ReceivedOffer = { partner, round: offer.round, ...offerFacts(offer) };
   const response = session.strategy.respond(received, view);
   if (!response.ok)
     return refuse('no-agreement', `${session.options.strategy.name}: ${response.fault}`, 'fault');
+
   respond(session, dialogue, { offer, response: response.value, refuse });
 }
 
@@ -236,10 +253,13 @@ function respond(
     if (dialogue.opener === session.options.account) retryLater(session, dialogue.partner, 'price');
     return refuse('price', response.reason);
   }
+
   const freeWh = session.commitments.freeWh();
+  // Accepting more than is free would commit energy twice, so that acceptance becomes a counter-offer.
   if (response.action === 'accept' && offer.energyWh <= freeWh) {
     return accept(session, dialogue, offer, response.reason);
   }
+
   const counter =
     response.action === 'counter'
       ? response
@@ -248,12 +268,15 @@ function respond(
           priceMicroEurPerKwh: offer.priceMicroEurPerKwh,
           reason: `${response.reason}, but only ${freeWh} Wh are left`,
         };
+
   if (offer.round >= MAX_ROUNDS) return refuse('rounds', `round limit reached; ${counter.reason}`);
   if (!session.budget.hasRoom(1 + placesOf(offer.round + 1)))
     return refuse('no-agreement', 'message budget too low for a counter-offer');
+
   const { energyWh, priceMicroEurPerKwh } = counter;
   if (!makeOffer(session, dialogue, { round: offer.round + 1, energyWh, priceMicroEurPerKwh }))
     return refuse('no-agreement', 'contract quota exhausted');
+
   decide(session, {
     kind: 'counter',
     account: dialogue.partner,
@@ -272,11 +295,13 @@ function accept(session: Session, dialogue: Dialogue, offer: OfferMessage, reaso
     reject(session, dialogue.partner, offer, 'no-agreement');
     return;
   }
+
   const terms = contractTerms(offer, dialogue.partner, dialogue.sequence);
   commitments.sign(terms);
   dialogue.phase = 'signed';
   session.unavailable = 0;
   decide(session, { kind: 'accept', account: dialogue.partner, ...offerFacts(offer), reason });
+
   send(session, dialogue.partner, {
     type: 'accept',
     step: offer.step,
@@ -293,15 +318,19 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
   const { options, commitments } = session;
   const dialogue = session.dialogues.get(keyOf(message))!;
   const { offer } = dialogue;
+
   const responder = dialogue.opener === options.account ? dialogue.partner : options.account;
   const isOwnOffer = speakerOf(offer.round, offer.opener, responder) === options.account;
   const ignore = (reason: string) => decide(session, { kind: 'ignore', account: from, reason });
+
   if (!isOwnOffer || message.round !== offer.round)
     return ignore(`accepts round ${message.round}, which this member did not offer`);
   if (dialogue.phase !== 'open' && dialogue.phase !== 'lapsed')
     return ignore('duplicate acceptance, or the dialogue is closed');
+
   const terms = contractTerms(offer, options.account, message.sequence);
   if (!options.signer.verify(terms, from, message.signature)) return ignore('invalid signature');
+
   const wasOpen = dialogue.phase === 'open';
   release(session, dialogue);
   const decline = (reason: RejectReason, why: string) => {
@@ -309,13 +338,16 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
     decide(session, { kind: 'reject', account: from, ...offerFacts(offer), reason: why });
     if (session.budget.hasRoom(1)) reject(session, from, message, reason);
   };
+
   // The order for the remainder waits for open offers only, so it includes the energy of a lapsed one.
   if (!wasOpen && session.nowMs >= options.endMs) return decline('late', 'the negotiation is over');
   if (session.height >= offer.expiryHeight) return decline('late', 'expires before the next block');
   if (offer.energyWh > commitments.freeWh()) return decline('filled', 'the energy is already committed');
+
   commitments.sign(terms);
   dialogue.phase = 'signed';
   session.unavailable = 0;
+
   const own = options.signer.sign(terms);
   const isSeller = terms.seller === options.account;
   decide(session, {
@@ -324,6 +356,7 @@ export function handleAccept(session: Session, from: number, message: AcceptMess
     ...offerFacts(offer),
     reason: wasOpen ? 'both have signed' : 'accepted late, the energy was still free',
   });
+
   session.effects.push({
     type: 'submit',
     terms,
@@ -340,15 +373,19 @@ function retryLater(session: Session, account: number, reason: RejectReason): vo
 
 export function handleReject(session: Session, from: number, message: RejectMessage): void {
   const dialogue = session.dialogues.get(keyOf(message))!;
+
   if (dialogue.phase === 'signed') {
     const reason = `did not countersign: ${message.reason}; the energy stays reserved, as the signature is still valid`;
     return decide(session, { kind: 'answer', account: from, reason });
   }
+
   if ((dialogue.phase !== 'open' && dialogue.phase !== 'lapsed') || message.round !== dialogue.offer.round)
     return decide(session, { kind: 'ignore', account: from, reason: 'rejection matches no open offer' });
+
   end(session, dialogue);
   retryLater(session, from, message.reason);
   if (message.reason === 'filled') session.unavailable++;
+
   decide(session, {
     kind: 'answer',
     account: from,

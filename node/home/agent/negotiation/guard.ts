@@ -66,6 +66,7 @@ export function guardStrategy(strategy: NegotiationStrategy, rng: Rng): GuardedS
       guarded(() => {
         const ranked: unknown = strategy.choosePartners(view, partners, rng);
         if (!Array.isArray(ranked)) return fault('partners must be an array');
+
         const known = new Set(partners.map(({ account }) => account));
         const value: RankedPartner[] = [];
         for (const entry of ranked.slice(0, partners.length) as Partial<RankedPartner>[]) {
@@ -73,6 +74,7 @@ export function guardStrategy(strategy: NegotiationStrategy, rng: Rng): GuardedS
             return fault(`unknown or duplicate partner ${String(entry.account)}`);
           value.push({ account: entry.account as number, reason: textOf(entry.reason) });
         }
+
         return { ok: true, value };
       }),
     firstOffer: (view, partner) =>
@@ -81,8 +83,10 @@ export function guardStrategy(strategy: NegotiationStrategy, rng: Rng): GuardedS
         const { energyWh, priceMicroEurPerKwh } = offer;
         const reason = textOf(offer.reason);
         if (energyWh === 0) return { ok: true, value: { energyWh: 0, priceMicroEurPerKwh: 0, reason } };
+
         const wrong = offerFault(view, partner, { energyWh, priceMicroEurPerKwh });
         if (wrong !== null) return fault(wrong);
+
         return {
           ok: true,
           value: { energyWh: energyWh as number, priceMicroEurPerKwh: priceMicroEurPerKwh as number, reason },

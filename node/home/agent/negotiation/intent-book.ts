@@ -43,6 +43,7 @@ function scarcityShift(
   const totals = [0, 0];
   for (const { side, maxWh } of intents.values()) totals[side]! += maxWh;
   totals[options.side]! += options.quantityWh;
+
   const expectedMicroEurPerKwh = options.expectedMicroEurPerKwh[options.neighbourhood]!;
   const { tariff } = options;
   const marginMicroEurPerKwh = riskMargin(tariff);
@@ -55,6 +56,7 @@ function scarcityShift(
     demandWh,
     supplyWh,
   };
+
   return scarcityPrice(given) - expectedMicroEurPerKwh;
 }
 
@@ -66,11 +68,13 @@ function createPartner(
 ): Partner | null {
   const known = account === options.account ? null : options.member(account);
   if (known === null) return null;
+
   const { neighbourhood: home, side, legFeeMicroEurPerKwh: legs, expectedMicroEurPerKwh: expected } = options;
   const away = known.neighbourhood;
   const fee = away === home ? 0 : (legs[home] ?? 0) + (legs[away] ?? 0);
   const own = expected[home]! + given.shift;
   const theirs = (expected[away] ?? expected[home]!) + given.shift;
+
   // The buyer's prices include the fee, the contract's do not.
   const forFee = side === BID ? fee : 0;
   const reservation = reservationPrice({
@@ -80,6 +84,7 @@ function createPartner(
     tariff: options.tariff,
     marginMicroEurPerKwh: given.margin,
   });
+
   return {
     account,
     neighbourhood: away,
@@ -131,6 +136,7 @@ export function createIntentBook(options: NegotiatorOptions): IntentBook {
       if (refused !== null) return refused;
       if (intents.has(intent.account)) return 'duplicate intent from this account';
       if (intents.size >= MAX_INTENTS) return `limit of ${MAX_INTENTS} intents reached`;
+
       intents.set(intent.account, { ...intent });
       if (!settled) shift = scarcityShift(options, intents, slack);
       return null;
@@ -146,6 +152,7 @@ export function createIntentBook(options: NegotiatorOptions): IntentBook {
     candidates(at) {
       const partners: Partner[] = [];
       const leftOut: { account: number; reason: string }[] = [];
+
       for (const intent of intents.values()) {
         if (intent.side === options.side) continue;
         const reason = absence(intent, at);
@@ -153,6 +160,7 @@ export function createIntentBook(options: NegotiatorOptions): IntentBook {
         if (known !== null) partners.push(known);
         else leftOut.push({ account: intent.account, reason: reason ?? 'not an active member' });
       }
+
       return { partners, leftOut };
     },
     noteContract({ seller, buyer, energyWh }) {

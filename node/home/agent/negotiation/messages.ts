@@ -128,6 +128,7 @@ export function messageFault(message: NegotiationMessage): string | null {
   if (!isInteger(message.opener, 0, MAX_UINT32)) return 'opener out of range';
   if (!isInteger(message.number, 0, MAX_UINT16)) return 'dialogue number out of range';
   if (!isInteger(message.round, 1, MAX_ROUNDS)) return `round is not in 1..${MAX_ROUNDS}`;
+
   switch (message.type) {
     case 'propose':
     case 'counter':

@@ -96,6 +96,7 @@ export function createNegotiator(options: NegotiatorOptions): Negotiator {
   assert(Number.isInteger(minWh) && minWh >= 1, 'smallest contract is 1 Wh or more');
   assert(options.endMs > options.startMs, 'a negotiation lasts');
   assert(options.expectedMicroEurPerKwh[options.neighbourhood] !== undefined, 'a price is expected at home');
+
   const session = createSession(options);
   const gatheringMs = Math.floor(((options.endMs - options.startMs) * GATHERING_BPS) / 10_000);
   const pace: Pace = {
@@ -186,11 +187,13 @@ function handleIntent(session: Session, intent: Intent): void {
 
 function handleMessage(session: Session, from: number, message: NegotiationMessage): void {
   const { budget } = session;
+
   const awaited = [...session.dialogues.values()].find(
     ({ partner, phase, number, opener }) =>
       phase === 'open' && partner === from && number === message.number && opener === message.opener,
   );
   const offer = awaited?.offer;
+
   // An awaited response has budget reserved. Other messages need room for themselves, and offers for a reply too.
   if (
     awaited === undefined &&
@@ -199,8 +202,10 @@ function handleMessage(session: Session, from: number, message: NegotiationMessa
     budget.noteDropped();
     return;
   }
+
   budget.noteReceived();
   dispatch(session, from, message);
+
   // An offer reserves budget for one response only, so an invalid response makes the dialogue lapse.
   if (awaited?.phase === 'open' && awaited.offer === offer)
     lapse(session, awaited, 'the response does not match the dialogue');
@@ -227,15 +232,18 @@ function handleIncluded(session: Session, terms: ContractTerms): void {
   const { account, step } = session.options;
   if (terms.step !== step) return;
   session.intents.noteContract(terms);
+
   if (terms.seller !== account && terms.buyer !== account) return;
   const known = session.commitments.include(terms);
   if (known === 'again') return;
+
   if (known === 'new') {
     // Signed before a restart: open offers could commit the same energy twice.
     for (const dialogue of session.dialogues.values())
       if (dialogue.phase === 'open')
         lapse(session, dialogue, 'withdrawn: an earlier contract was discovered');
   }
+
   decide(session, {
     kind: 'included',
     account: otherParty(session, terms),
@@ -263,15 +271,18 @@ function voidContracts(session: Session, height: number): void {
 function handleTick(session: Session, pace: Pace): void {
   const { options, commitments, intents } = session;
   voidContracts(session, session.height);
+
   for (const dialogue of session.dialogues.values()) {
     if (dialogue.phase === 'open' && session.nowMs >= dialogue.deadlineMs)
       lapse(session, dialogue, `no response within ${options.answerMs} ms`);
   }
+
   if (session.nowMs >= options.endMs && !pace.ended) {
     pace.ended = true;
     const reason = `${options.quantityWh - commitments.committedWh()} of ${options.quantityWh} Wh go on to the auction`;
     decide(session, { kind: 'end', reason });
   }
+
   if (!isNegotiating(session)) return;
   publishIntent(session, pace);
   if (elapsedBps(session) >= GATHERING_BPS) {
@@ -296,6 +307,7 @@ function idleUntilMs(session: Session, pace: Pace): number {
 function publishIntent(session: Session, pace: Pace): void {
   const { options, intents, commitments, budget } = session;
   if (pace.published || commitments.freeWh() < options.minWh) return;
+
   const expected = intents.expectedMicroEurPerKwh();
   if (!intents.isWithinReach() || !budget.hasRoom(1)) {
     wait(session, pace, {
@@ -304,11 +316,13 @@ function publishIntent(session: Session, pace: Pace): void {
     });
     return;
   }
+
   pace.published = true;
   const { account, step, side, minWh, endMs: expiryMs } = options;
   const maxWh = commitments.freeWh();
   budget.noteSent();
   session.effects.push({ type: 'publish', intent: { account, step, side, minWh, maxWh, expiryMs } });
+
   const reason = `a ${side === BID ? 'deficit' : 'surplus'} to trade; expects ${expected}, limit ${options.limitMicroEurPerKwh}`;
   decide(session, { kind: 'intent', energyWh: maxWh, reason });
 }
@@ -331,13 +345,16 @@ function attempt(session: Session, pace: Pace): void {
   if (nowMs < pace.nextAttemptMs || !pace.published) return;
   if (commitments.freeWh() < options.minWh) return;
   if ([...session.dialogues.values()].some(({ phase }) => phase === 'open')) return;
+
   const unit = Math.max(1, Math.floor(((options.endMs - options.startMs) * PACE_BPS) / 10_000));
   pace.nextAttemptMs = nowMs + unit + options.rng.below(2 * unit + 1);
+
   // The other side has probably traded all it has. Those of its members who have not will propose themselves.
   if (session.unavailable >= MAX_UNAVAILABLE) {
     const reason = `the last ${MAX_UNAVAILABLE} partners had nothing left or did not answer; waits for proposals`;
     return wait(session, pace, { kind: 'wait', reason });
   }
+
   // Needs room for the proposal, its response and the reply to that.
   if (!budget.hasRoom(3)) {
     return wait(session, pace, {
@@ -345,12 +362,14 @@ function attempt(session: Session, pace: Pace): void {
       reason: `message budget of ${options.messageBudget} exhausted`,
     });
   }
+
   const view = viewOf(session);
   const { partners, leftOut } = session.intents.candidates({ nowMs, elapsedBps: view.elapsedBps });
   const ranked = session.strategy.choosePartners(view, partners);
   if (!ranked.ok) {
     return wait(session, pace, { kind: 'fault', reason: `${options.strategy.name}: ${ranked.fault}` });
   }
+
   const isKnown = ({ account }: { account: number }): boolean =>
     !session.intents.isStranger(account) || pace.strangers.has(account);
   const best =
@@ -359,6 +378,7 @@ function attempt(session: Session, pace: Pace): void {
     const reason = `no suitable partner; ${partners.length} considered, ${leftOut.length} excluded`;
     return wait(session, pace, { kind: 'wait', reason });
   }
+
   const partner = partners.find(({ account }) => account === best.account)!;
   const others = ranked.value.filter((other) => other !== best);
   approach(session, pace, { view, partner, why: best.reason, others: [...others, ...leftOut] });
@@ -380,11 +400,14 @@ function approach(
     const reason = `${session.options.strategy.name}: ${offer.fault}`;
     return wait(session, pace, { kind: 'fault', reason });
   }
+
   const { energyWh, priceMicroEurPerKwh, reason } = offer.value;
   if (energyWh === 0) return wait(session, pace, { kind: 'wait', reason });
+
   if (!propose(session, partner, { energyWh, priceMicroEurPerKwh })) {
     return wait(session, pace, { kind: 'wait', reason: 'contract quota exhausted' });
   }
+
   if (session.intents.isStranger(partner.account)) pace.strangers.add(partner.account);
   decide(session, {
     kind: 'propose',

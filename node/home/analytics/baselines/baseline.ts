@@ -103,6 +103,7 @@ function checkStep(step: BaselineStep): void {
       details,
     });
   };
+
   if (!isInt32(gridBuyMicroEurPerKwh) || !isInt32(gridSellMicroEurPerKwh)) {
     fail('a grid price is not a 32-bit integer', { gridBuyMicroEurPerKwh, gridSellMicroEurPerKwh });
   }
@@ -115,10 +116,12 @@ function checkStep(step: BaselineStep): void {
   if (fees.length > MAX_ZONES || fees.some((fee) => !isInt32(fee) || fee < 0)) {
     fail('a fee is not an integer in 0..2^31-1, or there are more than 256 zones', { zones: fees.length });
   }
+
   const seen = new Set<number>();
   for (const { member, netWh, zone, valueMicroEurPerKwh } of members) {
     if (seen.has(member)) fail(`duplicate member ${member}`, { member });
     seen.add(member);
+
     if (!Number.isInteger(netWh) || Math.abs(netWh) > MAX_ENERGY_WH) {
       fail(`member ${member}: netWh is ${netWh}`, { member });
     }
@@ -178,16 +181,19 @@ function settleEnergy(step: BaselineStep, rowTrades: readonly RowTrade[]): Basel
     soldGridWh: 0,
     costNanoEur: 0n,
   }));
+
   for (const { sellerRow, buyerRow, energyWh } of rowTrades) {
     outcomes[sellerRow]!.soldLocalWh += energyWh;
     outcomes[buyerRow]!.boughtLocalWh += energyWh;
   }
+
   for (const [row, outcome] of outcomes.entries()) {
     const restWh = step.members[row]!.netWh - outcome.boughtLocalWh + outcome.soldLocalWh;
     assert(step.members[row]!.netWh > 0 ? restWh >= 0 : restWh <= 0, 'nobody trades more than it has');
     if (restWh > 0) outcome.boughtGridWh = restWh;
     else outcome.soldGridWh = Math.abs(restWh);
   }
+
   return outcomes;
 }
 
@@ -197,6 +203,7 @@ function closeOutcome(
   trades: readonly BaselineTrade[],
 ): BaselineOutcome {
   const networkFeesNanoEur = trades.reduce((sum, trade) => sum + trade.feeNanoEur, 0n);
+
   let gridNanoEur = 0n;
   let paidNanoEur = 0n;
   for (const { boughtGridWh, soldGridWh, costNanoEur } of members) {
@@ -204,6 +211,7 @@ function closeOutcome(
     gridNanoEur -= valueNanoEur(soldGridWh, step.gridSellMicroEurPerKwh);
     paidNanoEur += costNanoEur;
   }
+
   const communityNanoEur = paidNanoEur - gridNanoEur - networkFeesNanoEur;
   assert(communityNanoEur >= 0n, 'rounding favours the community');
   return { members, trades, gridNanoEur, networkFeesNanoEur, communityNanoEur };
@@ -213,6 +221,7 @@ function closeOutcome(
 export function settlePricedTrades(step: BaselineStep, rowTrades: readonly RowTrade[]): BaselineOutcome {
   const members = settleEnergy(step, rowTrades);
   const trades = tradesOf(step, rowTrades);
+
   for (const [i, { sellerRow, buyerRow }] of rowTrades.entries()) {
     const { energyWh, priceMicroEurPerKwh, feeNanoEur } = trades[i]!;
     assert(priceMicroEurPerKwh !== null, 'a trade outside a pool has a price');
@@ -220,10 +229,12 @@ export function settlePricedTrades(step: BaselineStep, rowTrades: readonly RowTr
     members[sellerRow]!.costNanoEur -= value;
     members[buyerRow]!.costNanoEur += value + feeNanoEur;
   }
+
   for (const outcome of members) {
     outcome.costNanoEur += valueNanoEur(outcome.boughtGridWh, step.gridBuyMicroEurPerKwh);
     outcome.costNanoEur -= valueNanoEur(outcome.soldGridWh, step.gridSellMicroEurPerKwh);
   }
+
   return closeOutcome(step, members, trades);
 }
 
@@ -247,6 +258,7 @@ export function settlePool(
   const trades = tradesOf(step, rowTrades);
   const fees = trades.reduce((sum, trade) => sum + trade.feeNanoEur, 0n);
   const { dividendNanoEur, divisor } = sellersGet;
+
   let grid = 0n;
   let deficitWh = 0n;
   let surplusWh = 0n;
@@ -256,6 +268,7 @@ export function settlePool(
     if (netWh > 0) deficitWh += BigInt(netWh);
     else surplusWh -= BigInt(netWh);
   }
+
   // All amounts have twice the divisor as their denominator, so that half a fee is an integer.
   const sold = 2n * dividendNanoEur - fees * divisor;
   const bought = 2n * (dividendNanoEur + grid * divisor) + fees * divisor;
@@ -263,5 +276,6 @@ export function settlePool(
     if (netWh > 0) members[row]!.costNanoEur = ceilDiv(bought * BigInt(netWh), 2n * divisor * deficitWh);
     if (netWh < 0) members[row]!.costNanoEur = -floorDiv(sold * BigInt(-netWh), 2n * divisor * surplusWh);
   }
+
   return closeOutcome(step, members, trades);
 }

@@ -15,6 +15,7 @@ export const optimum: Baseline = (step) => {
   const traders = [...buyers.map((t) => ({ ...t, side: BID })), ...sellers.map((t) => ({ ...t, side: ASK }))];
   const book = createBook(traders.map(({ row, ...order }) => ({ ...order, rank: row })));
   const clearing = clearKda(book, step.tariff);
+
   const trades = pairFills(book, clearing).map(({ sellerIndex, buyerIndex, energyWh }) => ({
     sellerRow: traders[sellerIndex]!.row,
     buyerRow: traders[buyerIndex]!.row,

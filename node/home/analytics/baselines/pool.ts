@@ -53,6 +53,7 @@ function createPool(sellersGet: (totals: PoolTotals) => ExactAmount): Baseline {
       if (netWh > 0) deficitWh += BigInt(netWh);
       else surplusWh -= BigInt(netWh);
     }
+
     const gridBuy = BigInt(step.gridBuyMicroEurPerKwh);
     const gridSell = BigInt(step.gridSellMicroEurPerKwh);
     return settlePool(step, trades, sellersGet({ deficitWh, surplusWh, gridBuy, gridSell }));

@@ -35,6 +35,7 @@ export const randomBilateral: Baseline = (step, rng) => {
       details: { meetings },
     });
   }
+
   const trades: RowTrade[] = [];
   for (const meeting of randomOrder(meetings, rng)) {
     const buyer = buyers[meeting % buyers.length]!;
@@ -43,6 +44,7 @@ export const randomBilateral: Baseline = (step, rng) => {
     const fee = tradeFeeMicroEurPerKwh(step.tariff, seller.zone, buyer.zone);
     const gain = buyer.limitMicroEurPerKwh - seller.limitMicroEurPerKwh - fee;
     if (energyWh === 0 || gain < 0) continue;
+
     buyer.energyWh -= energyWh;
     seller.energyWh -= energyWh;
     trades.push({
@@ -52,5 +54,6 @@ export const randomBilateral: Baseline = (step, rng) => {
       priceMicroEurPerKwh: seller.limitMicroEurPerKwh + Math.floor(gain / 2),
     });
   }
+
   return settlePricedTrades(step, trades);
 };

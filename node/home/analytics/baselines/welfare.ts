@@ -11,6 +11,7 @@ export function welfareNanoEur(
 ): bigint {
   const byMember = new Map(step.members.map((member) => [member.member, member]));
   let welfare = 0n;
+
   for (const trade of trades) {
     const seller = byMember.get(trade.seller)!;
     const buyer = byMember.get(trade.buyer)!;
@@ -19,5 +20,6 @@ export function welfareNanoEur(
     const fee = tradeFeeMicroEurPerKwh(step.tariff, seller.zone, buyer.zone);
     welfare += BigInt(trade.energyWh) * BigInt(value - cost - fee);
   }
+
   return welfare;
 }

@@ -39,6 +39,7 @@ function bestCounterpart(
   let best: { order: OpenOrder; gain: number } | undefined;
   for (const order of others) {
     if (order === undefined) continue;
+
     const fee = tradeFeeMicroEurPerKwh(step.tariff, party.trader.zone, order.trader.zone);
     const spread = priceMicroEurPerKwh - order.priceMicroEurPerKwh;
     const gain = (party.isBuyer ? spread : -spread) - fee;
@@ -56,6 +57,7 @@ function tradeAt(party: Party, open: OpenOrder, step: BaselineStep): RowTrade {
   const energyWh = Math.min(buyer.energyWh, seller.energyWh);
   buyer.energyWh -= energyWh;
   seller.energyWh -= energyWh;
+
   const fee = tradeFeeMicroEurPerKwh(step.tariff, buyer.zone, seller.zone);
   return {
     sellerRow: seller.row,
@@ -81,15 +83,18 @@ export const zeroIntelligence: Baseline = (step, rng) => {
     ...buyers.map((trader) => ({ trader, isBuyer: true })),
     ...sellers.map((trader) => ({ trader, isBuyer: false })),
   ];
+
   const active = { buyers: buyers.length, sellers: sellers.length };
   const shouts = SHOUTS_PER_TRADER * parties.length;
   let bids: BestByZone = new Array(zones);
   let asks: BestByZone = new Array(zones);
   const trades: RowTrade[] = [];
+
   for (let shout = 0; shout < shouts && active.buyers > 0 && active.sellers > 0; shout++) {
     const party = parties[rng.below(parties.length)]!;
     const price = randomPrice(party, step, rng);
     const open = bestCounterpart(party, price, party.isBuyer ? asks : bids, step);
+
     if (open === undefined) {
       const own = party.isBuyer ? bids : asks;
       const standing = own[party.trader.zone];
@@ -99,14 +104,17 @@ export const zeroIntelligence: Baseline = (step, rng) => {
       if (isBetter) own[party.trader.zone] = { trader: party.trader, priceMicroEurPerKwh: price, shout };
       continue;
     }
+
     trades.push(tradeAt(party, open, step));
     bids = new Array(zones);
     asks = new Array(zones);
+
     for (let i = parties.length - 1; i >= 0; i--) {
       if (parties[i]!.trader.energyWh > 0) continue;
       active[parties[i]!.isBuyer ? 'buyers' : 'sellers'] -= 1;
       parties.splice(i, 1);
     }
   }
+
   return settlePricedTrades(step, trades);
 };

@@ -91,7 +91,6 @@ function kpiPairs(tables: Pair<KpiTable>): KpiPair[] {
   }));
 }
 
-/** Compares two replays of the same blocks. */
 export function differenceOf(replays: Pair<ChainReplay>): PolicyDifference {
   const tallies = pairOf((replay) => replay.tally(), replays);
   const members = [...tallies.actual.members.keys()].sort((a, b) => a - b);

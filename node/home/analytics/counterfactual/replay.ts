@@ -64,12 +64,14 @@ export function createChainReplay(options: ReplayOptions): ChainReplay {
     take({ height, clockMs, author, bodies }) {
       if (policy !== null) sortPending(state);
       if (options.dropsIncentives) dropIncentives(state, fromStep);
+
       const version = stateVersion(state);
       const { receipts, bonusesDue, outcome } = executeBlock(
         { genesis, genesisRoot, state, clockMs, height, author },
         (apply) =>
           bodies.flatMap((body) => apply(policy === null ? body : underPolicy(body, options, policy)) ?? []),
       );
+
       for (const { code } of outcome) refused.set(code, (refused.get(code) ?? 0) + 1);
       if (policy?.tariff.sharing && stateVersion(state) > version) enforceAfterUpgrade(options, policy);
       book.add({ receipts, bonusesDue }, state.policy());

@@ -90,6 +90,7 @@ export function createTallyBook(
   const steps: CommunityStep[] = [];
   const suspensions: PolicySuspension[] = [];
   let bonusesDueNanoEur = 0n;
+
   const memberOf = (member: number) => getOrInsert(members, member, emptyMember);
   const isInside = (step: number) => step >= fromStep && step <= toStep;
   const openStep = (step: number) =>
@@ -99,8 +100,10 @@ export function createTallyBook(
     const { trades, wholesaleMicroEurPerKwh, dueNanoEur } = openStep(step);
     open.delete(step);
     bonusesDueNanoEur += dueNanoEur;
+
     const tradesOf = indexTrades(trades);
     for (const line of lines) addLine(memberOf(line.member), line, tradesOf(line.member));
+
     const prices = billedPrices(lines) ?? stepPrices(genesis, policy, { step, wholesaleMicroEurPerKwh });
     steps.push(communityStepOf({ step, prices, trades, lines, flows: [] }));
   };
@@ -112,11 +115,13 @@ export function createTallyBook(
         if (isInside(step)) openStep(step).wholesaleMicroEurPerKwh = wholesaleMicroEurPerKwh;
       }
       for (const trade of receipts.trades) if (isInside(trade.step)) openStep(trade.step).trades.push(trade);
+
       const settled = new Map<number, SettlementLine[]>();
       for (const line of receipts.settlements) {
         if (isInside(line.step)) getOrInsert(settled, line.step, () => []).push(line);
       }
       for (const [step, lines] of settled) settle(step, lines, policy);
+
       for (const { kind, member, fromStep: first, untilStep } of receipts.actions) {
         if (kind !== SUSPENDED || isSystemAccount(member) || !isInside(first)) continue;
         memberOf(member).suspensions++;
@@ -130,6 +135,7 @@ export function createTallyBook(
 function addLine(tally: MemberTally, line: SettlementLine, trades: readonly Trade[]): void {
   const paid = sumMemberPayments(line, trades);
   const energy = sumEnergyByTier(line, trades);
+
   tally.billNanoEur += paid.costNanoEur;
   tally.bonusNanoEur += paid.bonusNanoEur;
   tally.penaltyNanoEur += paid.penaltyNanoEur;
@@ -137,6 +143,7 @@ function addLine(tally: MemberTally, line: SettlementLine, trades: readonly Trad
   tally.soldWh += line.soldWh;
   tally.gridBoughtWh += energy.boughtGridWh;
   tally.gridSoldWh += energy.soldGridWh;
+
   tally.rewardCount = line.p2pSteps;
   tally.penaltyCount = line.gridSteps;
   tally.bonusBps = line.bonusBps;

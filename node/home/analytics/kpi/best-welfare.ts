@@ -25,6 +25,7 @@ function zonesOf({ members, tariff }: BaselineStep): Zone[] {
 export function bestWelfareNanoEur(step: BaselineStep): bigint {
   const marginMicroEurPerKwh = step.gridBuyMicroEurPerKwh - step.gridSellMicroEurPerKwh;
   const zones = zonesOf(step);
+
   let welfare = 0n;
   for (const zone of zones) {
     const localWh = Math.min(zone.surplusWh, zone.deficitWh);
@@ -32,6 +33,7 @@ export function bestWelfareNanoEur(step: BaselineStep): bigint {
     zone.deficitWh -= localWh;
     welfare += BigInt(localWh) * BigInt(marginMicroEurPerKwh);
   }
+
   zones.sort((a, b) => a.fee - b.fee);
   const sellers = zones.filter(({ surplusWh }) => surplusWh > 0);
   const buyers = zones.filter(({ deficitWh }) => deficitWh > 0);
@@ -39,6 +41,7 @@ export function bestWelfareNanoEur(step: BaselineStep): bigint {
     const [seller, buyer] = [sellers[s]!, buyers[b]!];
     const gain = marginMicroEurPerKwh - seller.fee - buyer.fee;
     if (gain <= 0) break;
+
     const wh = Math.min(seller.surplusWh, buyer.deficitWh);
     welfare += BigInt(wh) * BigInt(gain);
     seller.surplusWh -= wh;
@@ -46,5 +49,6 @@ export function bestWelfareNanoEur(step: BaselineStep): bigint {
     if (seller.surplusWh === 0) s++;
     if (buyer.deficitWh === 0) b++;
   }
+
   return welfare;
 }

@@ -54,6 +54,7 @@ const emptySums = () => ({
 /** `memberBills`, one step at a time. */
 export function createBillTotals() {
   const sums = new Map<number, ReturnType<typeof emptySums>>();
+
   const add = (step: CommunityStep): void => {
     for (const line of step.members) {
       const { standAlone, offChain } = line;
@@ -61,6 +62,7 @@ export function createBillTotals() {
       sum.costNanoEur += line.costNanoEur;
       addMeteredValue(sum.gridOnly, line, step);
       addGridValue(sum.withoutBattery, line.loadWh - line.pvWh, step);
+
       if (standAlone === undefined) {
         addMeteredValue(sum.standAlone, line, step);
         addMeteredValue(sum.uncontrolled, line, step);
@@ -68,6 +70,7 @@ export function createBillTotals() {
         addGridValue(sum.standAlone, standAlone.netWh, step);
         addGridValue(sum.uncontrolled, standAlone.uncontrolledWh, step);
       }
+
       if (offChain === undefined) continue;
       sum.incentiveNanoEur += offChain.incentiveNanoEur;
       sum.gridOnly.addBig(offChain.gridOnlyNanoEur);
@@ -75,6 +78,7 @@ export function createBillTotals() {
       sum.uncontrolled.addBig(offChain.uncontrolledNanoEur);
     }
   };
+
   const result = (): MemberBill[] =>
     [...sums]
       .sort(([a], [b]) => a - b)
@@ -88,6 +92,7 @@ export function createBillTotals() {
         incentiveNanoEur,
         savingsNanoEur: sum.standAlone.total() - costNanoEur + incentiveNanoEur,
       }));
+
   return { add, result };
 }
 

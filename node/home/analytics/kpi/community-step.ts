@@ -108,15 +108,18 @@ export function checkCommunitySteps(steps: readonly CommunityStep[]): void {
     if (!Number.isSafeInteger(gridBuyMicroEurPerKwh) || !Number.isSafeInteger(gridSellMicroEurPerKwh)) {
       throw invalid(`step ${step}: a grid price is not an integer`, { step });
     }
+
     const seen = new Set<number>();
     for (const line of members) {
       const { member } = line;
       if (seen.has(member)) throw invalid(`step ${step}: duplicate member ${member}`, { step, member });
       seen.add(member);
+
       for (const field of ENERGIES) {
         if (Number.isSafeInteger(line[field]) && line[field] >= 0) continue;
         throw invalid(`step ${step}, member ${member}: ${field} is ${line[field]}`, { step, member, field });
       }
+
       if (!Number.isSafeInteger(line.deviationWh)) {
         const field = 'deviationWh';
         throw invalid(`step ${step}, member ${member}: ${field} is ${line.deviationWh}`, {
@@ -141,6 +144,7 @@ export interface ExactSum {
 export function createExactSum(): ExactSum {
   let carried = 0n;
   let small = 0;
+
   const add = (value: number) => {
     const next = small + value;
     if (Number.isSafeInteger(next)) {
@@ -150,6 +154,7 @@ export function createExactSum(): ExactSum {
       small = value;
     }
   };
+
   return {
     add,
     addBig: (value) => {
@@ -179,7 +184,6 @@ export function ratioOf(dividend: bigint, divisor: bigint): number | null {
   return divisor === 0n ? null : Number(dividend) / Number(divisor);
 }
 
-/** The magnitude of a whole number. */
 export function absolute(value: bigint): bigint {
   return value < 0n ? -value : value;
 }

@@ -85,16 +85,19 @@ export interface UnitPrices {
 export function createUnitPrices() {
   const purchases = new Map<number, { nanoEur: bigint; wh: bigint }>();
   const sales = new Map<number, { nanoEur: bigint; wh: bigint }>();
+
   const add = ({ members }: CommunityStep): void => {
     for (const line of members) {
       const boughtWh = line.boughtContractWh + line.boughtAuctionWh + line.nettedBoughtWh + line.boughtGridWh;
       const netWh = boughtWh - line.soldContractWh - line.soldAuctionWh - line.nettedSoldWh - line.soldGridWh;
       if (netWh === 0) continue;
+
       const side = netWh > 0 ? purchases : sales;
       const sum = side.get(line.member) ?? { nanoEur: 0n, wh: 0n };
       side.set(line.member, { nanoEur: sum.nanoEur + line.costNanoEur, wh: sum.wh + BigInt(netWh) });
     }
   };
+
   const averages = (side: typeof purchases) =>
     [...side].sort(([a], [b]) => a - b).map(([, { nanoEur, wh }]) => Number(nanoEur) / Number(wh));
   const result = (): UnitPrices => ({

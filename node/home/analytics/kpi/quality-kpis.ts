@@ -54,19 +54,23 @@ export interface PriceErrors {
 
 export function priceErrors(pairs: readonly PricePair[]): PriceErrors {
   if (pairs.length === 0) return { mae: null, rmse: null, rMae: null, pinball: null };
+
   const misses = pairs.map((pair) => pair.realisedMicroEurPerKwh - pair.forecastMicroEurPerKwh);
   const mae = mean(misses.map(Math.abs));
+
   const both = pairs.flatMap((pair, i) => {
     const { naiveMicroEurPerKwh: naive, realisedMicroEurPerKwh: realised } = pair;
     return naive === null ? [] : [{ model: Math.abs(misses[i]!), naive: Math.abs(realised - naive) }];
   });
   const naive = both.reduce((sum, pair) => sum + pair.naive, 0);
+
   const losses = pairs.flatMap(({ realisedMicroEurPerKwh, quantiles }) =>
     quantiles.map(({ level, priceMicroEurPerKwh }) => {
       const miss = realisedMicroEurPerKwh - priceMicroEurPerKwh;
       return miss >= 0 ? level * miss : (level - 1) * miss;
     }),
   );
+
   return {
     mae,
     rmse: Math.sqrt(mean(misses.map((miss) => miss * miss))),

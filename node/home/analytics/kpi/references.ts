@@ -53,12 +53,14 @@ export function netLoadsOf(genesis: Genesis, settled: SettledStep): BaselineStep
 function wantedOf(genesis: Genesis, settled: SettledStep, loads: BaselineStep): BaselineStep {
   const netWh = new Map<number, number>();
   const add = (member: number, wh: number) => void netWh.set(member, (netWh.get(member) ?? 0) + wh);
+
   for (const { account, side, energyWh } of settled.orders) add(account, side === ASK ? -energyWh : energyWh);
   for (const trade of settled.trades) {
     if (!isContract(trade)) continue;
     add(trade.buyer, trade.energyWh);
     add(trade.seller, -trade.energyWh);
   }
+
   return {
     ...loads,
     tariff: { feeMicroEurPerKwh: zoneFees(genesis, settled) },
@@ -106,25 +108,30 @@ export function createReferenceBook(genesis: Genesis): ReferenceBook {
   let areBonusesKnown = true;
   let optimumCostNanoEur = 0n;
   let last: SettledStep | undefined;
+
   return {
     add(settled) {
       const { bonusesDueNanoEur } = settled;
       const trades = settled.trades.filter(isBetweenMembers);
+
       const loads = netLoadsOf(genesis, settled);
       const wanted = wantedOf(genesis, settled, loads);
       welfare.welfareNanoEur += welfareNanoEur(wanted, trades);
       welfare.optimumNanoEur += bestWelfareNanoEur(wanted);
       optimumCostNanoEur -= bestWelfareNanoEur(loads);
+
       const tradesOf = indexTrades(settled.trades);
       for (const line of settled.lines) {
         optimumCostNanoEur += meteredCostNanoEur(line, tradesOf(line.member), settled.prices);
         optimumCostNanoEur += settled.flows[line.member]?.offChain?.costNanoEur ?? 0n;
         bonuses.paidNanoEur += sumMemberPayments(line, tradesOf(line.member)).bonusNanoEur;
       }
+
       // A policy file's rewards are not earned by trades.
       bonuses.paidNanoEur -= policyTotal(settled.lines, 'policyRewardNanoEur');
       if (bonusesDueNanoEur === undefined) areBonusesKnown = false;
       else bonuses.promisedNanoEur += bonusesDueNanoEur;
+
       last = settled;
     },
     references: () => ({

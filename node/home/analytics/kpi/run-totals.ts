@@ -46,6 +46,7 @@ export function createRunTotals(): RunTotals {
   const exchangeWh: number[] = [];
   const netLoadWh: number[] = [];
   const priceRange = { low: Infinity, high: -Infinity };
+
   return {
     sums,
     exchangeWh,
@@ -55,10 +56,12 @@ export function createRunTotals(): RunTotals {
     unitPrices: prices.result,
     add(step) {
       checkCommunitySteps([step]);
+
       const added = sumsOf([step]);
       for (const key of keys) sums[key] += added[key];
       bills.add(step);
       prices.add(step);
+
       exchangeWh.push(...netExchangeWh([step]));
       netLoadWh.push(...loadLessPvWh([step]));
       priceRange.low = Math.min(priceRange.low, step.gridSellMicroEurPerKwh);

@@ -51,6 +51,7 @@ function baselineSteps(
 ): { steps: CommunityStep[]; welfare: NonNullable<KpiReferences['welfare']> } {
   const { name, seed } = given;
   const rng = createRng(deriveSeed(seed, `baseline ${name}`));
+
   let welfare = 0n;
   let optimum = 0n;
   const communitySteps = steps.map((settled) => {
@@ -58,8 +59,10 @@ function baselineSteps(
     const outcome = BASELINES[name](input, rng);
     welfare += welfareNanoEur(input, outcome.trades);
     optimum += bestWelfareNanoEur(input);
+
     const flows = settled.lines.map(({ member }) => settled.flows[member]!);
     const step = communityStepFromOutcome(input, outcome, { step: settled.step, flows, tier: 'auction' });
+
     // The baseline traded at break-even prices, which leave the charges out of every imported Wh.
     const charges = settled.prices.buyMicroEurPerKwh - input.gridBuyMicroEurPerKwh;
     step.gridBuyMicroEurPerKwh += charges;
@@ -69,8 +72,10 @@ function baselineSteps(
       Object.assign(line, { standAlone, offChain });
       step.networkFeesNanoEur += valueNanoEur(line.boughtAuctionWh, charges);
     }
+
     return step;
   });
+
   return { steps: communitySteps, welfare: { welfareNanoEur: welfare, optimumNanoEur: optimum } };
 }
 
@@ -80,10 +85,12 @@ function withoutCommunity(settled: SettledStep): SettledStep {
     const netWh = settled.flows[line.member]?.standAlone?.netWh ?? line.importWh - line.exportWh;
     return { ...line, importWh: Math.max(0, netWh), exportWh: Math.max(0, -netWh) };
   });
+
   const flows = settled.flows.map((home) => {
     if (home?.standAlone === undefined) return home;
     const { netWh, storedWh, loadWh, pvWh } = home.standAlone;
     const takenWh = netWh - loadWh + pvWh;
+
     const offChain = home.offChain && {
       ...home.offChain,
       costNanoEur: home.offChain.standAloneNanoEur,
@@ -93,6 +100,7 @@ function withoutCommunity(settled: SettledStep): SettledStep {
     const battery = { storedWh, chargedWh: Math.max(0, takenWh), dischargedWh: Math.max(0, -takenWh) };
     return { ...home, ...battery, loadWh, pvWh, offChain };
   });
+
   return { ...settled, lines, flows };
 }
 

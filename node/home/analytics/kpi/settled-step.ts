@@ -73,14 +73,17 @@ export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'
   let fundOutNanoEur = 0n;
   let networkFeesNanoEur = 0n;
   let deliveredWh: number | undefined;
+
   const members = lines.map((line): MemberStep => {
     const { member, importWh, exportWh, sharing } = line;
     const own = tradesOf(member);
     const home = flows[member];
     const { costNanoEur, bonusNanoEur, feeNanoEur } = sumMemberPayments(line, own);
+
     fundOutNanoEur += bonusNanoEur + (sharing?.refundNanoEur ?? 0n);
     networkFeesNanoEur += feeNanoEur + (sharing?.chargesNanoEur ?? 0n);
     if (sharing) deliveredWh = (deliveredWh ?? 0) + (importWh > exportWh ? sharing.deliveredWh : 0);
+
     return {
       member,
       loadWh: home?.loadWh ?? importWh,
@@ -100,6 +103,7 @@ export function communityStepOf(settled: Omit<SettledStep, 'clearing' | 'orders'
       ...sumEnergyByTier(line, own),
     };
   });
+
   return {
     step,
     gridBuyMicroEurPerKwh: prices.buyMicroEurPerKwh,
@@ -158,15 +162,18 @@ export function emptyTradeQuality(): TradeQuality {
 export function addTradeQuality(sum: TradeQuality, trades: readonly Trade[], prices: AggregatorPrices): void {
   for (const trade of trades) {
     if (!isBetweenMembers(trade)) continue;
+
     const { energyWh } = trade;
     const isGoodForSeller =
       -tradeCostNanoEur(trade, trade.seller) >= valueNanoEur(energyWh, prices.sellMicroEurPerKwh);
     const isGoodForBuyer =
       tradeCostNanoEur(trade, trade.buyer) <= valueNanoEur(energyWh, prices.buyMicroEurPerKwh);
+
     sum.trades++;
     sum.energyWh += energyWh;
     if (isGoodForSeller) sum.goodForSeller++;
     if (isGoodForBuyer) sum.goodForBuyer++;
+
     if (!isGoodForSeller || !isGoodForBuyer) continue;
     sum.goodForBoth++;
     sum.goodForBothWh += energyWh;

@@ -50,6 +50,7 @@ export function studentT95(degreesOfFreedom: number): number {
     const second = (5 * z ** 5 + 16 * z ** 3 + 3 * z) / 96;
     return z + first / degreesOfFreedom + second / degreesOfFreedom ** 2;
   }
+
   let low = 0;
   let high = 16;
   for (let i = 0; i < 60; i++) {
@@ -57,6 +58,7 @@ export function studentT95(degreesOfFreedom: number): number {
     if (centralProbability(middle, degreesOfFreedom) < 0.95) low = middle;
     else high = middle;
   }
+
   return (low + high) / 2;
 }
 
@@ -66,11 +68,13 @@ export function summarise(values: readonly number[]): Summary {
   if (count === 0) {
     return { count, mean: null, standardDeviation: null, ci95Low: null, ci95High: null };
   }
+
   // Computed relative to the first value, so that equal values have a deviation of exactly 0.
   const first = values[0]!;
   const shift = sumBy(values, (value) => value - first) / count;
   const mean = first + shift;
   if (count === 1) return { count, mean, standardDeviation: null, ci95Low: null, ci95High: null };
+
   const squares = sumBy(values, (value) => (value - first - shift) ** 2);
   const standardDeviation = Math.sqrt(squares / (count - 1));
   const half = (studentT95(count - 1) * standardDeviation) / Math.sqrt(count);

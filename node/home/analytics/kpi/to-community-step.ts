@@ -32,6 +32,7 @@ export function communityStepFromOutcome(
       const { netWh } = input.members[row]!;
       const { loadWh, pvWh, chargedWh, dischargedWh } = given.flows[row]!;
       assert(loadWh + chargedWh - pvWh - dischargedWh === netWh, 'flows add up to the net position');
+
       return {
         member: result.member,
         loadWh,

@@ -136,6 +136,7 @@ export function calibrate(
   const writer = createFeatureWriter(table, holidays, start);
   const width = 1 + writer.width + HOURS;
   const rows = new Float64Array((start + EPOCH_DAYS + 1 - FIRST_ROW) * width);
+
   const steady = steadyFrame(table, start);
   const frameFor = options.frame === 'steady' ? () => steady : (row: number) => frameOf(table, row);
   const frames: Frame[] = [];
@@ -147,9 +148,11 @@ export function calibrate(
     writer.write(row, frame, rows, at);
     writeOutputs(table, frame, row, rows, at + writer.width);
   }
+
   const longest = options.kernelWindows.reduce((a, b) => Math.max(a, b), 0);
   const windows = [...options.ridgeWindows, ...options.lassoWindows, longest].filter((days) => days > 0);
   const moments = momentsOf(windows, { rows, width }, start, table.isFilled);
+
   const lassos = new Map(
     options.lassoWindows.map((window) => {
       const c = correlationsOf(moments.get(window)!);
@@ -159,6 +162,7 @@ export function calibrate(
       return [window, fits] as const;
     }),
   );
+
   const scale = correlationsOf(moments.get(longest > 0 ? longest : windows[0]!)!);
   const create = options.usesEarlierHours ? createHourKernel : createDayKernel;
   const kernels = options.kernelWindows.map((length) => {
@@ -169,6 +173,7 @@ export function calibrate(
     const { kernelWidth, kernelNoise: noise } = options;
     return { length, member: create(days, { width: kernelWidth, noise, room: EPOCH_DAYS }) };
   });
+
   return {
     writer,
     width,
@@ -199,10 +204,12 @@ export function advance(calibration: Calibration, table: PriceTable, row: number
   for (; calibration.next <= row; calibration.next++) {
     const { next } = calibration;
     writeRow(calibration, next);
+
     const done = next - 1;
     if (calibration.absorbed >= done) continue;
     calibration.absorbed = done;
     if (table.isFilled[done] !== 0) continue;
+
     const doneAt = featuresAt(calibration, done);
     writeOutputs(table, frames[done]!, done, rows, doneAt + writer.width);
     for (const moments of calibration.moments.values()) addRow(moments, rows, doneAt - 1);

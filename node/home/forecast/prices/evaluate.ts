@@ -45,8 +45,10 @@ function lastKnown(table: PriceTable, row: number, horizon: 1 | 24): { row: numb
   let before = row - 1;
   while (before > 0 && table.periods[before]!.length === 0) before--;
   const yesterday = { row: before, period: table.periods[before]!.at(-1)! };
+
   return today.map((period, i) => {
     if (horizon === 24) return yesterday;
+
     let k = i - 1;
     // The repeated hour at the end of DST counts as two hours: the second may use the first.
     const startsHour = period.startUtcMs - (period.slot % 4) * 900_000;
@@ -76,6 +78,7 @@ function forecastDay(input: EvaluationInput, row: number): DayForecasts | null {
   const { table, model, horizon } = input;
   const hourly = model.forecast(row);
   if (hourly === null) return null;
+
   const last = lastKnown(table, row, horizon);
   const contexts = table.periods[row]!.map(
     (period, i): NaiveContext => ({
@@ -86,6 +89,7 @@ function forecastDay(input: EvaluationInput, row: number): DayForecasts | null {
       lastPrice: last[i]!.period.eurPerMwh,
     }),
   );
+
   const naive = Object.entries(NAIVE_MODELS[horizon]).map(
     ([name, forecast]) => [name, contexts.map(forecast)] as const,
   );
@@ -123,12 +127,15 @@ export function evaluate(input: EvaluationInput): Evaluation | null {
   const intervals = new Map(names.map((name) => [name, createIntervals()]));
   const scored = new Map<string, Scored[]>(names.map((name) => [name, []]));
   let [seconds, days] = [0, 0];
+
   for (let row = Math.max(FIRST_FORECAST_ROW, fromRow - WARM_UP_DAYS); row <= toRow; row++) {
     if (table.periods[row]!.length === 0) continue;
+
     const startedAt = input.cpuSeconds();
     const day = forecastDay(input, row);
     seconds += input.cpuSeconds() - startedAt;
     days += 1;
+
     if (day === null) continue;
     for (const name of names) {
       const own = intervals.get(name)!;
@@ -136,8 +143,10 @@ export function evaluate(input: EvaluationInput): Evaluation | null {
       own.observe(hourErrors(table.periods[row]!, day.points.get(name)!));
     }
   }
+
   const n = scored.get(MODEL)!.length;
   if (n === 0) return null;
+
   const figures = names.map((name) => [name, metricsOf(scored.get(name)!)] as const);
   const naive = Object.fromEntries(figures.slice(1));
   return { n, model: figures[0]![1], naive, secondsPerRefit: seconds / days };

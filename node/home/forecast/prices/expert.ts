@@ -50,6 +50,7 @@ function solve(sums: Float64Array, size: number, days: number, hour: number): Fl
  */
 export function createExpert(table: PriceTable, holidays: Holidays, windows: readonly number[]): Expert {
   const rows: Known[] = [];
+
   const knownRow = (row: number): Known => {
     let known = rows[row];
     if (known === undefined) {
@@ -61,17 +62,21 @@ export function createExpert(table: PriceTable, holidays: Holidays, windows: rea
     }
     return known;
   };
+
   const inputsOf = (row: number, frame: Frame): number[][] =>
     Array.from({ length: HOURS }, (_, hour) => shippedInputs({ table, holidays }, row, hour, frame));
+
   return {
     forecast(row, hours, learned) {
       const frame = frameOf(table, row);
       const own = inputsOf(row, frame);
       const size = own[0]!.length;
+
       const sums = new Float64Array(HOURS * size * (size + 1));
       const forecasts = new Map<number, number[]>();
       let days = 0;
       let next = learned - 1;
+
       for (const window of [...windows].sort((a, b) => a - b)) {
         for (; next >= Math.max(FIRST_ROW, learned - window); next--) {
           if (table.isFilled[next] !== 0) continue;
@@ -79,6 +84,7 @@ export function createExpert(table: PriceTable, holidays: Holidays, windows: rea
           const known = knownRow(next);
           for (const hour of hours) addProducts(sums, size, known, hour);
         }
+
         const values = hours.map((hour) => {
           const weights = solve(sums, size, days, hour);
           return fromModel(
@@ -88,6 +94,7 @@ export function createExpert(table: PriceTable, holidays: Holidays, windows: rea
         });
         forecasts.set(window, values);
       }
+
       return forecasts;
     },
   };

@@ -36,12 +36,14 @@ export const fromModel = (frame: Frame, value: number): number =>
 /** The frame of a row, from the days before it. */
 export function frameOf({ hourly }: PriceTable, row: number): Frame {
   const end = row * HOURS;
+
   const mean = (start: number): number => {
     let sum = 0;
     for (let i = start; i < end; i++) sum += hourly[i]!;
     return sum / (end - start);
   };
   const level = mean(Math.max(0, end - LEVEL_DAYS * HOURS));
+
   const start = Math.max(0, end - SPREAD_DAYS * HOURS);
   const centre = mean(start);
   let squares = 0;
@@ -89,6 +91,7 @@ export function createFeatureWriter(table: PriceTable, holidays: Holidays, scale
   const scales = scalesOf(table, scaleRow);
   const dayFlags = 15;
   const width = HOURS * (PRICE_LAGS.length + EXOGENOUS_LAGS.length * scales.length) + dayFlags;
+
   return {
     width,
     write(row, frame, into, at) {
@@ -97,6 +100,7 @@ export function createFeatureWriter(table: PriceTable, holidays: Holidays, scale
         const from = (row - lag) * HOURS;
         for (let hour = 0; hour < HOURS; hour++) into[next++] = toModel(frame, table.hourly[from + hour]!);
       }
+
       scales.forEach(({ centre, size }, i) => {
         for (const lag of EXOGENOUS_LAGS) {
           const from = (row - lag) * HOURS;
@@ -105,14 +109,17 @@ export function createFeatureWriter(table: PriceTable, holidays: Holidays, scale
           }
         }
       });
+
       const day = table.firstDay + row;
       const isFree = (of: number) => weekdayOf(of) < 5 && holidays(of);
       into[next++] = isFree(day) ? 1 : 0;
       into[next++] = holidays(day - 1) ? 1 : 0;
       into[next++] = holidays(day + 1) ? 1 : 0;
       into[next++] = isFree(day - 7) ? 1 : 0;
+
       const weekday = weekdayOf(day);
       for (let k = 0; k < 7; k++) into[next++] = k === weekday ? 1 : 0;
+
       const season = (2 * Math.PI * (day % YEAR_DAYS)) / YEAR_DAYS;
       into[next++] = Math.sin(season);
       into[next++] = Math.cos(season);

@@ -75,11 +75,13 @@ function knownHours(periods: readonly LocalPeriod[]): (number | null)[] {
   return Array.from({ length: HOURS }, (_, hour) => {
     let sum = 0;
     let count = 0;
+
     for (let slot = 4 * hour; slot < 4 * hour + 4; slot++) {
       if (Number.isNaN(slots[slot])) continue;
       sum += slots[slot]!;
       count++;
     }
+
     return count === 0 ? null : sum / count;
   });
 }
@@ -95,12 +97,14 @@ function simpleHours(
 ): number[] | null {
   if (finished === 0)
     return typical === null ? null : Array.from({ length: HOURS }, (_, h) => typical(row, h));
+
   const past = (day: number, hour: number) => table.hourly[day * HOURS + hour]!;
   const hours = Array.from({ length: HOURS }, (_, hour) => hour);
   if (typical === null) {
     const [yesterday, lastWeek] = [finished - 1, row - 7 >= 0 && row - 7 < finished ? row - 7 : finished - 1];
     return hours.map((hour) => (past(yesterday, hour) + past(lastWeek, hour)) / 2);
   }
+
   let [difference, count] = [0, 0];
   for (let day = Math.max(0, finished - LEVEL_DAYS); day < finished; day++) {
     for (const hour of hours) {
@@ -144,6 +148,7 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
   const finishDays = (row: number): void => {
     live.finish(row);
     if (today === null || today.row >= row) return;
+
     const known = knownHours(live.table.periods[today.row]!);
     const { hours } = today;
     intervals.observe(known.map((price, hour) => (price === null ? Number.NaN : price - hours[hour]!)));
@@ -160,27 +165,34 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
 
   const forecast = (): PriceForecast[] => {
     if (endMs === null) return [];
+
     const row = centralEuropeanClock(endMs).day - live.table.firstDay;
     finishDays(row);
+
     const simple = (of: number, finished: number) =>
       shippedForecast(live.table, of, holidays) ?? simpleHours(live.table, of, finished, typical);
     const known = knownHours(live.table.periods[row] ?? []);
     const lastKnown = known.findLastIndex((price) => price !== null);
     const fallback = known[lastKnown] ?? live.table.hourly[Math.max(0, row * HOURS - 1)]!;
     today ??= { row, hours: model?.forecast(row) ?? simple(row, row) ?? Array(HOURS).fill(fallback) };
+
     const base = today.hours;
     const error = lastKnown < 0 ? 0 : known[lastKnown]! - base[lastKnown]!;
+
     const expected = base.map((price, hour) =>
       hour > lastKnown ? price + error * ERROR_DECAY ** (hour - lastKnown) : (known[hour] ?? price + error),
     );
+
     live.supposeHours(row, expected);
     const next = model?.forecastNext(row) ?? simple(row + 1, row + 1) ?? expected;
+
     return Array.from({ length: 24 }, (_, i): PriceForecast => {
       const startUtcMs = endMs! + i * HOUR_MS;
       const { day, msOfDay } = centralEuropeanClock(startUtcMs);
       const hour = Math.floor(msOfDay / HOUR_MS);
       const isToday = day - live.table.firstDay === row;
       const point = (isToday ? expected : next)[hour]!;
+
       // Error scale of an autoregression k hours after the last known one; 1 for the next day.
       const share =
         isToday && lastKnown >= 0 ? Math.sqrt(1 - ERROR_DECAY ** (2 * Math.max(1, hour - lastKnown))) : 1;
@@ -197,10 +209,12 @@ export function createPriceForecaster(options: PriceForecasterOptions = {}): Pri
       const { startUtcMs, lengthMs, priceMicroEurPerKwh } = price;
       if (endMs !== null && startUtcMs > endMs + MAX_AHEAD_MS) return false;
       if (!live.put({ startUtcMs, lengthMs, eurPerMwh: priceMicroEurPerKwh / 1000 })) return false;
+
       endMs = Math.max(endMs ?? startUtcMs, startUtcMs + lengthMs);
       const row = centralEuropeanClock(startUtcMs).day - live.table.firstDay;
       finishDays(row);
       forgetOldDays();
+
       coming = null;
       return true;
     },

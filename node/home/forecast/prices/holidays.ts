@@ -28,10 +28,10 @@ const CALENDARS = {
 
 export type HolidayCalendar = keyof typeof CALENDARS;
 
-/** Public holidays of a calendar. */
 export function holidaysOf(calendar: HolidayCalendar): Holidays {
   const { fixed, moving } = CALENDARS[calendar];
   const ofYear = new Map<number, ReadonlySet<number>>();
+
   return (day) => {
     const { year } = utcTime(day * DAY_MS);
     let days = ofYear.get(year);

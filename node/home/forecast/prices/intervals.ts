@@ -32,6 +32,7 @@ function createSizes() {
   const recent = new Float64Array(HOURS);
   const longRun = new Float64Array(HOURS);
   let days = 0;
+
   return {
     at(hour: number): number {
       if (days === 0) return MIN_SIZE;
@@ -40,10 +41,12 @@ function createSizes() {
     },
     observe(errors: DayErrors): void {
       days += 1;
+
       const keep = Math.max(1 - 1 / days, 0.5 ** (1 / HALF_LIFE_DAYS));
       const keepLong = Math.max(1 - 1 / days, 1 - 1 / KEPT_DAYS);
       const sizes = errors.map(Math.abs).filter((size) => !Number.isNaN(size));
       const mean = sizes.reduce((sum, size) => sum + size, 0) / Math.max(sizes.length, 1);
+
       for (let hour = 0; hour < HOURS; hour++) {
         const own = Math.abs(errors[hour]!);
         const size = Number.isNaN(own) ? mean : own;
@@ -78,14 +81,17 @@ export function createIntervals(): Intervals {
     }
     return known;
   };
+
   const quantiles = (hour: number, point: number): number[] => {
     const around = sortedAround(hour);
     if (around.length === 0) return LEVELS.map(() => point);
+
     const size = sizes.at(hour);
     const middle = weibullQuantile(around, 0.5);
     const width = Math.exp(logWidth);
     return LEVELS.map((level) => point + size * (middle + width * (weibullQuantile(around, level) - middle)));
   };
+
   return {
     quantiles,
     observe(errors) {
@@ -101,6 +107,8 @@ export function createIntervals(): Intervals {
         });
         if (traded > 0) logWidth += CONTROL_GAIN * (misses / traded - TARGET_MISSES);
       }
+
+      // The first day has no earlier scale, so its errors are normalised by their own.
       if (isFirst) sizes.observe(errors);
       errors.forEach((error, hour) => {
         if (Number.isNaN(error)) return;
@@ -109,6 +117,7 @@ export function createIntervals(): Intervals {
         if (list.length > KEPT_DAYS) list.shift();
         sorted[hour] = null;
       });
+
       if (!isFirst) sizes.observe(errors);
     },
   };

@@ -34,6 +34,7 @@ function createRows(first: readonly KernelDay[], capacity: number, width: number
   const rows = new Float64Array(capacity * features);
   const squares = new Float64Array(capacity);
   const scale = width / features;
+
   const put = (i: number, row: Float64Array): void => {
     rows.set(row, i * features);
     squares[i] = dot(row, 0, row, 0, features);
@@ -41,6 +42,7 @@ function createRows(first: readonly KernelDay[], capacity: number, width: number
   first.forEach((day, i) => {
     put(i, day.features);
   });
+
   return {
     put,
     between: (i: number, j: number): number =>
@@ -72,14 +74,17 @@ function weighted(weights: Float64Array, targets: readonly number[]): number {
 export function createDayKernel(first: readonly KernelDay[], settings: KernelSettings): KernelMember {
   const capacity = first.length + settings.room;
   const rows = createRows(first, capacity, settings.width);
+
   const targets = Array.from({ length: HOURS }, (_, hour) => first.map((day) => day.outputs[hour]!));
   let count = first.length;
   const window = createKernelWindow({ count, capacity }, settings.noise, (i, j) =>
     Math.exp(-rows.between(i, j)),
   );
+
   const similarities = (day: KernelDay) =>
     rows.to(day.features, count).map((distance) => Math.exp(-distance));
   let last: { readonly day: KernelDay; readonly weights: Float64Array } | null = null;
+
   return {
     add(day) {
       window.add(similarities(day));
@@ -127,6 +132,7 @@ export function createHourKernel(first: readonly KernelDay[], settings: KernelSe
   const base = new Float64Array(n * n);
   const earlier = new Float64Array(n * n);
   for (let i = 0; i < n; i++) for (let j = 0; j < i; j++) base[i * n + j] = rows.between(i, j);
+
   const windows = Array.from({ length: HOURS }, (_, hour) => {
     for (let i = 0; i < n && hour > 0; i++) {
       for (let j = 0; j < i; j++) {
@@ -141,6 +147,7 @@ export function createHourKernel(first: readonly KernelDay[], settings: KernelSe
   const eachHour = (day: KernelDay, end: number, use: (hour: number, similarities: Float64Array) => void) => {
     const features = rows.to(day.features, days.length);
     const hours = new Float64Array(days.length);
+
     for (let hour = 0; hour <= end; hour++) {
       for (let i = 0; i < days.length && hour > 0; i++) {
         hours[i] = EARLIER_DECAY * hours[i]! + apart(day, days[i]!, hour - 1);
@@ -151,6 +158,7 @@ export function createHourKernel(first: readonly KernelDay[], settings: KernelSe
       );
     }
   };
+
   return {
     add(day) {
       eachHour(day, HOURS - 1, (hour, similarities) => {

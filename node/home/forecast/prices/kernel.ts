@@ -21,11 +21,13 @@ export function createKernelWindow(
   const { capacity } = size;
   let { count } = size;
   const lower = new Float64Array(capacity * capacity);
+
   for (let i = 0; i < count; i++) {
     for (let j = 0; j < i; j++) lower[i * capacity + j] = similarity(i, j);
     lower[i * capacity + i] = 1 + noise;
   }
   factor(lower, capacity, count);
+
   return {
     add(similarities) {
       lower.set(similarities.subarray(0, count), count * capacity);

@@ -52,20 +52,24 @@ export function createLiveTable(clock: LocalClock): LiveTable {
     exogenous: [],
     periods: [],
   };
+
   const growTo = (days: number): void => {
     while (table.periods.length < days) table.periods.push([]);
     table.days = Math.max(table.days, days);
     if (table.isFine.length >= days) return;
+
     const capacity = Math.max(FIRST_CAPACITY_DAYS, 2 * table.isFine.length, days);
     table.hourly = grown(table.hourly, capacity * HOURS);
     table.slots = grown(table.slots, capacity * SLOTS);
     table.isFine = grown(table.isFine, capacity);
     table.isFilled = grown(table.isFilled, capacity);
   };
+
   const setHours = (row: number): void => {
     for (let hour = 0; hour < HOURS; hour++)
       table.hourly[row * HOURS + hour] = meanHour(table.slots, row, hour);
   };
+
   return {
     table,
     get finished() {
@@ -76,6 +80,7 @@ export function createLiveTable(clock: LocalClock): LiveTable {
       if (table.days === 0) table.firstDay = day;
       const row = day - table.firstDay;
       if (row < finished) return false;
+
       // Keep a row for tomorrow, which the models forecast.
       growTo(row + 2);
       const periods = table.periods[row]!;
@@ -100,6 +105,7 @@ export function createLiveTable(clock: LocalClock): LiveTable {
       table.slots = table.slots.slice(days * SLOTS);
       table.isFine = table.isFine.slice(days);
       table.isFilled = table.isFilled.slice(days);
+
       table.periods.splice(0, days);
       table.firstDay += days;
       table.days -= days;

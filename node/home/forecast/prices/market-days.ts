@@ -66,7 +66,6 @@ export interface TableInput {
   readonly extraDays?: number;
 }
 
-/** A period and its local day. */
 export function localPeriod(period: PricePeriod, clock: LocalClock): { day: number; local: LocalPeriod } {
   const { day, msOfDay } = clock(period.startUtcMs);
   const slots = Math.max(1, Math.round(period.lengthMs / SLOT_MS));
@@ -107,15 +106,18 @@ export function fillRow(slots: Float64Array, row: number): { longest: number } {
   let longest = 0;
   for (let i = 0; i < SLOTS; i++) {
     if (!Number.isNaN(slots[at + i]!)) continue;
+
     let end = i;
     while (end < SLOTS && Number.isNaN(slots[at + end]!)) end++;
     longest = Math.max(longest, end - i);
+
     const before = at + i > 0 ? slots[at + i - 1]! : 0;
     const back = (row >= 7 ? 7 : row >= 1 ? 1 : 0) * SLOTS;
     const isShort = end - i <= SHORT_HOLE_SLOTS || back === 0;
     for (let k = i; k < end; k++) slots[at + k] = isShort ? before : slots[at + k - back]!;
     i = end;
   }
+
   return { longest };
 }
 
@@ -131,6 +133,7 @@ function exogenousOf(input: TableInput, firstDay: number, days: number): Float64
   const { exogenous, clock } = input;
   const count = exogenous?.values().next().value?.length ?? 0;
   const columns = Array.from({ length: count }, () => new Float64Array(days * HOURS).fill(Number.NaN));
+
   for (const [utcMs, values] of exogenous ?? []) {
     const { day, msOfDay } = clock(utcMs);
     const row = day - firstDay;
@@ -138,11 +141,13 @@ function exogenousOf(input: TableInput, firstDay: number, days: number): Float64
     const at = row * HOURS + Math.floor(msOfDay / HOUR_MS);
     for (let i = 0; i < count; i++) columns[i]![at] = values[i]!;
   }
+
   for (const column of columns) {
     for (let i = 0; i < column.length; i++) {
       if (Number.isNaN(column[i]!)) column[i] = i >= HOURS ? column[i - HOURS]! : (column[i - 1] ?? 0);
     }
   }
+
   return columns;
 }
 
@@ -153,10 +158,12 @@ export function tableOf(input: TableInput): PriceTable {
   const firstDay = numbers.length === 0 ? 0 : numbers.reduce((a, b) => Math.min(a, b));
   const last = numbers.length === 0 ? -1 : numbers.reduce((a, b) => Math.max(a, b));
   const days = last - firstDay + 1 + (numbers.length === 0 ? 0 : (input.extraDays ?? 0));
+
   const slots = new Float64Array(days * SLOTS);
   const isFine = new Uint8Array(days);
   const isFilled = new Uint8Array(days);
   const periods: LocalPeriod[][] = [];
+
   for (let row = 0; row < days; row++) {
     const traded = byDay.get(firstDay + row) ?? [];
     periods.push(traded);
@@ -164,6 +171,7 @@ export function tableOf(input: TableInput): PriceTable {
     isFine[row] = traded.some(({ slots: length }) => length < 4) ? 1 : 0;
     isFilled[row] = fillRow(slots, row).longest > 4 ? 1 : 0;
   }
+
   const exogenous = exogenousOf(input, firstDay, days);
   return { firstDay, days, hourly: hourlyOf(slots), slots, isFine, isFilled, exogenous, periods };
 }

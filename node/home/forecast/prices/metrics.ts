@@ -50,8 +50,10 @@ export function metricsOf(scored: readonly Scored[]): Metrics {
     mse,
     meanBy(scored, ({ price }) => (price - centre) ** 2),
   );
+
   const low = (one: Scored) => one.quantiles[0]!;
   const high = (one: Scored) => one.quantiles.at(-1)!;
+
   return {
     MAE: mae,
     RMSE: Math.sqrt(mse),

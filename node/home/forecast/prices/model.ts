@@ -124,12 +124,14 @@ function ridgeMembers(
     const usedBy = (hour: number) => calibration.writer.width + (options.usesEarlierHours ? hour : 0);
     const size = usedBy(HOURS - 1);
     const lower = { matrix: factorRidge(c, size, options.ridgePenalty), size };
+
     const outputs = hours.map((hour) => outputColumn(calibration, hour));
     const values = options.usesEarlierHours
       ? hours.flatMap((hour, i) =>
           ridgeForecast(c, lower, standardised(c, calibration.rows, at, usedBy(hour)), [outputs[i]!]),
         )
       : ridgeForecast(c, lower, standardised(c, calibration.rows, at, size), outputs);
+
     return [`ridge ${window}`, values];
   });
 }
@@ -186,22 +188,28 @@ type Members = (
 function createSingleFrame(table: PriceTable, holidays: Holidays, options: ModelOptions): Members {
   const expert = createExpert(table, holidays, options.expertWindows);
   let epoch: { readonly number: number; readonly calibration: Calibration } | null = null;
+
   const calibrationFor = (row: number): Calibration => {
     const number = Math.floor((table.firstDay + row) / EPOCH_DAYS);
     if (epoch?.number !== number || row < epoch.calibration.next - 1) {
       const start = Math.max(number * EPOCH_DAYS - table.firstDay, FIRST_FORECAST_ROW);
       epoch = { number, calibration: calibrate(table, holidays, start, options) };
     }
+
     advance(epoch.calibration, table, row);
     return epoch.calibration;
   };
+
   return (row, hours, ahead = 0) => {
     if (row < FIRST_FORECAST_ROW || row + ahead >= table.days) return null;
+
     const calibration = calibrationFor(row);
     if (ahead === 1) writeRow(calibration, row + 1);
     if (options.usesEarlierHours) writeEarlierHours(calibration, table, row + ahead, Math.max(...hours));
+
     const members = membersOf(calibration, options, row + ahead, hours);
     if (options.expertWindows.length === 0) return members;
+
     for (const [window, values] of expert.forecast(row + ahead, hours, row)) {
       members.set(`expert ${window}`, values);
     }
@@ -222,10 +230,12 @@ export function createPriceModel(
   options: readonly ModelOptions[],
 ): PriceModel {
   const models = options.map((one) => createSingleFrame(table, holidays, one));
+
   const membersAhead = (row: number, hours: readonly number[], ahead: 0 | 1) => {
     const all = models.map((model) => model(row, hours, ahead));
     return all.includes(null) ? null : new Map(all.flatMap((one) => [...one!]));
   };
+
   const meanOf = (all: ReadonlyMap<string, readonly number[]> | null, count: number): number[] | null =>
     all === null
       ? null
@@ -234,6 +244,7 @@ export function createPriceModel(
           for (const values of all.values()) sum += values[i]!;
           return sum / all.size;
         });
+
   return {
     members: (row, hours = ALL_HOURS) => membersAhead(row, hours, 0),
     forecast: (row, hours = ALL_HOURS) => meanOf(membersAhead(row, hours, 0), hours.length),

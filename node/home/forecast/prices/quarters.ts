@@ -12,6 +12,7 @@ const PRIOR_DAYS = 4;
 export function quarterShape(table: PriceTable, row: number): (period: LocalPeriod) => number {
   const sums = new Float64Array(SLOTS);
   let days = 0;
+
   for (let back = 1; back <= SHAPE_DAYS && row - back >= 0; back++) {
     const day = row - back;
     if (table.isFine[day] === 0) continue;
@@ -20,6 +21,7 @@ export function quarterShape(table: PriceTable, row: number): (period: LocalPeri
       sums[slot]! += table.slots[day * SLOTS + slot]! - table.hourly[day * HOURS + Math.floor(slot / 4)]!;
     }
   }
+
   return ({ slot, slots }) => {
     let sum = 0;
     for (let i = slot; i < slot + slots; i++) sum += sums[i]!;

@@ -44,6 +44,7 @@ const MIN_DEVIATION = 1e-9;
 export function correlationsOf({ width, sums }: Moments): Correlations {
   const columns = width - 1;
   const count = sums[0]!;
+
   const means = new Float64Array(columns);
   const deviations = new Float64Array(columns);
   for (let i = 0; i < columns; i++) {
@@ -53,6 +54,7 @@ export function correlationsOf({ width, sums }: Moments): Correlations {
     means[i] = mean;
     deviations[i] = deviation < MIN_DEVIATION ? 0 : deviation;
   }
+
   const among = new Float64Array(columns * columns);
   for (let i = 0; i < columns; i++) {
     if (deviations[i] === 0) continue;
@@ -66,6 +68,7 @@ export function correlationsOf({ width, sums }: Moments): Correlations {
       among[j * columns + i] = value;
     }
   }
+
   return { count, columns, means, deviations, among };
 }
 
@@ -137,18 +140,22 @@ function sweep(
   const { among, columns } = c;
   const used = b.length;
   let largest = 0;
+
   for (let j = 0; j < used; j++) {
     const old = b[j]!;
     if (!all && old === 0) continue;
+
     const pull = gradient[j]! + old;
     const updated = pull > penalty ? pull - penalty : pull < -penalty ? pull + penalty : 0;
     const move = updated - old;
     if (move === 0) continue;
+
     b[j] = updated;
     const row = j * columns;
     for (let i = 0; i < used; i++) gradient[i] = gradient[i]! - among[row + i]! * move;
     largest = Math.max(largest, Math.abs(move));
   }
+
   return largest;
 }
 
@@ -169,12 +176,15 @@ export function lassoByAkaike(c: Correlations, output: number, used: number): La
   const target = correlationsWith(c, output, used);
   const gradient = target.slice();
   const b = new Float64Array(used);
+
   const largest = target.reduce((max, value) => Math.max(max, Math.abs(value)), 0);
   let best: Lasso = { output, penalty: largest, coefficients: b.slice() };
   let bestCriterion = 0;
+
   for (let step = 1; step <= PATH_STEPS; step++) {
     const penalty = largest * PATH_END ** (step / PATH_STEPS);
     descend(c, penalty, b, gradient);
+
     let explained = 0;
     let nonZero = 0;
     for (let i = 0; i < used; i++) {
@@ -182,12 +192,14 @@ export function lassoByAkaike(c: Correlations, output: number, used: number): La
       explained += b[i]! * (target[i]! + gradient[i]!);
       nonZero += 1;
     }
+
     const criterion = c.count * Math.log(Math.max(1 - explained, 1e-9)) + 2 * nonZero;
     if (criterion < bestCriterion) {
       bestCriterion = criterion;
       best = { output, penalty, coefficients: b.slice() };
     } else if (criterion > bestCriterion + PATIENCE || nonZero > 0.8 * c.count) break;
   }
+
   return best;
 }
 
@@ -196,12 +208,14 @@ export function lassoFrom(c: Correlations, older: Lasso): Lasso {
   const coefficients = older.coefficients.slice();
   const used = coefficients.length;
   const gradient = correlationsWith(c, older.output, used);
+
   for (let j = 0; j < used; j++) {
     const value = coefficients[j]!;
     if (value === 0) continue;
     const row = j * c.columns;
     for (let i = 0; i < used; i++) gradient[i] = gradient[i]! - c.among[row + i]! * value;
   }
+
   descend(c, older.penalty, coefficients, gradient);
   return { ...older, coefficients };
 }

@@ -20,9 +20,11 @@ export function shippedInputs(
 ): number[] {
   const at = (day: number, of: number) => toModel(frame, table.hourly[(row - day) * HOURS + of]!);
   const yesterday = Array.from({ length: HOURS }, (_, of) => at(1, of));
+
   const day = table.firstDay + row;
   const weekday = weekdayOf(day);
   const isFree = weekday === 6 || holidays(day);
+
   return [
     1,
     at(1, hour),

@@ -63,6 +63,7 @@ function sitesBefore({ history, sites, firstDay }: BacktestOptions): PvSite[] {
 export function backtestPv(options: BacktestOptions): Backtest {
   const { history, firstDay, lastDay, horizon, shares } = options;
   assert(firstDay >= MIN_HISTORY_DAYS && firstDay <= lastDay, 'a period with history before it');
+
   const sites = sitesBefore(options);
   const hours = history.roofs[0]!.length;
   const clear = sites.map((site) => clearSkyShares(history, hours, site));
@@ -70,18 +71,22 @@ export function backtestPv(options: BacktestOptions): Backtest {
     horizon === 1
       ? createHourAhead(history, clear, sites)
       : createDayAhead({ history, clear, weather: options.weather });
+
   const bands = createErrorBands(shares);
   const bandsFrom = Math.max(MIN_HISTORY_DAYS, firstDay - BAND_DAYS);
   for (let day = WARM_UP_DAYS; day < bandsFrom; day++) model.learnDay(day);
+
   const forecasts: HourForecast[] = [];
   for (let day = bandsFrom; day <= lastDay; day++) {
     const inPeriod = day >= firstDay;
     if (inPeriod) options.onDay?.('begin');
+
     model.refit();
     const made = forecastDay({ model, bands, clear, day });
     if (inPeriod) {
       for (const forecast of made) forecasts.push(forecast);
     }
+
     for (const hour of made)
       bands.recordOutcome(hour, hour.quantiles, history.roofs[hour.roof]![hour.index]!);
     model.learnDay(day);

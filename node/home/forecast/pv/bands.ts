@@ -45,6 +45,7 @@ function lowerBound(sorted: readonly ScoredForecast[], clearness: number): numbe
 /** Errors of the forecasts whose clearness was nearest, ascending; empty while there are too few. */
 function nearestErrors(sorted: readonly ScoredForecast[], clearness: number): Float64Array {
   if (sorted.length < FEWEST_ALIKE) return new Float64Array();
+
   const count = Math.max(FEWEST_ALIKE, Math.ceil(ALIKE_SHARE * sorted.length));
   let end = lowerBound(sorted, clearness);
   let begin = end;
@@ -54,6 +55,7 @@ function nearestErrors(sorted: readonly ScoredForecast[], clearness: number): Fl
     if (below < above) begin--;
     else end++;
   }
+
   const errors = new Float64Array(count);
   for (let i = 0; i < count; i++) errors[i] = sorted[begin + i]!.error;
   return errors.sort();
@@ -76,6 +78,7 @@ export function createErrorBands(shares: readonly number[]): ErrorBands {
       today = scored.day;
       for (let h = 0; h < DAY_HOURS; h++) near[h] = near[h]!.filter(({ day }) => day > today - KEPT_DAYS);
     }
+
     for (let h = Math.max(0, hour - 1); h <= Math.min(DAY_HOURS - 1, hour + 1); h++) {
       near[h]!.splice(lowerBound(near[h]!, scored.clearness), 0, scored);
     }
@@ -86,6 +89,7 @@ export function createErrorBands(shares: readonly number[]): ErrorBands {
       if (clear <= 0 || Number.isNaN(value)) return;
       const day = Math.floor(index / DAY_HOURS);
       keep(index % DAY_HOURS, { day, clearness: forecast / clear, error: (value - forecast) / clear });
+
       shares.forEach((share, i) => {
         const moved = adapted[i]! + ADAPTION * (share - (value < quantiles[i]! ? 1 : 0));
         adapted[i] = Math.min(0.995, Math.max(0.005, moved));
@@ -93,6 +97,7 @@ export function createErrorBands(shares: readonly number[]): ErrorBands {
     },
     quantiles({ index, clear, forecast }) {
       if (clear <= 0) return shares.map(() => 0);
+
       const errors = nearestErrors(near[index % DAY_HOURS]!, forecast / clear);
       const values = adapted.map((share) => {
         const value =

@@ -14,6 +14,7 @@ export function runningClearness(values: Float64Array, clear: Float64Array, deca
   const out = new Float64Array(values.length);
   let energy = PRIOR_WEIGHT * USUAL_CLEARNESS;
   let cloudless = PRIOR_WEIGHT;
+
   for (let i = 0; i < values.length; i++) {
     // Each hour's value uses only earlier hours.
     out[i] = energy / cloudless;

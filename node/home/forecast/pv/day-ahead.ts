@@ -38,6 +38,7 @@ function dailyClearness(values: Float64Array, clear: Float64Array): DailyClearne
   const days = Math.floor(values.length / DAY_HOURS);
   const day = new Float64Array(days);
   const afternoon = new Float64Array(days);
+
   for (let d = 0; d < days; d++) {
     let [energy, cloudless] = [0, 0];
     let [late, lateCloudless] = [AFTERNOON_SHRINKAGE * 0.7, AFTERNOON_SHRINKAGE];
@@ -49,10 +50,12 @@ function dailyClearness(values: Float64Array, clear: Float64Array): DailyClearne
       late += values[i]!;
       lateCloudless += clear[i]!;
     }
+
     // A polar night has no clearness; the usual one keeps the means defined.
     day[d] = cloudless > 0 ? Math.min(1.3, energy / cloudless) : BASE_CLEARNESS;
     afternoon[d] = Math.min(1.3, late / lateCloudless);
   }
+
   const ones = new Float64Array(days).fill(1);
   return {
     day,
@@ -76,6 +79,7 @@ function dayInputs(options: DayAheadOptions): HourInputs {
   const all = withoutGaps(history, clear).map((values, roof) => dailyClearness(values, clear[roof]!));
   const size = DAY_INPUTS + (weather === undefined ? 0 : WEATHER_INPUTS);
   const inputs = new Float64Array(size);
+
   return {
     size,
     at(roof, hour) {
@@ -85,6 +89,7 @@ function dayInputs(options: DayAheadOptions): HourInputs {
       const last = Math.max(0, day - 1);
       const mean = all.reduce((sum, one) => sum + one.day[last]!, 0) / all.length;
       const angle = seasonAngle(history.startMs + day * DAY_HOURS * HOUR_MS);
+
       inputs.set([1, Math.cos(angle), Math.sin(angle), Math.cos(2 * angle), Math.sin(2 * angle)]);
       inputs.set([before(1), before(2), before(3), week[day]!, month[day]!], 5);
       inputs.set([afternoon[last]!, mean, mean * mean], 10);

@@ -117,6 +117,7 @@ function createSkyMemory() {
     const own = (energy + HOUR_MEMORY.weight * season) / (cloudless + HOUR_MEMORY.weight) / season;
     return Math.min(MOST_HOUR_FACTOR, Math.max(LEAST_HOUR_FACTOR, own));
   };
+
   return {
     learn(hour: number, seen: Ratio): void {
       // Shading depends on the hour, not the weather, so remove it for the shorter memories.
@@ -152,8 +153,10 @@ export function createPvForecaster(options: PvForecasterOptions): PvForecaster {
     learn({ startMs, energyWh }) {
       if (!Number.isSafeInteger(energyWh) || energyWh < 0 || !Number.isSafeInteger(startMs)) return false;
       if (startMs < knownUntilMs) return false;
+
       knownUntilMs = startMs + stepMs;
       if (system.pvWp <= 0) return true;
+
       const cloudless = cloudlessAt(startMs);
       // Clamp physically impossible readings, so that meter errors are not learnt.
       const energy = Math.min(energyWh / system.pvWp, MOST_CLEARNESS * cloudless);

@@ -44,10 +44,12 @@ function around(all: readonly Clearnesses[], roof: number, hour: number): Neighb
     others += one;
     othersBefore += all[other]!.hourly[hour - 2]!;
   }
+
   const count = all.length - 1;
   const own = all[roof]!.hourly;
   let variance = 0;
   for (const { hourly } of all) variance += (hourly[hour - 1]! - mean) ** 2 / all.length;
+
   return {
     others: count > 0 ? others / count : own[hour - 1]!,
     othersBefore: count > 0 ? othersBefore / count : own[hour - 2]!,
@@ -66,6 +68,7 @@ function createWaves(): (inputs: Float64Array) => number[] {
     slopes: WAVE_INPUTS.map(normal),
     phase: 2 * Math.PI * rng.next(),
   }));
+
   return (inputs) =>
     waves.map(({ slopes, phase }) => {
       let angle = phase;
@@ -91,9 +94,11 @@ function hourInputs(
     day: runningClearness(values, clear[roof]!, DECAYS.day),
     days: runningClearness(values, clear[roof]!, DECAYS.days),
   }));
+
   const heights = sites.map((site, roof) => sunHeights(history, clear[roof]!.length, site));
   const waves = createWaves();
   const inputs = new Float64Array(PLAIN_INPUTS + WAVES);
+
   return {
     size: inputs.length,
     at(roof, index) {
@@ -101,18 +106,22 @@ function hourInputs(
       const { hourly, hours, day, days } = all[roof]!;
       const [a, b, c] = [hourly[hour - 1]!, hourly[hour - 2]!, hourly[hour - 3]!];
       const { others, othersBefore, spread } = around(all, roof, hour);
+
       const angle = seasonAngle(history.startMs + hour * HOUR_MS);
       const [sin, cos] = [Math.sin(angle), Math.cos(angle)];
       const up = heights[roof]![hour]!;
       const sky = clear[roof]![hour]!;
       const before = Math.min(2, clear[roof]![hour - 1]! / (sky + 0.03));
+
       const near = [1, a, b, c, others, othersBefore, day[hour]!, days[hour]!, hours[hour]!];
       const bends = [a * a, a * b, a ** 3, Math.abs(a - b), a * day[hour]!, others * a, spread, a * spread];
       const season = [sin, cos, up, a * up, a * cos, a * before, before, Math.min(1, 0.05 / (sky + 0.001))];
+
       inputs.set(near);
       inputs.set(bends, near.length);
       inputs.set(season, near.length + bends.length);
       inputs.set(waves(inputs), PLAIN_INPUTS);
+
       return { inputs, base: hours[hour]! };
     },
   };

@@ -43,6 +43,7 @@ export function createPvModel({ history, clear, inputs, ridge }: PvModelOptions)
   const moments = createHourlyRidge({ inputs: inputs.size, ...ridge });
   const seen = clear.map(() => false);
   let coefficients: readonly (Float64Array | null)[] = [];
+
   return {
     learnDay(day) {
       for (let roof = 0; roof < clear.length; roof++) {
@@ -52,6 +53,7 @@ export function createPvModel({ history, clear, inputs, ridge }: PvModelOptions)
           const value = history.roofs[roof]![index]!;
           if (value > 0) seen[roof] = true;
           if (sky <= 0 || Number.isNaN(value)) continue;
+
           const view = inputs.at(roof, index);
           moments.add({ hour, inputs: view.inputs, clear: sky, excess: value - sky * view.base });
         }
@@ -64,6 +66,7 @@ export function createPvModel({ history, clear, inputs, ridge }: PvModelOptions)
     forecast(roof, index) {
       const sky = clear[roof]![index]!;
       if (sky <= 0 || !seen[roof]!) return 0;
+
       const view = inputs.at(roof, index);
       const weights = coefficients[index % DAY_HOURS] ?? null;
       let clearness = view.base;

@@ -31,12 +31,14 @@ function climatology({ history, roof, tableEnd }: NaiveOptions): Float64Array {
   const values = history.roofs[roof]!;
   const sums = new Float64Array(MONTHS * DAY_HOURS);
   const counts = new Float64Array(MONTHS * DAY_HOURS);
+
   for (let i = 0; i < Math.min(tableEnd, values.length); i++) {
     if (Number.isNaN(values[i]!)) continue;
     const cell = monthOf(history, i) * DAY_HOURS + (i % DAY_HOURS);
     sums[cell]! += values[i]!;
     counts[cell]! += 1;
   }
+
   const meanOf = (month: number, hour: number): number => {
     for (let away = 0; away <= MONTHS / 2; away++) {
       for (const near of [month - away, month + away]) {

@@ -84,6 +84,7 @@ export function createHourlyRidge({ inputs: n, lambda, neighbours }: HourlyRidge
     for (let h = Math.max(0, hour - neighbours); h <= Math.min(HOURS - 1, hour + neighbours); h++) {
       const own = moments[h]!;
       if (own.count === 0) continue;
+
       total.count += own.count;
       for (let i = 0; i < n * n; i++) total.products[i]! += own.products[i]!;
       for (let i = 0; i < n; i++) total.rights[i]! += own.rights[i]!;
@@ -96,6 +97,7 @@ export function createHourlyRidge({ inputs: n, lambda, neighbours }: HourlyRidge
     { mean, deviation }: ReturnType<typeof spread>,
   ): Float64Array | null => {
     if (samples === 0) return null;
+
     const scaled = new Float64Array(n * n);
     for (let i = 0; i < n; i++) {
       for (let j = 0; j < n; j++) {
@@ -104,6 +106,7 @@ export function createHourlyRidge({ inputs: n, lambda, neighbours }: HourlyRidge
         scaled[i * n + j] = centred / (deviation[i]! * deviation[j]!);
       }
     }
+
     const right = r.map((value, i) => (value - mean[i]! * r[0]!) / deviation[i]!);
     const weights = solveRidge(scaled, right, lambda);
     const coefficients = weights.map((weight, i) => weight / deviation[i]!);
@@ -123,9 +126,11 @@ export function createHourlyRidge({ inputs: n, lambda, neighbours }: HourlyRidge
           products[i * n + j]! += product;
           if (j < i) products[j * n + i]! += product;
         }
+
         sums[i]! += inputs[i]!;
         squares[i]! += inputs[i]! ** 2;
       }
+
       own.count += 1;
       count += 1;
     },

@@ -49,6 +49,7 @@ function fitPanel(hours: readonly SunnyHour[], place: Place, panel: Panel): Fit 
   ratios.sort((a, b) => a - b);
   const quantile = ratios[Math.floor(ENVELOPE * (ratios.length - 1))] ?? 0;
   const scale = Math.min(MAX_SCALE, Math.max(MIN_SCALE, quantile));
+
   let loss = 0;
   for (let i = 0; i < hours.length; i++) {
     const above = hours[i]!.value - scale * clear[i]!;
@@ -67,15 +68,18 @@ export function fitSite(history: PvHistory, roof: Float64Array, place: Place, en
   if (hours.length < MIN_HOURS || !hours.some(({ value }) => value > 0.01)) {
     return { ...place, ...south, scale: 1 };
   }
+
   let best = fitPanel(hours, place, south);
   const consider = (panel: Required<Pick<Panel, 'tiltDeg' | 'azimuthDeg'>>): void => {
     if (panel.tiltDeg < 0 || panel.tiltDeg > 90) return;
     const fit = fitPanel(hours, place, panel);
     if (fit.loss < best.loss) best = fit;
   };
+
   for (let tiltDeg = 0; tiltDeg <= 90; tiltDeg += 15) {
     for (let azimuthDeg = 0; azimuthDeg < 360; azimuthDeg += 30) consider({ tiltDeg, azimuthDeg });
   }
+
   for (const step of [10, 5]) {
     const centre = best;
     for (const tilt of [-step, 0, step]) {
@@ -84,6 +88,7 @@ export function fitSite(history: PvHistory, roof: Float64Array, place: Place, en
       }
     }
   }
+
   const { loss: _, ...site } = best;
   return site;
 }

@@ -109,12 +109,14 @@ export function createKitchen(rng: Rng | null, hasBoiler: boolean): Kitchen {
   const owned = hasBoiler ? [...APPLIANCES, BOILER] : APPLIANCES;
   const liked = owned.map(({ share }) => (rng ? share * logNormal(TASTE_SIGMA, gaussian(rng)) : share));
   const rest = Math.max(0.1, 1 - owned.reduce((sum, { share }) => sum + share, 0));
+
   const weightsAt = (h: number) => owned.map((appliance, a) => liked[a]! * appliance.hours[h]!);
   const byHour = Array.from({ length: 24 }, (_, h) => {
     const weights = weightsAt(h);
     const total = weights.reduce((sum, weight) => sum + weight, rest);
     return { shares: weights.map((weight) => weight / total), rest: rest / total };
   });
+
   return {
     cycleShares: byHour.map(({ shares }) => shares),
     restShares: byHour.map((hour) => hour.rest),

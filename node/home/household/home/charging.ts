@@ -86,6 +86,7 @@ function nextBlock(
 function checkCharging(saved: ChargingSnapshot): void {
   const hasLists = Array.isArray(saved?.devices) && Array.isArray(saved.plan);
   requireSnapshot(hasLists, 'it lacks the state of its car or water heater');
+
   const fields = Object.keys(IDLE) as (keyof DeviceState)[];
   const counters = [
     saved.untilMs / BLOCK_MS,
@@ -102,6 +103,7 @@ export function createCharging(home: Charged, startMs: number, owed: HomeState['
     ...idleAt(startMs),
     devices: owed.map(({ owedWh }) => ({ ...IDLE, owedWh, nextOwedWh: owedWh })),
   };
+
   return {
     /** The devices' total power, whole W. Instants must not go back before the current block. */
     wattsAt(utcMs: number): number {

@@ -89,13 +89,16 @@ function slotFlows(
   const { setPoint } = limits;
   const target = setPoint !== undefined && startMs < setPoint.untilMs ? setPoint.gridW * SLOT_MS : 0;
   let flow = batteryFlow(load - pv - target, stored, limits, Math.ceil);
+
   if (pv - load - flow.taken > limits.mostExport) {
     // The battery absorbs power that would be curtailed, regardless of its command.
     flow = batteryFlow(load - pv + limits.mostExport, stored, { ...limits, cap: limits.capacity }, Math.ceil);
   }
+
   const { taken, loss } = flow;
   const curtailed = Math.max(0, pv - load - taken - limits.mostExport);
   const grid = load - pv + curtailed + taken;
+
   return {
     load,
     pv: pv - curtailed,
@@ -217,10 +220,12 @@ function checkMeterSnapshot(snapshot: HomeMeterSnapshot, seed: bigint, capacity:
     curtailed = 0,
     ...fields
   } = snapshot;
+
   for (const point of [setPoint, nextSetPoint]) {
     const isValid = point === undefined || [point?.gridW, point?.untilMs].every(Number.isSafeInteger);
     requireSnapshot(isValid, 'its set-point is not in whole W and ms');
   }
+
   const counters = Object.values(fields);
   checkSnapshot({ ...snapshot, counters: [...counters, curtailed] }, { version: 2, seed, capacity });
   requireSnapshot(counters.length === 11, `it has ${counters.length} counters, expected 11`);
@@ -256,6 +261,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
   let next = unbounded;
   /** Energy flows of the current slot, W x ms. */
   let slot: Slot;
+
   const stored = homeBattery(options).initialWh * HOUR_MS;
   const total: Totals = { load: 0, pv: 0, curtailed: 0, import: 0, export: 0, loss: 0, stored };
   let untilMs = startMs - (startMs % SLOT_MS);
@@ -275,14 +281,17 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
     const stated = statedAt?.(untilMs);
     if (stated !== undefined) slot = stateSlot(stated);
   };
+
   return {
     readAt(utcMs) {
       if (!Number.isSafeInteger(utcMs) || utcMs < untilMs) refuseTime(utcMs, untilMs);
+
       for (enter(); utcMs - untilMs >= SLOT_MS; enter()) {
         addSlot(total, slot);
         untilMs += SLOT_MS;
         limits = next;
       }
+
       const { temperatureCentiC } = hourAt(Math.floor(untilMs / HOUR_MS));
       const flexible = charging.readAt(utcMs);
       const { shortfallWh = 0 } = charging.snapshot();
@@ -309,6 +318,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
     restore(snapshot) {
       checkMeterSnapshot(snapshot, options.seed, unbounded.capacity);
       charging.restore(snapshot.charging, snapshot.untilMs);
+
       const { load, pv, loss, stored, curtailed = 0 } = snapshot;
       Object.assign(total, {
         load,
@@ -319,6 +329,7 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
         loss,
         stored,
       });
+
       limits = { ...unbounded, floor: snapshot.floor, cap: snapshot.cap, setPoint: snapshot.setPoint };
       next = {
         ...unbounded,
@@ -326,7 +337,9 @@ export function createHomeMeter<Attributes extends HouseholdAttributes>(
         cap: snapshot.nextCap,
         setPoint: snapshot.nextSetPoint,
       };
+
       untilMs = snapshot.untilMs;
+      // Makes the next read compute its slot again.
       slotMs = Number.NaN;
     },
   };

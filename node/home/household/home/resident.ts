@@ -127,11 +127,13 @@ export function drawResident<Attributes extends HouseholdAttributes>(
   const roofShare = 1 - ROOF_LOSS_MAX * rng.next();
   const own = Math.sqrt(1 - WEEKEND_LIKENESS ** 2);
   const weekend = raw.map((z) => WEEKEND_LIKENESS * z + own * gaussian(rng));
+
   const level = logNormal(LEVEL_SIGMA, gaussian(rng));
   const contrast = between(rng, ...HABIT_CONTRAST);
   const fixedW = between(rng, ...FIXED_SHARES) * level * meanUseW(home, expectedLoadW);
   const duty = between(rng, 0.3, 0.45);
   const watts = (fixedW * FRIDGE_OF_FIXED) / duty;
+
   return {
     workdayHabits: habitsOf(raw, contrast),
     weekendHabits: habitsOf(weekend, contrast),

@@ -40,18 +40,22 @@ export function rulesOf(options: RulesOptions): Rules {
   if (params === undefined) return PLAIN;
   const rules = drawRules(seed, params);
   if (version === 5 && !upgrades) return rules;
+
   const rng = createRng(deriveSeed(seed, 'rules of version 6'));
   const localRng = createRng(deriveSeed(seed, 'local terms'));
   const tiers = [1, 3].map((threshold) => ({ threshold, factorBps: 10_001 + rng.below(3000) }));
   const policy = { ...rules.policy, bonusTiers: tiers, penaltyTiers: tiers };
+
   const withTerms = () => {
     const shared = withRandomSharing(rng, policy, members);
     const local = withRandomLocalTerms(localRng, shared, PRESET.params.calendarStartMs);
     return version === 7 ? withRandomPricing(localRng, withSwingingPrices(localRng, local)) : local;
   };
+
   const stepNominalMs = PRESET.params.stepNominalMs * [1, 6, 12][rng.below(3)]!;
   let terms = version === 5 ? policy : withTerms();
   while (largePostings && version === 7 && currencyScale(terms.tariff) < LARGEST_SCALE) terms = withTerms();
+
   return {
     ...rules,
     // Low tiers, short days and a short true-up period let a brief run reach penalties, refunds and long outages.
@@ -71,6 +75,7 @@ function drawRules(seed: bigint, given: Partial<Params>): Rules {
   const oneIn = (n: number) => rng.below(n) === 0;
   const isSealed = oneIn(4);
   const spacingMs = given.spacingMs ?? PRESET.params.spacingMs;
+
   const bands = [
     { weekdays: 31, fromMinute: 480, untilMinute: 1140, energyMicroEurPerKwh: 150_000 },
     { weekdays: 127, fromMinute: 0, untilMinute: 480, energyMicroEurPerKwh: 90_000 },
@@ -83,6 +88,7 @@ function drawRules(seed: bigint, given: Partial<Params>): Rules {
     feedInMicroEurPerKwh: 80_000,
     sharedMicroEurPerKwh: 5000,
   };
+
   const objective = oneIn(2) ? PRESET.policy.objective : rng.below(5);
   return {
     params: {

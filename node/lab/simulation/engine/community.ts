@@ -54,12 +54,14 @@ export function createSimCommunity(
 ): SimCommunity {
   const { seed, signerFromSeed, scheduleAtStep = null, lights = 0 } = given;
   const rules = rulesOf(given);
+
   const keyOf = (label: string) => signerFromSeed(bytesFromBigint(deriveSeed(seed, label), 32));
   const pairOf = (i: number) => ({ account: keyOf(`account ${i}`), meter: keyOf(`meter ${i}`) });
   const members = Array.from({ length: given.members }, (_, i) => pairOf(i));
   const oracles = [0, 1, 2].map((i) => keyOf(`oracle ${i}`));
   const feeder = keyOf('feeder');
   const regulator = keyOf('regulator');
+
   const genesis: Genesis = {
     name: new TextEncoder().encode('simulation'),
     timeMs: 1_755_208_800_000,
@@ -74,21 +76,25 @@ export function createSimCommunity(
     grantNanoEur: PRESET.grantNanoEur,
     ...versionField(given.version ?? 5),
   };
+
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis));
   const root = genesisRoot(genesis);
   const sign = (body: TransactionBody, ...signers: Signer[]): Transaction => {
     const message = transactionMessage(root, body);
     return { body, signatures: signers.map((signer) => signer.sign(message)) };
   };
+
   const rngOf = (label: string) => createRng(deriveSeed(seed, label));
   const agents = members.map((_, i) => createSimMember(i, { rng: rngOf(`member ${i}`), root }));
   const decreeRng = rngOf('version 7');
   const offices = createOffices({ genesis, seed, hasFeeder: rules.hasFeeder });
   const membership = createMembershipTraffic(rngOf('membership'), { regulator, members }, sign, given);
+
   const newcomers = Array.from({ length: rules.isRegulated ? NEWCOMERS : 0 }, (_, i) => {
     const pair = pairOf(given.members + i);
     return { ...pair, agent: createNewcomer(household(pair, i), { rng: rngOf(`newcomer ${i}`), root }) };
   });
+
   const traded = (agent: SimMember, { account, meter }: KeyPair, core: Core) => [
     ...agent.orders(core).map((body) => sign(body, account)),
     ...agent.readings(core, rules.outageOneIn).map((body) => sign(body, meter)),
@@ -103,9 +109,11 @@ export function createSimCommunity(
     traffic(node, core) {
       const agent = agents[node];
       if (agent === undefined) return [];
+
       const pair = members[node]!;
       const state = core.chain.execution(core.chain.tip()).state;
       const out: Transaction[] = [];
+
       if (state.member(node).status === STATUS.active) {
         out.push(...traded(agent, pair, core));
         for (const body of agent.contracts(core)) {
@@ -115,6 +123,7 @@ export function createSimCommunity(
         // Accepted for the steps before the expulsion.
         out.push(...agent.readings(core).map((body) => sign(body, pair.meter)));
       }
+
       const oracle = oracles[node];
       if (oracle !== undefined) out.push(...agent.observations(core).map((body) => sign(body, oracle)));
       if (node === members.length - lights - 1)
@@ -122,7 +131,9 @@ export function createSimCommunity(
       for (const body of node === 0 ? version7Decrees(decreeRng, core, state, scheduleAtStep) : []) {
         out.push(sign(body, regulator));
       }
+
       if (!rules.isRegulated) return out;
+
       out.push(...agent.appeals(core, state).map((body) => sign(body, pair.account)));
       if (node === 0) out.push(...offices.regulator(core, state).map((body) => sign(body, regulator)));
       if (node === 0) out.push(...membership(core));
@@ -176,6 +187,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
     until[what] = Math.max(until[what], end);
     return end <= first ? [] : Array.from({ length: end - first }, (_, i) => first + i);
   };
+
   const seal = (step: number, order: { side: number; energyWh: number; limitMicroEurPerKwh: number }) => {
     const salt = bytesFromBigint(BigInt(rng.below(2 ** 30)), 32);
     const slot = { step, account, sequence: 0 };
@@ -183,9 +195,11 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
     const commitment = computeCommitment({ genesisRoot: root, ...slot, order, salt });
     return createBody({ kind: 'sealedOrder', ...slot, payload: { commitment } });
   };
+
   const dueReveals = (genesis: Genesis, clockMs: number): TransactionBody[] => {
     const fromMs = ({ step }: TransactionBody) =>
       deliveryStartMs(genesis, step) - genesis.params.revealWindowMs;
+
     const due = secrets.filter((body) => fromMs(body) <= clockMs);
     secrets = secrets.filter((body) => fromMs(body) > clockMs);
     // Occasionally skip a reveal, which forfeits the deposit.
@@ -204,6 +218,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
         if (params.sealedOrders) return seal(step, order);
         return createBody({ kind: 'order', step, account, sequence: 0, payload: order });
       });
+
       return [...made, ...dueReveals(genesisOf(core), core.clockMs())];
     },
     /** Sales to members that mostly buy in that step. */
@@ -213,6 +228,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
         const buyer = rng.below(members.length);
         const fits = sideOf(account, step) === 1 && sideOf(buyer, step) === 0;
         if (!fits || params.contractQuota === 0) return [];
+
         const payload = {
           buyer,
           energyWh: 1 + rng.below(1500),
@@ -229,6 +245,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
           temperatureCentiC: 2000 + rng.below(500),
           wholesaleMicroEurPerKwh: 100_000 + rng.below(20_000),
         };
+
         const payload = genesisOf(core).version === 7 ? version7Report(step, account, drawn) : drawn;
         return payload === null
           ? []
@@ -242,6 +259,7 @@ function createSimMember(account: number, given: { rng: Rng; root: Uint8Array; f
         .pendingChanges()
         .find(({ kind, member }) => kind === CHANGE.expulsion && member === account);
       if (mine === undefined || equalBytes(mine.transaction, appealed)) return [];
+
       appealed = mine.transaction.slice();
       const step = openSteps(genesisOf(core), core.clockMs()).first;
       const payload = { action: mine.transaction, evidence: new Uint8Array(32) };
@@ -255,10 +273,12 @@ function createSimMeter(account: number, rng: Rng, firstStep: number) {
   const registers = { importRegisterWh: 0, exportRegisterWh: 0 };
   let step = firstStep;
   let silentUntil = 0;
+
   return (core: Core, outageOneIn?: number): TransactionBody[] => {
     const { genesis } = core.chain.rules;
     const clockMs = core.clockMs();
     const bodies: TransactionBody[] = [];
+
     for (; step < stepAt(genesis, clockMs); step++) {
       registers.importRegisterWh += rng.below(2000);
       registers.exportRegisterWh += rng.below(2000);
@@ -266,6 +286,7 @@ function createSimMeter(account: number, rng: Rng, firstStep: number) {
       bodies.push(readingOf(step, account, registers));
       if (outageOneIn !== undefined && rng.below(outageOneIn) === 0) silentUntil = step + 2 + rng.below(10);
     }
+
     return bodies;
   };
 }
@@ -289,10 +310,12 @@ function createNewcomer(member: Member, given: { rng: Rng; root: Uint8Array }) {
     while (account >= 0 && !has(state.member(account))) account--;
     return account;
   };
+
   return {
     register(core: Core, state: StateStore): TransactionBody[] {
       const isKnown = accountOf(state) >= 0 || state.registrations().some((entry) => has(entry.member));
       if (isKnown || rng.below(12) > 0) return [];
+
       const step = openSteps(core.chain.rules.genesis, core.clockMs()).first;
       const account = new DataView(member.key.buffer, member.key.byteOffset).getUint32(0);
       return [createBody({ kind: 'register', step, account, sequence: 0, payload: { member } })];
@@ -301,9 +324,11 @@ function createNewcomer(member: Member, given: { rng: Rng; root: Uint8Array }) {
     joined(state: StateStore): SimMember | null {
       const account = accountOf(state);
       if (account < 0 || state.member(account).status !== STATUS.active) return null;
+
       const { nextToSettle } = state.market();
       const { nextMeteredStep: firstStep } = state.account(account);
       if (!agents.has(account) && nextToSettle <= firstStep + 1) return null;
+
       const agent = agents.get(account) ?? createSimMember(account, { ...given, firstStep });
       agents.set(account, agent);
       return agent;
@@ -326,12 +351,14 @@ function version6Decree(
       : { version: version + 1, fromStep: fromStep + 1_000_000 };
     return createBody({ kind: 'upgrade', ...slot, payload });
   }
+
   const before = state.policy();
   const tariff = {
     ...before.tariff,
     leviesMicroEurPerKwh: rng.below(20_000),
     sharedMicroEurPerKwh: rng.below(9000),
   };
+
   const repriced = { ...before, tariff, aggregatorFeeBps: rng.below(4000) };
   const policy = withRandomSharing(rng, repriced, state.memberCount());
   return createBody({ kind: 'policy', ...slot, payload: { policy, fromStep } });
@@ -348,12 +375,15 @@ function createOffices({ genesis, seed, hasFeeder }: { genesis: Genesis; seed: b
     const { nextToClear } = state.market();
     const [registration] = state.registrations();
     const member = rng.below(state.memberCount());
+
     if (registration !== undefined) {
       return createBody({ kind: 'admit', ...slot, payload: { registration: registration.id, miner: false } });
     }
+
     const fromStep = nextToClear + genesis.params.timeLockSteps;
     if (stepVersion(state, fromStep) >= 6 && rng.below(2) === 0)
       return version6Decree(rng, state, slot, fromStep + 1);
+
     switch (rng.below(4)) {
       case 0: {
         const policy = { ...genesis.policy, objective: rng.below(5), minerFeeShareBps: rng.below(10_001) };
@@ -374,17 +404,20 @@ function createOffices({ genesis, seed, hasFeeder }: { genesis: Genesis; seed: b
       }
     }
   };
+
   return {
     feeder(core: Core): TransactionBody[] {
       const clockMs = core.clockMs();
       const delivered = hasFeeder ? stepAt(genesis, clockMs) : 0;
       const bodies: TransactionBody[] = [];
+
       for (; readUntil < delivered; readUntil++) {
         registers.importRegisterWh += rng.below(2000 * genesis.members.length);
         registers.exportRegisterWh += rng.below(2000 * genesis.members.length);
         if (clockMs >= readingWindow(genesis, readUntil).untilMs) continue;
         bodies.push(readingOf(readUntil, NETWORK_OPERATOR, registers));
       }
+
       return bodies;
     },
     regulator(core: Core, state: StateStore): TransactionBody[] {

@@ -92,6 +92,7 @@ export function createSimDisk(options: DiskOptions): SimDisk {
   return {
     open() {
       assert(session === null, 'one process at a time opens a disk');
+
       const opened: Session = {
         alive: true,
         closing: null,
@@ -100,6 +101,7 @@ export function createSimDisk(options: DiskOptions): SimDisk {
         lastSync: Promise.resolve(),
       };
       session = opened;
+
       return createStore(content, opened, {
         sync: options.sync,
         isFull: () => isFull,
@@ -115,16 +117,20 @@ export function createSimDisk(options: DiskOptions): SimDisk {
     crash(mode, rng) {
       if (session !== null) session.alive = false;
       session = null;
+
       for (const batch of survivors(content.pending, mode, rng)) applyTo(content.durable, batch);
       settle(content, content.durable);
     },
     flipBit(rng) {
       if (content.durable.size === 0) return null;
+
       const hex = [...content.durable.keys()][rng.below(content.durable.size)]!;
       const stored = content.durable.get(hex)!;
       const changed = stored.slice();
+
       const bit = rng.below(changed.length * 8);
       changed[bit >> 3]! ^= 1 << (bit & 7);
+
       content.durable.set(hex, changed);
       if (content.volatile.byKey.get(hex) === stored) content.volatile.apply([[hex, changed]]);
       return keyOf(hex);
@@ -189,6 +195,7 @@ function createStore(
     begin();
     const stored = content.volatile.byKey.get(hexOf(key));
     if (stored === undefined) return null;
+
     const payload = disk.frames.payloadOf(key, stored);
     if (payload === null) throw recordDamagedError(key);
     return payload;
@@ -198,15 +205,20 @@ function createStore(
     async write(ops, { sync }) {
       begin();
       const batch = toBatch(ops, disk.frames);
+
+      // As in the real store, one failed write stops all later ones until the store is reopened.
       if (session.failure !== null) throw writesStoppedError(NAME, session.failure);
       if (batch.length === 0) return;
+
       if (disk.isFull()) {
         session.failure = storeError(noSpace(), NAME);
         throw session.failure;
       }
+
       content.volatile.apply(batch);
       content.pending.push(batch);
       if (!sync) return;
+
       session.lastSync = syncNow(content, session, disk.sync);
       await session.lastSync;
     },
@@ -229,14 +241,17 @@ function createStore(
 
 function syncNow(content: Content, session: Session, sync: (done: () => void) => void): Promise<void> {
   const upTo = content.firstPending + content.pending.length;
+
   return new Promise((resolve) => {
     session.syncs.push({ upTo, resolve });
     sync(() => {
       if (!session.alive || content.firstPending >= upTo) return;
+
       for (const batch of content.pending.splice(0, upTo - content.firstPending)) {
         applyTo(content.durable, batch);
       }
       content.firstPending = upTo;
+
       while (session.syncs.length > 0 && session.syncs[0]!.upTo <= upTo) session.syncs.shift()!.resolve();
     });
   });
@@ -351,6 +366,7 @@ function orderedRecords(records: Iterable<readonly [string, Uint8Array]>): Order
   }
 
   for (const hex of byKey.keys()) insert(hex);
+
   return {
     byKey,
     apply(batch) {
@@ -368,15 +384,18 @@ function orderedRecords(records: Iterable<readonly [string, Uint8Array]>): Order
     between(from, to, limit) {
       const found: Change[] = [];
       const last = Number.parseInt(to.slice(0, 2), 16);
+
       for (let prefix = Number.parseInt(from.slice(0, 2), 16) || 0; prefix <= last; prefix++) {
         const list = lists.get(prefix.toString(16).padStart(2, '0'));
         if (list === undefined) continue;
+
         const keys = sorted(list);
         for (let i = placeIn(keys, from); i < keys.length && keys[i]! < to; i++) {
           if (found.length >= limit) return found;
           found.push([keys[i]!, byKey.get(keys[i]!)!]);
         }
       }
+
       return found;
     },
   };

@@ -33,12 +33,14 @@ export function createSharedExecutions(repeatOneIn: number, rng: Rng): SharedExe
   /** States of executed blocks are forked, never written. */
   const roots = new WeakMap<StateStore, string>();
   const texts = new WeakMap<Uint8Array, string>();
+
   const keyOf = (parentState: StateStore, id: Uint8Array): string => {
     let root = roots.get(parentState);
     if (root === undefined) {
       root = toHex(parentState.root());
       roots.set(parentState, root);
     }
+
     let text = texts.get(id);
     if (text === undefined) {
       text = toHex(id);
@@ -46,10 +48,12 @@ export function createSharedExecutions(repeatOneIn: number, rng: Rng): SharedExe
     }
     return root + text;
   };
+
   const keep = (key: string, result: Result, node: number): void => {
     results.set(key, { result, nodes: new Set([node]) });
     if (results.size > KEPT) results.delete(results.keys().next().value!);
   };
+
   return {
     counts: () => counts,
     offer(node, { parentState, id, execution }) {
@@ -65,12 +69,14 @@ export function createSharedExecutions(repeatOneIn: number, rng: Rng): SharedExe
         keep(key, result, node);
         return result;
       }
+
       const oneIn = known.nodes.has(node) ? REPLAYED_ONE_IN * repeatOneIn : repeatOneIn;
       known.nodes.add(node);
       if (rng.below(oneIn) > 0) {
         counts.shared++;
         return known.result;
       }
+
       const result = executeBody(rules, input, block);
       counts.repeated++;
       assert(isSame(known.result, result), 'two executions of one block on one state differ');

@@ -41,6 +41,7 @@ export function createAccess(given: {
   const { machine, node, services, hashesTotal } = given;
   const { core, store, world } = machine;
   assert(core !== null && store !== null, 'the machine is up');
+
   const isMiner = machine.options.miner !== null && node.config.roles.includes('miner');
   return {
     config: services ? withMember(node.config, services) : node.config,
@@ -139,6 +140,7 @@ export function createCall(access: NodeAccess): RpcClient['call'] {
     log: () => {},
     checkResults: true,
   });
+
   return async (method, ...[params]) => {
     const text = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params: params ?? {} });
     const answer = await dispatcher.handle(text, { access: 'member', subscriptions: null });

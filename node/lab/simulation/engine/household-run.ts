@@ -61,9 +61,11 @@ const REPEAT_ONE_IN = 16;
 /** The same options give the same events, blocks and answers. */
 export async function createHouseholdRun(options: HouseholdRunOptions): Promise<HouseholdRun> {
   await installHasher();
+
   const { seed, document } = options;
   const remembering = memoisedVerifier(loadVerifier().verifier);
   const verifier = identityCachedVerifier(remembering);
+
   const nodes = options.nodes.map((node) => {
     const { account, meter } = node.keys;
     const trusted = {
@@ -72,12 +74,15 @@ export async function createHouseholdRun(options: HouseholdRunOptions): Promise<
     };
     return { ...node, keys: { ...node.keys, ...trusted } };
   });
+
   const machineOf = attach(nodes);
   const { genesis } = document;
   const members = createSimMembers({ genesis, nodes, machineOf, verifier, simulation: () => simulation });
+
   const zeros = nodes.find(isMiner)?.config.mining.minHashZeros;
   const maxTarget = zeros === undefined ? undefined : targetWithZeros(zeros);
   const work = createCountingWork(createRealWork((await loadBatchHasher()).hashInto, maxTarget));
+
   const expired = new Map<string, Expired>();
   const onNotice: typeof members.onNotice = (machine, notice) => {
     members.onNotice(machine, notice);
@@ -87,6 +92,7 @@ export async function createHouseholdRun(options: HouseholdRunOptions): Promise<
     const id = transactionIdHex(notice.transaction);
     expired.set(id, { id, kind: kindOf(body), step: body.step, parties: listParties(body) });
   };
+
   const simulation: Simulation = await createSimulation({
     seed,
     document,
@@ -102,6 +108,7 @@ export async function createHouseholdRun(options: HouseholdRunOptions): Promise<
     observer: { onNotice },
     signal: options.signal,
   });
+
   for (const { store } of simulation.machines) store!.index.enable();
   return {
     simulation,
@@ -144,6 +151,7 @@ function minersOf({ nodes, document, hashesPerSecond }: HouseholdRunOptions) {
     const { member } = config;
     if (!isMiner(node) || member === null || keys.account === null)
       return { miner: null, hashesPerSecond: 0 };
+
     const isAdmitted = document.genesis.miners.some((miner) => miner.member === member);
     return {
       miner: isAdmitted ? { member, signer: keys.account } : null,

@@ -53,11 +53,13 @@ export function memoisedVerifier(verifier: Verifier): MemoisedVerifier {
   const verdicts = createLru<string, boolean>(REMEMBERED);
   const keyOf = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): string =>
     toHex(signature) + toHex(publicKey) + toHex(message);
+
   return {
     verify(publicKey, message, signature) {
       const key = keyOf(publicKey, message, signature);
       const known = verdicts.get(key);
       if (known !== undefined) return known;
+
       const verdict = verifier.verify(publicKey, message, signature);
       verdicts.set(key, verdict);
       return verdict;

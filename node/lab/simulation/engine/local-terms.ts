@@ -10,6 +10,7 @@ const SUNDAY_BAND = { weekdays: 64, fromMinute: 0, untilMinute: 1440, energyMicr
 /** Clock changes and holidays fall just after `startMs`, so that short runs cover them. Needs sharing terms. */
 export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number): Policy {
   if (policy.tariff.sharing === undefined || rng.below(4) === 0) return policy;
+
   const pick = <T>(values: readonly T[]): T => values[rng.below(values.length)]!;
   const today = Math.floor(startMs / DAY_MS);
   const local = {
@@ -27,6 +28,7 @@ export function withRandomLocalTerms(rng: Rng, policy: Policy, startMs: number):
     feedInIndexBps: pick([0, 3333, 10_000]),
     feedInFeeMicroEurPerKwh: pick([0, 15_001]),
   };
+
   const bands = policy.tariff.bands.length === 0 ? [] : [SUNDAY_BAND, ...policy.tariff.bands];
   return { ...policy, tariff: { ...policy.tariff, bands, local } };
 }

@@ -86,21 +86,26 @@ export async function boot(machine: Machine): Promise<void> {
   machine.core = await openOutbox(machine, core);
   machine.store = store;
   machine.deferredRequests = [];
+
   raw.onWaiting((cause) => {
     if (world.eager) mine(machine);
     else scheduleMining(machine);
     if (cause === null) for (const effect of machine.deferredRequests.splice(0)) request(machine, effect);
   });
+
   machine.boots++;
   world.trace.add(`boot ${machine.index} ${machine.core.chain.tip().idHex};`);
   world.observer.onBoot?.(machine, loaded);
+
   // The daemon's scrub, which repairs archived headers, is not simulated.
   const unread = loaded && ifReadable(() => unreadOf(core.chain, loaded.unreadTo));
   const late = unread ? await checkRecords(raw, unread) : [];
+
   deliver(machine, { type: 'wake' });
   for (const { what, height } of late) {
     if (what === 'block' && height !== null) deliver(machine, { type: 'damaged', height });
   }
+
   scheduleMining(machine);
 }
 
@@ -126,6 +131,7 @@ export function crash(machine: Machine, mode: 'prefix' | 'subset' | 'torn' = 'pr
   const { world } = machine;
   if (machine.core === null) return;
   world.observer.onCrash?.(machine, mode);
+
   machine.core = null;
   machine.store = null;
   machine.lightServer = null;
@@ -135,11 +141,14 @@ export function crash(machine: Machine, mode: 'prefix' | 'subset' | 'torn' = 'pr
   machine.reads = 0;
   machine.boots++;
   machine.peers.clear();
+
   world.scheduler.cancel(machine.wakeId);
   world.scheduler.cancel(machine.miningId);
   machine.wakeAtMs = Number.POSITIVE_INFINITY;
+
   machine.disk.crash(mode, machine.rng);
   if (machine.outbox !== null) machine.outboxDisk.crash(mode, machine.rng);
+
   world.network.forget(machine.index);
   for (const other of world.machines) updatePeers(other);
 }
@@ -178,14 +187,17 @@ export function resume(machine: Machine): void {
 export function updatePeers(machine: Machine): void {
   if (machine.core === null) return;
   const { network, machines } = machine.world;
+
   const now = network
     .neighbours(machine.index)
     .filter((peer) => !isBanned(machine, peer) && !isLight(machines[peer]!));
+
   for (const peer of [...machine.peers]) {
     if (now.includes(peer)) continue;
     machine.peers.delete(peer);
     deliver(machine, { type: 'peerDown', peer: String(peer) });
   }
+
   for (const peer of now) {
     if (machine.peers.has(peer)) continue;
     machine.peers.add(peer);
@@ -201,18 +213,23 @@ function isBanned(machine: Machine, peer: number): boolean {
 function deliver(machine: Machine, event: CoreEvent): void {
   const { world } = machine;
   if (machine.core === null) return;
+
   if (machine.backlog !== null) {
     if (machine.backlog.length < MAX_BACKLOG) machine.backlog.push(() => deliver(machine, event));
     return;
   }
+
   if (event.type === 'gossip' && isBanned(machine, Number(event.from))) return;
   if (isWaiting(machine) && causesWrites(event)) return;
+
   world.trace.event(world.scheduler.nowMs(), machine.index, event.type);
   const effects = step(machine, event);
   if (effects === null) return;
+
   for (const effect of effects) {
     if (machine.options.adversary?.perform?.(machine, effect) !== true) perform(machine, effect);
   }
+
   world.observer.onEvent?.(machine, event);
 }
 
@@ -345,17 +362,21 @@ function writeFailed(machine: Machine, error: unknown): void {
 function request(machine: Machine, effect: PeerRequest): void {
   const { world, index, boots } = machine;
   const peer = Number(effect.peer);
+
   let isOpen = true;
   const finish = (bytes: Uint8Array | null): void => {
+    // An answer and the timeout both end here; only the first counts, and none after a restart.
     if (!isOpen || machine.boots !== boots) return;
     isOpen = false;
     if (!deferIfDiskFull(machine, effect))
       deliver(machine, { type: 'answer', requestId: effect.requestId, bytes });
   };
+
   if (deferIfDiskFull(machine, effect)) return;
   shareDecoded(effect.bytes);
   world.observer.onSend?.(machine, effect.protocol, effect.bytes);
   world.scheduler.afterUsual(effect.timeoutMs, () => finish(null));
+
   world.network.send(index, peer, effect.bytes.length, () => {
     answer(world.machines[peer]!, index, effect, (bytes) => {
       if (bytes !== null) world.observer.onSend?.(world.machines[peer]!, effect.protocol, bytes);
@@ -369,7 +390,6 @@ function loadState(machine: Machine, { requestId, height }: Extract<Effect, { ty
   respondLater(machine, state, (bytes) => deliver(machine, { type: 'answer', requestId, bytes }));
 }
 
-/** Responds to a peer's request. */
 function answer(
   machine: Machine,
   from: number,
@@ -377,17 +397,21 @@ function answer(
   reply: (bytes: Uint8Array | null) => void,
 ): void {
   if (machine.core === null || isBanned(machine, from)) return;
+
   if (machine.backlog !== null) {
     if (machine.backlog.length < MAX_BACKLOG) machine.backlog.push(() => answer(machine, from, asked, reply));
     return;
   }
+
   if (asked.type === 'askFull') {
     machine.lightServer ??= createLightService(machine);
     const { protocol, bytes } = asked;
     return respondLater(machine, machine.lightServer.answer({ protocol, from: String(from), bytes }), reply);
   }
+
   const own = machine.options.adversary?.answer?.(machine, asked);
   if (own !== undefined) return reply(own);
+
   const { protocol, bytes } = asked;
   const effects = step(machine, { type: 'request', requestId: 0, from: String(from), protocol, bytes });
   for (const effect of effects ?? []) {

@@ -123,6 +123,7 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
   const { nodes, machineOf, verifier, simulation, genesis } = given;
   const deliveries = nodes.map((): HomeDelivery[] => []);
   const meter = createNegotiationMeter(() => simulation().nowMs());
+
   const members = nodes.map(({ peerId: _, ...household }, node): SimMember => {
     const machine = () => simulation().machines[machineOf[node]!]!;
     const services = createMemberServices({
@@ -156,6 +157,7 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
         nowMs: () => wallMs(machine()),
       }),
     });
+
     return { services, topics: topicsOf(genesis, household.config), machine: machineOf[node]!, tickId: null };
   });
 
@@ -187,8 +189,10 @@ export function createSimMembers(given: SimMembersOptions): SimMembers {
     const { scheduler } = simulation().world;
     if (member.tickId !== null) scheduler.cancel(member.tickId);
     member.tickId = null;
+
     const nextMs = member.services.nextTickMs();
     if (nextMs === null) return;
+
     const delayMs = Math.max(1, nextMs - wallMs(simulation().machines[member.machine]!));
     member.tickId = afterTick(scheduler, delayMs, () => {
       member.tickId = null;

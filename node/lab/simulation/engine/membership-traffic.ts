@@ -62,6 +62,7 @@ function randomAmendment(rng: Rng, { members, step }: MembershipView): Amendment
 /** In a short run, admissions are favoured so that one occurs. */
 export function randomMembershipBody(rng: Rng, view: MembershipView, isShortRun = true): TransactionBody {
   const { step, members, registrations } = view;
+
   const decree = {
     step: step + pick(rng, [0, 0, 0, 100, 672, 673]),
     account: 0,
@@ -70,6 +71,7 @@ export function randomMembershipBody(rng: Rng, view: MembershipView, isShortRun 
   const own = { step, account: rng.below(members.length), sequence: 0 };
   const registers = () => ({ importWh: rng.below(1e7), exportWh: rng.below(1e7) });
   const isAdmitting = isShortRun && registrations.length > 0 && members.length < 14 && rng.below(2) === 0;
+
   switch (isAdmitting ? 0 : rng.below(8)) {
     case 0: {
       const registration = registrations[0]?.id ?? new Uint8Array(32);
@@ -122,9 +124,11 @@ export function createMembershipTraffic(
   return (core: Core): Transaction[] => {
     const { state } = core.chain.execution(core.chain.tip());
     if (!rulesOfState(state).hasMembership || rng.below(3) > 0) return [];
+
     const step = openSteps(core.chain.rules.genesis, core.clockMs()).first;
     const members = keys.members.map(() => ({ meterKey: new Uint8Array(32) }));
     const view = { ...state.market(), step, members, registrations: state.registrations() };
+
     const large = largePostings && rng.below(2) === 0 ? largePostingsBody(rng, state, view) : null;
     const body = large ?? { ...randomMembershipBody(rng, view), step };
     const signer = isDecree(kindOf(body)) ? keys.regulator : keys.members[body.account]?.account;

@@ -49,6 +49,7 @@ export function mine(machine: Machine): void {
 function seal(machine: Machine): void {
   const { world, job, rng, options } = machine;
   if (job === null) return;
+
   const honestMs = chooseTimestampMs(world.rules.genesis, {
     parentMs: machine.core!.chain.tip().timestampMs,
     earliestMs: job.earliestMs,
@@ -56,6 +57,7 @@ function seal(machine: Machine): void {
   });
   const timestampMs = options.adversary?.timestampMs?.(machine, job.earliestMs) ?? honestMs;
   const body = { ...job.body, timestampMs };
+
   const nonce = world.work.find(body, rng);
   world.observer.onFound?.(machine, { body, nonce });
   machine.deliver({ type: 'mined', jobId: job.jobId, timestampMs, nonce });

@@ -20,20 +20,24 @@ export interface NegotiationMeter {
 export function createNegotiationMeter(nowMs: () => number): NegotiationMeter {
   const sums = { messages: 0, bytes: 0, rounds: 0 };
   const steps = new Map<number, { firstMs: number; acceptedMs: number }>();
+
   const count = (bytes: Uint8Array): void => {
     sums.messages++;
     sums.bytes += bytes.length;
   };
+
   const countFrame = (bytes: Uint8Array): void => {
     count(bytes);
     shareDecoded(bytes);
     const frame = decode(SignedFrame, bytes);
     assert(frame !== null, 'members send sound frames');
+
     const { step, type } = frame.body;
     const span = getOrInsert(steps, step, () => ({ firstMs: nowMs(), acceptedMs: nowMs() }));
     if (type <= COUNTER) sums.rounds++;
     if (type === ACCEPT) span.acceptedMs = nowMs();
   };
+
   return {
     watch: (ports) => ({
       ...ports,

@@ -152,6 +152,7 @@ function send(net: Net, message: { from: number; to: number; bytes: number }, de
   const { from, to } = message;
   const direction = from * net.links.length + to;
   const conditions = net.own[from] ?? net.own[to] ?? net.conditions;
+
   counts.sent++;
   if (net.isCut[direction] === 1) {
     counts.cut++;
@@ -161,6 +162,7 @@ function send(net: Net, message: { from: number; to: number; bytes: number }, de
     counts.lost++;
     return;
   }
+
   const copies = conditions.duplication > 0 && rng.next() < conditions.duplication ? 2 : 1;
   if (copies === 2) counts.duplicated++;
   for (let copy = 0; copy < copies; copy++) {
@@ -176,16 +178,19 @@ function delayOf(net: Net, direction: number, conditions: LinkConditions, bytes:
   const nowMs = scheduler.nowMs();
   const [least, most] = conditions.delayMs;
   let delayMs = least + rng.next() * (most - least);
+
   if (conditions.bytesPerMs !== null) {
     const free = Math.max(nowMs, net.freeAt[direction]!);
     if (free > nowMs) counts.slowed++;
     net.freeAt[direction] = free + bytes / conditions.bytesPerMs;
     delayMs += net.freeAt[direction]! - nowMs;
   }
+
   if (conditions.reordering > 0 && rng.next() < conditions.reordering) {
     counts.reordered++;
     return delayMs + rng.next() * HELD_BACK * most;
   }
+
   const at = Math.max(nowMs + delayMs, net.arrived[direction]!);
   net.arrived[direction] = at;
   return at - nowMs;
@@ -227,11 +232,13 @@ export function drawLinks(nodes: number, topology: Topology, degree: number, rng
     links[a]!.add(b);
     links[b]!.add(a);
   };
+
   const half = Math.floor(nodes / 2);
   for (let i = 0; i < nodes; i++) {
     if (topology === 'star') join(i, i % 2);
     else if (topology === 'full') for (let k = 0; k < i; k++) join(i, k);
     else join(i, (i + 1) % nodes);
+
     if (topology !== 'random' && topology !== 'clusters') continue;
     for (let tries = 0; tries < 4 * degree && links[i]!.size < Math.min(degree, nodes - 1); tries++) {
       const other = rng.below(nodes);
@@ -239,5 +246,6 @@ export function drawLinks(nodes: number, topology: Topology, degree: number, rng
       if (topology === 'random' || i < half === other < half) join(i, other);
     }
   }
+
   return links.map((set) => [...set].sort((a, b) => a - b));
 }

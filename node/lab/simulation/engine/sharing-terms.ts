@@ -5,10 +5,12 @@ import type { Rng } from '../../../platform/util/rng.ts';
 /** Adds valid terms with any key. One policy in six gets none, so that the defaults apply. */
 export function withRandomSharing(rng: Rng, policy: Policy, members: number): Policy {
   if (rng.below(6) === 0) return policy;
+
   const pick = <T>(values: readonly T[]): T => values[rng.below(values.length)]!;
   // The list may be shorter or longer than the membership, and some shares are 0.
   const weights = [1, ...Array.from({ length: rng.below(members + 1) }, () => rng.below(4))];
   const unitBps = pick([7001, 10_000]) / weights.reduce((sum, weight) => sum + weight);
+
   const sharing = {
     key: rng.below(3),
     sharesBps: weights.map((weight) => Math.floor(weight * unitBps)),

@@ -80,9 +80,11 @@ export interface Simulation {
 export async function createSimulation(options: SimulationOptions): Promise<Simulation> {
   const world = createWorld(options);
   const { machines, network, scheduler, pending } = world;
+
   for (const [index, node] of options.nodes.entries()) {
     machines.push(createMachine(world, index, options.seed, node));
   }
+
   for (const machine of machines) await boot(machine);
   for (const machine of machines) updatePeers(machine);
   startTicks(world);
@@ -99,10 +101,12 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
       const endMs = scheduler.nowMs() + durationMs;
       let instantMs = -1;
       let events = 0;
+
       while (scheduler.runNext(endMs)) {
         events = scheduler.nowMs() === instantMs ? events + 1 : 0;
         instantMs = scheduler.nowMs();
         if (events >= EVENTS_AT_ONCE) assert(false, `virtual time stands still at ${instantMs} ms`);
+
         eventsInTurn++;
         while (pending.length > 0) await pending.shift();
         if (!world.busy) continue;
@@ -114,6 +118,7 @@ export async function createSimulation(options: SimulationOptions): Promise<Simu
         eventsInTurn = 0;
         await yieldToSignal(options.signal);
       }
+
       scheduler.runUntil(endMs);
     },
     at: (timeMs, action) =>
@@ -154,12 +159,14 @@ function createWorld(options: SimulationOptions): World {
   const work = options.work ?? realWork;
   const rng = createRng(deriveSeed(seed, 'network'));
   const machines: Machine[] = [];
+
   const rules = {
     genesis: document.genesis,
     genesisRoot: genesisRoot(document.genesis),
     verifier: options.verifier,
     ...(work.hasWork === undefined ? {} : { hasWork: work.hasWork }),
   };
+
   const links = options.links ?? drawLinks(options.nodes.length, 'random', options.degree ?? 3, rng);
   const network = createSimNetwork(
     { links, scheduler, rng, conditions: options.conditions },
@@ -179,6 +186,7 @@ function createWorld(options: SimulationOptions): World {
       },
     },
   );
+
   return {
     document,
     beginning: genesisAnchorOf(document),
@@ -205,7 +213,6 @@ function rethrow(_: Machine, where: string, error: unknown): void {
 
 const TICK_MS = 1000;
 
-/** Runs the adversaries' periodic actions. */
 function startTicks(world: World): void {
   const acting = world.machines.filter((machine) => machine.options.adversary?.tick !== undefined);
   if (acting.length === 0) return;

@@ -35,12 +35,14 @@ export function createTrace(): Trace {
   const time = new DataView(new ArrayBuffer(8));
   let low = 0x811c9dc5;
   let high = 0x050c5d1f;
+
   const mix = (word: number): void => {
     low = Math.imul(low ^ word, 0x85ebca6b);
     low ^= low >>> 13;
     high = Math.imul(high ^ low, 0xc2b2ae35);
     high ^= high >>> 16;
   };
+
   return {
     event(atMs, node, type) {
       time.setFloat64(0, atMs);

@@ -21,6 +21,7 @@ export function version7Decrees(
   const { adminSequence, nextToClear } = state.market();
   const slot = { step: first, account: 0, sequence: adminSequence };
   const version = stateVersion(state);
+
   if (version === 7 && rng.below(8) === 0) {
     const rate = () => RATES[rng.below(RATES.length)]!;
     const entries = [1, 2, 3].map((ahead) => ({
@@ -31,6 +32,7 @@ export function version7Decrees(
     }));
     return [createBody({ kind: 'announce', ...slot, payload: { entries } })];
   }
+
   // One step later than the time lock requires, so that the decree may wait for a block.
   const fromStep = end + 2 + genesis.params.timeLockSteps;
   const isScheduled = state.schedule().pending.some((pending) => pending.fromStep <= fromStep);

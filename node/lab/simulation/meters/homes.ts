@@ -52,9 +52,11 @@ export function simulatedMeters(choice: HomesChoice, startMs: number): Simulated
   const config = readConfig(choice.config);
   const { community, params } = presetOf({ preset, config });
   const seedOf = (label: string) => deriveSeed(BigInt(seed), label);
+
   const { nodes } = createManifest({ preset, config, seed, timeMs: startMs, portBase: NO_PORTS });
   const wanted = choice.meters ?? nodes.length;
   const homes = drawHomes({ ...community, prosumers: wanted }, BigInt(seed));
+
   const feeds = seedOf('weather');
   const world = {
     expectedLoadW,
@@ -64,11 +66,13 @@ export function simulatedMeters(choice: HomesChoice, startMs: number): Simulated
     clearnessBpsAt: createClearness(feeds, params.calendarStartMs).clearnessBpsAt,
     temperatureAt: createClimate(feeds).temperatureAt,
   };
+
   return homes.map((home, i): SimulatedMeter => {
     const { residents, areaM2, yearBuilt, latitudeMicroDeg, longitudeMicroDeg, pvWp, batteryWh } = home;
     const homeSeed = seedOf(`household ${nodes[i]?.name ?? `beyond ${i}`}`);
     const rng = createRng(deriveSeed(homeSeed, 'car'));
     const hasCar = rng.below(100) < choice.cars;
+
     const options = {
       attributes: { residents, areaM2, yearBuilt, heating: HEATING_TYPES[home.heating]! },
       location: { latitudeMicroDeg, longitudeMicroDeg },

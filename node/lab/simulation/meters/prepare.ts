@@ -75,12 +75,14 @@ function prepareNodes(
 ) {
   const clock = createClock(anchor, speed);
   const intervalMs = Math.max(1, Math.round(durationMs('interval', args.interval) * speed));
+
   const { state: folder } = args;
   const saved =
     folder === undefined
       ? null
       : loadMetersState(folder, (key) => key === homes || isEarlierKey(key, dir, folder));
   restoreAll(meters, saved);
+
   const originMs = anchor.simulatedMs;
   const readMs = Math.max(
     originMs,
@@ -88,15 +90,18 @@ function prepareNodes(
     ...meters.map(({ meter }) => meter.snapshot().untilMs),
   );
   const firstMs = originMs + Math.ceil((readMs - originMs) / intervalMs) * intervalMs;
+
   // A node needs up to two readings after a step's end to close it.
   const runEndMs = originMs + (args.steps ?? Number.POSITIVE_INFINITY) * stepMs + 2 * intervalMs;
   const untilMs = args.for === undefined ? runEndMs : firstMs + durationMs('for', args.for);
+
   const save = (): void => {
     if (folder === undefined) return;
     const nowMs = ports.nowMs();
     const simulatedMs = Math.max(0, clock.simulatedMs(nowMs));
     saveMetersState(folder, { homes, originMs, wallMs: nowMs, simulatedMs }, meters);
   };
+
   return { meters, feeder, clock, intervalMs, firstMs, untilMs, save, refresh };
 }
 
@@ -123,27 +128,34 @@ export function prepare(args: SimulateMetersArguments, ports: SimulateMetersPort
       : { ...prepared, noteSteps: createStepNotes(args.state, homes) };
   }
   if (dataDir !== undefined) return prepareNodes(dataDir, nodeHome(dataDir, args.broker), args, ports);
+
   const { speed, preset, config, meters: count, seed, cars, state: folder } = args;
   const intervalMs = durationMs('interval', args.interval);
   if (!(speed >= 0 && Number.isFinite(speed)))
     throw usageError(`invalid --speed ${speed}`, 'give 1, 120, or 0');
+
   const homes = homesKey([preset, config ?? null, seed, cars]);
   const saved = folder === undefined ? null : loadMetersState(folder, (key) => key === homes);
+
   const wallMs = ports.nowMs();
   const fromMs = args.from === undefined ? wallMs : instantMs(args.from);
   const originMs = saved?.originMs ?? fromMs;
   const clock = createClock(saved ?? { wallMs, simulatedMs: fromMs }, speed);
+
   const meters = simulatedMeters({ preset, config, meters: count, seed, cars }, originMs);
   restoreAll(meters, saved);
+
   // The computer's clock may have been set back since.
   const readMs = Math.max(clock.simulatedMs(wallMs), ...meters.map(({ meter }) => meter.snapshot().untilMs));
   const firstMs = Math.ceil(readMs / intervalMs) * intervalMs;
   const untilMs = args.for === undefined ? Number.POSITIVE_INFINITY : firstMs + durationMs('for', args.for);
+
   const save = (nextMs: number): void => {
     if (folder === undefined) return;
     const nowMs = ports.nowMs();
     const simulatedMs = speed === 0 ? nextMs : clock.simulatedMs(nowMs);
     saveMetersState(folder, { homes, originMs, wallMs: nowMs, simulatedMs }, meters);
   };
+
   return { meters, feeder: null, clock, intervalMs, firstMs, untilMs, save };
 }

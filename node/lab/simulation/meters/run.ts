@@ -90,6 +90,7 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
   const mostLateMs = MOST_LATE_MS * clock.speed;
   let savedMs = ports.nowMs();
   let nextMs = fleet.firstMs;
+
   while (nextMs <= untilMs && !signal.aborted) {
     if (clock.speed > 0) {
       const aheadMs = clock.wallMs(nextMs) - ports.nowMs();
@@ -107,11 +108,13 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       await ports.sleep(WAIT_MS, signal).catch(() => {});
       continue;
     }
+
     // Save new bounds before publishing readings that depend on them, or registers could decrease after a kill.
     if (fleet.takeBoundsChanged() || ports.nowMs() - savedMs >= SAVE_EVERY_MS) {
       fleet.save(nextMs);
       savedMs = ports.nowMs();
     }
+
     fleet.refresh?.();
     fleet.noteSteps?.(nextMs);
     const homes = meters.map(({ meter, port }) => {
@@ -120,13 +123,16 @@ async function readMeters(fleet: Fleet, ports: SimulateMetersPorts, signal: Abor
       port.publishHome?.(homeFiguresOf(reading));
       return reading;
     });
+
     const total = feederFigures(nextMs, homes);
     for (const port of fleet.shared) port.publish(total);
+
     progress.readings += meters.length;
     progress.lastMs = nextMs;
     nextMs += intervalMs;
     await setImmediate();
   }
+
   fleet.save(nextMs);
   return progress;
 }
@@ -152,12 +158,14 @@ export async function runMeters(
 ): Promise<MetersSummary> {
   const prepared = prepare(args, ports);
   prepared.noteSteps?.(prepared.firstMs);
+
   let hasNewBounds = false;
   const meters = await Promise.all(
     prepared.meters.map(async (home) => {
       const { meter } = home;
       // Simulate the time since the last save under the saved bounds, before new ones arrive.
       const hasDevices = meter.readAt(prepared.firstMs).flexible.length > 0;
+
       const bound: HomeMeter['bound'] = (bounds) => {
         meter.bound(bounds);
         hasNewBounds = true;
@@ -166,14 +174,17 @@ export async function runMeters(
         meter.follow(plan);
         hasNewBounds = true;
       };
+
       return { ...home, port: await ports.connect({ ...home, bound, ...(hasDevices && { follow }) }) };
     }),
   );
+
   const takeBoundsChanged = () => {
     const hasChanged = hasNewBounds;
     hasNewBounds = false;
     return hasChanged;
   };
+
   const { feeder: broker } = prepared;
   const feeder = broker === null ? [] : [{ meterId: FEEDER_METER, broker }];
   const mains = meters.flatMap(({ meterId, mainMeter }) =>
@@ -184,12 +195,14 @@ export async function runMeters(
   );
   const all = [...meters.map(({ port }) => port), ...shared];
   ports.onOpened?.(all);
+
   const fleet = { ...prepared, meters, shared, takeBoundsChanged };
   const { intervalMs, firstMs, clock } = fleet;
   ports.note(
     `${meters.length} ${meters.length === 1 ? 'meter' : 'meters'} from ${timeText(firstMs)}, every ${intervalMs / 1000} s, ` +
       (clock.speed === 0 ? 'as fast as possible' : `${clock.speed} times real time`),
   );
+
   try {
     const progress = await supervise((signal) => readMeters(fleet, ports, signal));
     const isInterrupted = (progress.lastMs ?? firstMs) + intervalMs <= fleet.untilMs;
@@ -198,6 +211,7 @@ export async function runMeters(
     const isAbandoned = (port: MeterPort): boolean =>
       isInterrupted && args.testnet !== undefined && port.isUp?.() === false;
     const settled = await Promise.all(all.map((port) => port.settled(isAbandoned(port) ? 0 : SETTLE_MS)));
+
     const summary = summaryOf(fleet, progress, settled.every(Boolean));
     ports.note(
       `${summary.readings} readings, ${summary.skipped} skipped${summary.settled ? '' : ', not all of them delivered'}; ` +

@@ -21,7 +21,6 @@ export interface MetersState {
 
 const FILE = 'meters.json';
 
-/** A key for the parameters that determine the homes. */
 export function homesKey(parts: readonly (string | number | null)[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
@@ -42,12 +41,14 @@ const isTime = (value: unknown): boolean => Number.isSafeInteger(value) && (valu
 export function loadMetersState(folder: string, isOwnKey: (homes: string) => boolean): MetersState | null {
   const path = join(folder, FILE);
   if (!existsSync(path)) return null;
+
   let state: MetersState | null;
   try {
     state = JSON.parse(readFileSync(path, 'utf8')) as MetersState | null;
   } catch (cause) {
     refuse(path, `invalid JSON: ${(cause as Error).message}`, cause);
   }
+
   const isWhole =
     state?.version === 1 &&
     [state.originMs, state.wallMs, state.simulatedMs].every(isTime) &&

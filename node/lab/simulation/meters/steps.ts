@@ -46,9 +46,11 @@ export function createStepNotes(
   const path = homesPath(folder);
   mkdirSync(folder, { recursive: true });
   dropUnfinishedLine(path);
+
   const endMs = (step: number) => anchor.simulatedMs + (step + 1) * stepMs;
   const readMs = Math.max(...homes.map(({ meter }) => meter.snapshot().untilMs));
   let step = Math.max(0, Math.ceil((readMs - anchor.simulatedMs) / stepMs) - 1);
+
   return (untilMs) => {
     const lines: string[] = [];
     for (; step < MOST_STEPS && endMs(step) <= untilMs; step++) lines.push(lineOf(step, endMs(step), homes));

@@ -82,6 +82,7 @@ function openHome(root: string, genesis: Genesis, getStated?: () => Stated | und
       'connect a meter instead (docs/guides/meters.md)',
     );
   }
+
   const keys = readJsonFile(folder.keys, NodeKeys);
   const { member: index, household, metering, feeds } = config;
   const member = index === null ? undefined : genesis.members[index];
@@ -93,6 +94,7 @@ function openHome(root: string, genesis: Genesis, getStated?: () => Stated | und
     keys.meter === null
   )
     return null;
+
   const { latitudeMicroDeg, longitudeMicroDeg, ...home } = homeOf(member);
   const community = BigInt(feeds.seed);
   const model = readOwnHome(root, config, localeOf(genesis.policy));
@@ -116,6 +118,7 @@ function openHome(root: string, genesis: Genesis, getStated?: () => Stated | und
     genesis.params.calendarStartMs,
     getStated && followPower(genesis, index, getStated),
   );
+
   const meterId = accountName(index);
   const signer = signerFromSeed(fromHex(keys.meter)!);
   const main = metering.mainMeter;
@@ -185,8 +188,10 @@ export function testnetHomes(dir: string): NodeHomes {
       details: { dir },
     });
   }
+
   const path = dataFolder(nodeFolder(dir, first.name)).genesis;
   const { genesis } = readGenesis(path, { development: true });
+
   const simulated = manifest.nodes.filter(({ meter }) => meter === undefined);
   const roots = simulated.map(({ name }) => nodeFolder(dir, name));
   // A simulated feeder cannot include the energy of a real meter and would flag every step.
@@ -194,6 +199,7 @@ export function testnetHomes(dir: string): NodeHomes {
 
   const readStated = followStated(dir);
   let { stated } = manifest;
+
   return {
     key: deriveKey(genesis),
     homes: roots.flatMap((root) => openHome(root, genesis, () => stated) ?? []),

@@ -69,10 +69,12 @@ export function applySuspend(progress: Progress, body: TransactionBody): Progres
   const { state } = progress;
   const { nextToClear: fromStep, pendingChanges } = state;
   const action = { member, fromStep, untilStep, transaction: TransactionBody.hashTreeRoot(body) };
+
   if (untilStep > 0) {
     const suspended = withMember(state, member, { suspendedUntilStep: untilStep });
     return withAction({ ...progress, state: suspended }, 'suspend', action);
   }
+
   const lifted = withMember(state, member, { suspendedUntilStep: 0 });
   const kept = pendingChanges.filter((change) => !isExpulsionOf(member)(change));
   return withAction({ ...progress, state: { ...lifted, pendingChanges: kept } }, 'lift', action);
@@ -89,6 +91,7 @@ function withPending(
   const transaction = TransactionBody.hashTreeRoot(body);
   const pendingChanges = [...state.pendingChanges, { ...change, fromStep, transaction }];
   const kind = change.kind === CHANGE.key ? 'rotate-key' : 'expel';
+
   return withAction({ ...progress, state: { ...state, pendingChanges } }, kind, {
     member: change.member,
     fromStep,
@@ -158,6 +161,7 @@ function isPolicyInRange(policy: Policy): boolean {
     tariff.feedInMicroEurPerKwh,
     tariff.sharedMicroEurPerKwh,
   ];
+
   const bandsHold = tariff.bands.every(
     (band) =>
       band.weekdays >= 1 &&
@@ -167,6 +171,7 @@ function isPolicyInRange(policy: Policy): boolean {
       ((tariff.local?.buyIndexBps ?? 0) > 0 ||
         BigInt(tariff.feedInMicroEurPerKwh) <= grossPrice(tariff, band.energyMicroEurPerKwh)),
   );
+
   return (
     policy.objective <= 4 &&
     shares.every((share) => share <= 10_000) &&
@@ -213,6 +218,7 @@ export function applyAppeal(progress: Progress, body: TransactionBody): Progress
   const { action: transaction } = payloadOf(body, 'appeal');
   const { state, genesis } = progress;
   const { nextToClear } = state;
+
   const pendingChanges = state.pendingChanges.map((change) =>
     change.kind === CHANGE.expulsion &&
     change.member === member &&
@@ -224,6 +230,7 @@ export function applyAppeal(progress: Progress, body: TransactionBody): Progress
         }
       : change,
   );
+
   const action = { member, fromStep: nextToClear, untilStep: 0, transaction };
   return withAction({ ...progress, state: { ...state, pendingChanges } }, 'appeal', action);
 }
@@ -234,14 +241,17 @@ export function evidenceChecks(progress: Progress, body: TransactionBody): Check
     payloadOf(body, 'evidence').first.header,
     payloadOf(body, 'evidence').second.header,
   ];
+
   const differ =
     !equalBytes(first.nonce, second.nonce) ||
     first.body.timestampMs !== second.body.timestampMs ||
     !equalBytes(first.body.conflicts, second.body.conflicts) ||
     !equalBytes(first.body.transactionsRoot, second.body.transactionsRoot);
   const alike = first.body.author === second.body.author && equalBytes(first.body.parent, second.body.parent);
+
   const { author, parent } = first.body;
   const recorded = progress.state.offences.filter((offence) => offence.author === author);
+
   return [
     ...complaintChecks(progress, body),
     ['EVIDENCE_NONE', !(alike && differ)],

@@ -107,11 +107,13 @@ function marginOf(zone: Zone, hubPrice: bigint): Margin | null {
   const netLow = leastImportAtHub(zone, hubPrice);
   const netHigh = leastImportAtHub(zone, hubPrice - 1n);
   const own = ownInterval(zone);
+
   let price: bigint;
   if (netHigh > 0n) price = hubPrice + zone.fee;
   else if (netLow < 0n) price = hubPrice - zone.fee;
   else if (own !== null) price = middle(own);
   else return null;
+
   return {
     price,
     bidsAbove: energyOf(zone.bids.filter((bid) => bid.limitMicroEurPerKwh > price)),
@@ -131,6 +133,7 @@ function rationing(margins: readonly (Margin | null)[]) {
     m === null ? 0n : movedInto(m.netLow, m.netHigh, m.bidsAbove + m.bidsAt - m.asksBelow - m.asksAt),
   );
   const bidsAreRationed = sumOf(turns) >= 0n;
+
   const perZone = margins.map((m, zone) => {
     if (m === null) return { bids: NOTHING, asks: NOTHING };
     const lo = bidsAreRationed ? m.netLow : turns[zone]!;
@@ -141,12 +144,14 @@ function rationing(margins: readonly (Margin | null)[]) {
       asks: { low: volume(hi) - hi - m.asksBelow, high: volume(lo) - lo - m.asksBelow, offered: m.asksAt },
     };
   });
+
   const bids = perZone.map((zone) => zone.bids);
   const asks = perZone.map((zone) => zone.asks);
   const fullBids = sumOf(margins.map((m) => m?.bidsAbove ?? 0n));
   const fullAsks = sumOf(margins.map((m) => m?.asksBelow ?? 0n));
   const leastAsks = sumOf(asks.map((bounds) => bounds.low));
   const leastBids = sumOf(bids.map((bounds) => bounds.low));
+
   return bidsAreRationed
     ? { bids, asks, asksTotal: leastAsks, bidsTotal: fullAsks + leastAsks - fullBids }
     : { bids, asks, bidsTotal: leastBids, asksTotal: fullBids + leastBids - fullAsks };
@@ -166,6 +171,7 @@ function heldZones(bounds: readonly Bounds[], total: bigint): (bigint | null)[] 
     const above = free.filter(({ excess }) => excess > 0n);
     const below = free.filter(({ lack }) => lack > 0n);
     if (above.length === 0 && below.length === 0) return held;
+
     const excessLeads = sumOf(above.map(({ excess }) => excess)) >= sumOf(below.map(({ lack }) => lack));
     const now = (excessLeads ? above : below).map(({ zone }) => zone);
     held = held.map((before, zone) =>
@@ -189,16 +195,19 @@ function ration(
 ): Map<AuctionOrder, bigint> {
   const held = heldZones(bounds, total);
   const pool = poolOf(bounds, held, total);
+
   const shares = orders.map((order) => {
     const own = held[order.zone]!;
     const { amount, offered } = own === null ? pool : { amount: own, offered: bounds[order.zone]!.offered };
     const product = order.energyWh * amount;
     return { order, wh: product / offered, remainder: product % offered, raised: false };
   });
+
   shares.sort((a, b) => {
     if (a.remainder !== b.remainder) return a.remainder > b.remainder ? -1 : 1;
     return a.order.rank - b.order.rank;
   });
+
   const zoneWh = (zone: number) => sumOf(shares.filter((s) => s.order.zone === zone).map((s) => s.wh));
   for (const bound of ['low', 'high'] as const) {
     for (const share of shares) {
@@ -209,6 +218,7 @@ function ration(
       share.raised = true;
     }
   }
+
   assert(sumOf(shares.map((s) => s.wh)) === total, 'reference: the margin does not add up');
   return new Map(shares.map((share) => [share.order, share.wh]));
 }
@@ -220,9 +230,11 @@ function fill(orders: readonly AuctionOrder[], margins: readonly (Margin | null)
   const asks = orders.filter((order) => order.side === SIDE.ask && at(order));
   const rationedBids = ration(bids, rule.bids, rule.bidsTotal);
   const rationedAsks = ration(asks, rule.asks, rule.asksTotal);
+
   return orders.map((order) => {
     const margin = margins[order.zone]!;
     if (margin === null) return 0n;
+
     const rationed = rationedBids.get(order) ?? rationedAsks.get(order);
     if (rationed !== undefined) return rationed;
     const { limitMicroEurPerKwh: limit, side, energyWh } = order;
@@ -237,10 +249,12 @@ function pricesOf(
 ): (bigint | null)[] {
   const traded = flows.map(({ bought, sold }) => bought > 0n || sold > 0n);
   const crossed = flows.some(({ bought, sold }) => bought !== sold);
+
   const own = zones.map((zone, i) => {
     const interval = traded[i] ? ownInterval(zone) : null;
     return interval === null ? null : middle(interval);
   });
+
   let hubPrice = middle(hub);
   if (!crossed && traded.some((yes) => yes)) {
     const lone = zones.flatMap((zone, i) => {
@@ -251,6 +265,7 @@ function pricesOf(
     const high = least(...lone.map(({ price, fee }) => price + fee));
     hubPrice = movedInto(hub.low, hub.high, quotientDown(low + high, 2n));
   }
+
   return zones.map((zone, i) => {
     const { bought, sold } = flows[i]!;
     if (!traded[i]) return null;
@@ -270,9 +285,11 @@ export function clearAuction(orders: readonly AuctionOrder[], fees: readonly big
   if (zones.every(({ bids }) => bids.length === 0) || zones.every(({ asks }) => asks.length === 0)) {
     return { filledWh: orders.map(() => 0n), zonePriceMicroEurPerKwh: zones.map(() => null) };
   }
+
   const hub = hubInterval(zones);
   const margins = zones.map((zone) => marginOf(zone, middle(hub)));
   const filledWh = fill(orders, margins);
+
   const flows = zones.map((_, zone) => {
     const of = (side: number) =>
       sumOf(filledWh.filter((_, i) => orders[i]!.zone === zone && orders[i]!.side === side));

@@ -34,24 +34,29 @@ export function checkBills(
   const billedWh = [...before.billedWh];
   const trades = [...before.trades, ...receipts.trades];
   const broken: string[] = [];
+
   for (const { step, member, flags, sharing } of receipts.settlements) {
     const ofStep = trades.filter((trade) => trade.step === step);
     const nettedWh = sharing === undefined ? 0 : sharing.nettedBoughtWh - sharing.nettedSoldWh;
     billedWh[member] = (billedWh[member] ?? 0) + Number(takenWh(ofStep, member)) + nettedWh;
     if (flags === 1) continue;
+
     const reading = before.readings.find((body) => body.step === step && body.account === member);
     if (reading === undefined) {
       broken.push(`step ${step}, member ${member}: billed as metered without a reading`);
       continue;
     }
+
     const { importRegisterWh, exportRegisterWh } = payloadOf(reading, 'reading');
     const meteredWh = importRegisterWh - exportRegisterWh;
     if (sharing !== undefined && billedWh[member] !== meteredWh) {
       broken.push(`step ${step}, member ${member}: ${billedWh[member]} Wh billed, ${meteredWh} Wh metered`);
     }
+
     // Version 5 keeps expired substitutions; that difference is not carried forward.
     billedWh[member] = meteredWh;
   }
+
   const isOpen = ({ step }: { step: number }) => step > (receipts.settlements.at(-1)?.step ?? -1);
   const added = transactions.map(({ body }) => body).filter((body) => kindOf(body) === 'reading');
   const readings = [...before.readings.filter(isOpen), ...added];

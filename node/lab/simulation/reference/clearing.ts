@@ -66,11 +66,13 @@ function openRows(state: ReferenceState, step: number): Row[] {
     return order.energyWh > 0n && member.status === STATUS.active && member.suspendedUntilStep <= step;
   });
   orders.sort((a, b) => a.account - b.account || a.sequence - b.sequence);
+
   const ranked = orders.map((order) => ({ order, hash: rankHash(step, order) }));
   ranked.sort((a, b) => {
     if (a.hash !== b.hash) return a.hash < b.hash ? -1 : 1;
     return a.order.account - b.order.account || a.order.sequence - b.order.sequence;
   });
+
   return orders.map((order) => ({
     ...order,
     zone: state.members[order.account]!.neighbourhood,
@@ -167,10 +169,12 @@ function settleTrades(progress: Progress, step: number, trades: readonly MemberT
       ? promised(progress.state, trade, buy)
       : { seller: 0n, buyer: 0n },
   );
+
   const due = sumOf(promises.flatMap(({ seller, buyer }) => [seller, buyer]));
   const fund = balanceNanoEur(progress.state, FUND);
   const paid = (bonus: bigint) => (due > fund ? quotientDown(bonus * fund, due) : bonus);
   const shareBps = BigInt(progress.state.policy.minerFeeShareBps);
+
   let { state } = progress;
   const receipts = trades.map((trade, i) => {
     const { kind, seller, buyer, energyWh } = trade;
@@ -178,12 +182,14 @@ function settleTrades(progress: Progress, step: number, trades: readonly MemberT
     const penaltyNanoEur = energyWh * trade.rest;
     const sellerBonusNanoEur = paid(promises[i]!.seller);
     const buyerBonusNanoEur = paid(promises[i]!.buyer);
+
     state = pay(state, buyer, seller, energyWh * trade.sellerPrice);
     state = pay(state, buyer, NETWORK_OPERATOR, feeNanoEur);
     state = pay(state, NETWORK_OPERATOR, progress.author, quotientDown(feeNanoEur * shareBps, ONE_BPS));
     state = pay(state, buyer, FUND, penaltyNanoEur);
     state = pay(state, FUND, seller, sellerBonusNanoEur);
     state = pay(state, FUND, buyer, buyerBonusNanoEur);
+
     return {
       step,
       sequence: i,
@@ -199,6 +205,7 @@ function settleTrades(progress: Progress, step: number, trades: readonly MemberT
       marketTimeMs: progress.clockMs,
     };
   });
+
   return {
     ...progress,
     state,
@@ -290,6 +297,7 @@ export function auctionOf(progress: Progress, step: number, reference: bigint) {
 /** Clears one step; docs/protocol.md, section 10. */
 export function clearStep(begun: Progress, step: number): Progress {
   const progress = applyPending(begun, step);
+
   const { state: observing, observed } = closeObservations(progress, step);
   const { wholesaleMicroEurPerKwh: seen, temperatureCentiC } = observed;
   const reference = forecastReference(progress, step) ?? seen;
@@ -299,8 +307,10 @@ export function clearStep(begun: Progress, step: number): Progress {
     observedMicroEurPerKwh: seen,
     temperatureCentiC,
   });
+
   const { state: forfeited, unrevealed } = forfeitDeposits({ ...progress, state: noted }, step);
   const state = releaseReserves(forfeited, step);
+
   const { rows, terms, isClosed, matches, zonePrices, rule } = auctionOf(
     { ...progress, state },
     step,
@@ -310,10 +320,12 @@ export function clearStep(begun: Progress, step: number): Progress {
     ? []
     : [...contractTrades(state, step), ...auctionTrades(state, matches, reference)];
   const offers = isClosed ? [] : offersOf(rows, matches, terms);
+
   const traded = settleTrades({ ...progress, state }, step, trades);
   const receipts = traded.receipts.trades.slice(progress.receipts.trades.length);
   const positions = positionsOf(trades, receipts);
   const book = { ...bookOf(traded.state, step), trades: trades.length, positions };
+
   const clearing = {
     step,
     wholesaleMicroEurPerKwh: Number(reference),
@@ -329,6 +341,7 @@ export function clearStep(begun: Progress, step: number): Progress {
       price === null ? [] : [{ zone, priceMicroEurPerKwh: Number(price) }],
     ),
   };
+
   return {
     ...traded,
     state: withClearedStep(withBook(traded.state, book), step, trades, offers),

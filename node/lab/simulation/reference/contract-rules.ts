@@ -38,6 +38,7 @@ export function contractChecks(progress: Progress, body: TransactionBody): Check
   const { buyer, buyerSequence, expiryHeight, priceMicroEurPerKwh } = payloadOf(body, 'contract');
   const { contractQuota } = genesis.params;
   const { contracts } = bookOf(state, step);
+
   const general: Check[] = [
     ...orderTiming(progress, step),
     ...traderChecks(state, seller, step),
@@ -53,6 +54,7 @@ export function contractChecks(progress: Progress, body: TransactionBody): Check
     ],
   ];
   if (state.members[seller] === undefined || state.members[buyer] === undefined) return general;
+
   const contract = contractOf(state, body);
   const reserves = contractReserves(contract);
   const { energyWh } = contract;

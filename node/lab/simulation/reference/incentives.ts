@@ -30,11 +30,13 @@ const highestRate = (entry: Entry): number =>
 export function announceChecks(progress: Progress, body: TransactionBody): Check[] {
   const { state, genesis } = progress;
   if (versionOfState(state) < 7) return [['TX_VERSION', true]];
+
   const { entries } = payloadOf(body, 'announce');
   const first = firstUnopenedStep(progress);
   const end = first + Math.min((2 * 86_400_000) / genesis.params.stepNominalMs, 2880);
   const isMisplaced = ({ step }: Entry, i: number) =>
     step >= end || step <= (entries[i - 1]?.step ?? first - 1);
+
   return [
     ...adminChecks(progress, body),
     ['INCENTIVE_STEP', entries.length === 0 || entries.some(isMisplaced)],
@@ -48,11 +50,13 @@ export function announceChecks(progress: Progress, body: TransactionBody): Check
 export function applyAnnouncement(progress: Progress, body: TransactionBody): Progress {
   const { entries } = payloadOf(body, 'announce');
   const incentives = progress.state.extension!.incentives!;
+
   const kept = incentives.announced.filter((old) => entries.every(({ step }) => step !== old.step));
   const announced = [...kept, ...entries.filter((entry) => highestRate(entry) > 0)].sort(
     (a, b) => a.step - b.step,
   );
   const state = withExtension(progress.state, { incentives: { ...incentives, announced } });
+
   const action = {
     member: NOBODY,
     fromStep: entries[0]!.step,
@@ -99,16 +103,19 @@ export function incentivesOf(
   const entries = incentives?.announced.filter((entry) => entry.step === step) ?? [];
   const open = openLevyOf(incentives, line.member, entries);
   const levies = line.metering === 'catch-up' ? open : (entries[0] ?? NO_LEVIES);
+
   const isExact = line.metering === 'exact';
   const importLevy = BigInt(levies.importLevyMicroEurPerKwh);
   const mostExportLevy = line.metering === 'substituted' ? 0n : greatest(0n, line.prices.sell);
   const exportLevy = least(BigInt(levies.exportLevyMicroEurPerKwh), mostExportLevy);
   const reward = isExact ? least(BigInt(entries[0]?.sharedRewardMicroEurPerKwh ?? 0), cap) : 0n;
   if (importLevy + exportLevy + reward === 0n) return undefined;
+
   const unshared = (netWh: bigint) => greatest(0n, netWh - line.sharedWh);
   const importWh = importLevy === 0n ? 0n : isExact ? unshared(inWh(line)) : line.importWh;
   const exportWh = exportLevy === 0n ? 0n : isExact ? unshared(outWh(line)) : line.exportWh;
   const paid = line.metering === 'catch-up' ? open.paidNanoEur : 0n;
+
   return {
     importLevyMicroEurPerKwh: Number(importLevy),
     exportLevyMicroEurPerKwh: Number(exportLevy),

@@ -41,6 +41,7 @@ function unrevealed({ parent, receipts }: ReferenceResult): number[] {
 function changesByReceipts(result: ReferenceResult, depositNanoEur: bigint): ReadonlyMap<number, bigint> {
   const changes = new Map<number, bigint>();
   const add = (who: number, amount: bigint) => void changes.set(who, (changes.get(who) ?? 0n) + amount);
+
   for (const trade of result.receipts.trades) {
     const value = BigInt(trade.energyWh) * BigInt(trade.priceMicroEurPerKwh);
     add(trade.seller, value + trade.sellerBonusNanoEur);
@@ -48,9 +49,11 @@ function changesByReceipts(result: ReferenceResult, depositNanoEur: bigint): Rea
     add(NETWORK_OPERATOR, trade.feeNanoEur);
     add(FUND, trade.penaltyNanoEur - trade.sellerBonusNanoEur - trade.buyerBonusNanoEur);
   }
+
   for (const line of result.receipts.settlements) {
     const { member, sharing, incentives } = line;
     if (sharing === undefined) continue;
+
     // Pool and relief payments cancel between members, so they have no counterpart here.
     const pooled = nettedWh(line) * BigInt(sharing.poolMicroEurPerKwh);
     const announced = (incentives?.rewardNanoEur ?? 0n) - (incentives?.levyNanoEur ?? 0n);
@@ -62,16 +65,19 @@ function changesByReceipts(result: ReferenceResult, depositNanoEur: bigint): Rea
     add(NETWORK_OPERATOR, sharing.chargesNanoEur);
     add(FUND, -fromFund);
   }
+
   for (const { kind, member, posting } of result.receipts.actions) {
     if (posting === undefined) continue;
     const [payer, payee] = partiesOf(kind - ACTIONS.indexOf('payment'), member);
     add(payer, -posting.amountNanoEur);
     add(payee, posting.amountNanoEur);
   }
+
   for (const owner of unrevealed(result)) {
     add(FUND, depositNanoEur);
     add(owner, -depositNanoEur);
   }
+
   return changes;
 }
 
@@ -86,16 +92,19 @@ function brokenBalances({ params }: Genesis, result: ReferenceResult): string[] 
   const { state, parent, author } = result;
   const share = authorsShare(result);
   const changes = changesByReceipts(result, params.depositNanoEur);
+
   const changeOf = (account: number) => {
     const before = account < parent.members.length || account >= AGGREGATOR;
     const change = balanceNanoEur(state, account) - (before ? balanceNanoEur(parent, account) : 0n);
     return change - (changes.get(account) ?? 0n);
   };
+
   // If the share is unknown, check its payer and payee together.
   const parts = accountsOf(state).map((account) => {
     const shared = account === author ? 1n : account === NETWORK_OPERATOR ? -1n : 0n;
     return { account, shared, unexplained: changeOf(account) - shared * (share ?? 0n) };
   });
+
   const broken = parts.filter(
     ({ shared, unexplained }) => unexplained !== 0n && (share !== null || shared === 0n),
   );
@@ -112,6 +121,7 @@ function brokenBalances({ params }: Genesis, result: ReferenceResult): string[] 
 function openReserves(genesis: Genesis, state: ReferenceState): ReadonlyMap<number, bigint> {
   const reserves = new Map<number, bigint>();
   const add = (who: number, amount: bigint) => void reserves.set(who, (reserves.get(who) ?? 0n) + amount);
+
   for (const { step, orders, contracts, sealed } of state.books) {
     if (step < state.nextToClear) continue;
     for (const order of orders) add(order.account, worstCaseNanoEur(order));
@@ -122,16 +132,19 @@ function openReserves(genesis: Genesis, state: ReferenceState): ReadonlyMap<numb
     }
     for (const entry of sealed) if (isHidden(entry)) add(entry.account, genesis.params.depositNanoEur);
   }
+
   return reserves;
 }
 
 function brokenMoney(genesis: Genesis, result: ReferenceResult): string[] {
   const { state } = result;
   const broken = brokenBalances(genesis, result);
+
   const total = sumOf(accountsOf(state).map((account) => balanceNanoEur(state, account)));
   if (total !== 0n) broken.push(`all balances sum to ${total} nanoEUR, not 0`);
   const fund = balanceNanoEur(state, FUND);
   if (fund < 0n) broken.push(`the fund has ${fund} nanoEUR`);
+
   const reserves = openReserves(genesis, state);
   for (const member of state.members.keys()) {
     const worst = reserves.get(member) ?? 0n;
@@ -139,6 +152,7 @@ function brokenMoney(genesis: Genesis, result: ReferenceResult): string[] {
     if (found !== worst)
       broken.push(`member ${member} has ${found} nanoEUR reserved for what may cost ${worst}`);
   }
+
   return broken;
 }
 
@@ -158,11 +172,13 @@ function brokenTrades({ trades }: Receipts): string[] {
     const broken: string[] = [];
     if (trade.energyWh <= 0) broken.push(`${name} moves ${trade.energyWh} Wh`);
     if (trade.seller === trade.buyer) broken.push(`${name} is with oneself`);
+
     const sellsGrid = trade.seller === AGGREGATOR;
     const buysGrid = trade.buyer === AGGREGATOR;
     if (sellsGrid !== (trade.kind === TRADE.gridBuy) || buysGrid !== (trade.kind === TRADE.gridSell)) {
       broken.push(`${name} of kind ${trade.kind} is between ${trade.seller} and ${trade.buyer}`);
     }
+
     return broken;
   });
 }
@@ -184,6 +200,7 @@ function brokenRegisters({ state, parent, receipts }: ReferenceResult): string[]
     const [before, after] = [parent.accounts[member]!, state.accounts[member]!];
     let netWh = before.importRegisterWh - before.exportRegisterWh;
     let substitutedWh = before.substitutedWh;
+
     for (const line of receipts.settlements.filter((entry) => entry.member === member)) {
       if (line.flags === 1) {
         substitutedWh += BigInt(line.importWh);
@@ -193,6 +210,7 @@ function brokenRegisters({ state, parent, receipts }: ReferenceResult): string[]
       // A reading without a correction found no difference, or came after the true-up period and clears it.
       substitutedWh = line.correctedWh === 0 ? 0n : substitutedWh - BigInt(line.correctedWh);
     }
+
     const moved = after.importRegisterWh - after.exportRegisterWh;
     const broken: string[] = [];
     if (moved !== netWh)
@@ -213,6 +231,7 @@ function brokenEnergy(result: ReferenceResult): string[] {
     ...receipts.settlements.flatMap((line) => brokenLine(receipts, line)),
     ...brokenRegisters(result),
   ];
+
   for (const clearing of receipts.clearings) {
     const fills = receipts.trades.filter(
       (trade) => trade.step === clearing.step && trade.kind < TRADE.gridBuy,
@@ -222,6 +241,7 @@ function brokenEnergy(result: ReferenceResult): string[] {
       broken.push(`step ${clearing.step}: ${filledWh} Wh filled, ${clearing.tradedWh} Wh said to be traded`);
     }
   }
+
   for (const step of new Set(receipts.settlements.map((line) => line.step))) {
     const lines = receipts.settlements.filter((line) => line.step === step);
     const boughtWh = sumOf(lines.map((line) => BigInt(line.boughtWh)));
@@ -230,6 +250,7 @@ function brokenEnergy(result: ReferenceResult): string[] {
     const poolWh = sumOf(lines.map(nettedWh));
     if (poolWh !== 0n) broken.push(`step ${step}: netted energy sums to ${poolWh} Wh, not 0`);
   }
+
   return broken;
 }
 

@@ -68,12 +68,14 @@ export function admitChecks(progress: Progress, body: TransactionBody): Check[] 
   const { state, genesis } = progress;
   const { orderQuota, contractQuota, stepMs, spacingMs } = genesis.params;
   const found = registrationOf(state, body);
+
   const members = state.members.length + 1;
   const each = Math.max(1, orderQuota) + contractQuota;
   // Four phases of a block must close two steps, or steps last four spacings.
   const isSlow = members * (each + 3) > MOST_ENTRIES / 2 && stepMs < 4 * spacingMs;
   const isFull = members * Math.max(3, each) > MOST_ENTRIES || isSlow;
   const keys = [...state.members, ...state.pendingChanges];
+
   return [
     ['ADMIT_MINER', kindOf(body) === 'admit' && payloadOf(body, 'admit').miner],
     ['ADMIT_UNKNOWN', found === undefined],

@@ -40,18 +40,21 @@ const isBid = (row: Row): boolean => row.side === SIDE.bid;
 function pairUp(filled: Filled, zoneCount: number): Pair[] {
   const rests = [...filled].map(([row, restWh]) => ({ row, restWh }));
   rests.sort((a, b) => a.row.rank - b.row.rank);
+
   const pairs: Pair[] = [];
   const pairGroup = (group: typeof rests): void => {
     for (;;) {
       const ask = group.find(({ row, restWh }) => !isBid(row) && restWh > 0n);
       const bid = group.find(({ row, restWh }) => isBid(row) && restWh > 0n);
       if (ask === undefined || bid === undefined) return;
+
       const energyWh = least(ask.restWh, bid.restWh);
       ask.restWh -= energyWh;
       bid.restWh -= energyWh;
       pairs.push({ ask: ask.row, bid: bid.row, energyWh });
     }
   };
+
   for (let zone = 0; zone < zoneCount; zone++) pairGroup(rests.filter(({ row }) => row.zone === zone));
   pairGroup(rests);
   return pairs;
@@ -118,6 +121,7 @@ const pairwiseMidpoint: Rule = (rows, { fees }) => {
         return difference === 0n ? a.place - b.place : Number(difference);
       })
       .map(({ row }) => row);
+
   const matches: Match[] = [];
   for (const bid of byLimit(0, -1n)) {
     for (const ask of byLimit(1, 1n)) {
@@ -127,11 +131,13 @@ const pairwiseMidpoint: Rule = (rows, { fees }) => {
       const sellerPrice = bid.zone === ask.zone ? price : price - fees[ask.zone]!;
       const borne = buyerPrice <= bid.limitMicroEurPerKwh && sellerPrice >= ask.limitMicroEurPerKwh;
       if (energyWh === 0n || bid.limitMicroEurPerKwh < ask.limitMicroEurPerKwh || !borne) continue;
+
       rest.set(bid, rest.get(bid)! - energyWh);
       rest.set(ask, rest.get(ask)! - energyWh);
       matches.push({ ask, bid, energyWh, sellerPrice, buyerPrice });
     }
   }
+
   return withMeans(matches, fees.length);
 };
 
@@ -149,6 +155,7 @@ const tradeReduction: Rule = (rows, { fees }) => {
   const oneZone = rows.every((row) => row.zone === rows[0]!.zone);
   const leg = (row: Row) => (oneZone ? 0n : fees[row.zone]!);
   const atHub = (row: Row) => row.limitMicroEurPerKwh + (isBid(row) ? -leg(row) : leg(row));
+
   const best = (side: number) =>
     rows
       .filter((row) => row.side === side)
@@ -156,6 +163,7 @@ const tradeReduction: Rule = (rows, { fees }) => {
         const better = side === SIDE.bid ? atHub(b) - atHub(a) : atHub(a) - atHub(b);
         return better === 0n ? a.rank - b.rank : Number(better);
       });
+
   const [bids, asks] = [best(SIDE.bid), best(SIDE.ask)];
   const ends = [bids, asks].flatMap((side) =>
     side.map((_, i) => sumOf(side.slice(0, i + 1).map((row) => row.energyWh))),
@@ -166,9 +174,11 @@ const tradeReduction: Rule = (rows, { fees }) => {
   });
   const margin = margins.find(({ wh }) => margins.every((other) => other.wh <= wh));
   if (margin === undefined) return withMeans([], fees.length);
+
   const [droppedBid, droppedAsk] = [bids[margin.bid]!, asks[margin.ask]!];
   const buyers = bids.slice(0, margin.bid).filter((row) => row.account !== droppedBid.account);
   const sellers = asks.slice(0, margin.ask).filter((row) => row.account !== droppedAsk.account);
+
   const matches = pairUp(fillShorter(buyers, sellers), fees.length).map((pair) => ({
     ...pair,
     sellerPrice: atHub(droppedAsk) - leg(pair.ask),
@@ -183,10 +193,12 @@ const midMarketRate: Rule = (rows, { fees, grid }) => {
   const accepts = (row: Row, leg: bigint) =>
     isBid(row) ? row.limitMicroEurPerKwh >= price + leg : row.limitMicroEurPerKwh <= price - leg;
   const crosses = (row: Row) => accepts(row, fees[row.zone]!);
+
   const atHome = (a: Row, b: Row): number => {
     if (crosses(a) !== crosses(b)) return crosses(a) ? -1 : 1;
     return Number(b.energyWh - a.energyWh) || byRank(a, b);
   };
+
   const home: Filled = new Map();
   for (const zone of fees.keys()) {
     const here = rows.filter((row) => row.zone === zone && accepts(row, 0n));
@@ -197,6 +209,7 @@ const midMarketRate: Rule = (rows, { fees, grid }) => {
     );
     for (const [row, wh] of filled) home.set(row, wh);
   }
+
   const rests = rows.map((row) => ({
     row,
     left: { ...row, energyWh: row.energyWh - (home.get(row) ?? 0n) },
@@ -206,6 +219,7 @@ const midMarketRate: Rule = (rows, { fees, grid }) => {
     willing.filter(({ row }) => isBid(row)).map(({ left }) => left),
     willing.filter(({ row }) => !isBid(row)).map(({ left }) => left),
   );
+
   const pairs = [...pairUp(home, fees.length), ...pairUp(across, fees.length)];
   const matches = pairs.map((pair) => {
     const isAcross = pair.ask.zone !== pair.bid.zone;
@@ -215,6 +229,7 @@ const midMarketRate: Rule = (rows, { fees, grid }) => {
       buyerPrice: isAcross ? price + fees[pair.bid.zone]! : price,
     };
   });
+
   return withMeans(matches, fees.length);
 };
 

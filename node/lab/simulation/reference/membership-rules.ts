@@ -36,8 +36,10 @@ export function applyAmendment(begun: Progress, body: TransactionBody): Progress
   const given = body.payload.value as Amendment;
   const { member } = given;
   const has = (bits: number) => (given.fields & bits) !== 0;
+
   const transaction = TransactionBody.hashTreeRoot(body);
   const now = { member, fromStep: begun.state.nextToClear, untilStep: 0, transaction };
+
   const state = withMember(begun.state, member, {
     ...(has(PV) && { pvWp: given.pvWp }),
     ...(has(BATTERY) && { batteryWh: given.batteryWh }),
@@ -47,18 +49,21 @@ export function applyAmendment(begun: Progress, body: TransactionBody): Progress
   const pendingChanges = state.pendingChanges.filter(
     (change) => !(has(LEAVE) && change.kind === CHANGE.departure && change.member === member),
   );
+
   let progress = has(PV | BATTERY | CONNECTION | CREDIT) ? withAction(begun, 'member-updated', now) : begun;
   if (has(METER_KEY)) {
     const fromStep = state.nextToClear + begun.genesis.params.timeLockSteps;
     pendingChanges.push({ fromStep, kind: CHANGE.meterKey, member, key: given.meterKey, transaction });
     progress = withAction(progress, 'rotate-meter-key', { ...now, fromStep });
   }
+
   if (has(LEAVE) && given.leaveStep === NEVER) progress = withAction(progress, 'leave-cancelled', now);
   else if (has(LEAVE)) {
     const fromStep = Math.max(given.leaveStep, firstUnopenedStep(begun));
     pendingChanges.push({ fromStep, kind: CHANGE.departure, member, key: new Uint8Array(32), transaction });
     progress = withAction(progress, 'leave', { ...now, fromStep });
   }
+
   return { ...progress, state: { ...state, pendingChanges } };
 }
 

@@ -31,7 +31,6 @@ export interface Metered {
   readonly change: Partial<ReferenceAccount>;
 }
 
-/** A step's position in the calendar. */
 function calendar(progress: Progress, step: number) {
   const { calendarStartMs, stepNominalMs } = progress.genesis.params;
   const nominalMs = BigInt(stepNominalMs);
@@ -56,6 +55,7 @@ function pricesSince(state: ReferenceState, member: number, step: number, now: S
   const stored = account.worstRefundMicroEurPerKwh;
   const cheapest = account.substitutedWh === 0n ? now.buy : least(now.buy, stored);
   const refund = isVersion6 ? stored : cheapest;
+
   const isUnused = [
     account.importRegisterWh,
     account.exportRegisterWh,
@@ -63,6 +63,7 @@ function pricesSince(state: ReferenceState, member: number, step: number, now: S
     account.worstSellMicroEurPerKwh,
   ].every((value) => value === 0n);
   if (account.nextMeteredStep === step || (isVersion6 && isUnused)) return { ...now, refund };
+
   return {
     buy: greatest(now.buy, account.worstBuyMicroEurPerKwh),
     sell: least(now.sell, account.worstSellMicroEurPerKwh),
@@ -79,10 +80,12 @@ function substituted(
   const { hour } = calendar(progress, step);
   const usualWh = greatest(...[0, 1, 2, 3].map((week) => usageOf(progress.state, member, week, hour)));
   const importWh = least(usualWh, GREATEST_UINT53 - account.substitutedWh);
+
   const worst = pricesSince(progress.state, member, step, now);
   const cheapest = isBuyer ? least(worst.refund, now.sell) : worst.refund;
   const paidNanoEur = account.substitutedWh * worst.refund + importWh * now.buy;
   const mean = importWh === 0n ? worst.refund : quotientDown(paidNanoEur, account.substitutedWh + importWh);
+
   return {
     importWh,
     exportWh: 0n,
@@ -119,12 +122,14 @@ export function readMeter(
   ) {
     return substituted(progress, step, { member, now, isBuyer });
   }
+
   const { genesis, state, clockMs } = progress;
   const firstUnmetered = account.nextMeteredStep;
   const trueUpEndMs = startMs(genesis, firstUnmetered) + genesis.params.stepMs + genesis.params.trueUpMs;
   const isVersion5 = versionOfStep(state, step) === 5;
   const isLate = isVersion5 && clockMs >= trueUpEndMs;
   const correctedWh = isLate ? 0n : least(account.substitutedWh, meterLimitWh(state.members.length));
+
   const { importRegisterWh, exportRegisterWh } = reading;
   return {
     importWh: importRegisterWh - account.importRegisterWh,

@@ -136,6 +136,7 @@ export function executeReferenceBlock(
 ): ExecutedBlock {
   const { clockMs, height, author, transactions } = block;
   checkTransactions(genesis, transactions);
+
   const nothing = {
     trades: [],
     clearings: [],
@@ -146,9 +147,11 @@ export function executeReferenceBlock(
     emptyRanges: [],
     predictionInputs: [],
   };
+
   const begun = { genesis, clockMs, height, author, state: parent, receipts: nothing };
   const phased = duePhases(activateDueUpgrade(begun));
   const { state: after, receipts } = applyAll(noteRevealAuthor(phased), transactions);
+
   const state = withOffsetTotals(after);
   const tooLong = brokenBounds(receipts);
   if (tooLong.length > 0) throw new Error(`reference: ${tooLong.join(', ')}`);

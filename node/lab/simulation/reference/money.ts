@@ -29,11 +29,13 @@ function withPurse(state: ReferenceState, account: number, purse: Purse): Refere
 export function pay(state: ReferenceState, from: number, to: number, amountNanoEur: bigint): ReferenceState {
   if (amountNanoEur < 0n) return pay(state, to, from, -amountNanoEur);
   if (amountNanoEur === 0n) return state;
+
   const payer = purseOf(state, from);
   const debited = withPurse(state, from, {
     creditNanoEur: payer.creditNanoEur,
     debitNanoEur: payer.debitNanoEur + amountNanoEur,
   });
+
   const payee = purseOf(debited, to);
   return withPurse(debited, to, {
     creditNanoEur: payee.creditNanoEur + amountNanoEur,

@@ -47,9 +47,11 @@ function receivedWh(
   supply: bigint,
 ): bigint[] {
   if (terms.key === DYNAMIC_KEY) return serve(demands, supply);
+
   const shares = lines.map(({ member }) => BigInt(terms.sharesBps[member] ?? 0));
   const caps = lines.map((line, i) => least(demands[i]!, inWh(line)));
   if (terms.key === STATIC_KEY) return caps.map((cap, i) => least(cap, (supply * shares[i]!) / 10_000n));
+
   let kept = lines.map(() => 0n);
   for (;;) {
     const left = supply - sumOf(kept);
@@ -98,17 +100,21 @@ export function netStep(
     (line) => line.gridSoldWh,
   );
   const shared = allocate(lines, terms, inWh, outWh);
+
   const deliveries = cleared.agreements.map((agreement) => deliveryOf(lines, agreement));
   const unusedWh = cleared.offers.map(({ seller, energyWh }) => {
     const line = lines.find(({ member }) => member === seller)!;
     return isExact(line) && line.gridBoughtWh === 0n ? greatest(0n, BigInt(energyWh) - line.gridSoldWh) : 0n;
   });
+
   const purchasesWh = lines.map((line, i) =>
     line.metering === 'catch-up' ? 0n : line.gridBoughtWh - netted.received[i]!,
   );
   const avoidable = serve(purchasesWh, sumOf(unusedWh));
+
   const claimsWh = lines.map((line, i) => greatest(0n, inWh(line) - purchasesWh[i]!));
   const charged = serve(claimsWh, sumOf(lines.map(outWh)));
+
   return lines.map((line, i) => {
     const own = deliveries.filter(({ seller, buyer }) => seller === line || buyer === line);
     return {

@@ -114,6 +114,7 @@ const maximiseRenewables: Objective = (line, account, step) => {
   const shared = agreed > 0n && !exceeds(unfulfilledWh(line), agreed);
   const boughtInsideWh = agreed < 0n ? -agreed : 0n;
   const known = line.metering !== 'catch-up';
+
   return {
     rewards: reasonsWhere([
       ['USED_SURPLUS', isExact && isSurplus && line.importWh > line.exportWh],
@@ -134,11 +135,13 @@ const maximiseCommunityProfit: Objective = (line, account, step) => {
   const agreed = abs(agreedWh(line));
   const againstWh = net > 0n ? line.gridBoughtWh : net < 0n ? line.gridSoldWh : 0n;
   const known = line.metering !== 'catch-up';
+
   const penalties = reasonsWhere([
     ['ROUND_TRIP', known && exceeds(againstWh, agreed)],
     ['BROKE_AGREEMENT', known && exceeds(unfulfilledWh(line), agreed)],
     ['BOUGHT_ABOVE_AVERAGE', known && dearShortage && buysAboveAverage(line, step)],
   ]);
+
   const earns = line.metering === 'exact' && penalties.length === 0;
   return {
     rewards: reasonsWhere([
@@ -171,15 +174,16 @@ function factorBps(tiers: Policy['bonusTiers'], count: number): bigint {
   return tier === undefined ? 10_000n : BigInt(tier.factorBps);
 }
 
-/** Applies the audit's findings to a member. */
 function decide(progress: Progress, line: Audited, found: Found): Progress {
   const { member } = line;
   const { policy, nextToClear } = progress.state;
   const account = progress.state.accounts[member]!;
+
   const p2pSteps = account.p2pSteps + (found.rewards.length > 0 ? 1 : 0);
   const gridSteps = account.gridSteps + (found.penalties.length > 0 ? 1 : 0);
   const bonusTiers = policy.objective === 0 ? [] : policy.bonusTiers;
   const penaltyTiers = policy.objective === 0 ? [] : policy.penaltyTiers;
+
   const state = withAccount(progress.state, member, {
     p2pSteps,
     gridSteps,
@@ -188,6 +192,7 @@ function decide(progress: Progress, line: Audited, found: Found): Progress {
     brokenSteps: found.brokenSteps,
   });
   if (found.suspension === null) return { ...progress, state };
+
   const untilStep = Math.max(state.members[member]!.suspendedUntilStep, nextToClear + 1);
   const suspended = withMember(state, member, { suspendedUntilStep: untilStep });
   const action = { member, fromStep: nextToClear, untilStep };
@@ -207,6 +212,7 @@ export function audit(
     version: versionOfStep(begun.state, settled.step),
   };
   const objective = OBJECTIVES[begun.state.policy.objective]!;
+
   let progress = begun;
   const reasons = lines.map((line) => {
     const found = objective(line, begun.state.accounts[line.member]!, step);

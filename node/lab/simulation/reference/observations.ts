@@ -40,6 +40,7 @@ export function closeObservations(progress: Progress, step: number) {
   const price = reportedValue(progress.state, step, 'wholesaleMicroEurPerKwh');
   const temperature = reportedValue(progress.state, step, 'temperatureCentiC');
   const fallback = fallbackOf(progress, step);
+
   const state: ReferenceState = {
     ...progress.state,
     ...(price !== undefined && { wholesaleMicroEurPerKwh: price, wholesaleStepPlus1: step + 1 }),

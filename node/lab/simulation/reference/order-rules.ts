@@ -39,6 +39,7 @@ export function orderEntryChecks(progress: Progress, body: TransactionBody, orde
     ['TX_DUPLICATE', mine.some((entry) => entry.sequence === sequence)],
   ];
   if (state.members[account] === undefined) return general;
+
   const worstNanoEur = worstCaseNanoEur(order);
   return [...general, ...headroomChecks(progress, step, { account, side, energyWh, worstNanoEur })];
 }

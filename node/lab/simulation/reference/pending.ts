@@ -15,6 +15,7 @@ function applyChange(progress: Progress, change: PendingChange): Progress {
     ['meter-key-rotated', { meterKey: change.key }],
   ] as const;
   const [name, fields] = byKind[change.kind]!;
+
   const changed = withMember(progress.state, member, fields);
   const action = { member, fromStep, untilStep: 0, transaction };
   return withAction({ ...progress, state: changed }, name, action);
@@ -31,6 +32,7 @@ function withFreshCounts(state: ReferenceState, policy: Policy): ReferenceState 
 export function applyPending(begun: Progress, step: number): Progress {
   const { pendingPolicies, pendingChanges } = begun.state;
   const isDue = ({ fromStep }: { fromStep: number }) => fromStep <= step;
+
   let progress = begun;
   for (const [i, { policy, fromStep }] of pendingPolicies.entries()) {
     const isSuperseded = pendingPolicies.slice(i + 1).some((later) => later.fromStep === fromStep);
@@ -39,7 +41,9 @@ export function applyPending(begun: Progress, step: number): Progress {
     const state = { ...withFreshCounts(progress.state, policy), policy };
     progress = withAction({ ...progress, state }, 'policy-in-force', action);
   }
+
   for (const change of pendingChanges.filter(isDue)) progress = applyChange(progress, change);
+
   return {
     ...progress,
     state: {

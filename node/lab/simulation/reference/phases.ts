@@ -73,6 +73,7 @@ function settlePhase(progress: Progress): Progress | null {
     const done = settleStep(progress, first);
     return { ...done, state: withNextToSettle(done.state, first + 1) };
   }
+
   const { receipts, state } = progress;
   return {
     ...progress,
@@ -88,9 +89,11 @@ export function duePhases(progress: Progress): Progress {
     const { nextToClear, nextToSettle } = done.state;
     const clearMs = clearDueMs(done, nextToClear);
     const settleMs = readingsEndMs(done, nextToSettle);
+
     const clearDue = clearMs <= done.clockMs;
     const settleDue = nextToSettle < nextToClear && settleMs <= done.clockMs;
     if (!clearDue && !settleDue) return done;
+
     const settleFirst = settleDue && (!clearDue || settleMs <= clearMs);
     const next = settleFirst ? settlePhase(done) : clearPhase(done);
     if (next === null) return done;

@@ -26,17 +26,21 @@ export function partiesOf(kind: number, account: number): [number, number] {
 function entryChecks(state: ReferenceState, entry: Posting, earlier: readonly Posting[]): Check[] {
   const { kind, account, amountNanoEur, reference, fromStep, untilStep } = entry;
   if (kind > PENALTY) return [['POSTING_RANGE', true]];
+
   const { references, policyNextStep } = state.extension!.postings;
   const byPolicy = kind >= REWARD;
   const accounts = [...state.members.keys(), ...(kind < DEPOSIT ? [AGGREGATOR, NETWORK_OPERATOR] : [])];
   const most = BigInt(scaleOf(state.policy.tariff)) * 10n ** (byPolicy ? 10n : 15n);
+
   const other = purseOf(state, OTHER_SIDE[kind]!);
   const batch = earlier.reduce((sum, one) => sum + one.amountNanoEur, amountNanoEur);
   const isAllowed = kind === DEPOSIT ? account === FUND : accounts.includes(account);
   const sides = isAllowed && versionOfState(state) >= 7 ? [other, purseOf(state, account)] : [];
+
   const isRepeated = byPolicy
     ? fromStep < policyNextStep || earlier.some((one) => one.kind === kind && one.account === account)
     : references.includes(reference) || earlier.some((one) => one.reference === reference);
+
   return [
     ['TX_UNKNOWN_ACCOUNT', !isAllowed],
     ['POSTING_RANGE', amountNanoEur < 1n || amountNanoEur > most],
@@ -73,6 +77,7 @@ export function applyPost(begun: Progress, body: TransactionBody): Progress {
     const { kind, account, reference, fromStep, untilStep, importWh, exportWh } = entry;
     const { postings: old } = state.extension!;
     const amountNanoEur = amountOf(state, entry);
+
     const postings =
       kind >= REWARD
         ? { ...old, policyNextStep: Math.max(old.policyNextStep, untilStep) }
@@ -80,6 +85,7 @@ export function applyPost(begun: Progress, body: TransactionBody): Progress {
     const paid = withExtension(pay(state, ...partiesOf(kind, account), amountNanoEur), {
       postings,
     });
+
     const posting = { amountNanoEur, reference, bookedStep: state.nextToSettle, importWh, exportWh };
     const action = { member: account, fromStep, untilStep, transaction, posting };
     progress = withAction({ ...progress, state: paid }, POSTING_KINDS[kind]!, action);

@@ -40,7 +40,9 @@ function supplyShare({ state, genesis: { params } }: Progress, step: number): bi
   );
   const place = homes.find(({ pvWp }) => pvWp > 0);
   if (place === undefined) return 0n;
+
   const total = (of: 'pvWp' | 'batteryWh') => least(10n ** 10n, sumOf(homes.map((home) => BigInt(home[of]))));
+
   const length = BigInt(params.stepNominalMs);
   const instant = BigInt(params.calendarStartMs) + BigInt(step) * length + length / 2n;
   const latitude = quotientDown(BigInt(place.latitudeMicroDeg), 10_000n);
@@ -50,6 +52,7 @@ function supplyShare({ state, genesis: { params } }: Progress, step: number): bi
   const swing = times(cos(latitude), cos(declination));
   const sun = greatest(0n, mean + times(swing, cos((instant % DAY_MS) / 2400n - 18_000n + longitude)));
   const noon = greatest(0n, mean + swing);
+
   const solar = times(times(total('pvWp'), sun), 4000n);
   const stored = least(total('batteryWh') / 96n, times(times(times(total('pvWp'), noon), noon), 500n));
   return ((solar + stored) * ONE) / sumOf(homes.map(({ residents }) => 120n + 60n * BigInt(residents)));
@@ -77,10 +80,12 @@ export function bookOutlook(
   ];
   const agreedWh = sumOf(agreed.map(({ energyWh }) => energyWh));
   const paid = sumOf(agreed.map(({ energyWh, buyerPrice }) => energyWh * buyerPrice));
+
   const { pool, charges } = pricesOf(progress, step, reference);
   const unfilledWh = (wanted: (row: Row) => boolean) =>
     sumOf(rows.filter(wanted).map(({ energyWh }) => energyWh)) -
     sumOf(matches.filter(({ ask, bid }) => wanted(ask) || wanted(bid)).map(({ energyWh }) => energyWh));
+
   return {
     entries: rows.length + contracts.length,
     agreedWh: Number(agreedWh),
@@ -101,6 +106,7 @@ export function bookOutlook(
 export function bookShare({ book, askedMicroEurPerKwh }: PredictionInputs): bigint | null {
   const asked = BigInt(askedMicroEurPerKwh[0]!);
   if (book === undefined || book.entries === 0 || asked <= 0n) return null;
+
   const of = (field: keyof BookOutlook) => BigInt(book[field]);
   const need = 1n + of('bidWh') + of('shortWh') / 4n;
   const netted = least(need, of('askWh') / 2n + of('spareWh') / 4n + of('agreedWh') / 8n);

@@ -53,6 +53,7 @@ function pastOf(progress: Progress, settledStep: number) {
     const found = step < 0 ? undefined : state.priceRows[step % ring];
     return found?.step === step ? found : null;
   };
+
   const isSeen = (step: number) => bookOf(state, step).observedMicroEurPerKwh !== NOT_OBSERVED;
   const observed: Values = (step) => {
     if (step <= settledStep) return row(step)?.observedMicroEurPerKwh ?? null;
@@ -66,6 +67,7 @@ function pastOf(progress: Progress, settledStep: number) {
     const known = row(step)?.shareBps ?? 0n;
     return known === 0n ? null : known;
   };
+
   const isWeekend = (step: number) => {
     if (state.policy.tariff.local !== undefined) {
       return new Date(localMsOf(state.policy, calendarStartMs + step * stepNominalMs)).getUTCDay() % 6 === 0;
@@ -73,6 +75,7 @@ function pastOf(progress: Progress, settledStep: number) {
     const winterTime = BigInt(calendarStartMs) + BigInt(step) * BigInt(stepNominalMs) + HOUR_MS;
     return (winterTime / DAY_MS + 3n) % 7n >= 5n;
   };
+
   const weightsOf = (sameKind: boolean) =>
     Array.from({ length: prediction.windowDays }, (_, day) => {
       const weight = fade(prediction.dayDecayBps, day);
@@ -80,10 +83,12 @@ function pastOf(progress: Progress, settledStep: number) {
     });
   const sameKind = weightsOf(true);
   const otherKind = weightsOf(false);
+
   /** The usual value for the same time of day, over the last days up to `known`. */
   const usual = (values: Values, step: number, known: number, prior: bigint): bigint => {
     let daysBack = 1;
     while (step - daysBack * perDay > known) daysBack++;
+
     let weighted = prior * BigInt(prediction.priorBps);
     let weights = BigInt(prediction.priorBps);
     for (let day = 0; day < prediction.windowDays; day++) {
@@ -94,8 +99,10 @@ function pastOf(progress: Progress, settledStep: number) {
       weighted += value * weight;
       weights += weight;
     }
+
     return quotientDown(weighted, weights);
   };
+
   return { observed, temperature, share, demand: (step: number) => row(step)?.demandWh ?? null, usual };
 }
 
@@ -106,6 +113,7 @@ function references(progress: Progress, past: Past, newest: number, first: numbe
   const { params } = progress.genesis;
   const { prediction } = params;
   const { observed, usual } = past;
+
   const shape = (step: number) => {
     const { hour, month } = localDate(
       progress.state.policy,
@@ -113,13 +121,16 @@ function references(progress: Progress, past: Past, newest: number, first: numbe
     );
     return times(listFactor(prediction.factors.hour, hour), listFactor(prediction.factors.season, month - 1));
   };
+
   const deviations: bigint[] = [];
   for (let step = newest; step > newest - prediction.levelSteps; step--) {
     const value = observed(step);
     if (value !== null) deviations.push(value - usual(observed, step, step - 1, value));
   }
+
   const level = quotientDown(sumOf(deviations), BigInt(deviations.length));
   const last = deviations[0]! - level;
+
   const known = observed(newest)!;
   const newestShape = shape(newest);
   const limited = (price: bigint) => movedInto(-MOST_REFERENCE, MOST_REFERENCE, price);
@@ -127,12 +138,14 @@ function references(progress: Progress, past: Past, newest: number, first: numbe
     const prior = limited(quotientDown(known * shape(first + i), newestShape));
     return usual(observed, first + i, newest, prior);
   });
+
   const prices = usuals.map((value, i) => {
     const ahead = first + i - newest;
     const corrections =
       times(level, fade(prediction.levelDecayBps, ahead)) + times(last, fade(prediction.lastDecayBps, ahead));
     return limited(value + corrections);
   });
+
   return { level, last, usuals, prices };
 }
 
@@ -159,11 +172,13 @@ const shown = (now: bigint, before: bigint): bigint =>
 function communityOf(progress: Progress, inputs: PredictionInputs): Prediction {
   const { params } = progress.genesis;
   const { prediction } = params;
+
   const { recent, demand, temperature } = pushes(progress, inputs);
   const left = (i: number) => fade(prediction.shareDecayBps, inputs.firstTargetStep + i - inputs.issuedStep);
   const learned = targetsOf((i) =>
     boundShare(BigInt(inputs.usualShareBps[i]!) + times(recent + demand + temperature, left(i))),
   );
+
   const booked = bookShare(inputs) ?? learned[0]!;
   const prices = inputs.askedMicroEurPerKwh.map((price, i) => {
     const asked = BigInt(price);
@@ -171,6 +186,7 @@ function communityOf(progress: Progress, inputs: PredictionInputs): Prediction {
     const share = learned[i]! + times(booked - learned[0]!, fade(prediction.shareDecayBps, i));
     return least(MAX_PRICE, times(asked, boundShare(share)));
   });
+
   const season = (step: number) => {
     const { month } = localDate(
       progress.genesis.policy,
@@ -180,6 +196,7 @@ function communityOf(progress: Progress, inputs: PredictionInputs): Prediction {
   };
   const asked = BigInt(inputs.askedMicroEurPerKwh[0]!);
   const reference = BigInt(inputs.referencesMicroEurPerKwh[0]!);
+
   const factors = [
     ...Array.from({ length: 7 }, () => ONE),
     shown(season(inputs.firstTargetStep), season(inputs.newestStep)),
@@ -189,6 +206,7 @@ function communityOf(progress: Progress, inputs: PredictionInputs): Prediction {
     ...[temperature, demand, recent].map((push) => greatest(0n, ONE + times(push, left(0)))),
     ...(inputs.book === undefined ? [] : [shown(booked, learned[0]!)]),
   ];
+
   return {
     issuedStep: inputs.issuedStep,
     member: NOBODY,
@@ -237,15 +255,18 @@ function learned(
   const { member } = household;
   const { ownBps, errorBps } = progress.genesis.params.prediction;
   const account = progress.state.accounts[member]!;
+
   const paid = computeMeanPrice(household.purchasedWh, household.paidNanoEur);
   const price = BigInt(settled.priceMicroEurPerKwh);
   if (paid === null || paid <= 0n || price <= 0n) return progress;
+
   const fixed = fixedFactors(progress, household);
   const always = productOf(fixed);
   const shared = isShared(settled.shareBps);
   const expected = times(price, shared ? productOf([...fixed, account.ownFactorBps]) : always);
   const ratio = least(100_000n, quotientDown(paid * ONE, price));
   const wanted = movedInto(1000n, 40_000n, quotientDown(ratio * ONE, always));
+
   const state = withAccount(progress.state, member, {
     ownFactorBps: shared ? smooth(account.ownFactorBps, wanted, ownBps) : account.ownFactorBps,
     ownErrorBps: smooth(account.ownErrorBps, computeError(expected, paid), errorBps),
@@ -262,10 +283,12 @@ function householdOf(
   const fixed = fixedFactors(progress, household);
   const always = productOf(fixed);
   const whereShared = productOf([...fixed, ownFactorBps]);
+
   const price = (of: number, i: number) => {
     const factor = isShared(inputs.usualShareBps[i]!) ? whereShared : always;
     return movedInto(-MAX_PRICE, MAX_PRICE, times(BigInt(of), factor));
   };
+
   return {
     ...community,
     member: household.member,
@@ -280,6 +303,7 @@ function remembered(progress: Progress, row: ReferenceRow): Progress {
   const { params } = progress.genesis;
   const { forecasts, priceErrorsBps, priceRows } = progress.state;
   const ring = (params.prediction.windowDays + 1) * (Number(DAY_MS) / params.stepNominalMs);
+
   const errors = priceErrorsBps.map((error, i) => {
     const first = row.step - i;
     const forecast = first < 0 ? undefined : forecasts[first % FORECASTS];
@@ -288,6 +312,7 @@ function remembered(progress: Progress, row: ReferenceRow): Progress {
     const weight = Math.max(params.prediction.errorBps, young);
     return smooth(error, computeError(forecast.prices[i]!, row.priceMicroEurPerKwh), weight);
   });
+
   const rows = [...priceRows];
   while (rows.length <= row.step % ring) rows.push(null);
   rows[row.step % ring] = row;
@@ -301,12 +326,14 @@ export function predict(
   given: { households: readonly PaidHousehold[]; asked: bigint; reference: bigint },
 ): Progress {
   const { households, asked, reference } = given;
+
   const boughtWh = sumOf(households.map(({ purchasedWh }) => purchasedWh));
   const paid = sumOf(households.map(({ paidNanoEur }) => paidNanoEur));
   const price =
     computeMeanPrice(boughtWh, paid) ?? (begun.state.policy.tariff.local === undefined ? reference : asked);
   const { observedMicroEurPerKwh, temperatureCentiC } = bookOf(begun.state, step);
   const hasShare = asked > 0n && (boughtWh > 0n || versionOfStep(begun.state, step) < 7);
+
   const row: ReferenceRow = {
     step,
     observedMicroEurPerKwh,
@@ -315,18 +342,22 @@ export function predict(
     shareBps: hasShare ? computeShare(price, asked) : 0n,
     demandWh: least(10_000_000_000n, sumOf(households.map(({ importWh }) => importWh))),
   };
+
   let progress = remembered(begun, row);
   const inputs = inputsOf(progress, row, households);
   const community = communityOf(progress, inputs.value);
+
   for (const household of households) progress = learned(progress, household, inputs.value.settled);
   const active = households.filter(({ member }) => progress.state.members[member]!.status === STATUS.active);
   const predictions = active.map((household) =>
     householdOf(progress, household, { community, inputs: inputs.value }),
   );
+
   const forecasts = [...progress.state.forecasts];
   const first = community.firstTargetStep;
   while (forecasts.length <= first % FORECASTS) forecasts.push(null);
   forecasts[first % FORECASTS] = { first, prices: community.pricesMicroEurPerKwh.map(BigInt) };
+
   const { receipts } = progress;
   return {
     ...progress,
@@ -345,20 +376,24 @@ function inputsOf(progress: Progress, row: ReferenceRow, households: readonly Pa
   const first = state.nextToClear;
   const past = pastOf(progress, step);
   const { observed, temperature, share, demand, usual } = past;
+
   let newest = first - 1;
   while (observed(newest) === null) newest--;
   const forecast = references(progress, past, newest, first);
   const reports = targetsOf((i) => reported(progress, first + i));
   const prices = forecast.prices.map((price, i) => reports[i] ?? price);
+
   const newestTemperature = temperature(newest)!;
   const total = (of: 'purchasedWh' | 'needWh' | 'spareWh') => sumOf(households.map((one) => one[of]));
   const isVersion7 = versionOfStep(state, step) >= 7;
   const at = (i: number) => (isVersion7 ? underPolicyOf(progress, first + i) : progress);
   const prior = (i: number) => (isVersion7 ? priorShare(at(i), first + i, prices[i]!) : ONE);
+
   const settledPrior = isVersion7
     ? priorShare(progress, step, bookOf(state, step).wholesaleMicroEurPerKwh)
     : row.shareBps;
   const deviations = { needWh: total('needWh'), spareWh: total('spareWh') };
+
   const value: PredictionInputs = {
     issuedStep: step,
     firstTargetStep: first,
@@ -388,5 +423,6 @@ function inputsOf(progress: Progress, row: ReferenceRow, households: readonly Pa
     errorsBps: state.priceErrorsBps.map(Number),
     ...(isVersion7 && { book: bookOutlook(at(0), first, prices[0]!, deviations) }),
   };
+
   return { value, references: forecast.prices };
 }

@@ -66,12 +66,14 @@ export function stepPrices(
     const margin = quotientUp(magnitude * BigInt(policy.aggregatorFeeBps), ONE_BPS);
     return { buy: reference + margin, sell: reference - margin };
   }
+
   const { calendarStartMs, stepNominalMs } = progress.genesis.params;
   const { weekday, minute } = localTime(policy, calendarStartMs + step * stepNominalMs);
   const band = tariff.bands.find(
     ({ weekdays, fromMinute, untilMinute }) =>
       Math.floor(weekdays / 2 ** weekday) % 2 === 1 && fromMinute <= minute && minute < untilMinute,
   );
+
   const dearest = Math.max(...tariff.bands.map(({ energyMicroEurPerKwh }) => energyMicroEurPerKwh));
   const { buyIndexBps = 0, feedInIndexBps = 0, feedInFeeMicroEurPerKwh = 0 } = tariff.local ?? {};
   const limit = BigInt(priceLimitOf(tariff));
@@ -79,6 +81,7 @@ export function stepPrices(
   const onSell = movedInto(-limit, limit, quotientDown(reference * BigInt(feedInIndexBps), ONE_BPS));
   const buy = grossPrice(tariff, (band?.energyMicroEurPerKwh ?? dearest) + Number(onBuy));
   const feedIn = BigInt(tariff.feedInMicroEurPerKwh - feedInFeeMicroEurPerKwh) + onSell;
+
   const pricing = tariff.local?.pricing;
   if (pricing === undefined) return { buy, sell: least(buy, feedIn) };
   const sell = pricing.suspendsFeedIn && reference < 0n ? 0n : feedIn;
@@ -101,7 +104,6 @@ export function legFee(state: ReferenceState, zone: number, price: bigint): bigi
   return share + BigInt(zoneFeeMicroEurPerKwh[zone] ?? 0);
 }
 
-/** The network fee between two zones. */
 export function feeBetween(state: ReferenceState, from: number, to: number, price: bigint): bigint {
   return from === to ? 0n : legFee(state, from, price) + legFee(state, to, price);
 }

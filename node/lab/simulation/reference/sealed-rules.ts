@@ -47,6 +47,7 @@ export function sealedChecks(progress: Progress, body: TransactionBody): Check[]
   const { depositNanoEur, orderQuota, sealedOrders } = genesis.params;
   const { commitment } = payloadOf(body, 'sealedOrder');
   const known = state.members[account] !== undefined;
+
   return [
     ['ORDER_NOT_OPEN_RULE', !sealedOrders],
     ...sealTiming(progress, step),

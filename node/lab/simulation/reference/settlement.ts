@@ -33,6 +33,7 @@ function tradeWithAggregator(progress: Progress, step: number, trade: GridTrade)
   const book = bookOf(progress.state, step);
   const [seller, buyer] = kind === TRADE.gridBuy ? [AGGREGATOR, member] : [member, AGGREGATOR];
   const paid = pay(progress.state, buyer, seller, energyWh * price);
+
   const receipt = {
     step,
     sequence: book.trades,
@@ -47,6 +48,7 @@ function tradeWithAggregator(progress: Progress, step: number, trade: GridTrade)
     penaltyNanoEur,
     marketTimeMs: progress.clockMs,
   };
+
   return {
     ...progress,
     state: withBook(paid, { ...book, trades: book.trades + 1 }),
@@ -86,9 +88,11 @@ function meterMember(
   const position = book.positions.find((entry) => entry.account === member);
   const boughtWh = position?.boughtWh ?? 0n;
   const soldWh = position?.soldWh ?? 0n;
+
   const metered = readMeter(begun, step, { member, reading, now, isBuyer: boughtWh > soldWh });
   const { importWh, metering } = metered;
   const state = withAccount(begun.state, member, metered.change);
+
   const grid =
     metering === 'exact' || versionOfStep(state, step) === 5
       ? gridEnergies(metered, boughtWh, soldWh)
@@ -118,6 +122,7 @@ function purchasesOf({ state }: Progress, step: number, line: SettledLine) {
     (gridBoughtWh - nettedWh) * prices.buy + line.penaltyNanoEur,
     sharing === undefined ? 0n : nettedWh * BigInt(sharing.poolMicroEurPerKwh) + sharing.chargesNanoEur,
   ]);
+
   const spareWh = line.metering === 'exact' ? line.gridSoldWh : 0n;
   return {
     member,
@@ -134,23 +139,27 @@ function checkFeeder(progress: Progress, step: number, settled: readonly Settled
   const { state, receipts } = progress;
   const reading = bookOf(state, step).readings.find((entry) => entry.account === NETWORK_OPERATOR);
   if (reading === undefined) return progress;
+
   const moved = {
     ...state,
     feederImportRegisterWh: reading.importRegisterWh,
     feederExportRegisterWh: reading.exportRegisterWh,
     feederNextStep: step + 1,
   };
+
   const feederImportWh = reading.importRegisterWh - state.feederImportRegisterWh;
   const feederExportWh = reading.exportRegisterWh - state.feederExportRegisterWh;
   if (state.feederNextStep !== step || feederImportWh < 0n || feederExportWh < 0n) {
     return { ...progress, state: moved };
   }
+
   const membersImportWh = sumOf(settled.map((line) => line.importWh));
   const membersExportWh = sumOf(settled.map((line) => line.exportWh));
   const difference = feederImportWh - feederExportWh - (membersImportWh - membersExportWh);
   const gapWh = difference < 0n ? -difference : difference;
   const grossWh = greatest(feederImportWh + feederExportWh, membersImportWh + membersExportWh);
   const tolerance = BigInt(progress.genesis.params.feederToleranceBps);
+
   const check = {
     step,
     feederImportWh: Number(feederImportWh),
@@ -160,6 +169,7 @@ function checkFeeder(progress: Progress, step: number, settled: readonly Settled
     substituted: settled.filter((line) => line.metering === 'substituted').length,
     isOutside: gapWh > quotientDown(grossWh * tolerance, 10_000n) ? 1 : 0,
   };
+
   return {
     ...progress,
     state: moved,
@@ -193,6 +203,7 @@ export function settleStep(begun: Progress, step: number): Progress {
   const reference = bookOf(begun.state, step).wholesaleMicroEurPerKwh;
   const cleared = clearedStepOf(begun.state, step);
   const now = stepPrices(begun, step, reference, cleared?.policy);
+
   const metered: MeteredLine[] = [];
   let progress = begun;
   for (const member of begun.state.members.keys()) {
@@ -201,17 +212,21 @@ export function settleStep(begun: Progress, step: number): Progress {
     progress = after;
     metered.push(line);
   }
+
   progress = { ...progress, state: rememberUsage(progress, step, metered) };
   const { state, lines: all } =
     cleared === undefined ? payPenalties(progress, metered) : shareStep(progress, metered, cleared, now);
   progress = { ...progress, state };
+
   for (const trade of all.flatMap(gridTrades)) progress = tradeWithAggregator(progress, step, trade);
   progress = checkFeeder(progress, step, all);
+
   const audited = audit(progress, { step, reference }, all);
   progress = audited.progress;
   const lines = all.map((settled, i) => lineOf(progress, step, settled, audited.reasons[i]!));
   const { receipts } = progress;
   const lined = { ...progress, receipts: { ...receipts, settlements: [...receipts.settlements, ...lines] } };
+
   const households = all.map((line) => purchasesOf(begun, step, line));
   const predicted = predict(lined, step, { households, asked: now.buy, reference });
   return { ...predicted, state: withBook(predicted.state, emptyBook(step)) };

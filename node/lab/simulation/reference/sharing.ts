@@ -53,11 +53,13 @@ function payPool(sheet: Sheet, line: Line): void {
   const { member } = line;
   const gridBoughtWh = line.gridBoughtWh - line.nettedBoughtWh;
   const gridSoldWh = line.gridSoldWh - line.nettedSoldWh;
+
   const pooled = (line.nettedBoughtWh - line.nettedSoldWh) * pool;
   const charged = line.chargedWh * charges;
   sheet.state = pay(pay(sheet.state, member, AGGREGATOR, pooled), member, NETWORK_OPERATOR, charged);
   line.sharing.chargesNanoEur = charged;
   if (!isExact(line)) return;
+
   const cost = (energyWh: bigint) => energyWh * (energyWh > 0n ? buy : sell);
   let saving = cost(line.importWh - line.exportWh) - cost(gridBoughtWh - gridSoldWh) - pooled - charged;
   for (const agreement of sheet.cleared.agreements) {
@@ -67,6 +69,7 @@ function payPool(sheet: Sheet, line: Line): void {
       saving += energyWh * (sheet.isVersion7 ? greatest(earned, pool) : earned);
     if (agreement.buyer === member) saving -= energyWh * (sheet.isVersion7 ? least(paid, pool) : paid);
   }
+
   sheet.savings[member]! += saving;
 }
 
@@ -78,16 +81,20 @@ function payRelief(sheet: Sheet): void {
     claimant.sharing.reliefNanoEur += amount;
     payer.sharing.reliefPaidNanoEur += amount;
   };
+
   for (const agreement of sheet.cleared.agreements) {
     const { seller, buyer, energyWh, exportedWh, importedWh } = deliveryOf(sheet.lines, agreement);
     if (!isExact(seller) || !isExact(buyer)) continue;
+
     const [needWh, spareWh] = [seller.gridBoughtWh, buyer.gridSoldWh];
     const [sold, bought] = [BigInt(agreement.sellerMicroEurPerKwh), BigInt(agreement.buyerMicroEurPerKwh)];
+
     if (needWh > 0n && (!isVersion7 || sold <= prices.pool)) {
       const paid = seller.nettedBoughtWh * prices.pool + (needWh - seller.nettedBoughtWh) * prices.buy;
       const loss = quotientUp(paid, needWh) - (isVersion7 ? prices.pool : sold);
       relieve(seller, buyer, (energyWh - exportedWh) * loss);
     }
+
     if (spareWh > 0n && (!isVersion7 || bought >= prices.pool)) {
       const earned = buyer.nettedSoldWh * prices.pool + (spareWh - buyer.nettedSoldWh) * prices.sell;
       const loss = (isVersion7 ? prices.pool : bought) - quotientDown(earned, spareWh);
@@ -117,6 +124,7 @@ function promisesOf({ cleared, prices, state }: Sheet, line: Line) {
   const bonus = isConsumer
     ? value - quotientUp(value * ONE_BPS, bonusBps)
     : quotientDown(value * (bonusBps - ONE_BPS), ONE_BPS);
+
   const rate = BigInt(line.incentives?.sharedRewardMicroEurPerKwh ?? 0);
   return {
     line,
@@ -183,21 +191,25 @@ export function shareStep(
     lossProtection: true,
     fundReserveNanoEur: genesis.grantNanoEur,
   };
+
   const charges = sharingCharges(cleared.policy, now);
   const pool = now.sell > now.buy ? now.sell : quotientDown(now.buy - charges + now.sell, 2n);
   const lines = netStep(metered, cleared, now.sell > now.buy ? null : terms).map((netted, i) =>
     unpaidLine(metered[i]!, netted, pool),
   );
+
   const savings = state.members.map((_, member) => state.extension!.savingsNanoEur[member] ?? 0n);
   const prices = { ...now, charges, pool, cap: rewardCap(cleared.policy.tariff, charges) };
   const isVersion7 = versionOfStep(state, cleared.step) === 7;
   const sheet: Sheet = { state, savings, lines, cleared, terms, prices, isVersion7 };
+
   for (const line of lines) payPool(sheet, line);
   if (terms.lossProtection) payRelief(sheet);
   for (const line of lines) payPenalty(sheet, line);
   for (const line of lines) payLevy(sheet, line);
   payRewards(sheet);
   if ((BigInt(cleared.step + 1) * BigInt(genesis.params.stepNominalMs)) % DAY_MS === 0n) payRefund(sheet);
+
   return {
     state: withExtension(afterStep(sheet.state, cleared.step, lines), { savingsNanoEur: savings }),
     lines,

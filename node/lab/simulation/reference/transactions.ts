@@ -78,11 +78,13 @@ function meterChecks({ state, genesis }: Progress, body: TransactionBody): Check
   const { account, step } = body;
   const member = state.members[account];
   if (member === undefined) return [['TX_UNKNOWN_ACCOUNT', true]];
+
   const { importRegisterWh, exportRegisterWh } = payloadOf(body, 'reading');
   const settled = state.accounts[account]!;
   const importWh = BigInt(importRegisterWh) - settled.importRegisterWh;
   const exportWh = BigInt(exportRegisterWh) - settled.exportRegisterWh;
   const carriedWh = connectionWh(genesis, member.connectionW) * BigInt(step + 1 - settled.nextMeteredStep);
+
   const cleared = clearedStepOf(state, step);
   const isStillBilled = cleared !== undefined && !cleared.departed.includes(account);
   return [
@@ -106,6 +108,7 @@ function readingChecks(progress: Progress, body: TransactionBody): Check[] {
 function checksOf(progress: Progress, body: TransactionBody): Check[] {
   const isNew = ['admitWithLimit', 'amend', 'post', 'declare', 'meter'].includes(kindOf(body));
   if (isNew && progress.state.extension === null) return [['TX_VERSION', true]];
+
   switch (kindOf(body)) {
     case 'register':
       return registerChecks(progress, body);
@@ -193,7 +196,6 @@ function applyReading(state: ReferenceState, body: TransactionBody): ReferenceSt
   return changeBook(state, body.step, (book) => ({ readings: [...book.readings, reading] }));
 }
 
-/** Applies a member's market transaction to the state. */
 function marketState(state: ReferenceState, body: TransactionBody, depositNanoEur: bigint): ReferenceState {
   switch (kindOf(body)) {
     case 'register':

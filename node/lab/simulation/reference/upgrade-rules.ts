@@ -68,9 +68,11 @@ export function upgradeChecks(progress: Progress, body: TransactionBody): Check[
       ['TX_WINDOW_CLOSED', !isDue(progress, upgrade)],
     ];
   }
+
   const current = versionOfState(progress.state);
   const cancels = version === current && fromStep === 0 && extension.pending.length > 0;
   const earliest = firstUnopenedStep(progress) + 1 + progress.genesis.params.timeLockSteps;
+
   return [
     ...adminChecks(progress, body),
     ['UPGRADE_VERSION', !cancels && version !== current + 1],

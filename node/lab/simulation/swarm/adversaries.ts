@@ -57,6 +57,7 @@ function withhold(): Behaviour {
 function selfish(): Behaviour {
   const secret: Uint8Array[] = [];
   let secretHeight = 0;
+
   return {
     perform(machine, effect) {
       if (effect.type !== 'publish' || effect.topic !== 'block') return false;
@@ -68,12 +69,14 @@ function selfish(): Behaviour {
     answer: (_, asked) => (secret.length > 0 && asked.protocol !== 'status' ? null : undefined),
     tick(machine) {
       if (secret.length === 0) return;
+
       const { chain } = machine.core!;
       const overtaken = chain.tip().height > secretHeight;
       let publicHeight = 0;
       for (const other of machine.world.machines) {
         if (other !== machine) publicHeight = Math.max(publicHeight, other.core?.chain.tip().height ?? 0);
       }
+
       if (!overtaken && publicHeight < secretHeight - 1) return;
       for (const bytes of secret.splice(0)) publish(machine, bytes);
     },
@@ -167,10 +170,12 @@ function spam(): Behaviour {
     tick(machine) {
       const { network } = machine.world;
       const { index, rng } = machine;
+
       const garbage = Uint8Array.from({ length: rng.below(200) }, () => rng.below(256));
       const forged = encode(TransactionBatch, [sampleOrder(machine)]);
       const old = captured[rng.below(Math.max(1, captured.length))];
       const messages = [garbage, forged, ...(old === undefined ? [] : [old])];
+
       for (const bytes of messages) {
         const topic = rng.below(2) === 0 ? 'block' : 'tx';
         network.publish(index, topic, nextId(machine, topic), bytes);
@@ -191,6 +196,7 @@ function flood(): Behaviour {
         const node = chain.mainChainAt(height);
         const block = node === null ? undefined : chain.block(node.idHex);
         if (block === undefined) continue;
+
         const timestampMs = block.signedHeader.header.body.timestampMs + 1 + rng.below(100);
         const change = {
           timestampMs,
@@ -199,6 +205,7 @@ function flood(): Behaviour {
         };
         publish(machine, wholeBytes(forge(machine, { ...block, transactions: [] }, change)));
       }
+
       world.trace.add('flood;');
     },
   };
@@ -210,6 +217,7 @@ function stall(): Behaviour {
     answer(machine, { protocol }) {
       if (protocol === 'blocks') return machine.rng.below(2) === 0 ? null : new Uint8Array([1, 2, 3]);
       if (protocol === 'headers') return encode(HeadersAnswer, []);
+
       const { chain } = machine.core!;
       const tip = chain.tip();
       return encode(Status, {

@@ -77,6 +77,7 @@ export function createCheckers(
     if (violations.length >= MAX_VIOLATIONS) return;
     violations.push({ checker, atMs: machine.world.scheduler.nowMs(), node: machine.index, detail });
   };
+
   const watch = createWatch(isHonest, report);
   let events = 0;
   const ledger = createLedgerChecker(
@@ -85,6 +86,7 @@ export function createCheckers(
   );
   const signatures = createSignatureChecker(report);
   const honest = (machine: Machine) => watch.isHonest(machine.index);
+
   return {
     violations,
     coverage: ledger.coverage,
@@ -108,12 +110,15 @@ export function createCheckers(
       onNotice(machine, notice) {
         if (notice.type !== 'tip') return;
         if (isLight(machine)) return checkLightTip(watch, machine, notice, ledger);
+
         for (const { node } of notice.connected)
           watch.parents.set(node.idHex, toHex(node.signed.header.body.parent));
+
         // Honest nodes adopt a deep fork without notices, and a light node may follow an adversary's block that no honest
         // full node has. Such blocks are checked where they were first connected.
         if (honest(machine) || checksAllBlocks)
           for (const block of notice.connected) ledger.check(machine, block);
+
         if (!honest(machine)) return;
         checkStanding(watch, machine, ledger);
         checkFinal(watch, machine);
@@ -139,11 +144,14 @@ export function createCheckers(
       onCrash: (machine, mode) => excuseTornWrites(watch, machine, mode),
       onBoot(machine, loaded) {
         if (loaded === null) return checkLightStart(watch, machine, ledger);
+
         watch.sequences.set(machine.index, loaded.sequence);
         watch.forkFloors.set(machine.index, machine.core!.chain.lowestFork());
         if (machine.core!.chain.archivedHeight() > 0) ledger.coverage['restarts-from-archive']++;
+
         checkDurable(watch, machine, loaded);
         checkRestartGuarantees(watch, machine, ledger);
+
         if (!honest(machine)) return;
         checkStanding(watch, machine, ledger);
         checkRestored(watch, machine);
@@ -185,12 +193,14 @@ function checkFinal(watch: Watch, machine: Machine): void {
   const final = chain.finalOnDisk();
   const before = watch.finalOf.get(machine.index);
   if (before === final) return;
+
   const there = before === undefined ? null : chain.mainChainAt(before.height);
   // A node that lost records may have a shorter chain, but never a conflicting one.
   const isShort = there === null && watch.damaged.has(machine.index);
   if (before !== undefined && there?.idHex !== before.idHex && !isShort) {
     watch.report('final-revoked', machine, `left its final block ${before.height} ${before.idHex}`);
   }
+
   const from = before === undefined || before.height > final.height ? 0 : before.height;
   for (let height = from; height <= final.height; height++) {
     const { idHex } = chain.mainChainAt(height)!;
@@ -201,6 +211,7 @@ function checkFinal(watch: Watch, machine: Machine): void {
       break;
     }
   }
+
   watch.finalOf.set(machine.index, final);
 }
 
@@ -220,11 +231,13 @@ function checkStanding(watch: Watch, machine: Machine, ledger: LedgerChecker): v
   const tip = chain.tip();
   const standing = ledger.standing(tip.idHex);
   if (standing === null) return;
+
   const { finalityDepth } = machine.world.document.genesis.params;
   const justified = chain.justifiedHeight(tip);
   if (justified !== standing.justified) {
     watch.report('finality', machine, `justified ${justified}, by the specification ${standing.justified}`);
   }
+
   // A node that switched to a branch with a lower settled height keeps its final block.
   const known = watch.heldFinal.get(machine.index) ?? 0;
   const allowed = Math.max(known, Math.min(standing.settled, tip.height - finalityDepth), 0);
@@ -251,6 +264,7 @@ function checkTip(watch: Watch, machine: Machine, notice: Extract<Notice, { type
   const tip = chain.tip();
   const left = notice.disconnected[0];
   if (left === undefined || tip.work > left.work) return;
+
   const before = chain.justifiedHeight(left);
   // The blocks that justify it may be on another branch above it.
   const holdsHigher = [tip, ...chain.sideBlocks()].some((node) => {
@@ -258,6 +272,7 @@ function checkTip(watch: Watch, machine: Machine, notice: Extract<Notice, { type
     return height > before && height <= tip.height && ancestorAt(tip, height) === ancestorAt(node, height);
   });
   if (holdsHigher) return;
+
   const detail = `left work ${left.work} for ${tip.work}, justified up to ${before}`;
   watch.report('fork-choice', machine, detail);
 }
@@ -290,11 +305,13 @@ function checkPublished(watch: Watch, machine: Machine, bytes: Uint8Array, cover
   const { header } = decode(BlockAnnouncement, bytes)!.signedHeader;
   const { height, parent, author } = header.body;
   const id = blockId(header);
+
   if (machine.disk.stored(blockKey(height, id)) === undefined)
     watch.report('durability', machine, `published block ${height} before it was synced`);
   if (machine.disk.stored(authoredKey(parent)) === undefined) {
     watch.report('durability', machine, `published block ${height} without a guard on its parent`);
   }
+
   const { chain } = machine.core!;
   if (!watch.damaged.has(machine.index) && chain.tip().idHex === toHex(id)) {
     const { hidden, omitsDead } = checkDeclaration(chain, recallHistory(watch, machine.index));
@@ -303,12 +320,14 @@ function checkPublished(watch: Watch, machine: Machine, bytes: Uint8Array, cover
       watch.report('conflicts', machine, `block ${height} hides what its author signed against ${hidden}`);
     }
   }
+
   const key = `${author} ${toHex(parent)}`;
   const other = watch.signed.get(key);
   if (other !== undefined && other !== toHex(id)) {
     watch.report('equivocation', machine, `signed two blocks on ${toHex(parent)}`);
   }
   watch.signed.set(key, toHex(id));
+
   if (!watch.publishedMs.has(toHex(id))) watch.publishedMs.set(toHex(id), machine.world.scheduler.nowMs());
   const mine = watch.published.get(machine.index) ?? [];
   mine.push({ height, id });
@@ -322,6 +341,7 @@ function checkDurable(watch: Watch, machine: Machine, loaded: LoadedChain): void
   const commit = watch.synced.get(machine.index);
   // A flipped bit may destroy records; the finality checks cover what must survive.
   if (commit === undefined || watch.damaged.has(machine.index)) return;
+
   const { chain } = machine.core!;
   const tip = chain.tip();
   // A restart may pick a branch with more work that the node had left for a block justified on a side branch.
@@ -330,6 +350,7 @@ function checkDurable(watch: Watch, machine: Machine, loaded: LoadedChain): void
     const [has, had] = [`${tip.height} (work ${tip.work})`, `${commit.tipHeight} (work ${commit.work})`];
     watch.report('durability', machine, `starts at ${has}, had synced ${had}`);
   }
+
   const guards = new Set(loaded.ownBlocks.map((own) => toHex(own.id)));
   for (const { height, id } of watch.published.get(machine.index) ?? []) {
     if (height > chain.final().height && !guards.has(toHex(id))) {
@@ -346,6 +367,7 @@ function checkDurable(watch: Watch, machine: Machine, loaded: LoadedChain): void
 function checkRestartGuarantees(watch: Watch, machine: Machine, ledger: LedgerChecker): void {
   const commit = watch.synced.get(machine.index);
   if (commit === undefined || watch.damaged.has(machine.index)) return;
+
   const { chain } = machine.core!;
   if (chain.final().height < commit.finalHeight) {
     watch.report(
@@ -354,6 +376,7 @@ function checkRestartGuarantees(watch: Watch, machine: Machine, ledger: LedgerCh
       `starts with ${chain.final().height} final, ${commit.finalHeight} was`,
     );
   }
+
   const before = ledger.justified(toHex(commit.tipId));
   if (before === null || chain.justifiedHeight(chain.tip()) > before.height) return;
   if (chain.mainChainAt(before.height)?.idHex !== before.idHex) {

@@ -47,17 +47,20 @@ export function countActivations(
   const activations = new Set<string>();
   const undone = new Set<string>();
   const crashed = new Set<number>();
+
   return {
     ...observer,
     onNotice(machine, notice) {
       observer.onNotice?.(machine, notice);
       if (notice.type !== 'tip' || isLight(machine)) return;
+
       for (const { node } of notice.connected) {
         if (!isActivation(node) || activations.has(node.idHex)) continue;
         activations.add(node.idHex);
         coverage.activations++;
         if (isPartitioned()) coverage['activations-in-partition']++;
       }
+
       const left = notice.disconnected.find(({ idHex }) => activations.has(idHex));
       if (left === undefined) return;
       coverage['activations-reorganised'] = undone.add(left.idHex).size;
@@ -71,8 +74,10 @@ export function countActivations(
     onBoot(machine, loaded) {
       observer.onBoot?.(machine, loaded);
       if (activations.size === 0) return;
+
       // Counted at the restart: a node that stays down tests nothing.
       if (crashed.delete(machine.index)) coverage['crashes-before-activation-final']++;
+
       const { chain } = machine.core!;
       if (versionOf(chain.tip()) === 5) coverage['restarts-behind-activation']++;
       else if (chain.baseHeight() > 0) coverage['pruned-restarts-after-activation']++;

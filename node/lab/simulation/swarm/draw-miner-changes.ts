@@ -49,21 +49,25 @@ export function withMinerChanges(plan: Plan): Plan {
   const { nodes, safetyMs } = plan;
   const spare = range(nodes).slice(MIN_MINERS);
   const recovers = random.chance(1 / 3);
+
   const adversaries = plan.adversaries
     .filter(({ node }) => node < MIN_MINERS)
     .slice(0, recovers ? 0 : TOLERATED);
   const honest = range(nodes).filter((node) => adversaries.every((bad) => bad.node !== node));
   const seated = honest.filter((node) => node < MIN_MINERS);
   const lost = recovers ? seated.slice(-LOST) : [];
+
   const lostAtMs = Math.round(random.between(0.05, 0.3) * safetyMs);
   const changes = recovers
     ? spare.slice(0, LOST).map((add, i) => ({ atMs: lostAtMs, remove: lost[i]!, add }))
     : drawChanges(random, plan, seated, spare);
+
   const aimed = changes.flatMap(({ atMs }) => aimedFaults(random, plan, atMs));
   const faults = withoutNodes([...plan.faults, ...aimed], lost).filter(({ atMs }) => atMs < safetyMs);
   if (recovers)
     faults.push({ kind: 'crash', atMs: lostAtMs, nodes: lost, mode: 'prefix', downMs: safetyMs, again: 0 });
   const acceptAfterMs = recovers ? range(nodes).map(() => random.rng.below(40) * plan.spacingMs) : null;
+
   return {
     ...plan,
     protocol: 6,

@@ -26,8 +26,10 @@ export function withOutages(plan: Plan): Plan {
   const isShort = BigInt(plan.seed) % 4n >= 2n;
   const [leastMs, mostMs] = isShort ? [HOUR_MS / 4, 3 * HOUR_MS] : [7 * HOUR_MS, 21 * DAY_MS];
   const everyone = Array.from({ length: plan.nodes }, (_, node) => node);
+
   const outages: Fault[] = [];
   let atMs = Math.round(random.between(0.2, 1) * HOUR_MS);
+
   for (let left = isShort ? 3 : 1; left > 0; left--) {
     const forMs = Math.round(leastMs * (mostMs / leastMs) ** random.rng.next());
     outages.push(...random.pick(OUTAGES)(random, { atMs, forMs, everyone }));
@@ -49,6 +51,7 @@ export function withOutages(plan: Plan): Plan {
   const others = plan.faults.filter(
     (fault) => fault.atMs < atMs && fault.kind !== 'cut' && fault.kind !== 'pause',
   );
+
   return {
     ...plan,
     finalityDepth: 12,

@@ -112,17 +112,21 @@ function drawVersion5(seed: bigint, options: DrawOptions): Plan {
   const random = createPlanRng(seed, 'plan');
   const { rng } = random;
   const everything = options.everything ?? false;
+
   const nodes = options.nodes ?? (random.chance(0.8) ? 3 + rng.below(10) : 3 + rng.below(38));
   const miners =
     everything || options.pace === 'founded' || random.chance(0.6)
       ? nodes
       : Math.max(3, Math.ceil(nodes * random.between(0.4, 1)));
+
   const { spacingMs, spacings, ...tempo } = drawTempo(random, options);
   const safetyMs = spacings * spacingMs;
+
   const realKeys = !everything && random.chance(0.05);
   const adversaries = everything ? nextAdversaries(random, seed, miners) : drawAdversaries(random, miners);
   const realWork = !everything && nodes <= 12 && adversaries.length === 0 && random.chance(0.08);
   const calm = !everything && random.chance(0.1);
+
   const plan: Omit<Plan, 'faults' | 'core'> = {
     version: 1,
     protocol: 5,
@@ -161,6 +165,7 @@ function drawVersion5(seed: bigint, options: DrawOptions): Plan {
     repeatOneIn: options.repeatOneIn ?? 8,
     safetyMs,
   };
+
   const core = drawCore(random, plan);
   if (everything) return { ...plan, core, faults: drawEveryFault(random, plan, tempo.spacingsPerFault) };
   return { ...plan, core, faults: calm ? [] : drawFaults(random, plan, tempo.drawnPerFault) };
@@ -247,14 +252,17 @@ function drawFaults(random: PlanRng, plan: Omit<Plan, 'faults' | 'core'>, means:
   const { rng } = random;
   const faults: Fault[] = [];
   const meanMs = random.pick(means) * spacingMs;
+
   // A sole miner that lost its own block may never sign on that parent again, and no other miner would.
   const isAlone = plan.miners - plan.adversaries.length < 2;
   const kinds = (Object.keys(DRAW) as (keyof typeof DRAW)[]).filter((kind) => !isAlone || kind !== 'flip');
   const wanted = kinds.filter(() => random.chance(0.5));
+
   for (let atMs = meanMs; atMs < safetyMs; atMs += -Math.log(1 - rng.next()) * meanMs) {
     const kind = random.pick(wanted.length === 0 ? kinds : wanted);
     faults.push(DRAW[kind](random, { atMs: Math.round(atMs), everyone, plan }));
   }
+
   return faults;
 }
 

@@ -11,6 +11,7 @@ export function withUpgrade(plan: Plan): Plan {
   // In a swarm, step 0 opens for orders at time 0.
   const activationMs = (fromStep - 1) * stepMs;
   const spacings = (least: number, most: number) => Math.round(random.between(least, most) * spacingMs);
+
   const holders = random.some(miners, 1 + random.rng.below(Math.ceil(miners / 2)));
   // Isolating all holders leaves a version 5 branch; isolating one lets both sides activate.
   const from = random.chance(0.7) ? holders : holders.slice(0, 1);
@@ -23,6 +24,7 @@ export function withUpgrade(plan: Plan): Plan {
     bothWays: true,
     forMs: spacings(10, 30),
   };
+
   const crashes = [spacings(0, 6), spacings(6, 30)].map(
     (afterMs): Fault => ({
       kind: 'crash',
@@ -34,6 +36,7 @@ export function withUpgrade(plan: Plan): Plan {
     }),
   );
   const aimed = [cut, ...crashes].filter(() => random.chance(0.8));
+
   const afterPruning: Fault = {
     kind: 'crash',
     atMs: safetyMs - spacingMs,
@@ -42,6 +45,7 @@ export function withUpgrade(plan: Plan): Plan {
     downMs: 0,
     again: 0,
   };
+
   const faults = [...plan.faults, ...aimed, afterPruning].sort((a, b) => a.atMs - b.atMs);
   return { ...plan, upgrade: { fromStep, holders }, faults };
 }
@@ -56,15 +60,18 @@ export function withScheduledUpgrade(plan: Plan): Plan {
   const stepMs = plan.stepSpacings * spacingMs;
   const scheduleAtStep =
     (plan.upgrade?.fromStep ?? 0) + Math.floor((random.between(0, 0.2) * safetyMs) / stepMs);
+
   const atMs = () =>
     Math.round(
       Math.min(safetyMs - spacingMs, (scheduleAtStep + ACTIVATION_STEPS + random.between(0, 2)) * stepMs),
     );
+
   const from = random.some(nodes, Math.floor(nodes / 2));
   const to = Array.from({ length: nodes }, (_, node) => node).filter((node) => !from.includes(node));
   const aimed: Fault[] = [
     { kind: 'cut', atMs: atMs(), from, to, bothWays: true, forMs: 2 * stepMs },
     { kind: 'crash', atMs: atMs(), nodes: from, mode: random.pick(CRASH_MODES), downMs: stepMs, again: 0 },
   ];
+
   return { ...plan, scheduleAtStep, faults: [...plan.faults, ...aimed].sort((a, b) => a.atMs - b.atMs) };
 }

@@ -67,17 +67,21 @@ export interface FaultPlayer {
 export function playFaults(simulation: Simulation, plan: Plan): FaultPlayer {
   const context: FaultContext = { simulation, plan, counts: noFaults(), isOver: false, isPartitioned: false };
   for (const name of standingClasses(plan)) context.counts[name]++;
+
   for (const fault of plan.faults) {
     simulation.at(fault.atMs, () => (context.isOver ? undefined : start(context, fault)));
   }
+
   return {
     counts: context.counts,
     isPartitioned: () => context.isPartitioned && !context.isOver,
     end() {
       context.isOver = true;
+
       const { network, machines } = simulation;
       network.heal();
       network.setConditions({ ...plan.links, loss: 0, duplication: 0, reordering: 0 });
+
       for (const machine of machines) {
         network.setNodeConditions(machine.index, null);
         machine.disk.setFull(false);
@@ -96,14 +100,17 @@ export function plannedClasses(plan: Plan): Set<FaultClass> {
     ...standingClasses(plan),
     ...plan.faults.flatMap((fault) => classesOf(fault, plan)),
   ]);
+
   if (links.loss > 0) planned.add('loss');
   if (links.duplication > 0) planned.add('duplication');
   if (links.reordering > 0) planned.add('reordering');
+
   for (const fault of plan.faults) {
     if (fault.kind === 'flip') planned.add('bit-flip');
     if (fault.kind === 'crash' && fault.again > 0 && fault.atMs + fault.downMs < safetyMs)
       planned.add('crash-in-recovery');
   }
+
   return planned;
 }
 
@@ -156,6 +163,7 @@ function start(context: FaultContext, fault: Fault): void | Promise<void> {
   const { simulation, counts, plan } = context;
   const { network, machines } = simulation;
   for (const name of classesOf(fault, plan)) counts[name]++;
+
   switch (fault.kind) {
     case 'crash':
       return startCrash(context, fault);
@@ -208,7 +216,6 @@ function honestRate({ plan }: FaultContext, node: number): number {
   return hashRate(plan, node);
 }
 
-/** A miner's hashes per second under the plan. */
 export function hashRate(plan: Plan, node: number): number {
   return (plan.hashShares[node] ?? 0) * (4096 / (plan.spacingMs / 1000));
 }
@@ -227,6 +234,7 @@ function startCut(context: FaultContext, fault: Extract<Fault, { kind: 'cut' }>)
 function startCrash(context: FaultContext, fault: Extract<Fault, { kind: 'crash' }>): void {
   const { simulation, counts } = context;
   for (const node of fault.nodes) simulation.crash(node, fault.mode);
+
   const restart = async (left: number): Promise<void> => {
     for (const node of fault.nodes) {
       await simulation.restart(node);
@@ -236,6 +244,7 @@ function startCrash(context: FaultContext, fault: Extract<Fault, { kind: 'crash'
     }
     if (left > 0) simulation.at(simulation.nowMs() + 1, () => restart(left - 1));
   };
+
   simulation.at(simulation.nowMs() + fault.downMs, () => (context.isOver ? undefined : restart(fault.again)));
 }
 

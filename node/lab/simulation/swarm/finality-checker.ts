@@ -38,6 +38,7 @@ export function standingOf(
 ): Standing {
   const before = parent.standing;
   const { idHex, height } = block;
+
   const named = before.pending.find((set) => set.idHex === checkpointOf(block));
   if (named !== undefined) {
     return {
@@ -48,9 +49,11 @@ export function standingOf(
       pending: before.pending.filter((set) => set.height > named.height),
     };
   }
+
   const votes = countVotes(block, parent, before.miners.length);
   const pending = decreed === null ? before.pending : [...before.pending, { idHex, height, miners: decreed }];
   const [first, ...later] = pending;
+
   const isDue =
     first !== undefined && Math.min(votes.settled, height - depth) >= Math.max(first.height, before.since);
   return isDue
@@ -66,6 +69,7 @@ function countVotes(
 ): Pick<Standing, 'justified' | 'settled'> {
   const before = parent.standing;
   const quorum = Math.floor((2 * miners) / 3) + 1;
+
   const newest = new Map([[block.author, { ...block, seen: before.justified }]]);
   let at: Link | null = parent;
   while (newest.size < miners && at !== null && at.parent !== null && at.height >= block.height - WINDOW) {
@@ -76,6 +80,7 @@ function countVotes(
     }
     at = at.parent;
   }
+
   const voters = [...newest.values()];
   const highest = (
     from: number,
@@ -89,6 +94,7 @@ function countVotes(
     }
     return floor;
   };
+
   return {
     justified: highest(block.height - 1, before.justified, (voter, height) => voter.height > height),
     settled: highest(before.justified, before.settled, (voter, height) => voter.seen >= height),

@@ -98,6 +98,7 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
     justified(idHex) {
       const link = links.get(idHex);
       if (link === undefined) return null;
+
       let at = link;
       while (at.height > link.standing.justified) at = at.parent!;
       return at;
@@ -105,9 +106,11 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
     check(machine, connected) {
       const { node } = connected;
       if (checkedBlocks.has(node.idHex) || tips.has(node.idHex)) return;
+
       const { parent } = node;
       if (!checkedBlocks.has(parent!.idHex) && parent!.height === 0)
         checkedBlocks.set(parent!.idHex, genesis(machine.world, parent!.idHex));
+
       const before = checkedBlocks.get(parent!.idHex) ?? tips.get(parent!.idHex);
       if (before === undefined) {
         const link = links.get(parent!.idHex);
@@ -115,10 +118,12 @@ export function createLedgerChecker(report: Checkers['report'], upgrade: Plan['u
           links.set(node.idHex, linkOf(machine, { ...connected, before: { link }, coverage }, report));
         return;
       }
+
       count++;
       const given = { ...connected, before, coverage };
       if (upgrade !== null) checkActivation(machine, given, upgrade, report);
       const next = checkBlock(machine, given, report);
+
       checkedBlocks.set(node.idHex, next);
       links.set(node.idHex, next.link);
       tips.set(node.idHex, next).delete(parent!.idHex);
@@ -175,16 +180,20 @@ function linkOf(
   const decreed = block.transactions.some(isMinerChange)
     ? execution.state.miners().map(({ member }) => member)
     : null;
+
   const depth = machine.world.document.genesis.params.finalityDepth;
   const standing = standingOf(own, before.link, { depth, decreed });
+
   const isRecovery = checkpointOf(own) !== null;
   if (!(isRecovery ? standing : before.link.standing).miners.includes(author)) {
     report('header', machine, `block ${height}: its author is not a miner`);
   }
+
   const held = machine.core!.chain.miners(node).map(({ member }) => member);
   if (held.join() !== standing.miners.join()) {
     report('miners', machine, `block ${height}: miners ${held}, by the specification ${standing.miners}`);
   }
+
   if (standing.since === height) coverage[isRecovery ? 'recoveries' : 'miner-handovers']++;
   if (decreed !== null && standing.pending.length > 1) coverage['queued-miner-changes']++;
   return { ...own, standing, parent: before.link };
@@ -208,12 +217,14 @@ function checkBlock(machine: Machine, given: BlockToCheck, report: Checkers['rep
   const { genesis } = machine.world.document;
   const { body } = node.signed.header;
   checkHeaderRules(machine, given, report);
+
   const timestamps = [...before.timestamps, body.timestampMs].slice(-5);
   const { height, author, target } = body;
   const link = linkOf(machine, given, report);
   const bills = checkBilling(machine, given, report);
   const next: CheckedBlock = { state: null, bills, height, timestamps, target, link };
   if (before.state === null) return next;
+
   try {
     const clockMs = referenceClockMs(before.timestamps);
     const { stateRoot, receiptsRoot } = body;
@@ -223,17 +234,21 @@ function checkBlock(machine: Machine, given: BlockToCheck, report: Checkers['rep
       author,
       transactions: block.transactions,
     });
+
     if (!equalBytes(result.stateRoot, stateRoot)) {
       report('state-root', machine, `block ${node.height}: the state differs from the reference model`);
     }
     if (!equalBytes(result.receiptsRoot, receiptsRoot)) {
       report('receipts-root', machine, `block ${node.height}: the receipts differ from the reference model`);
     }
+
     for (const broken of referenceInvariants(genesis, result)) {
       report('conservation', machine, `block ${node.height}: ${broken}`);
     }
+
     const version = versionOfState(result.state);
     if (body.version !== version) report('header', machine, `block ${height}: its version is not ${version}`);
+
     countVersions(given.coverage, result);
     given.coverage.admissions += result.state.members.length - before.state.members.length;
     given.coverage.departures += departed(result.state) - departed(before.state);
@@ -241,6 +256,7 @@ function checkBlock(machine: Machine, given: BlockToCheck, report: Checkers['rep
   } catch (error) {
     report('validity', machine, `block ${node.height}: ${(error as Error).message}`);
   }
+
   return next;
 }
 
@@ -257,8 +273,10 @@ function checkHeaderRules(
   const parentMs = before.timestamps.at(-1)!;
   const grandparentMs = before.timestamps.at(-2);
   const broken = (what: string) => report('header', machine, `block ${node.height}: ${what}`);
+
   if (body.height !== before.height + 1) broken('its height does not follow');
   if (body.timestampMs < parentMs + Math.ceil(spacing / 10)) broken('it comes too soon after its parent');
+
   let target = before.target;
   if (grandparentMs !== undefined && before.height > 0) {
     const n = BigInt(Math.min(30, Math.max(4, Math.floor(before.height / 2))));
@@ -268,6 +286,7 @@ function checkHeaderRules(
     if (target < 1n) target = 1n;
   }
   if (body.target !== target) broken(`its target is ${body.target}, not ${target}`);
+
   // The receiving node's clock may itself be ahead; a plan's clock offsets and jumps stay within this bound.
   const latest = machine.clock.wallMs(world.scheduler.nowMs()) + Math.max(2 * spacing, 10_000);
   if (body.timestampMs > latest) broken('it was accepted before its timestamp');

@@ -31,21 +31,25 @@ export async function checkLiveness(
     simulation.setHashRate(node, hashRate(plan, node));
   }
   simulation.network.setLinks(linksAmong(plan, machines.length));
+
   const heights = () => plan.core.map((node) => machines[node]!.core?.chain.tip().height ?? -1);
   const highest = Math.max(...heights());
   const endMs = simulation.nowMs() + TIMEOUT_SPACINGS * plan.spacingMs;
   const healingSpacings = await joinChains(simulation, plan, { checkers, endMs });
+
   // Growing past an abandoned branch would hide that its miners withhold their votes.
   const begin = plan.expectsFinality ? Math.min(highest, ...heights()) : highest;
   while (Math.max(...heights()) < begin + HEALING_SPACINGS && simulation.nowMs() < endMs) {
     await simulation.run(plan.spacingMs);
   }
   const goesOn = Math.max(...heights()) >= begin + HEALING_SPACINGS;
+
   // Simultaneous blocks may tie until the next block, so let a single miner produce it.
   for (let round = 0; round < TIE_ROUNDS; round++) {
     await stopMining(simulation, plan);
     if (isAgreed(simulation, plan)) break;
     if (round === TIE_ROUNDS - 1) break;
+
     const height = Math.max(...heights());
     const [one] = plan.core;
     simulation.setHashRate(one!, hashRate(plan, one!));
@@ -53,11 +57,13 @@ export async function checkLiveness(
       await simulation.run(plan.spacingMs / 4);
     }
   }
+
   const first = machines[plan.core[0]!]!;
   // The best branch may have fewer blocks than an abandoned one.
   if (!goesOn) {
     checkers.report('liveness', first, `no ${HEALING_SPACINGS} blocks after healing, tip ${begin}`);
   }
+
   checkAgreement(simulation, plan, checkers);
   return healingSpacings;
 }
@@ -76,6 +82,7 @@ async function joinChains(
   const healedMs = nowMs();
   const isNew = ({ idHex }: HeaderNode) => (checkers.publishedMs.get(idHex) ?? -1) >= healedMs;
   let lateMs = Number.POSITIVE_INFINITY;
+
   while (nowMs() < Math.min(lateMs, endMs)) {
     await simulation.run(plan.spacingMs / POLLS_PER_SPACING);
     const branches = plan.core.map((node) => newBlocks(machines[node]!.core?.chain.tip(), isNew));
@@ -83,9 +90,11 @@ async function joinChains(
     if (first !== undefined && others.every((other) => other === first)) {
       return (nowMs() - healedMs) / plan.spacingMs;
     }
+
     const hasGrown = branches.some(({ length }) => length >= HEALING_SPACINGS);
     if (hasGrown) lateMs = Math.min(lateMs, nowMs() + HEALING_SPACINGS * plan.spacingMs + SETTLE_MS);
   }
+
   if (nowMs() < lateMs) return null;
   const detail = `no common chain ${((nowMs() - healedMs) / 1000).toFixed(1)} s after healing, though blocks are made`;
   checkers.report('liveness', machines[plan.core[0]!]!, detail);
@@ -103,10 +112,12 @@ export async function checkFinality(simulation: Simulation, plan: Plan, checkers
   const { machines } = simulation;
   const chainOf = (node: number) => machines[node]!.core?.chain;
   for (const node of plan.core) simulation.setHashRate(node, hashRate(plan, node));
+
   const height = chainOf(plan.core[0]!)?.tip().height ?? 0;
   const running = plan.core.map((node) => machines[node]!).filter(({ core }) => core !== null);
   const spacings = 2 * (Math.max(height, ...running.map(checkers.silentHeight)) - height) + FINALITY_SPACINGS;
   const behind = () => plan.core.filter((node) => (chainOf(node)?.final().height ?? 0) <= height);
+
   for (let i = 0; i < spacings && behind().length > 0; i++) await simulation.run(plan.spacingMs);
   for (const node of behind()) {
     checkers.report(
@@ -128,14 +139,17 @@ function newBlocks(tip: HeaderNode | undefined, isNew: (node: HeaderNode) => boo
 function linksAmong(plan: Plan, size: number): number[][] {
   const { core, degree } = plan;
   const links = Array.from({ length: size }, (): number[] => []);
+
   const rng = createRng(deriveSeed(BigInt(plan.seed), 'links of the core'));
   for (const [i, neighbours] of drawLinks(core.length, 'random', degree, rng).entries()) {
     links[core[i]!] = neighbours.map((k) => core[k]!);
   }
+
   for (const light of listLightNodes(plan)) {
     links[light] = [...core];
     for (const node of core) links[node]!.push(light);
   }
+
   return links;
 }
 
@@ -152,12 +166,14 @@ function isAgreed({ machines }: Simulation, plan: Plan): boolean {
 function checkAgreement({ machines }: Simulation, plan: Plan, checkers: Checkers): void {
   const tips = plan.core.map((node) => machines[node]!.core?.chain.tip());
   const best = tips.reduce((a, b) => (a !== undefined && (b === undefined || a.work >= b.work) ? a : b));
+
   for (const [i, tip] of tips.entries()) {
     const machine = machines[plan.core[i]!]!;
     if (tip === undefined) {
       checkers.report('liveness', machine, 'is down after healing');
       continue;
     }
+
     if (tip.idHex !== best!.idHex) {
       checkers.report(
         'liveness',
@@ -165,6 +181,7 @@ function checkAgreement({ machines }: Simulation, plan: Plan, checkers: Checkers
         `at ${tip.height} ${tip.idHex}, another node at ${best!.height} ${best!.idHex}`,
       );
     }
+
     const { safeMode } = machine.core!.chain;
     if (safeMode() !== null) checkers.report('liveness', machine, `safe mode: ${safeMode()}`);
   }

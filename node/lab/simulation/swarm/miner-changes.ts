@@ -30,6 +30,7 @@ function dueChange(
 ): AuthorityChange | null {
   const { state } = chain.execution(chain.tip());
   const keys = state.miners().map(({ key }) => key);
+
   for (const { atMs, remove, add } of plan.minerChanges?.changes ?? []) {
     const oldKey = remove === null ? NO_KEY : members[remove]!.account.publicKey;
     const newKey = add === null ? NO_KEY : members[add]![add === remove ? 'meter' : 'account'].publicKey;
@@ -77,10 +78,12 @@ export function withRecovery(observer: Observer, cast: RunContext): Observer {
   const { plan, checkers } = cast;
   const delays = plan.minerChanges?.acceptAfterMs;
   if (!delays) return observer;
+
   let checkpoint: Checkpoint | null = null;
   const hasAccepted = ({ index, world }: Machine) =>
     checkpoint !== null &&
     world.scheduler.nowMs() >= Math.min(checkpoint.signedMs + (delays[index] ?? 0), plan.safetyMs);
+
   return {
     ...observer,
     onEvent(machine, ...rest) {
@@ -90,6 +93,7 @@ export function withRecovery(observer: Observer, cast: RunContext): Observer {
     onNotice(machine, notice) {
       observer.onNotice?.(machine, notice);
       if (notice.type !== 'tip') return;
+
       if (machine.index === plan.core[0]) checkpoint ??= chooseCheckpoint(cast, machine);
       const recovers = notice.connected.some(({ node }) => checkpointOf(node.signed.header.body) !== null);
       if (recovers && !hasAccepted(machine))
@@ -104,6 +108,7 @@ const HANDOVER_SPACINGS = 600;
 export async function checkHandover(simulation: Simulation, cast: RunContext): Promise<void> {
   const { plan, checkers } = cast;
   if (plan.minerChanges === null || checkers.violations.length > 0) return;
+
   const isBehind = ({ core }: Machine): boolean => {
     const { chain } = core!;
     const { inForce, decreed, sinceHeight } = chain.minerSchedule(chain.tip());
@@ -113,10 +118,13 @@ export async function checkHandover(simulation: Simulation, cast: RunContext): P
       dueChange(cast, core!, plan.safetyMs) !== null
     );
   };
+
   const machines = plan.core.map((node) => simulation.machines[node]!);
   for (const node of plan.core) simulation.setHashRate(node, hashRate(plan, node));
   for (let i = 0; i < HANDOVER_SPACINGS && machines.some(isBehind); i++) await simulation.run(plan.spacingMs);
+
   const behind = machines.find(isBehind);
+
   // After a restart, the checkers see the changes replayed from disk.
   simulation.crash(plan.core[0]!);
   await simulation.restart(plan.core[0]!);

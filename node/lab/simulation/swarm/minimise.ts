@@ -26,11 +26,13 @@ export async function minimise(
 ): Promise<Minimised> {
   const { maxRuns = 120, run = runPlan } = options;
   const search: Search = { checker, maxRuns, run, plan, runs: 0 };
+
   await dropFaults(search);
   for (const simpler of SIMPLER) {
     const next = simpler(search.plan);
     if (next !== null) await tryPlan(search, next);
   }
+
   await dropNodes(search);
   await shorten(search);
   await dropFaults(search);

@@ -160,11 +160,13 @@ export function toleratedMiners(miners: number): number {
 export function isFair(plan: Plan): boolean {
   const { miners, adversaries, core, faults, nodes, minerChanges } = plan;
   if (minerChanges?.changes.some(({ add, remove }) => Math.max(add ?? 0, remove ?? 0) >= nodes)) return false;
+
   // A recovery assumes that the lost miners, which are outside the core, stay down.
   const losesMiners = faults.some(
     (fault) => fault.kind === 'crash' && fault.nodes.some((lost) => !core.includes(lost)),
   );
   if (minerChanges?.acceptAfterMs && !losesMiners) return false;
+
   if (adversaries.length > toleratedMiners(miners)) return false;
   const left = core.filter((node) => node < miners).length;
   if (plan.expectsFinality && left < quorumOf(miners)) return false;

@@ -58,6 +58,7 @@ export async function runPlan(plan: Plan, signal?: AbortSignal): Promise<RunResu
     plan.upgrade,
     plan.reorgDepth !== undefined || listLightNodes(plan).length > 0,
   );
+
   const violations: Violation[] = [];
   try {
     await play(plan, checkers, run, signal);
@@ -66,6 +67,7 @@ export async function runPlan(plan: Plan, signal?: AbortSignal): Promise<RunResu
     const atMs = run.simulation?.nowMs() ?? 0;
     violations.push({ checker: 'throws', atMs, node: null, detail: (error as Error).stack ?? String(error) });
   }
+
   const machines = run.simulation?.machines ?? [];
   return {
     seed: plan.seed,
@@ -113,6 +115,7 @@ async function play(
     largePostings: plan.largePostings ?? false,
     signerFromSeed: plan.realKeys ? signerFromSeed : simulatedSigner,
   });
+
   if (plan.realKeys) sodium ??= loadVerifier().verifier;
   const cast = { plan, community, checkers };
   const simulation = await createSimulation({
@@ -138,13 +141,17 @@ async function play(
       cast,
     ),
   });
+
   run.simulation = simulation;
   for (const machine of simulation.machines) machine.diskMs = plan.diskMs;
   for (const fault of plan.faults) if (fault.kind === 'flip') checkers.damage(fault.node);
+
   const player: FaultPlayer = playFaults(simulation, plan);
   run.counts = player.counts;
+
   await simulation.run(plan.safetyMs);
   player.end();
+
   run.healingSpacings = await checkLiveness(simulation, plan, checkers);
   if (plan.expectsFinality) await checkFinality(simulation, plan, checkers);
   await checkHandover(simulation, cast);
@@ -176,6 +183,7 @@ function observerOf(
   if (upgrade === null && scheduleAtStep === null) return checkers.observer;
   const observer = countActivations(checkers.observer, checkers.coverage, isPartitioned);
   if (upgrade === null) return observer;
+
   const transaction = community.upgradeFile(upgrade.fromStep);
   return {
     ...observer,
@@ -205,6 +213,7 @@ function marketParams({ spacingMs, stepSpacings, finalityDepth, authorSpacing }:
 
 function nodesOf(plan: Plan, community: SimCommunity, twins: readonly number[]): SimNodeOptions[] {
   const kinds = new Map(plan.adversaries.map(({ node, kind }) => [node, kind]));
+
   const nodeAt = (member: number, clock: number): SimNodeOptions => {
     const kind = kinds.get(member);
     const isLight = listLightNodes(plan).includes(member);
@@ -222,6 +231,7 @@ function nodesOf(plan: Plan, community: SimCommunity, twins: readonly number[]):
       keepBlocks: member === PRUNING_NODE && BigInt(plan.seed) % 2n === 1n ? KEPT_BLOCKS : null,
     };
   };
+
   return [
     ...Array.from({ length: plan.nodes }, (_, member) => nodeAt(member, member)),
     ...twins.map((member) => nodeAt(member, plan.nodes)),

@@ -60,9 +60,11 @@ export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
     healingSpacings: null,
     violations: [],
   };
+
   const healings: number[] = [];
   const planned = noFaults();
   const startMs = options.cpuMs();
+
   for (let seed = options.from; seed <= options.to; seed++) {
     const plan = drawPlan(seed, options);
     const result = await runSeed(plan, options.signal);
@@ -75,18 +77,22 @@ export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
     report.transactions += result.transactions;
     report.deepestReorganisation = Math.max(report.deepestReorganisation, result.deepestReorganisation);
     if (result.healingSpacings !== null) healings.push(result.healingSpacings);
+
     for (const name of FAULT_CLASSES) report.faults[name] += result.faults[name];
     for (const name of SITUATIONS) report.coverage[name] += result.coverage[name];
     for (const name of plannedClasses(plan)) planned[name]++;
+
     report.violations.push(...violations.map((violation) => ({ seed: plan.seed, ...violation })));
     options.onSeed?.({ plan, nodeHours: result.nodeHours, violations });
   }
+
   const cpuMinutes = (options.cpuMs() - startMs) / 60_000;
   report.nodeHoursPerCpuMinute = cpuMinutes > 0 ? Math.round(report.nodeHours / cpuMinutes) : 0;
   report.nodeHours = Math.round(report.nodeHours * 10) / 10;
   report.missing = FAULT_CLASSES.filter((name) => report.faults[name] === 0);
   report.overdue = overdueClasses(planned, report.faults);
   report.healingSpacings = spread(healings);
+
   return report;
 }
 

@@ -49,19 +49,24 @@ export async function runUntilFinal(
   const [first] = run.nodes;
   const { firstStepDelayMs, stepMs, spacingMs } = preset.params;
   let settledAt: number | null = null;
+
   while (run.simulation.nowMs() < limitMs) {
     signal.throwIfAborted();
     await run.simulation.run(spacingMs);
+
     const delivered = Math.floor((run.simulation.nowMs() - firstStepDelayMs) / stepMs);
     onProgress?.({ completedSteps: Math.max(0, Math.min(steps, delivered)), steps });
+
     if (policy) {
       await restDisks(run);
       await policy.follow();
       if (!policy.isComplete()) continue;
     }
+
     // No need to poll before the last delivery ends.
     if (run.simulation.nowMs() < firstStepDelayMs + steps * stepMs) continue;
     await restDisks(run);
+
     if (settledAt === null) {
       const step = await first!.call('market_getStep', { step: steps - 1 });
       if (!step.settled) continue;
@@ -69,6 +74,7 @@ export async function runUntilFinal(
     }
     if (await isFinalOnAll(run, settledAt)) return checkThat(name, true, `by block ${settledAt}`);
   }
+
   if (policy && !policy.isComplete())
     return checkThat(name, false, `the policy's decisions are not final after ${limitMs / 1000} s`);
   const reached = settledAt === null ? 'never settled' : `settled by block ${settledAt}, which is not final`;
@@ -84,6 +90,7 @@ export async function verdictsOf({ nodes }: HouseholdRun): Promise<NodeVerdict[]
       const { peerId } = await call('node_info');
       const { items } = await call('chain_getHeaders', { from: height, limit: 1 });
       const { hash, stateRoot } = items[0]!;
+
       const verdict = {
         name,
         peerId,
@@ -96,6 +103,7 @@ export async function verdictsOf({ nodes }: HouseholdRun): Promise<NodeVerdict[]
         failedHeight: null,
       };
       if (i > 0) return verdict;
+
       const { ok, checked, firstFailure } = await call('chain_verify', { to: height });
       const verified = ok && checked === height + 1;
       const problem = verified ? null : `${checked} blocks checked; ${firstFailure?.message ?? 'too few'}`;

@@ -21,6 +21,7 @@ export function runRegulated(
   return withPolicyFile(policyFile, { genesis: document.genesis, seed, steps, protectMembers }, (policy) => {
     if (policyFile === undefined && !hasAnnouncingObjective(createGenesisState(document.genesis)))
       return runUntilFinal(run, limits);
+
     const index = manifest.nodes.findIndex(({ roles }) => roles.includes('regulator'));
     const signer = signerFromSeed(keySeedsOf(manifest, manifest.nodes[index]!).regulator!);
     const { machines } = run.simulation;
@@ -30,6 +31,7 @@ export function runRegulated(
       policy.regulator,
       signer,
     );
+
     return runUntilFinal(run, { ...limits, policy: { follow, isComplete: policy.isComplete } });
   });
 }

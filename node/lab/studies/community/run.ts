@@ -249,9 +249,11 @@ async function simulateNodes(
   const study = await startCompanionStudy({ ...given, config }, signal);
   const community = communityOf(given.preset, given.seed, config, { ...given, models: study.models });
   const { preset, document, manifest, nodes: plain } = community;
+
   const hashesPerSecond = floorHashesPerSecond(preset);
   const nodes = withStrategy(withPrices(plain, given.prices ?? null), given.strategy ?? null);
   const steps = given.steps ?? preset.steps;
+
   await yieldToSignal(signal);
   const run = await startRun(given, { document, nodes, hashesPerSecond, signal }, steps, findController);
   const { result: finished, customPolicy } = await runRegulated(run, community, { ...given, steps, signal });

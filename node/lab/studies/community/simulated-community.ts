@@ -39,10 +39,12 @@ export function communityOf(
   const { preset, manifest, genesis } = drawCommunity(presetName, seed, config, options);
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis));
   const document = { genesis, nonce: signedHeader.header.nonce };
+
   const period = {
     fromMs: calendarMs(genesis, 0),
     untilMs: calendarMs(genesis, options.steps ?? preset.steps),
   };
+
   return {
     preset,
     manifest,

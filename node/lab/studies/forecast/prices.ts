@@ -44,6 +44,7 @@ async function tableFor({ market, prices, ...options }: EvaluatePricesOptions): 
     );
     return tableOf({ periods, clock: centralEuropeanClock });
   }
+
   const hours = loadEpfFile(prices, options);
   const periods = hours.map(({ startMs, priceMicroEurPerKwh }) => ({
     startUtcMs: startMs,
@@ -88,9 +89,11 @@ function rowsOf(table: PriceTable, { from, to, prices }: EvaluatePricesOptions):
 export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Evaluation> {
   const table = await tableFor(options);
   const [fromRow, toRow] = rowsOf(table, options);
+
   const holidays = holidaysOf(options.market === 'pun' ? 'italy' : 'europe');
   const dayAhead = table.exogenous.length > 0 ? EXOGENOUS_OPTIONS : DAY_AHEAD_OPTIONS;
   const settings = options.horizon === 1 ? HOUR_AHEAD_OPTIONS : dayAhead;
+
   const evaluation = evaluate({
     table,
     model: createPriceModel(table, holidays, settings),
@@ -102,6 +105,7 @@ export async function evaluatePrices(options: EvaluatePricesOptions): Promise<Ev
       return (user + system) / 1e6;
     },
   });
+
   if (evaluation !== null) return evaluation;
   throw new WattmeshError({
     code: 'FORECAST_PERIOD',

@@ -34,6 +34,7 @@ function readStamps(table: Table, columns: TimeColumns) {
   const stamps = table.rows
     .map(({ line }, index) => ({ line, index, utcMs: axis.periodAt(index).startMs }))
     .sort((a, b) => a.utcMs - b.utcMs);
+
   for (const [i, { line, utcMs }] of stamps.slice(1).entries()) {
     const before = stamps[i]!;
     if (utcMs === before.utcMs)
@@ -45,6 +46,7 @@ function readStamps(table: Table, columns: TimeColumns) {
     if ((utcMs - before.utcMs) % HOUR_MS !== 0)
       throw new TableError(line, 'not a whole number of hours after the row before', REMEDY);
   }
+
   return stamps;
 }
 
@@ -68,15 +70,18 @@ function pvFileOf(table: Table): PvFile {
     (column) => table.names[column] !== '' && !columns.all.includes(column) && !holdsRemarks(table, column),
   );
   if (roofColumns.length === 0) throw new TableError(table.headerLine, 'the header has no PV column', REMEDY);
+
   const short = table.rows.find(({ fields }) => fields !== undefined && fields <= roofColumns.at(-1)!);
   if (short !== undefined)
     throw new TableError(short.line, `expected ${table.names.length} columns, found ${short.fields}`, REMEDY);
+
   const stamps = readStamps(table, columns);
   const [first, last] = [stamps[0]!, stamps.at(-1)!];
   const startMs = Math.floor(first.utcMs / DAY_MS) * DAY_MS;
   const days = Math.floor((last.utcMs - startMs) / DAY_MS) + 1;
   if (days > MAX_DAYS)
     throw new TableError(last.line, `${days} days after the first row`, 'correct the year');
+
   const roofs = roofColumns.map((column) => {
     const values = readNumbers(table, column);
     const roof = new Float64Array(days * DAY_HOURS).fill(Number.NaN);
@@ -84,6 +89,7 @@ function pvFileOf(table: Table): PvFile {
       roof[Math.floor((utcMs - startMs) / HOUR_MS)] = outputOf(values[index] ?? null, line);
     return roof;
   });
+
   const names = roofColumns.map((column) => table.names[column]!.replace(UNIT_SUFFIX, ''));
   return { history: { startMs, stampMs: first.utcMs % HOUR_MS, roofs }, names };
 }
@@ -101,10 +107,12 @@ export function readPvFile(path: string, timeFormat?: string): PvFile {
       details: { path },
       cause,
     });
+
   try {
     return pvFileOf(findTable(readGrid(path, { missing, timeFormat })));
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
+
     const { line, message: problem, remedy, option } = error;
     const withOption = option === 'timeFormat' ? `${remedy} with --time-format` : REMEDY;
     throw new WattmeshError({

@@ -120,9 +120,11 @@ function periodOf({ from, to, pv }: EvaluatePvOptions, { history }: PvFile): Per
     Math.floor((localDayStartUtcMs(date, 'UTC') - history.startMs) / (DAY_HOURS * HOUR_MS));
   const dateOf = (day: number) =>
     new Date(history.startMs + day * DAY_HOURS * HOUR_MS).toISOString().slice(0, 10);
+
   const days = history.roofs[0]!.length / DAY_HOURS;
   const period = { firstDay: dayOf(from), lastDay: dayOf(to) };
   const span = `${dateOf(0)} to ${dateOf(days - 1)}`;
+
   if (period.firstDay > period.lastDay || period.firstDay < 0 || period.lastDay >= days) {
     throw new WattmeshError({
       code: 'FORECAST_PERIOD',
@@ -131,6 +133,7 @@ function periodOf({ from, to, pv }: EvaluatePvOptions, { history }: PvFile): Per
       details: { from, to, first: dateOf(0), last: dateOf(days - 1) },
     });
   }
+
   if (period.firstDay < MIN_HISTORY_DAYS) {
     throw new WattmeshError({
       code: 'FORECAST_HISTORY_SHORT',
@@ -139,6 +142,7 @@ function periodOf({ from, to, pv }: EvaluatePvOptions, { history }: PvFile): Per
       details: { from, days: period.firstDay, needed: MIN_HISTORY_DAYS },
     });
   }
+
   return period;
 }
 
@@ -150,11 +154,13 @@ function weatherOf(
 ): WeatherOutlook | undefined {
   const { weather: path, from, to } = options;
   if (path === undefined) return undefined;
+
   const outlook = outlookOf(readWeatherFile(path), history, placeOf(names[0]!, options));
   const [first, end] = [firstDay * DAY_HOURS, (lastDay + 1) * DAY_HOURS];
   const hasValues = (values: Float64Array) =>
     values.subarray(first, end).some((value) => !Number.isNaN(value));
   if (hasValues(outlook.cloudCover) || hasValues(outlook.clearness)) return outlook;
+
   throw new WattmeshError({
     code: 'WEATHER_PERIOD',
     message: `${path} has no cloud or radiation data from ${from} to ${to}`,
@@ -182,13 +188,16 @@ function scoresOf(hours: readonly ScoredHour[], naive: readonly NaiveForecasts[]
         lastWeek: naive[hour.roof]!.sameHourLastWeek[hour.index]!,
       })),
     );
+
   const daylight = hours.filter((hour) => hour.daylight);
   const model = score(hours, (hour) => hour.forecast);
   const { coverage80, width80 } = daylight.length > 0 ? score(daylight, (hour) => hour.forecast) : model;
+
   const ofNaive = (name: string): NaiveScores => {
     const { MAE, RMSE, R2, sMAPE, rMAE } = score(hours, ({ roof, index }) => naive[roof]![name]![index]!);
     return { MAE, RMSE, R2, sMAPE, rMAE };
   };
+
   return {
     n: hours.length,
     model: { ...model, coverage80, width80 },
@@ -207,6 +216,7 @@ export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
   const file = readPvFile(options.pv, options.timeFormat);
   const { history, names } = file;
   const period = periodOf(options, file);
+
   const nowMs = options.nowMs ?? (() => performance.now());
   let [began, spentMs] = [0, 0];
   const backtest: Backtest = backtestPv({
@@ -221,6 +231,7 @@ export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
       else spentMs += nowMs() - began;
     },
   });
+
   const hours = backtest.forecasts.flatMap(({ roof, index, clear, forecast, quantiles }): ScoredHour[] => {
     const value = history.roofs[roof]![index]!;
     return Number.isNaN(value) ? [] : [{ value, forecast, daylight: clear > 0, quantiles, roof, index }];
@@ -233,10 +244,12 @@ export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
       details: { from: options.from, to: options.to },
     });
   }
+
   const tableEnd = period.firstDay * DAY_HOURS;
   const naive = names.map((_, roof) =>
     naiveForecasts({ history, clear: backtest.clear, roof, tableEnd }, options.horizon),
   );
+
   const days = period.lastDay - period.firstDay + 1;
   return { ...scoresOf(hours, naive), roofs: names, secondsPerRefit: spentMs / 1000 / days };
 }

@@ -68,6 +68,7 @@ function auctionWith(
  */
 export function surplusNanoEur({ orders, terms }: TrueMarket, row: number, auction: Auction): bigint {
   const { side, energyWh, valueMicroEurPerKwh } = orders[row]!;
+
   let tradedWh = 0;
   let paidNanoEur = 0n;
   for (const fill of auction.fills) {
@@ -79,6 +80,7 @@ export function surplusNanoEur({ orders, terms }: TrueMarket, row: number, aucti
       paidNanoEur -= BigInt(fill.energyWh) * BigInt(fill.sellerPriceMicroEurPerKwh);
     }
   }
+
   const wanted = BigInt(Math.min(tradedWh, energyWh)) * BigInt(valueMicroEurPerKwh);
   const beyondWh = BigInt(Math.max(0, tradedWh - energyWh));
   return side === BID
@@ -122,16 +124,19 @@ export function bestResponse(
   const { energyWh, valueMicroEurPerKwh } = market.orders[row]!;
   const honest = auctionWith(rule, market, row, null);
   const honestNanoEur = surplusNanoEur(market, row, honest);
+
   const { gridBuyMicroEurPerKwh: high, gridSellMicroEurPerKwh: low } = market.terms;
   const limits = limitsToTry(market, honest, grid.limits);
   const tried = [...new Set([...limits, ...neighbours(market, row, limits, NEIGHBOURS)])].filter(
     (limit) => limit >= low && limit <= high,
   );
+
   let best: BestResponse = {
     honestNanoEur,
     bestNanoEur: honestNanoEur,
     report: { energyWh, limitMicroEurPerKwh: valueMicroEurPerKwh },
   };
+
   const energies = [...new Set(grid.energyPercents.map((percent) => Math.floor((energyWh * percent) / 100)))];
   for (const reportedWh of energies) {
     if (reportedWh === 0) continue;
@@ -141,5 +146,6 @@ export function bestResponse(
       if (surplus > best.bestNanoEur) best = { honestNanoEur, bestNanoEur: surplus, report };
     }
   }
+
   return best;
 }

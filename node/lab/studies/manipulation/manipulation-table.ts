@@ -75,14 +75,17 @@ export function manipulationOf(
   let perKwh = 0;
   let maxPerKwh = 0;
   let maxShare: number | null = null;
+
   for (const market of markets) {
     for (const [row, { energyWh }] of market.orders.entries()) {
       const best = bestResponse(rule, market, row, grid);
       const gain = best.bestNanoEur - best.honestNanoEur;
+
       members++;
       if (gain > 0n) gainers++;
       gainNanoEur += gain;
       honestNanoEur += best.honestNanoEur;
+
       const gainPerKwh = Number(gain) / energyWh;
       perKwh += gainPerKwh;
       maxPerKwh = Math.max(maxPerKwh, gainPerKwh);
@@ -91,6 +94,7 @@ export function manipulationOf(
       }
     }
   }
+
   return {
     markets: markets.length,
     members,

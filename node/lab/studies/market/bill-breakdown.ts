@@ -49,6 +49,7 @@ export function createSavingsTracker(members: number): SavingsTracker {
       offChainGainNanoEur: 0n,
     }),
   );
+
   return {
     parts: () => parts,
     add({ trades, lines, prices, flows }) {
@@ -59,6 +60,7 @@ export function createSavingsTracker(members: number): SavingsTracker {
           if (trade.buyer !== AGGREGATOR) parts[trade.buyer]!.penaltyNanoEur += surcharge;
           continue;
         }
+
         const value = valueNanoEur(energyWh, trade.priceMicroEurPerKwh);
         const [buyer, seller] = [parts[trade.buyer]!, parts[trade.seller]!];
         buyer.marketGainNanoEur += valueNanoEur(energyWh, buy) - value - trade.feeNanoEur - surcharge;
@@ -66,6 +68,7 @@ export function createSavingsTracker(members: number): SavingsTracker {
         buyer.bonusNanoEur += trade.buyerBonusNanoEur;
         seller.bonusNanoEur += trade.sellerBonusNanoEur;
       }
+
       const grid = (netWh: number) => valueNanoEur(netWh, netWh > 0 ? buy : sell);
       for (const line of lines) {
         const { member, importWh, exportWh, boughtWh, soldWh, sharing } = line;
@@ -73,12 +76,14 @@ export function createSavingsTracker(members: number): SavingsTracker {
         const part = parts[member]!;
         part.forecastLossNanoEur +=
           grid(boughtWh) + grid(-soldWh) + grid(netWh - boughtWh + soldWh) - grid(netWh);
+
         const { standAlone, offChain } = flows[member]!;
         part.batteryCostNanoEur += grid(netWh) - grid(standAlone?.netWh ?? netWh);
         if (offChain)
           part.offChainGainNanoEur +=
             offChain.standAloneNanoEur - offChain.costNanoEur + offChain.incentiveNanoEur;
         if (sharing === undefined) continue;
+
         const nettedWh = sharing.nettedBoughtWh - sharing.nettedSoldWh;
         part.nettingGainNanoEur += grid(nettedWh) - valueNanoEur(nettedWh, sharing.poolMicroEurPerKwh);
         part.chargesNanoEur += sharing.chargesNanoEur;

@@ -86,10 +86,12 @@ export function studyCommunity(
     manifest,
     genesis: drawn,
   } = drawCommunity(name, seed, config, { ...choice, householdsOnly: true });
+
   const models = homeModels(manifest, community);
   const householdSeeds = manifest.nodes
     .filter(({ member }) => member !== null)
     .map((node) => householdSeed(BigInt(seed), node, community));
+
   const exogenous = draw({
     genesis: drawn,
     steps: steps ?? preset.steps,
@@ -99,6 +101,7 @@ export function studyCommunity(
     householdSeeds,
     models,
   });
+
   if (prices) {
     for (let step = 0; step < exogenous.steps; step++) {
       const price = prices.stepPriceAt(calendarMs(drawn, step));
@@ -106,6 +109,7 @@ export function studyCommunity(
       exogenous.wholesaleMicroEurPerKwh[step] = price;
     }
   }
+
   const genesis: Genesis = {
     ...drawn,
     // Study members never see each other's orders, so sealing would only change the number of blocks.
@@ -118,6 +122,7 @@ export function studyCommunity(
           creditLimitNanoEur: CREDIT_LIMIT_NANO_EUR,
         })),
   };
+
   const agentSeeds = householdSeeds.map((household) => deriveSeed(household, 'agent'));
   const { protectMembers } = manifest;
   return {

@@ -78,6 +78,7 @@ export function drawCommunity(
     miners,
   };
   const timeMs = presetOf(terms).params.calendarStartMs;
+
   const manifest = createManifest({
     ...terms,
     seed,
@@ -90,9 +91,11 @@ export function drawCommunity(
     controller,
   });
   const preset = presetOf({ ...terms, quotas: manifest.quotas });
+
   const genesis = buildGenesis(manifest);
   requireGenesis(genesis, { development: isDevelopment(manifest) });
   if (!householdsOnly) return { preset, manifest, genesis };
+
   const members = genesis.members.filter(hasHousehold);
   return {
     preset,

@@ -96,11 +96,13 @@ function createNight({ members }: Genesis): (utcMs: number) => boolean {
     latitudeMicroDeg: meanBy(members, (member) => member.latitudeMicroDeg),
     longitudeMicroDeg: meanBy(members, (member) => member.longitudeMicroDeg),
   };
+
   const spread = members.reduce((most, { latitudeMicroDeg, longitudeMicroDeg }) => {
     const north = Math.abs(latitudeMicroDeg - centre.latitudeMicroDeg);
     const east = Math.abs(longitudeMicroDeg - centre.longitudeMicroDeg);
     return Math.max(most, north + east);
   }, 0);
+
   const below = -NIGHT_DEG - spread * DEG_PER_MICRO_DEG;
   return once((utcMs) => solarPosition({ ...centre, utcMs }).elevationDeg < below);
 }
@@ -134,12 +136,14 @@ export function emptyExogenousSeries(
     loadWh: allocate(genesis.members.length * length),
     pvWh: allocate(genesis.members.length * length),
   });
+
   const prices = createSyntheticYear(feedsSeed);
   const temperatureAt = localWeather(
     options.models[0] ?? {},
     'temperatureCentiC',
     createClimate(feedsSeed).temperatureAt,
   );
+
   const instants = Array.from({ length: steps }, (_, step) => calendarMs(genesis, step));
   return {
     ...seriesOf(heldSteps),
@@ -161,6 +165,7 @@ export function createHomes(
   const { genesis, pastSteps, householdSeeds, models } = options;
   const world = createWorld(options);
   const durationMs = genesis.params.stepNominalMs;
+
   const homes = genesis.members.map((member, m) => {
     const { attributes, pvWp, latitudeMicroDeg, longitudeMicroDeg } = homeOf(member);
     const location = { latitudeMicroDeg, longitudeMicroDeg };
@@ -174,23 +179,28 @@ export function createHomes(
       model: models[m],
     };
   });
+
   const sourceOf = (home: (typeof homes)[number]): ((step: number) => HomeEnergy) => {
     const { loadWh, pvWh } = home.model?.series ?? {};
     if (loadWh && (pvWh || home.pvWp === 0) && !home.model?.added)
       return (step) => ({ loadWh: loadWh[step]!, pvWh: pvWh?.[step] ?? 0 });
+
     const energyOf = createHomeEnergy(home, world);
     return (step) => energyOf({ startMs: calendarMs(genesis, step), durationMs });
   };
+
   const store = (into: Series, member: number, step: number, { loadWh, pvWh }: HomeEnergy): void => {
     const at = indexOf(into, member, step);
     into.loadWh[at] = loadWh;
     into.pvWh[at] = pvWh;
   };
+
   for (const [m, home] of homes.entries()) {
     if (isMeasured(home.model)) continue;
     const source = sourceOf(home);
     for (let i = 0; i < pastSteps; i++) store(exogenous.past, m, i, source(i - pastSteps));
   }
+
   // Fresh meters start at the first step, so that they round like the nodes' meters.
   const sources = homes.map(sourceOf);
   let drawn = 0;

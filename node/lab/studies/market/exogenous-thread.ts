@@ -36,11 +36,13 @@ export function createExogenousThread(workerUrl = locateProgram('exogenous-worke
   let request = (untilStep: number): void => worker!.postMessage(untilStep);
   let failure: unknown = null;
   let wake = (): void => {};
+
   return {
     draw(options) {
       steps = options.steps;
       const heldSteps = Math.min(steps, KEPT_DAYS * stepsPerDay(options.genesis) + 2 * STRIDE);
       const exogenous = emptyExogenousSeries(options, shared, heldSteps);
+
       // A thread would need its own copy of the measured series.
       if (options.models.some(isMeasured)) {
         const draw = createHomes(options, exogenous);
@@ -50,11 +52,13 @@ export function createExogenousThread(workerUrl = locateProgram('exogenous-worke
         };
         return exogenous;
       }
+
       worker = new Worker(workerUrl, {
         workerData: { options, exogenous } satisfies ExogenousThreadData,
         execArgv: [],
         resourceLimits: { maxYoungGenerationSizeMb: 4 },
       });
+
       worker.on('message', (step: number) => {
         drawn = step;
         wake();
@@ -63,6 +67,7 @@ export function createExogenousThread(workerUrl = locateProgram('exogenous-worke
         failure = error;
         wake();
       });
+
       return exogenous;
     },
     async reached(step) {
@@ -70,6 +75,7 @@ export function createExogenousThread(workerUrl = locateProgram('exogenous-worke
         requested = Math.min(steps, requested + STRIDE);
         request(requested);
       }
+
       while (drawn < Math.min(step, steps)) {
         if (failure !== null) throw failure;
         await new Promise<void>((resolve) => {

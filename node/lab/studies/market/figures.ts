@@ -42,9 +42,11 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
   );
   const nameOf = (number: number) => preset.community.pool[number]?.name ?? `zone ${number}`;
   const rowOf = (member: number) => numbers.indexOf(genesis.members[member]!.neighbourhood);
+
   const betweenWh = numbers.map(() => numbers.map(() => 0));
   const firstDay: SettledStep[] = [];
   const bills = createBillTotals();
+
   const members = genesis.members.map(
     ({ neighbourhood, pvWp, batteryWh, latitudeMicroDeg, longitudeMicroDeg }, account): FigureMember => ({
       id: accountName(account),
@@ -61,6 +63,7 @@ export function createFigureCollector({ genesis, preset, seed }: FigureSource): 
       gridSoldWh: 0,
     }),
   );
+
   return {
     add(settled, community) {
       if (firstDay.length < stepsPerDay(genesis)) firstDay.push(settled);

@@ -53,6 +53,7 @@ export async function streamOutFiles<T>(
   produce: (write: WriteResult) => Promise<T>,
 ): Promise<{ result: T; paths: string[] }> {
   const files = new Map<string, AtomicFile>();
+
   const use = (path: string, action: (file: AtomicFile) => void): void => {
     try {
       action(getOrInsert(files, path, () => openAtomicFile(path)));
@@ -60,8 +61,10 @@ export async function streamOutFiles<T>(
       throw outFolderError(path, cause);
     }
   };
+
   const waiting = new Map<string, string>();
   const flush = (name: string, text: string): void => use(join(folder, name), (file) => file.write(text));
+
   try {
     const result = await produce((name, text) => {
       const all = (waiting.get(name) ?? '') + text;
@@ -69,6 +72,7 @@ export async function streamOutFiles<T>(
       if (isDue) flush(name, all);
       waiting.set(name, isDue ? '' : all);
     });
+
     for (const [name, text] of waiting) flush(name, text);
     for (const path of files.keys()) use(path, (file) => file.commit());
     return { result, paths: [...files.keys()] };

@@ -41,6 +41,7 @@ export function raceForBlocks(
   const powers = drawHashPowers(genesis.miners.length, seed);
   const names = genesis.miners.map(({ member }) => accountName(member));
   const declared = Object.fromEntries(names.map((name, i) => [name, powers[i]!]));
+
   let previous = '0'.repeat(64);
   return steps.map(({ step, orders, lines, trades }) => {
     const content = JSON.stringify(trades.map(({ seller, buyer, energyWh }) => [seller, buyer, energyWh]));

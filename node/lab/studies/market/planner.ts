@@ -45,6 +45,7 @@ export interface StudyMember {
 
 export function createStudyMember(options: TraderOptions): StudyMember {
   const home = createSimulatedHome(options);
+
   return {
     news: home.news,
     preview: home.preview,
@@ -73,6 +74,7 @@ export function createComparedMember(options: TraderOptions, model: HomeModel | 
   const member = createStudyMember(forecast ? { ...options, forecast: forecast.member } : options);
   const planner = forecast && { ...options, forecast: forecast.alone, past: [], controller: undefined };
   const alone = createStandAloneHome(options, planner);
+
   return {
     news: member.news,
     preview: member.preview,

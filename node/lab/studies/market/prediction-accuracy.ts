@@ -64,6 +64,7 @@ export function createPredictionTracker(stepsPerDay: number): PredictionTracker 
     last: nothing(),
     sameTime: nothing(),
   }));
+
   const score = (target: number, price: number): void => {
     pending = pending.filter((each) => target < each.firstTargetStep + each.pricesMicroEurPerKwh.length);
     for (const { issuedStep, firstTargetStep, pricesMicroEurPerKwh, confidencesBps } of pending) {
@@ -71,6 +72,7 @@ export function createPredictionTracker(stepsPerDay: number): PredictionTracker 
       const sums = horizons[i];
       const before = realised[target - stepsPerDay * Math.ceil((target - issuedStep) / stepsPerDay)];
       if (sums === undefined || before === undefined) continue;
+
       sums.predictions++;
       sums.confidence += confidencesBps[i]!;
       add(sums.model, pricesMicroEurPerKwh[i]!, price);
@@ -78,12 +80,14 @@ export function createPredictionTracker(stepsPerDay: number): PredictionTracker 
       add(sums.sameTime, before, price);
     }
   };
+
   return {
     add({ predictions, predictionInputs }) {
       for (const prediction of predictions.filter(({ member }) => member === NOBODY)) {
         pending.push(prediction);
         firsts[prediction.firstTargetStep] = prediction.pricesMicroEurPerKwh[0]!;
       }
+
       for (const { issuedStep, settled } of predictionInputs) {
         realised[issuedStep] = settled.priceMicroEurPerKwh;
         score(issuedStep, settled.priceMicroEurPerKwh);

@@ -45,6 +45,7 @@ function clearStep(context: BlockContext, settled: SettledStep, rule: FillRule):
   const { step, orders, prices } = settled;
   const { book, terms } = bookOfStep(context.genesis, settled);
   const { fills } = rule(book, terms);
+
   const boughtWh = new Map<number, number>();
   const soldWh = new Map<number, number>();
   const add = (sums: Map<number, number>, account: number, wh: number) =>
@@ -54,6 +55,7 @@ function clearStep(context: BlockContext, settled: SettledStep, rule: FillRule):
     const { energyWh, sellerPriceMicroEurPerKwh: price, networkFeeMicroEurPerKwh: fee } = fill;
     const seller = orders[fill.sellerIndex]!.account;
     const buyer = orders[fill.buyerIndex]!.account;
+
     add(soldWh, seller, energyWh);
     add(boughtWh, buyer, energyWh);
     trades.push({
@@ -70,26 +72,31 @@ function clearStep(context: BlockContext, settled: SettledStep, rule: FillRule):
       marketTimeMs: 0,
     });
   }
+
   const lines = settled.lines.map((line) => {
     const { member } = line;
     return { ...line, boughtWh: boughtWh.get(member) ?? 0, soldWh: soldWh.get(member) ?? 0 };
   });
   if (lines[0]?.sharing) netAgain(context, { ...settled, trades, lines });
+
   for (const line of lines) {
     const trade = gridTrade(line, prices, trades.length);
     if (trade !== null) trades.push(trade);
   }
+
   return { ...settled, trades, lines };
 }
 
 /** Replaces the `sharing` of each line by the chain's own settlement. Without a policy no offer leads to a penalty. */
 function netAgain(context: BlockContext, { step, prices, trades, lines }: SettledStep): void {
   for (const { buyer, penaltyNanoEur } of trades) context.ledger.transfer(buyer, FUND, penaltyNanoEur);
+
   const agreements = trades.map((trade) => ({
     ...trade,
     sellerMicroEurPerKwh: trade.priceMicroEurPerKwh,
     buyerMicroEurPerKwh: Number(tradeCostNanoEur(trade, trade.buyer) / BigInt(trade.energyWh)),
   }));
+
   const members = lines.map((line): MeteredMember => {
     const shortWh = line.importWh - line.exportWh - line.boughtWh + line.soldWh;
     return {
@@ -101,6 +108,7 @@ function netAgain(context: BlockContext, { step, prices, trades, lines }: Settle
       longWh: Math.max(0, -shortWh),
     };
   });
+
   const cleared = { step, policy: context.genesis.policy, departed: [], agreements, offers: [] };
   for (const [i, { sharing }] of bookSharing(context, cleared, members, prices).entries())
     lines[i]!.sharing = sharing;

@@ -78,6 +78,7 @@ function memberRow(bill: MemberBill, member: FigureMember, part: SavingParts): C
     penaltyNanoEur,
   ];
   const home = [accountName(bill.member), neighbourhood, pvWp, batteryWh];
+
   return [
     ...home,
     ...money,
@@ -123,6 +124,7 @@ export function createResultFiles(
   const names = memberNames(source?.plan);
   const breakdown = createSavingsTracker(genesis.members.length);
   const figures = createFigureCollector(community);
+
   const calendar = {
     startMs: calendarMs(genesis, 0),
     stepMs: genesis.params.stepNominalMs,
@@ -132,13 +134,16 @@ export function createResultFiles(
     names,
     genesis,
   });
+
   write('prosumer_stats.csv', PROSUMER_HEADER);
   write('steps.csv', csvText(STEP_COLUMNS, []));
   write('figures.json', '{"steps":[');
+
   return {
     add(settled: SettledStep, step: CommunityStep): void {
       const figure = figures.add(settled, step);
       breakdown.add(settled);
+
       write('prosumer_stats.csv', rowsOf(settled, sanctions));
       write('steps.csv', csvText(STEP_COLUMNS, [stepRow(figure)], { header: false }));
       write('figures.json', `${settled.step === 0 ? '' : ','}\n${JSON.stringify(figure)}`);
@@ -146,6 +151,7 @@ export function createResultFiles(
     finish(bills: readonly MemberBill[], pairs: readonly PricePair[]): void {
       const data = figures.data(`${preset.name}, seed ${seed}, ${exogenous.steps} steps`);
       write('figures.json', `\n],${JSON.stringify({ ...data, forecasts: listForecasts(pairs) }).slice(1)}\n`);
+
       const rows = bills.map((bill) => [
         ...memberRow(bill, data.members[bill.member]!, breakdown.parts()[bill.member]!),
         names[bill.member] ?? accountName(bill.member),

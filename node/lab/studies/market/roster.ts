@@ -15,6 +15,7 @@ export interface Roster {
 export function createRoster(founders: number): Roster {
   const stays = Array.from({ length: founders }, (_, home) => ({ home, fromStep: 0, untilStep: Infinity }));
   const vacant: number[] = [];
+
   return {
     observe(actions) {
       for (const { kind, member, fromStep } of actions) {
@@ -23,6 +24,7 @@ export function createRoster(founders: number): Roster {
         if (name === 'leave-cancelled') stays[member]!.untilStep = Infinity;
         if (name === 'left') vacant.push(stays[member]!.home);
         if (name !== 'admit') continue;
+
         const home = vacant.shift();
         assert(home !== undefined, `the study has no vacant home for member ${member}`);
         stays[member] = { home, fromStep, untilStep: Infinity };

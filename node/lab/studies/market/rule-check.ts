@@ -62,12 +62,14 @@ function partiesOf(book: Book, fill: Fill): BrokenInvariant | null {
       detail: `rows ${sellerIndex} and ${buyerIndex} of ${book.count}`,
     };
   }
+
   if (book.side[sellerIndex] !== ASK || book.side[buyerIndex] !== BID) {
     return {
       invariant: 'asks sell and bids buy',
       detail: `row ${sellerIndex} sells to row ${buyerIndex}`,
     };
   }
+
   if (energyWh < 1) return { invariant: 'a fill has at least 1 Wh', detail: `it has ${energyWh} Wh` };
   return null;
 }
@@ -77,6 +79,7 @@ function pricesOf(book: Book, terms: AuctionTerms, fill: Fill): BrokenInvariant 
   const { sellerPriceMicroEurPerKwh: seller, buyerPriceMicroEurPerKwh: buyer } = fill;
   const ask = book.limitMicroEurPerKwh[sellerIndex]!;
   const bid = book.limitMicroEurPerKwh[buyerIndex]!;
+
   if (seller < ask) {
     return {
       invariant: 'no seller gets less than its limit',
@@ -89,6 +92,7 @@ function pricesOf(book: Book, terms: AuctionTerms, fill: Fill): BrokenInvariant 
       detail: `row ${buyerIndex} pays ${buyer}, bids ${bid}`,
     };
   }
+
   const [from, to] = [book.zone[sellerIndex]!, book.zone[buyerIndex]!];
   const fees = terms.tariff.feeMicroEurPerKwh;
   const fee = from === to ? 0 : fees[from]! + fees[to]!;
@@ -98,6 +102,7 @@ function pricesOf(book: Book, terms: AuctionTerms, fill: Fill): BrokenInvariant 
       detail: `zones ${from} and ${to}: ${fill.networkFeeMicroEurPerKwh} instead of ${fee}`,
     };
   }
+
   if (buyer < seller + fee) {
     return {
       invariant: 'buyers pay what sellers and the network get',
@@ -111,10 +116,12 @@ function pricesOf(book: Book, terms: AuctionTerms, fill: Fill): BrokenInvariant 
 export function checkFills(book: Book, terms: AuctionTerms, result: unknown): BrokenInvariant | null {
   const fills = shapeOf(result);
   if (!Array.isArray(fills)) return fills;
+
   const filledWh = new Map<number, number>();
   for (const [i, fill] of fills.entries()) {
     const broken = partiesOf(book, fill) ?? pricesOf(book, terms, fill);
     if (broken !== null) return { ...broken, detail: `fill ${i}: ${broken.detail}` };
+
     for (const row of [fill.sellerIndex, fill.buyerIndex]) {
       const sumWh = (filledWh.get(row) ?? 0) + fill.energyWh;
       filledWh.set(row, sumWh);
@@ -125,6 +132,7 @@ export function checkFills(book: Book, terms: AuctionTerms, result: unknown): Br
       };
     }
   }
+
   return null;
 }
 
@@ -162,6 +170,7 @@ function termsCopy(terms: AuctionTerms): AuctionTerms {
 export function checkedRule(name: string, rule: (book: Book, terms: AuctionTerms) => unknown): FillRule {
   const call = (book: Book, terms: AuctionTerms): unknown => {
     try {
+      // The rule gets copies, so that it cannot change the book against which its fills are checked.
       return rule(copyOf(book), termsCopy(terms));
     } catch (cause) {
       throw new WattmeshError({
@@ -173,16 +182,19 @@ export function checkedRule(name: string, rule: (book: Book, terms: AuctionTerms
       });
     }
   };
+
   return (book, terms) => {
     const result = call(book, terms);
     const first = checkFills(book, terms, result);
     if (first !== null) throw broken(name, first);
+
     if (JSON.stringify(result) !== JSON.stringify(call(book, terms))) {
       throw broken(name, {
         invariant: 'the same book gives the same fills',
         detail: 'a second call returned different fills',
       });
     }
+
     return result as { fills: Fill[] };
   };
 }

@@ -158,6 +158,7 @@ function createStudy(options: StudyOptions): Study {
   const { params } = genesis;
   assert(params.stepMs === params.readingWindowMs, 'a study settles a step one step after its delivery');
   assert(params.orderWindowMs >= BLOCKS_BEFORE * params.stepMs, 'orders are open for two steps');
+
   const history = options.models?.[0]?.start?.history;
   const outlook = createOutlook({
     genesis,
@@ -165,6 +166,7 @@ function createStudy(options: StudyOptions): Study {
     history,
     publishedPrices: options.prices?.publishedPrices,
   });
+
   const state = bufferState(createGenesisState(genesis));
   const { battery = NODE_BATTERY, models = [] } = options;
   const batteries = homeBatteries(genesis, battery, models);
@@ -175,6 +177,7 @@ function createStudy(options: StudyOptions): Study {
     homes: () => homesOf(state),
     history,
   });
+
   const roster = createRoster(genesis.members.length);
   const createMember = (member: Member, account: number) => {
     const home = roster.homeOf(account);
@@ -183,6 +186,7 @@ function createStudy(options: StudyOptions): Study {
       forecast === 'perfect'
         ? createPerfectForecast(exogenous, home)
         : createOwnForecast({ genesis, member, outlook, hasNoLoad: models[home]?.hasNoLoad });
+
     const terms = privateTermsOf(options, home);
     const trader: TraderOptions = {
       ...terms,
@@ -202,12 +206,15 @@ function createStudy(options: StudyOptions): Study {
       rng: createRng(agentSeeds[home]!),
       controller: options.findController?.(home),
     };
+
     if (options.standAlone === false) return createStudyMember(trader);
+
     const recorded = options.standAlone?.[account];
     return recorded?.length === exogenous.steps
       ? createRecordedMember(trader, recorded)
       : createComparedMember(trader, models[home]);
   };
+
   const members = genesis.members.map(createMember);
   return { options, state, members, roster, createMember, outlook, community, open: new Map() };
 }
@@ -269,7 +276,6 @@ function participantsOf(study: Study): Participants {
   };
 }
 
-/** Passes a block's receipts to the members. */
 function inform({ members, community }: Study, receipts: Receipts): void {
   community.observe(receipts.settlements);
   const clearedOf = clearedNews(receipts);
@@ -302,6 +308,7 @@ function* record(study: Study, block: StudyBlock): Generator<SettledStep> {
   const { options, open, state } = study;
   const { receipts, bonusesDueNanoEur, flows } = block;
   if (flows.length > 0) open.get(block.step - 1)!.flows = flows;
+
   const next = block.step + 1;
   if (next >= 0 && next < options.exogenous.steps) {
     open.set(next, {
@@ -312,12 +319,14 @@ function* record(study: Study, block: StudyBlock): Generator<SettledStep> {
       flows: [],
     });
   }
+
   for (const clearing of receipts.clearings) {
     // Steps after the study clear too, with empty books.
     const at = open.get(clearing.step);
     if (at !== undefined) Object.assign(at, { clearing, bonusesDueNanoEur });
   }
   for (const trade of receipts.trades) open.get(trade.step)!.trades.push(trade);
+
   const settled = new Map<number, RegulatedLine[]>();
   for (const line of receipts.settlements) getOrInsert(settled, line.step, () => []).push(line);
   for (const action of block.decrees?.receipts.actions ?? []) {
@@ -326,17 +335,21 @@ function* record(study: Study, block: StudyBlock): Generator<SettledStep> {
     const line = settled.get(action.fromStep)!.find(({ member }) => member === action.member)!;
     addPolicyAmount(line, postedNanoEur(action));
   }
+
   for (const [step, lines] of settled) {
     const { clearing, ...rest } = open.get(step)!;
     assert(clearing !== null, `step ${step} is settled before it is cleared`);
+
     const { policy } = options.genesis;
     const { wholesaleMicroEurPerKwh } = clearing;
     const prices =
       billedPrices(lines) ?? stepPrices(options.genesis, policy, { step, wholesaleMicroEurPerKwh });
+
     open.delete(step);
     if (options.standAlone) recordStandAlone(options.standAlone, step, rest.flows);
     // Version 6 pays rewards at settlement instead of at clearing.
     if (lines[0]!.sharing) rest.bonusesDueNanoEur = bonusesDueNanoEur;
+
     yield { step, clearing, prices, lines, ...rest };
   }
 }
@@ -361,19 +374,23 @@ export function replayBlock(
 export async function runStudy(options: StudyOptions, signal?: AbortSignal): Promise<StudyResult> {
   const { steps } = options.exogenous;
   const perDay = stepsPerDay(options.genesis);
+
   // With perfect forecasts, planning a day reads the series beyond its last hours.
   const daysAhead = (step: number) => options.reached?.(step + 3 * perDay);
   await daysAhead(0);
+
   const study = createStudy(options);
   let replayed = options.replay ? createGenesisState(options.genesis) : null;
   const dailyRoots: { height: number; stateRoot: string }[] = [];
   const refused: Record<string, number> = {};
   const withOffChain = createOffChainBook(options.genesis, options.source);
   let transactions = 0;
+
   for (const block of runBlocks(options.genesis, study.state, participantsOf(study))) {
     const { step, height } = block.decrees ?? block;
     inform(study, block.receipts);
     for (const settled of record(study, block)) options.onStep(withOffChain(settled));
+
     for (const executed of block.decrees ? [block, block.decrees] : [block]) {
       followMembership(study, executed.receipts);
       options.onReceipts?.(executed.receipts);
@@ -381,14 +398,18 @@ export async function runStudy(options: StudyOptions, signal?: AbortSignal): Pro
       transactions += executed.bodies.length;
       replayed &&= replayBlock(options.genesis, replayed, executed);
     }
+
     await yieldToSignal(signal);
+    // The state root is taken only at the end of each day and of the study.
     if ((step + 1) % perDay !== 0 && step !== steps + BLOCKS_AFTER - 1) continue;
+
     const stateRoot = toHex(study.state.root());
     if (replayed)
       assert(stateRoot === toHex(replayed.root()), `block ${height}: replayed state root differs`);
     dailyRoots.push({ height, stateRoot });
     await daysAhead(step + 1);
   }
+
   const { height: blocks, stateRoot } = dailyRoots.at(-1)!;
   const stores = study.members.map((member) => member.stores());
   return {

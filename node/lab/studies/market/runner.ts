@@ -102,6 +102,7 @@ function execute(
     skipsMemberPredictions,
   };
   const { receipts, bonusesDue, outcome } = executeBlock(input, (apply) => candidates.map(apply));
+
   const bodies = candidates.filter((_, i) => outcome[i] === null);
   const refusals = outcome.flatMap((broken, i) =>
     broken ? { body: candidates[i]!, code: broken.code } : [],
@@ -119,6 +120,7 @@ export function* runBlocks(
   const { steps, regulator, isMember = () => true } = participants;
   const during = <T>(step: number, of: (step: number) => T[]) => (step >= 0 && step < steps ? of(step) : []);
   const registers = genesis.members.map(() => ({ importWh: 0, exportWh: 0 }));
+
   const observations = (step: number) =>
     genesis.oracles.map((_, account) =>
       createBody({
@@ -129,6 +131,7 @@ export function* runBlocks(
         payload: participants.observation(step),
       }),
     );
+
   const orders = (step: number) =>
     participants.orders(step).flatMap((order, account) => {
       if (order === null) return [];
@@ -137,6 +140,7 @@ export function* runBlocks(
       if (payload.energyWh < MIN_ORDER_WH) return [];
       return createBody({ kind: 'order', step, account, sequence: 0, payload });
     });
+
   const reading = (step: number, account: number, flow: HouseFlow) => {
     registers[account] ??= { importWh: 0, exportWh: 0 };
     const importRegisterWh = registers[account]!.importWh + flow.importWh;
@@ -149,12 +153,14 @@ export function* runBlocks(
   for (let step = -BLOCKS_BEFORE, height = 1; step < steps + BLOCKS_AFTER; step++, height++) {
     const clockMs = deliveryStartMs(genesis, step);
     participants.beforeBlock?.(clockMs, height - 1);
+
     // A member reads its own meter before it orders, although readings come last in the block.
     const flows = during(step - 1, participants.deliver);
     const readings = flows
       .map((flow, account) => reading(step - 1, account, flow))
       .filter(({ account }) => isMember(account, step - 1));
     const candidates = [...during(step + 2, observations), ...during(step + 1, orders), ...readings];
+
     const block = execute(
       genesis,
       state,
@@ -162,6 +168,7 @@ export function* runBlocks(
       candidates,
       participants.skipsMemberPredictions,
     );
+
     regulator?.observe(block.receipts, state, EVIDENCE, clockMs);
     const ordered = regulator?.decrees(state, clockMs) ?? [];
     if (ordered.length === 0) yield block;

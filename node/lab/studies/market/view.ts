@@ -12,6 +12,7 @@ import type { MarketView } from '../../../home/agent/interface.ts';
 /** The market view before a block; `memberView` adds each member's factors and suspension. */
 export function viewOf(genesis: Genesis, state: StateStore, clockMs: number, height: number): MarketView {
   const { wholesaleMicroEurPerKwh, temperatureCentiC } = state.market();
+
   const references = new Map<number, number>();
   const { first, end } = openSteps(genesis, clockMs);
   for (let step = first; step < end; step++) {
@@ -20,6 +21,7 @@ export function viewOf(genesis: Genesis, state: StateStore, clockMs: number, hei
     const price = forecastReference({ state, genesis }, step) ?? report?.wholesaleMicroEurPerKwh;
     if (price !== undefined) references.set(step, price);
   }
+
   return {
     clockMs,
     height,

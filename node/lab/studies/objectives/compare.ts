@@ -85,6 +85,7 @@ export function rowOf(
       { mean: meanOf(runs, key), difference: summarise(runs.map((run, i) => run[key] - none[i]![key])) },
     ]),
   ) as ObjectiveRow['figures'];
+
   const { mean, difference } = figures[kpi];
   const { ci95Low, ci95High } = difference;
   const moved = intended === 'higher' ? (ci95Low ?? 0) > 0 : (ci95High ?? 0) < 0;
@@ -116,10 +117,12 @@ async function runAll(
   const choice = communityOf(args);
   // A configuration file alone would select the rules of the Prosumers project.
   const protocol = args.protocol ?? (choice === MODEL ? findPreset(MODEL.preset)!.protocol : undefined);
+
   const runs = new Map<string, ObjectiveRun[]>(POLICY_NAMES.map((name) => [name, []]));
   const start = chooseStart({ ...args, warmUpDays: args.warmUpDays ?? 0 }, choice);
   let members = 0;
   let date = '';
+
   for (const [done, seed] of seeds.entries()) {
     const drawn = {
       ...choice,
@@ -130,16 +133,19 @@ async function runAll(
       protectMembers,
       keepsLoadModel: choice === MODEL,
     };
+
     let community = await drawStudyCommunity(drawn, signal);
     members = community.genesis.members.length;
     date = formatStartDate(community.genesis);
     const standAlone = members * steps <= MAX_RECORDED_FLOWS ? [] : undefined;
+
     for (const objective of POLICY_NAMES) {
       community = await warmUp(community, { objective }, signal);
       runs.get(objective)!.push(await runObjective(community, objective, signal, standAlone));
     }
     args.onProgress(`seed ${seed}: ${done + 1} of ${seeds.length} communities`);
   }
+
   return { runs, members, steps, date };
 }
 

@@ -68,6 +68,7 @@ export async function runUnderPolicy(
     onStep,
     onReceipts,
   };
+
   const period = {
     genesis,
     seed: community.seed,
@@ -75,6 +76,7 @@ export async function runUnderPolicy(
     protectMembers: community.protectMembers,
     phase: terms.phase,
   };
+
   const { result } = await withPolicyFile(policyFile, period, (run) =>
     withController(community, (findController) =>
       runStudy({ ...options, findController, regulator: run.regulator }, signal),
@@ -95,6 +97,7 @@ export async function runObjective(
   const tally = createFlowTally(genesis, community.models);
   const payments = noPayments();
   let suspensions = 0;
+
   const onStep: StudyOptions['onStep'] = (settled) => {
     const step = communityStepOf(settled);
     totals.add(step);
@@ -104,7 +107,9 @@ export async function runObjective(
   const onReceipts = ({ actions }: Receipts): void => {
     suspensions += actions.filter(({ kind }) => ACTION_KINDS[kind] === 'suspended-by-policy').length;
   };
+
   await runUnderPolicy({ ...community, genesis }, { objective, onStep, onReceipts, standAlone }, signal);
+
   const kpis = kpisOfTotals(totals, {});
   const { sharedWh, tradedWh = 0, gridImportWh, costNanoEur, localShare } = tally.flows();
   return {

@@ -83,6 +83,7 @@ export async function warmUp(
     { length: first },
     (_, step) => announced?.get(history.length + step) ?? NO_RATES,
   );
+
   const models = community.models.map((model, member) => {
     const { stores, standAlone, uncontrolled } = { ...EMPTY_START, ...model.start, ...result.stores[member] };
     const start = {

@@ -58,12 +58,14 @@ function addStores(
   for (const load of own.flexible) {
     const store = limits.stores[pool.kinds.indexOf(load.kind)];
     if (store === undefined) continue;
+
     const { needWh, maxWh, slackWh } = flexibleLimits(
       load,
       context.calendar,
       startMs,
       startMs + context.stepMs,
     );
+
     store.need += needWh / 1000;
     store.max += maxWh / 1000;
     store.slack += slackWh / 1000;
@@ -75,20 +77,24 @@ function addStores(
 function addMember(limits: PoolLimits, pool: Pool, member: number, context: LimitContext, step: LimitStep) {
   const home = step.energy[member];
   if (home === undefined) return;
+
   const { stepMs, hasIncentive } = context;
   const own = context.members[member]!;
   const hasBattery = pool.capacityWh > 0 && own.battery.capacityWh > 0;
   const powerWh = hasBattery ? powerLimitWh(own.battery.powerW, stepMs) : 0;
   const flexibleWh = addStores(limits, pool, own, context, step.startMs);
+
   const netWh = idleNetWh(own, home, stepMs);
   const surplusWh = pool.isMetered ? Math.max(0, -netWh) : 0;
   const deficitWh = pool.isMetered ? Math.max(0, netWh) : 0;
+
   const excessWh = netWh - (home.loadWh - home.pvWh);
   const curtailWh = own.mayCurtail && step.hasNegativePrice ? home.pvWh - excessWh : 0;
   const spillWh = Math.min(excessWh, powerWh + flexibleWh);
   const demandWh = powerWh + flexibleWh + (curtailWh > 0 ? curtailWh : -spillWh);
   const lessExportWh = Math.min(surplusWh, demandWh);
   const lessImportWh = Math.min(deficitWh, powerWh);
+
   // Only a stated connection takes precedence over a deadline, as in the household model.
   const importRoomWh = Math.max(
     own.isCapped ? 0 : flexibleWh,
@@ -96,6 +102,7 @@ function addMember(limits: PoolLimits, pool: Pool, member: number, context: Limi
   );
   const exportW = Math.min(own.connectionW, own.exportLimitW ?? own.connectionW);
   const exportRoomWh = Math.max(0, powerLimitWh(exportW, stepMs) + netWh - deficitWh);
+
   limits.spill += spillWh / 1000;
   limits.lessExport += lessExportWh / 1000;
   if (own.hasLoad || !hasIncentive)

@@ -39,6 +39,7 @@ export class LinearModel {
   /** Adds a variable in 0..upper and returns its index. The entries are multiplied by `factor`, the others are not. */
   column(cost: number, upper: number, entries: Entries, factor = 1, others: Entries = []): number {
     const { starts, indices, values } = this.#matrix;
+
     for (let i = 0; i < entries.length; i += 2) {
       indices.push(entries[i]!);
       values.push(factor * entries[i + 1]!);
@@ -47,6 +48,7 @@ export class LinearModel {
       indices.push(others[i]!);
       values.push(others[i + 1]!);
     }
+
     starts.push(indices.length);
     this.#colUpper.push(upper);
     return this.#colCost.push(cost) - 1;
@@ -64,6 +66,7 @@ export class LinearModel {
       rowUpper: this.#rowUpper,
       matrix: { format: 'csc' as const, ...size, ...this.#matrix },
     };
+
     const values = highs.withModel(model, (solver) => {
       solver.options.set(SOLVER_OPTIONS);
       solver.run();
@@ -71,6 +74,7 @@ export class LinearModel {
       assert(status === highs.constants.modelStatus.optimal, `HiGHS ended with model status ${status}`);
       return solver.getSolution().colValue;
     });
+
     // The solver may miss a bound by its tolerance.
     return values.map((value, i) => Math.max(0, Math.min(this.#colUpper[i]!, value)));
   }

@@ -21,22 +21,26 @@ export interface MarketStep {
 /** Matches the lowest feed-in price with the highest purchase price, while the margin is positive. */
 export function marketCost({ flows, charges }: MarketStep): number {
   let cost = flows.reduce((sum, { buy, sell, imports, exports }) => sum + buy * imports - sell * exports, 0);
+
   const bids = flows
     .map(({ buy, imports }) => ({ price: buy, left: imports }))
     .sort((a, b) => a.price - b.price);
   const asks = flows
     .map(({ sell, exports }) => ({ price: sell, left: exports }))
     .sort((a, b) => b.price - a.price);
+
   while (bids.length > 0 && asks.length > 0) {
     const [bid, ask] = [bids.at(-1)!, asks.at(-1)!];
     const margin = bid.price - ask.price - charges;
     if (margin <= 0) break;
+
     const shared = Math.min(bid.left, ask.left);
     cost -= shared * margin;
     bid.left -= shared;
     ask.left -= shared;
     (bid.left <= 0 ? bids : asks).pop();
   }
+
   return cost;
 }
 
@@ -62,6 +66,7 @@ function addCommonMarket(model: LinearModel, flows: SupplierFlows, asked: number
     const price = imports - exports + intake / 2 > 0 ? buy : sell;
     return { imports: { cost: price, entries: [] }, exports: { cost: -price, entries: [] } };
   }
+
   const charges = Math.min(asked, buy - sell);
   const balance = model.equal(imports - exports);
   model.column(buy - charges, Infinity, [balance, 1]);
@@ -77,6 +82,7 @@ export function addMarket(
   intake: number,
 ): (Meter | null)[] {
   if (flows.length === 1) return [addCommonMarket(model, flows[0]!, charges, intake)];
+
   const pool = model.equal(0);
   return flows.map(({ buy, sell, imports, exports }, supplier) => {
     if (!isControlled[supplier]) {
@@ -84,6 +90,7 @@ export function addMarket(
       if (exports > 0) model.column(sell, exports, [pool, -1]);
       return null;
     }
+
     const [received, supplied] = [model.atMost(imports), model.atMost(exports)];
     model.column(charges - buy, Infinity, [pool, 1, received, 1]);
     model.column(sell, Infinity, [pool, -1, supplied, 1]);

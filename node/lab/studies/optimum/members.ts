@@ -40,6 +40,7 @@ export function optimumMembers({ homes, batteries, models, calendar, curtails }:
   const suppliers: (SupplierTerms | null)[] = [];
   const positions = new Map<string, number>();
   const isControlled = curtails ?? homes.some((_, m) => hasDevices({ ...models[m], battery: batteries[m] }));
+
   const members = homes.map(({ connectionW, pvWp }, m): OptimumMember => {
     const { flexible = [], exportLimitW, connectionLimitW, supplier: own, series } = models[m] ?? {};
     const supplier = getOrInsert(
@@ -47,6 +48,7 @@ export function optimumMembers({ homes, batteries, models, calendar, curtails }:
       JSON.stringify(own ?? null),
       () => suppliers.push(own ? supplierTermsOf(own, calendar) : null) - 1,
     );
+
     return {
       battery: batteries[m]!,
       flexible,
@@ -60,5 +62,6 @@ export function optimumMembers({ homes, batteries, models, calendar, curtails }:
       hasPv: pvWp > 0,
     };
   });
+
   return { members, suppliers };
 }

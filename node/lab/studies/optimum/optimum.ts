@@ -56,6 +56,7 @@ const LOOK_AHEAD_SHARE = 1 / 3;
 /** Returns how many of the waiting steps to dispatch now. A peak charge needs whole months, and an incentive whole hours. */
 function windowRule(pools: readonly Pool[], stepMs: number): (steps: readonly CostedStep[]) => number {
   if (pools.length === 0) return (steps) => steps.length;
+
   const perDay = DAY_MS / stepMs;
   if (pools.some(({ hasPeakCharge }) => hasPeakCharge)) {
     return (steps) => {
@@ -63,6 +64,7 @@ function windowRule(pools: readonly Pool[], stepMs: number): (steps: readonly Co
       return kept > 0 && steps[kept]!.month !== steps[0]!.month ? kept : 0;
     };
   }
+
   const most = Math.max(
     WINDOW_DAYS.min * perDay,
     Math.min(WINDOW_DAYS.max * perDay, WINDOW_SIZE / pools.length),
@@ -91,6 +93,7 @@ function costedStep(
     const own = terms?.pricesAt(step, wholesaleMicroEurPerKwh) ?? prices;
     return { buy: own.buyMicroEurPerKwh / 1e6, sell: own.sellMicroEurPerKwh / 1e6, imports: 0, exports: 0 };
   });
+
   const netWh = context.members.map((member, m) => {
     const home = energy[m];
     const wh = home === undefined ? 0 : idleNetWh(member, home, context.stepMs);
@@ -98,6 +101,7 @@ function costedStep(
     else flows[member.supplier]!.exports -= wh / 1000;
     return wh;
   });
+
   const now = { startMs, energy, hasNegativePrice: flows.some(({ sell }) => sell < 0) };
   return {
     step,
@@ -131,19 +135,23 @@ export async function createOptimumSolver(options: OptimumOptions): Promise<Opti
   const { calendar, offsetMs, models, firstCountedStep = 0 } = options;
   const incentive = isEligible(options.homes.length) ? options.incentive : undefined;
   const stepMs = calendar.params.stepNominalMs;
+
   const { members, suppliers } = optimumMembers(options);
   const hasIncentive = incentive !== undefined;
   const takesTurns = suppliers.length > 1 || hasIncentive;
   const { pools, isRelaxed } = poolDevices(members, options.hasCharges || takesTurns);
   const highs = pools.length === 0 ? null : await loadHighs();
+
   const period = { offsetMs, fromMs: calendarMs(calendar, 0), untilMs: calendarMs(calendar, options.steps) };
   const isOpenEnded = models.some((model) => model?.start);
   const context = { members, calendar: isOpenEnded ? { offsetMs } : period, stepMs, hasIncentive };
   const totals = createTotals({ members, suppliers, pools, calendar, incentive });
   const stepsToKeep = windowRule(pools, stepMs);
+
   const steps: CostedStep[] = [];
   let states = pools.map((pool) => openingState(pool, models));
   let turnsMayPay = suppliers.length > 1;
+
   const rateOf = (hour: readonly CostedStep[]): number => {
     const wholesale = meanBy(hour, (step) => step.wholesaleMicroEurPerKwh);
     const { premium, valorisation } = incentiveRates(
@@ -155,6 +163,7 @@ export async function createOptimumSolver(options: OptimumOptions): Promise<Opti
     turnsMayPay ||= hour.some(({ charges }) => rate > charges);
     return rate;
   };
+
   const terms = {
     pools,
     steps,
@@ -162,11 +171,13 @@ export async function createOptimumSolver(options: OptimumOptions): Promise<Opti
     incentiveOf: hasIncentive ? rateOf : null,
     peakPriceOf: (supplier: number, step: number) => peakPrice(suppliers[supplier]!, step, options.steps),
   };
+
   const advance = (keptSteps: number): void => {
     if (keptSteps === 0) return;
     if (highs !== null) states = solveWindow(highs, { ...terms, states, keptSteps });
     for (const step of steps.splice(0, keptSteps)) if (step.step >= firstCountedStep) totals.add(step);
   };
+
   const mayTurn = (member: number) => !hasIncentive || (members[member]!.hasLoad && members[member]!.hasPv);
   return {
     add(step) {

@@ -98,12 +98,15 @@ export function poolDevices(
         rateOf(a) - rateOf(b) ||
         a.battery.capacityWh - b.battery.capacityWh,
     );
+
   const splitsHomes = entries.filter(({ flexible }) => flexible.length > 0).length > MAX_FLEXIBLE.homes;
   const staysWhole = ({ exportLimitW, flexible, isCapped }: Entry) =>
     metersMatter || isCapped || exportLimitW !== undefined || (flexible.length > 0 && !splitsHomes);
+
   const peaked = entries.filter(({ hasPeakCharge }) => hasPeakCharge);
   const whole = entries.filter((entry) => !entry.hasPeakCharge && staysWhole(entry));
   const split = entries.filter((entry) => !entry.hasPeakCharge && !staysWhole(entry));
+
   const everything = { hasBattery: true, kinds: KINDS, isMetered: true };
   const byMember = ({ member }: Entry) => `${member}`;
   const batteries = split.filter(({ battery }) => battery.capacityWh > 0);
@@ -113,6 +116,7 @@ export function poolDevices(
     merge(batteries, batteryKey, MAX_POOLS, { hasBattery: true, kinds: [], isMetered: false }),
     ...KINDS.map((kind) => mergeFlexible(split, kind)),
   ];
+
   // The devices of a split home no longer share its connection.
   const isSplit = split.some(({ flexible }) => flexible.length > 0);
   return {

@@ -41,19 +41,23 @@ export function createTotals({ members, suppliers, pools, calendar, incentive }:
     return { member, pool, bill: createSupplierBill(terms) };
   });
   const sums = { cost: 0, imports: 0, exports: 0 };
+
   return {
     add(step: CostedStep): void {
       const { flows, wholesaleMicroEurPerKwh } = step;
       const imports = sumBy(flows, (flow) => flow.imports);
       const exports = sumBy(flows, (flow) => flow.exports);
+
       sums.cost += marketCost(step);
       sums.imports += Math.max(0, imports - exports);
       sums.exports += Math.max(0, exports - imports);
+
       tally?.add({
         startMs: calendarMs(calendar, step.step),
         wholesaleMicroEurPerKwh,
         netImportWh: [Math.round(1000 * imports), -Math.round(1000 * exports)],
       });
+
       for (const { member, pool, bill } of monthly) {
         const netWh = pool < 0 ? step.netWh[member]! : Math.round(1000 * step.limits[pool]!.imports);
         // The market cost already covers the energy; billing it as shared leaves only the monthly charges.

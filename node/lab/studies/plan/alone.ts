@@ -33,10 +33,12 @@ export function uncontrolled(
   const equipment = { battery, exportLimitW, connectionLimitW, durationMs };
   const [fromMs, untilMs] = [calendarMs(calendar, 0), calendarMs(calendar, steps)];
   const period = { offsetMs: offsetsOf(supplier), fromMs, untilMs };
+
   const bill = createSupplierBill({ ...supplier.terms, pricesAt: (step) => supplier.prices[step]! });
   const netWh = new Int32Array(steps);
   const sums = { loadWh: 0, pvWh: 0, curtailedWh: 0, shortfallWh: 0, netImportWh: 0 };
   let state: HomeState = { storedWh: battery.initialWh, flexible: [] };
+
   for (let step = 0; step < steps; step++) {
     const startMs = fromMs + step * durationMs;
     const limits = flexible.map((load) => flexibleLimits(load, period, startMs, startMs + durationMs));
@@ -46,6 +48,7 @@ export function uncontrolled(
       limits,
     });
     state = flow;
+
     netWh[step] = flow.importWh - flow.exportWh;
     sums.loadWh += flow.loadWh;
     sums.pvWh += flow.pvWh;
@@ -54,6 +57,7 @@ export function uncontrolled(
     sums.netImportWh += netWh[step]!;
     bill.add(step, wholesale[step]!, netWh[step]!);
   }
+
   const { totalNanoEur, standingNanoEur, peakNanoEur } = bill.result();
   return { netWh, ...sums, costNanoEur: totalNanoEur, monthlyNanoEur: standingNanoEur + peakNanoEur };
 }
@@ -84,6 +88,7 @@ export async function controlled(
   const canGain = hasDevices(model)
     ? !isConstant || gainsAtConstantPrices(home)
     : curtails && supplier.prices.some(({ sellMicroEurPerKwh }) => sellMicroEurPerKwh < 0);
+
   const best = canGain ? await optimise(period, supplier, [home], { curtails, signal }) : null;
   if (best === null || best.costNanoEur >= costNanoEur) {
     return { bestNanoEur: costNanoEur, controlledNanoEur: costNanoEur, netImportWh };

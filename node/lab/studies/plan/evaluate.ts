@@ -61,16 +61,20 @@ const cheaper = (a: Operation, b: Operation): Operation => (b.cost < a.cost ? b 
 function createAlone(period: PlanPeriod, curtails: boolean, signal: AbortSignal): Evaluator['alone'] {
   const energyOf = createEnergySource(signal);
   const known = new WeakMap<HomeModel, { flows: UncontrolledHome; best: ControlledHome }>();
+
   return async (community) => {
     const { models, plan } = community;
     const energy = await energyOf(community);
+
     const members: AloneMember[] = [];
     for (const [m, model] of models.entries()) {
       const supplier = period.pricesOf(supplierOf(plan.file, m));
       const home = { home: plan.homes[m]!, model, energy: energy[m]!, supplier };
+
       const flows = known.get(model)?.flows ?? uncontrolled(period, home);
       const best = known.get(model)?.best ?? (await controlled(period, home, flows, { curtails, signal }));
       known.set(model, { flows, best });
+
       members.push({
         ...home,
         name: plan.file.members[m]!.name,
@@ -82,6 +86,7 @@ function createAlone(period: PlanPeriod, curtails: boolean, signal: AbortSignal)
       });
       await yieldToSignal(signal);
     }
+
     return members;
   };
 }
@@ -93,6 +98,7 @@ async function optimumOf(
   signal: AbortSignal,
 ) {
   const common = period.pricesOf(supplierOf(plan.file));
+
   const hasControl = members.some(
     ({ model }) => hasDevices(model) || (curtails && model.exportLimitW !== undefined),
   );
@@ -100,6 +106,7 @@ async function optimumOf(
   if (!hasControl && members.every(({ supplier }) => supplier === common)) {
     return { optimum: netted, optimumCost: nettedCost };
   }
+
   const terms = findInvoiceTerms(plan.file);
   const fees = members.length * computeFee(terms, period);
   const solve = async (incentive?: typeof plan.file.tariff.incentive): Promise<Operation> => {
@@ -113,11 +120,13 @@ async function optimumOf(
       isLowerBound: result.isLowerBound,
     };
   };
+
   const solved = await solve();
   // A single home cannot gain from sharing, so discard the few cents that the idealised programme saves.
   const alone = { ...solved, cost: sum(members.map(({ controlledAloneCost }) => controlledAloneCost)) };
   const avoidsFees = sharedWh === 0 && fees > 0 && alone.cost < solved.cost;
   const plain = members.length === 1 || avoidsFees ? alone : solved;
+
   const { incentive } = plan.file.tariff;
   const best = incentive && isEligible(members.length) ? await solve(incentive) : plain;
   return { optimum: cheaper(cheaper(best, plain), netted), optimumCost: Math.min(plain.cost, nettedCost) };
@@ -139,6 +148,7 @@ export function evaluateNetted(
   const fee = settled.sharedWh > 0 ? computeFee(terms, period) : 0;
   const addedBy = (side: 'buy' | 'sell', wh: number, nanoEur: bigint) =>
     wh === 0 ? 0 : (wh / 1000) * computeMarkups(terms, units(nanoEur) / (wh / 1000))[side];
+
   const members = homes.map((home, m) => {
     const { receivedWh, receivedNanoEur, suppliedWh, suppliedNanoEur } = settled.shares[m]!;
     const invoiced =
@@ -149,6 +159,7 @@ export function evaluateNetted(
       incentive: units(paid?.byMemberNanoEur[m] ?? 0n) * (terms?.incentiveShare ?? 1),
     };
   });
+
   const netted = {
     cost: sum(members.map(({ nettedCost, incentive }) => nettedCost - incentive)),
     incentive: sum(members.map(({ incentive }) => incentive)),

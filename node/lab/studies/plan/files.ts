@@ -102,6 +102,7 @@ export async function runPlan(
   const { sweep, currency } = report;
   const figures = sweep === null ? [] : (await import('./sweep-figures.ts')).sweepFigures(sweep, currency);
   const language = options.language ?? today.community.plan.file.billing?.language ?? 'en';
+
   for (const name of SWEEP_FILES) rmSync(join(folder, name), { force: true });
   const paths = writeOutFiles(folder, {
     'plan.json': jsonText(report),

@@ -51,8 +51,10 @@ function readingsOver(steps: readonly number[], common: PricedSupplier, members:
     allocation: { receivedWh: 0, suppliedWh: 0 },
     supplierPrices: supplier.prices[steps[0]!],
   }));
+
   const pool = members.map((_, member) => ({ member, shortWh: 0, longWh: 0, netImportWh: 0 }));
   const isNetted = !isInverted(common.prices[steps[0]!]!);
+
   for (const step of steps) {
     let importWh = 0;
     let exportWh = 0;
@@ -65,6 +67,7 @@ function readingsOver(steps: readonly number[], common: PricedSupplier, members:
       importWh += own.shortWh;
       exportWh += own.longWh;
     }
+
     if (!isNetted || importWh === 0 || exportWh === 0) continue;
     const { boughtWh, soldWh } = allocate(terms, pool);
     for (const { member, allocation } of readings) {
@@ -72,6 +75,7 @@ function readingsOver(steps: readonly number[], common: PricedSupplier, members:
       allocation.suppliedWh += soldWh[member]!;
     }
   }
+
   return readings;
 }
 
@@ -83,10 +87,12 @@ export function settleNetted(
 ): Netted {
   const settlement = createPeriodSettlement();
   const suppliers = new Set([common, ...members.map(({ supplier }) => supplier)]);
+
   for (const group of stepsByPrices(steps, [...suppliers])) {
     const [tariff, prices] = [common.terms.tariffAt(group[0]!), common.prices[group[0]!]!];
     settlement.add({ day: 0, tariff, prices, readings: readingsOver(group, common, members) });
   }
+
   const totals = settlement.members();
   return {
     costsNanoEur: totals.map((own) => owedNanoEur(own, 'community')),

@@ -56,18 +56,22 @@ export function changeNotes(
   const { changeMembers = [], addMembers = [] } = variant;
   const named = ({ members }: Evaluation, name: string) =>
     members.find((member) => nameKey(member.name) === nameKey(name));
+
   const members = [...changeMembers, ...addMembers].flatMap((entry) => {
     const after = named(changed, entry.name)!;
     const changes = changesOf(named(today, entry.name), after, Object.keys(entry), days);
     return changes.length === 0 ? [] : `${after.name}: ${changes.join('; ')}.`;
   });
+
   const curtailedKwh = ({ members: all }: Evaluation) =>
     sum(all.map(({ flows }) => flows.curtailedWh)) / 1000;
   const curtailed = Math.round(((curtailedKwh(changed) - curtailedKwh(today)) * YEAR_DAYS) / days);
+
   const hasIdleBattery = [...changeMembers, ...addMembers].some(
     ({ name, battery }) => battery && named(changed, name)!.flows.loadWh === 0,
   );
   const replacesFuel = changeMembers.some(({ ev, waterHeater, home }) => ev || waterHeater || home?.heating);
+
   return [
     ...(variant.description ? [variant.description] : []),
     ...members,

@@ -58,6 +58,7 @@ export async function optimise(
     const { buy, sell } = computeMarkups(terms, poolMicroEurPerKwh / 1e6);
     return homes.length === 1 ? 0 : Math.max(0, chargesMicroEurPerKwh + Math.round((buy - sell) * 1e6));
   });
+
   const solver = await createOptimumSolver({
     ...settings,
     homes: homes.map(({ home }) => home),
@@ -68,6 +69,7 @@ export async function optimise(
     offsetMs: offsetsOf(common),
     hasCharges: charges.some((charge) => charge > 0),
   });
+
   for (let step = 0; step < steps; step++) {
     const { buyMicroEurPerKwh, sellMicroEurPerKwh } = common.prices[step]!;
     if (step % STEPS_PER_TURN === 0) await yieldToSignal(signal);
@@ -78,5 +80,6 @@ export async function optimise(
       energy: homes.map(({ energy }) => ({ loadWh: energy.loadWh[step]!, pvWh: energy.pvWh[step]! })),
     });
   }
+
   return solver.result();
 }

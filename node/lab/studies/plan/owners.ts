@@ -28,6 +28,7 @@ export function partiesOf({ file, fail }: CommunitySource, variant: Variant, at:
       (added) => ({ name: added.name, role: isNewInstallation(variant, added) ? 'new' : 'joins' }) as const,
     ),
   ];
+
   const people = parties.filter(({ role }) => role !== 'new').map(({ name }) => name);
   const changed = changeMembers.map(({ name }) => name);
   const staying = parties.filter(({ role }) => role === 'member' || role === 'joins').map(({ name }) => name);
@@ -37,6 +38,7 @@ export function partiesOf({ file, fail }: CommunitySource, variant: Variant, at:
     people.length < parties.length;
   const usual =
     changed.length > 0 ? changed : hasStake ? [staying, people].find(({ length }) => length > 0)! : [];
+
   const weights = new Map<string, number>();
   for (const [name, weight] of owners ? Object.entries(owners) : usual.map((each) => [each, 1] as const)) {
     if (!people.some((each) => nameKey(each) === nameKey(name))) {
@@ -44,6 +46,7 @@ export function partiesOf({ file, fail }: CommunitySource, variant: Variant, at:
     }
     weights.set(nameKey(name), (weights.get(nameKey(name)) ?? 0) + weight);
   }
+
   const hosts = new Set(
     changeMembers.filter(({ pv, battery }) => owners && (pv || battery)).map(({ name }) => nameKey(name)),
   );
@@ -56,19 +59,20 @@ export function partiesOf({ file, fail }: CommunitySource, variant: Variant, at:
   }));
 }
 
-/** Describes how the gains were divided. */
 export function ownerNotes(variant: Variant, parties: readonly Party[]): string[] {
   const names = (test: (party: Party) => boolean) =>
     parties
       .filter(test)
       .map(({ name }) => name)
       .join(', ');
+
   const hosts = names(({ earnsForOwners, role }) => earnsForOwners && role !== 'new');
   const [built, joining, leaving] = (['new', 'joins', 'leaves'] as const).map((role) =>
     names((party) => party.role === role),
   );
   const owners = names(({ share }) => share > 0);
   const hasCosts = (variant.investment ?? 0) > 0 || (variant.runningCostPerYear ?? 0) !== 0;
+
   return [
     built && `Built by this variant, with its whole result going to the owners: ${built}.`,
     joining &&

@@ -69,6 +69,7 @@ export function buildFirstPage({ report, today: { members, community }, options,
   const prices = new Map(
     [...new Set(members.map(({ supplier }) => supplier))].map((own) => [own, supplierPrices(own)]),
   );
+
   return {
     name,
     currency,

@@ -31,6 +31,7 @@ export function createPessimisticCase(
   const period: PlanPeriod = { ...usual, pricesOf: (supplier) => lower(usual.pricesOf(supplier)) };
 
   const homes = new Map<UncontrolledHome, UncontrolledHome>();
+
   const worsenHome = (member: AloneMember): AloneMember => {
     const supplier = lower(member.supplier);
     const flows = getOrInsert(homes, member.flows, () => {

@@ -106,6 +106,7 @@ function variantWarnings({ variant, community }: Prepared, comparison: PlanCompa
     changeMembers.some(({ pv, battery }) => pv || battery) || addMembers.some(({ isNew }) => isNew);
   const plant = addMembers.find(({ load, isNew }) => load === null && isNew === undefined && !investment);
   const isIdle = [netted, optimum].every(({ costToday, costWithVariant }) => costToday === costWithVariant);
+
   return [
     ...community.warnings,
     isIdle && 'it changes no cost',
@@ -198,10 +199,12 @@ async function variantOf(run: Run, prepared: Prepared): Promise<PlanVariant> {
   const { variant, index, community, parties } = prepared;
   const changed = await evaluator.evaluate(community);
   const joining = await joiningOf(open, evaluator, prepared);
+
   const comparison = addOption(run, { variant, parties, today, changed, joining });
   comparison.notes.unshift(...changeNotes(variant, today, changed, assumptions.days));
   for (const warning of [...variantWarnings(prepared, comparison), ...changed.notices])
     run.warnings.add(warning);
+
   run.advance();
   const { name } = variant;
   const command = commandOf(open.source.path, { name, index });
@@ -214,8 +217,10 @@ async function sweepOf(run: Run, request: SweepRequest) {
   const { result, best } = await sweep(request, run.today, run.assumptions, async (variant) => {
     const community = variant && resolveVariant(run.open, variant, []);
     for (const warning of community?.warnings ?? []) warnings.set(warning.replace(/[\d.]+/g, ''), warning);
+
     const changed = community ? await run.evaluator.evaluate(community) : run.today;
     run.advance();
+
     return (
       variant && {
         variant,
@@ -260,8 +265,10 @@ export async function planCommunity(request: PlanRequest, signal: AbortSignal): 
   const total = files.length + (sizes ? sizes.pvKwp.length * sizes.batteryKwh.length : 0);
   let completed = 0;
   const advance = () => request.onProgress?.({ completed: ++completed, total });
+
   const today = await evaluator.evaluate(open.today);
   advance();
+
   const warnings = new Set([
     ...open.today.warnings.filter((warning) => !invoiceTermWarnings(file).includes(warning)),
     ...unusedKeyWarnings(file, 'plan'),

@@ -35,6 +35,7 @@ async function wholesaleOf({ plan, prices }: LoadedCommunity, calendar: StepCale
     const year = createSyntheticYear(deriveSeed(PLAN_SEED, 'weather'));
     return instants.map((utcMs) => year.at(utcMs)!);
   }
+
   const { loadPriceReplay } = await import('../../../inputs/community/prices.ts');
   const { timeZone } = file;
   const date = localDateAt(startMs, timeZone);
@@ -52,6 +53,7 @@ export async function planPeriod(
   const wholesale = tariffs.some(needsWholesalePrices)
     ? await wholesaleOf(today, calendar)
     : new Array<number>(steps).fill(0);
+
   const known = new Map<string, PricedSupplier>();
   const priced = (supplier: Supplier): PricedSupplier => {
     const terms = supplierTermsOf(supplier, calendar);
@@ -62,6 +64,7 @@ export async function planPeriod(
     });
     return { terms, prices, isConstant: distinct.size === 1 };
   };
+
   return {
     calendar,
     steps,

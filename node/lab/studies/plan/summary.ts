@@ -27,6 +27,7 @@ function membersOf({ members, community }: Evaluation): PlanMember[] {
   const sharing = column((member) => member.uncontrolledCost - member.nettedCost);
   const incentives = column((member) => member.incentive);
   const hasIncentive = community.plan.file.tariff.incentive !== undefined;
+
   return members.map(({ name, home, flows }, m) => ({
     name,
     uncontrolledCost: uncontrolled[m]!,
@@ -47,6 +48,7 @@ function costsOf(evaluation: Evaluation, members: readonly PlanMember[]) {
   const sumMembers = (key: Exclude<keyof PlanMember, 'name'>) =>
     cents(sum(members.map((member) => member[key] ?? 0)));
   const [nettedCost, controlledAloneCost] = [sumMembers('nettedCost'), sumMembers('controlledAloneCost')];
+
   const exactAlone = sum(evaluation.members.map((member) => member.controlledAloneCost));
   const exactNetted = sum(evaluation.members.map((member) => member.nettedCost));
   const rounded = (cost: number): number => {
@@ -54,6 +56,7 @@ function costsOf(evaluation: Evaluation, members: readonly PlanMember[]) {
     if (cents(cost - exactNetted) === 0) return nettedCost;
     return cost === evaluation.netted.cost ? cents(nettedCost - sumMembers('incentive')) : cents(cost);
   };
+
   const best = rounded(evaluation.optimum.cost);
   return {
     uncontrolledCost: sumMembers('uncontrolledCost'),

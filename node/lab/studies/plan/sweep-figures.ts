@@ -16,12 +16,14 @@ function figureOf(
   const sizes = (key: 'pvKwp' | 'batteryKwh') => [...new Set(points.map((point) => point[key]))];
   const [x, other] =
     sizes('pvKwp').length > 1 ? (['pvKwp', 'batteryKwh'] as const) : (['batteryKwh', 'pvKwp'] as const);
+
   const all = sizes(other);
   const count = Math.min(MAX_LINES, all.length);
   const shown = Array.from(
     { length: count },
     (_, i) => all[Math.round((i * (all.length - 1)) / Math.max(1, count - 1))]!,
   );
+
   const series = shown.flatMap((size, i): Series[] => {
     const label = other === 'batteryKwh' ? `${size} kWh` : `${size} kWp`;
     const own = points.filter((point) => point[other] === size);
@@ -29,6 +31,7 @@ function figureOf(
       colour: colourAt(i),
       points: own.map((point) => ({ x: point[x], y: of(point)[each] })),
     });
+
     if (own.every((point) => of(point).netted === of(point).optimum))
       return [{ name: label, ...line('netted') }];
     return [
@@ -36,6 +39,7 @@ function figureOf(
       { name: `${label}, netted`, ...line('netted'), dashed: true },
     ];
   });
+
   const caption = `One colour for each size of the ${other === 'batteryKwh' ? 'battery' : 'plant'}. A dashed line is the netted case, where it differs from the optimum.`;
   const axis = x === 'pvKwp' ? 'added PV, kWp' : 'added battery, kWh';
   return figure(name, title, caption, {

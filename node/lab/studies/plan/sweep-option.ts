@@ -65,6 +65,7 @@ export function parseSweep(text: string): SweepRequest {
   const batteryKwh = [...new Set([0, ...sizesOf('battery', values.get('battery'))])];
   const isSwept = { pv: pvKwp.at(-1)! > 0, battery: batteryKwh.at(-1)! > 0 };
   if (!isSwept.pv && !isSwept.battery) throw invalid('neither pv nor battery has a size above 0');
+
   const points = pvKwp.length * batteryKwh.length;
   if (points > MAX_POINTS) throw invalid(`${points} combinations exceed ${MAX_POINTS}`, 'use larger steps');
   const hasCosts = values.has('pvCost') || values.has('batteryCost');
@@ -75,6 +76,7 @@ export function parseSweep(text: string): SweepRequest {
       throw invalid(`${key} has no effect without sizes for ${asset}`, 'add them, or remove it');
     return numberOf(key, values.get(key)!);
   };
+
   const termsOf = (asset: keyof typeof isSwept, usualYears: number) => {
     const [cost, years] = [readTerm(asset, `${asset}Cost`), readTerm(asset, `${asset}Years`)];
     if (years !== null && !hasCosts)

@@ -136,12 +136,14 @@ export function calculationTable({ days, discountPercent }: PlanReport, comparis
     cell(comparison.netted),
     cell(comparison.optimum),
   ];
+
   const rows = [
     line('A: cost today', (outcome) => money(outcome.costToday)),
     line('B: cost with the variant', (outcome) => money(outcome.costWithVariant)),
     line('C: running cost a year', () => money(runningCostPerYear)),
     line(`G: gain a year = (A - B) × ${YEAR_DAYS} / ${days} - C`, (outcome) => money(outcome.yearlyGain)),
   ];
+
   if (lifetimeYears !== null) {
     const factor = annuityFactor(discountPercent, lifetimeYears).toFixed(6);
     rows.push(
@@ -159,6 +161,7 @@ export function calculationTable({ days, discountPercent }: PlanReport, comparis
       ),
     );
   }
+
   return { columns: ['', 'netted', 'optimum'], rows };
 }
 
@@ -166,6 +169,7 @@ export function stakesTable(comparison: PlanComparison): Table {
   const { members, netted, optimum, investment, lifetimeYears } = comparison;
   const sumCase = (name: keyof PlanCases<number>) =>
     cents(sum(members.map((row) => row.netPresentValue?.[name] ?? 0)));
+
   const row = { role: 'member', ownerPercent: 0, investment: 0, netPresentValue: null } as const;
   const unallocated = { netted: netted.unallocatedYearlyGain, optimum: optimum.unallocatedYearlyGain };
   const rows = [
@@ -181,6 +185,7 @@ export function stakesTable(comparison: PlanComparison): Table {
       netPresentValue: { netted: sumCase('netted'), optimum: sumCase('optimum') },
     },
   ];
+
   return tableOf(rows, [
     ['member', ({ name, role }) => (role === 'member' ? name : `${name} (${role})`)],
     ['share', ({ ownerPercent }) => (ownerPercent === 0 ? '' : `${ownerPercent} %`), investment > 0],
@@ -261,6 +266,7 @@ export function sweepSentences(sweep: PlanSweep, currency: string): string[] {
   const place = `The sizes are added ${member === null ? 'on a meter of their own' : `behind the meter of ${member}`}; a battery's power is half its capacity per hour.`;
   const upkeep = `Yearly upkeep is ${sweep.pvUpkeepPerKwp} ${currency} per kWp (pvUpkeep) and ${sweep.batteryUpkeepPerKwh} per kWh (batteryUpkeep).`;
   const idle = member === null && sweep.points.at(-1)!.batteryKwh > 0 ? [IDLE_BATTERY_NOTE] : [];
+
   if (pvCostPerKwp === null && batteryCostPerKwh === null) {
     return [
       place,
@@ -269,12 +275,14 @@ export function sweepSentences(sweep: PlanSweep, currency: string): string[] {
       'Add pvCost and batteryCost to the sweep for payback and net present value.',
     ];
   }
+
   const costs = [
     pvCostPerKwp !== null &&
       `PV costs ${pvCostPerKwp} ${currency} per kWp and earns for ${sweep.pvLifetimeYears} years.`,
     batteryCostPerKwh !== null &&
       `A battery costs ${batteryCostPerKwh} ${currency} per kWh and earns what it adds for ${sweep.batteryLifetimeYears} years.`,
   ].filter(Boolean);
+
   const results = (who: string, value: Value) => {
     const { netted, optimum } = byCase((name) => bestSentence(sweep, value, name, currency));
     return netted === optimum

@@ -33,6 +33,7 @@ export function planLines(plan: Plan): string[] {
   const today = variants[0]!;
   const compared = comparedVariants(report);
   const seasonal = isSeasonal ? ', scaled from less than a year' : '';
+
   const sections = [
     [`${name}, ${from} to ${to}, in ${currency}`, ...(plan.options.length > 0 ? [headline] : [])],
     compared.length === 0
@@ -56,5 +57,6 @@ export function planLines(plan: Plan): string[] {
       ...variants.slice(0, 4).map(({ command }) => `  ${command}`),
     ],
   ];
+
   return sections.filter((section) => section.length > 0).flatMap((section) => [...section, '']);
 }

@@ -14,6 +14,7 @@ function tradeDifferences(expected: readonly ReplayTrade[], got: readonly Replay
   const findings: Finding[] = [];
   const nameOf = ({ seller, buyer }: ReplayTrade) => `trade of seller ${seller} and buyer ${buyer}`;
   const open = new Map(got.map((trade) => [nameOf(trade), trade]));
+
   for (const trade of expected) {
     const what = nameOf(trade);
     const match = open.get(what) ?? null;
@@ -24,6 +25,7 @@ function tradeDifferences(expected: readonly ReplayTrade[], got: readonly Replay
       match.priceMicroEurPerKwh === trade.priceMicroEurPerKwh;
     if (!equal) findings.push({ what, expected: trade, got: match });
   }
+
   for (const [what, trade] of open) findings.push({ what, expected: null, got: trade });
   return findings;
 }
@@ -36,6 +38,7 @@ function settlementDifferences(
   const published = new Map(expected.map((line) => [line.member, line]));
   const replayed = new Map(got.map((line) => [line.member, line]));
   const members = new Set([...published.keys(), ...replayed.keys()]);
+
   return [...members]
     .sort((a, b) => a - b)
     .flatMap((member) => {
@@ -43,10 +46,12 @@ function settlementDifferences(
       const [theirs, ours] = [published.get(member), replayed.get(member)];
       const theirMilliWh = (theirs?.energyMilliWh ?? 0) * (theirs?.kind === 'GRID_SELL' ? -1 : 1);
       const ourWh = (ours?.energyWh ?? 0) * (ours?.kind === 'GRID_SELL' ? -1 : 1);
+
       if (Math.abs(ourWh * 1000 - theirMilliWh) > ENERGY_TOLERANCE_WH * 1000) {
         const what = `grid settlement of member ${member}: energyWh, a sale below 0`;
         findings.push({ what, expected: theirMilliWh / 1000, got: ourWh });
       }
+
       if (theirs !== undefined && ours !== undefined && theirs.kind === ours.kind) {
         const [expectedPrice, price] = [theirs.priceMicroEurPerKwh, ours.priceMicroEurPerKwh];
         if (Math.abs(price - expectedPrice) > PRICE_TOLERANCE_MICRO_EUR_PER_KWH) {
@@ -54,6 +59,7 @@ function settlementDifferences(
           findings.push({ what, expected: expectedPrice, got: price });
         }
       }
+
       return findings;
     });
 }

@@ -16,19 +16,24 @@ export function matchPairwise(orders: readonly Order[]): ReplayTrade[] {
       .sort((a, b) => direction * (a.limitMicroEurPerKwh - b.limitMicroEurPerKwh) || a.member - b.member);
   const bids = sideOf('buy', -1);
   const asks = sideOf('sell', 1);
+
   const trades: ReplayTrade[] = [];
   let bidLeftWh = bids[0]?.energyWh ?? 0;
   let askLeftWh = asks[0]?.energyWh ?? 0;
+
   for (let b = 0, a = 0; b < bids.length && a < asks.length; ) {
     const [bid, ask] = [bids[b]!, asks[a]!];
     if (bid.limitMicroEurPerKwh < ask.limitMicroEurPerKwh) break;
+
     const energyWh = Math.min(bidLeftWh, askLeftWh);
     const priceMicroEurPerKwh = Math.floor((bid.limitMicroEurPerKwh + ask.limitMicroEurPerKwh) / 2);
     trades.push({ seller: ask.member, buyer: bid.member, energyWh, priceMicroEurPerKwh });
+
     bidLeftWh -= energyWh;
     askLeftWh -= energyWh;
     if (bidLeftWh === 0) bidLeftWh = bids[++b]?.energyWh ?? 0;
     if (askLeftWh === 0) askLeftWh = asks[++a]?.energyWh ?? 0;
   }
+
   return trades;
 }

@@ -40,6 +40,7 @@ function settle(
   const settlements: ReplaySettlement[] = [];
   for (const [member, residualWh] of residuals) {
     if (residualWh === 0) continue;
+
     const kind = residualWh > 0 ? 'GRID_BUY' : 'GRID_SELL';
     const penaltyBps = kind === 'GRID_BUY' ? standings.get(member)!.penaltyBps : BPS_ONE;
     const market = hour.marketPriceMicroEurPerKwh;
@@ -51,6 +52,7 @@ function settle(
       penalty: penaltyBps / BPS_ONE,
     });
   }
+
   return settlements;
 }
 
@@ -101,11 +103,13 @@ export function replayHours(run: ParsedRun, rules: ReplayRules = SEED_POLICY): R
   const standings = new Map<number, Standing>();
   const hours: ReplayHour[] = [];
   const differences: Difference[] = [];
+
   for (const hour of run.hours) {
     for (const order of hour.orders) {
       if (standings.has(order.member)) continue;
       standings.set(order.member, isWhole ? standingOf(0, 0, rules) : openingStanding(hour, order, rules));
     }
+
     const trades = matchPairwise(hour.orders);
     const settlements = settle(hour, residualsWh(hour, trades), standings, rules);
     regulateHour(standings, trades, settlements, rules);
@@ -113,5 +117,6 @@ export function replayHours(run: ParsedRun, rules: ReplayRules = SEED_POLICY): R
     hours.push(replayed);
     differences.push(...differencesOf(hour, replayed));
   }
+
   return { hours, differences };
 }

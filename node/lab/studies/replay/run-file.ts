@@ -208,13 +208,16 @@ function readHour(value: unknown, index: number): RunHour {
   const fields = fieldsOf(value, unnamed);
   const hour = integer({ fields, place: `${unnamed}.` }, 'hour', 0, MAX_UINT32);
   const place = `hour ${hour}, `;
+
   const orders = entriesOf(fields, 'orders', place).map(readOrder);
   rejectRepeats(orders, 'orders', place);
   const known = new Set(orders.map(({ member }) => member));
+
   const gridSettlements = entriesOf(fields, 'gridSettlements', place).map((entry) =>
     readSettlement(entry, known),
   );
   rejectRepeats(gridSettlements, 'gridSettlements', place);
+
   return {
     hour,
     marketPriceMicroEurPerKwh: integer({ fields, place }, 'marketPriceMicroEurPerKwh', -MAX_INT32, MAX_INT32),

@@ -26,11 +26,13 @@ export function energyTables({ total, sharedWh, energy }: SavingsReport): Table[
   const [boughtWh, soldWh] = [energy.importWh - sharedWh, energy.exportWh - sharedWh];
   // The same rounded figures as in the two tables that derive them.
   const rounded = (wh: number) => 100 * (Math.round((wh + sharedWh) / 100) - Math.round(sharedWh / 100));
+
   const supply: Term[] = [
     ['solar output', total.pvWh],
     ['bought from the grid', rounded(boughtWh)],
     ['sold to the grid', -rounded(soldWh)],
   ];
+
   const traded: Term[] = [
     ['traded in advance', energy.tradedWh],
     ['netted after metering', energy.nettedWh],
@@ -39,6 +41,7 @@ export function energyTables({ total, sharedWh, energy }: SavingsReport): Table[
     energy.tradedWh + energy.nettedWh >= sharedWh
       ? 'traded or netted, but not confirmed by the meters'
       : 'shared, but billed through the grid';
+
   const tables = {
     'Whole community': sumRows(supply, 'battery losses and change of charge', ['consumption', total.loadWh]),
     "Into members' meters": sumRows([shared], 'bought from the grid', ['imported', energy.importWh]),

@@ -76,13 +76,16 @@ function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
   const outlook = createOutlook({ genesis, usual: PRIORS, history, publishedPrices });
   const community = createCommunityForecast({ genesis, outlook, homes: () => [] });
   const batteries = homeBatteries(genesis, undefined, modelsOf(run));
+
   const homes = nodes.flatMap(({ config, model }) => {
     const { member: account, household } = config;
     if (account === null || household === null) return [];
+
     const member = genesis.members[account]!;
     const home = configuredHome(member, { config, model });
     const battery = { ...batteries[account]!, powerW: home.batteryPowerW };
     const equipment = { ...privateTermsOf(genesis, model), genesis, battery, dispatcher: household.battery };
+
     const planner = () => ({
       ...equipment,
       account,
@@ -96,6 +99,7 @@ function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
       community,
       rng: createRng(0n),
     });
+
     const isPassive = battery.capacityWh === 0 && !equipment.flexible?.length;
     const plans = policies.some((policy) =>
       needsPlanner({ ...equipment, genesis: { ...genesis, policy } }, model),
@@ -103,6 +107,7 @@ function createHomes(run: FinishedRun, steps: readonly SettledStep[]) {
     const alone = createStandAloneHome(equipment, plans ? planner() : null);
     return [[account, { ...alone, isPassive }] as const];
   });
+
   return { outlook, community, homes: new Map(homes) };
 }
 
@@ -117,8 +122,10 @@ async function replayAlone(
   const isKnown = ({ step, lines, flows }: SettledStep, i: number) =>
     step === i && lines.every(({ member }) => flows[member] !== undefined || isMinerOnly(member));
   if (steps.length === 0 || !steps.every(isKnown)) return null;
+
   const { outlook, community, homes } = createHomes(run, steps);
   const clearings = new Map(data.clearings.map((clearing) => [clearing.step, clearing]));
+
   const decide = (step: number): void => {
     if (step >= steps.length) return;
     const view = viewBefore(run.genesis, steps[step]!, clearings);
@@ -131,11 +138,14 @@ async function replayAlone(
   const byStep: StandAloneFlow[][] = [];
   for (const { step, lines } of steps) {
     await yieldToSignal(run.signal);
+    // As on a node, a home decides a step before the previous one is delivered.
     decide(step + 1);
+
     const flows: StandAloneFlow[] = [];
     for (const line of lines) {
       const home = homes.get(line.member);
       if (home === undefined) continue;
+
       const {
         loadWh,
         pvWh,
@@ -144,6 +154,7 @@ async function replayAlone(
         curtailedWh = 0,
       } = run.flowsOf(accountName(line.member), step)!;
       const alone = home.deliver(step, { loadWh: loadWh - flexibleWh, pvWh: pvWh + curtailedWh });
+
       // These homes behaved as they would alone, and their meters are more exact than a replay.
       const isUnchanged =
         (home.isPassive || homes.size === 1) && inferMetering(line, []).metering === 'exact';
@@ -151,6 +162,7 @@ async function replayAlone(
       const uncontrolledWh = home.isPassive ? netWh : alone.uncontrolledWh;
       flows[line.member] = isUnchanged ? { ...alone, netWh, uncontrolledWh, storedWh, loadWh, pvWh } : alone;
     }
+
     byStep.push(flows);
   }
   return byStep;
@@ -162,12 +174,14 @@ export async function withBaseline(data: ChainData, run: FinishedRun): Promise<F
   const steps = pricedSteps(data, run);
   const alone = await replayAlone(data, run, steps);
   const withOffChain = createOffChainBook(genesis, plan && { plan, models: modelsOf(run) });
+
   const known = new Map<string, HouseFlows>();
   for (const settled of steps) {
     const { step } = settled;
     const flows: SettledStep['flows'] = settled.flows.map(
       (home, member) => home && { ...home, standAlone: alone?.[step]?.[member] },
     );
+
     for (const [member, home] of withOffChain({ ...settled, flows }).flows.entries()) {
       if (home === undefined) continue;
       const { standAlone, offChain } = home;
@@ -178,5 +192,6 @@ export async function withBaseline(data: ChainData, run: FinishedRun): Promise<F
       });
     }
   }
+
   return (member, step) => known.get(`${member} ${step}`) ?? flowsOf(member, step);
 }

@@ -43,12 +43,14 @@ export function createEnergyTally(genesis: Genesis) {
     const { hour, offsetMs } = clock(utcMs);
     return { hour, date: new Date(utcMs + offsetMs).toISOString().slice(0, 10) };
   };
+
   const members = genesis.members.map(emptyMember);
   const sharedEnergy: SavingsReport['sharedEnergy'] = [];
   const from = localTime(0).date;
   const energy = { importWh: 0, exportWh: 0, tradedWh: 0, nettedWh: 0 };
   let to = from;
   let steps = 0;
+
   return {
     members,
     add(settled: SettledStep, step: CommunityStep): void {
@@ -56,12 +58,15 @@ export function createEnergyTally(genesis: Genesis) {
       const month = date.slice(0, 7);
       to = date;
       steps++;
+
       if (sharedEnergy.at(-1)?.month !== month) {
         sharedEnergy.push({ month, byHourWh: emptyDay() });
         for (const member of members) member.sharedByMonthWh.push(0);
       }
+
       const { totalWh, byLineWh } = sharedOf(settled, step);
       sharedEnergy.at(-1)!.byHourWh[hour]! += totalWh;
+
       for (const [i, line] of step.members.entries()) {
         const member = members[line.member]!;
         const netWh = line.importWh - line.exportWh;
@@ -69,12 +74,15 @@ export function createEnergyTally(genesis: Genesis) {
         member.pvWh += line.pvWh;
         member.importWh += Math.max(0, netWh);
         member.standAloneImportWh += Math.max(0, line.standAlone?.netWh ?? netWh);
+
         const home = settled.flows[line.member];
         member.curtailedWh += (home?.standAlone?.exogenous.pvWh ?? line.pvWh) - line.pvWh;
+
         energy.importWh += Math.max(0, netWh);
         energy.exportWh += Math.max(0, -netWh);
         energy.tradedWh += line.boughtContractWh + line.boughtAuctionWh;
         energy.nettedWh += line.nettedBoughtWh;
+
         member[netWh > 0 ? 'receivedWh' : 'suppliedWh'] += byLineWh[i]!;
         member.sharedByMonthWh[sharedEnergy.length - 1]! += byLineWh[i]!;
         member.sharedByHourWh[hour]! += byLineWh[i]!;

@@ -43,10 +43,12 @@ export function equipmentOf(
 function createPriceRange() {
   const buyPerKwh: [number, number] = [Infinity, -Infinity];
   const feedInPerKwh: [number, number] = [Infinity, -Infinity];
+
   const widen = (range: [number, number], microEurPerKwh: number): void => {
     range[0] = Math.min(range[0], microEurPerKwh / 1e6);
     range[1] = Math.max(range[1], microEurPerKwh / 1e6);
   };
+
   return {
     ranges: { buyPerKwh, feedInPerKwh },
     add(prices: AggregatorPrices): void {
@@ -62,6 +64,7 @@ export function createSupplierPrices(genesis: Genesis, models: readonly HomeMode
   const own = models.map(
     ({ supplier }) => supplier && { terms: supplierTermsOf(supplier, genesis), range: createPriceRange() },
   );
+
   return {
     add({ step, prices, clearing }: SettledStep): void {
       common.add(prices);

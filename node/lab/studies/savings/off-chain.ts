@@ -28,6 +28,7 @@ export function createSchemeTally(
   const tally = createIncentiveTally(spec);
   // Members that only mine come last, and do not make a single home a community.
   const homes = genesis.members.filter(hasHousehold);
+
   return {
     result: tally.result,
     add(settled: SettledStep): void {
@@ -62,6 +63,7 @@ export function createOffChainBook(
   const incentivesOf = spec && createIncentives(genesis, spec);
   const ownTermsOf = community && createOwnTerms(genesis, community);
   if (!incentivesOf && !ownTermsOf) return (settled) => settled;
+
   return (settled) => {
     const incentives = incentivesOf?.(settled) ?? [];
     const own = ownTermsOf?.(settled) ?? [];

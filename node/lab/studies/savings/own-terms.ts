@@ -34,6 +34,7 @@ export function createOwnTerms(
   { plan, models }: Pick<LoadedCommunity, 'plan' | 'models'>,
 ): ((settled: SettledStep) => (OwnCosts | undefined)[]) | null {
   if (models.every(({ supplier }) => supplier === undefined)) return null;
+
   const community = supplierTermsOf(supplierOf(plan.file), genesis);
   const members = models.map(({ supplier }) => {
     if (supplier === undefined) return undefined;
@@ -41,6 +42,7 @@ export function createOwnTerms(
     const column = () => createDifference(terms);
     return { cost: column(), gridOnly: column(), alone: column(), uncontrolled: column(), netted: column() };
   });
+
   return (settled) => {
     const { step, lines, flows, clearing } = settled;
     const chain = computePoolPrices(policyOfStep(genesis, settled).tariff, settled.prices);
@@ -50,12 +52,15 @@ export function createOwnTerms(
     );
     const pool = season.poolMicroEurPerKwh - chain.poolMicroEurPerKwh;
     const charges = season.chargesMicroEurPerKwh - chain.chargesMicroEurPerKwh;
+
     const seasonal = (netWh: number, sharedWh: number) =>
       valueNanoEur(sharedWh, netWh > 0 ? pool + charges : -pool);
+
     const uncontrolledWh = lines.map(
       ({ member, importWh, exportWh }) => flows[member]?.standAlone?.uncontrolledWh ?? importWh - exportWh,
     );
     const nettedWh = isInverted(settled.prices) ? lines.map(() => 0) : shareProRata(uncontrolledWh);
+
     const costs: (OwnCosts | undefined)[] = [];
     for (const [i, { member, importWh, exportWh, sharing }] of lines.entries()) {
       const own = members[member];

@@ -106,11 +106,13 @@ function flexibilityOf(
 ) {
   const costs = { nettedCostNanoEur: String(nettedNanoEur), actualCostNanoEur: String(actualNanoEur) };
   if (solver === null) return { ...costs, optimum: null, capture: null };
+
   const { costNanoEur, isLowerBound } = solver.result();
   const potential = Number(nettedNanoEur - costNanoEur);
   const least = Math.max(MIN_POTENTIAL.nanoEur, MIN_POTENTIAL.share * Math.abs(Number(nettedNanoEur)));
   const hasDevices = members.some(({ equipment: own }) => own.batteryKwh + own.cars + own.waterHeaters > 0);
   const capture = Number(nettedNanoEur - actualNanoEur) / potential;
+
   return {
     ...costs,
     optimum: { costNanoEur: String(costNanoEur), isLowerBound },
@@ -142,6 +144,7 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
   const { name, genesis, community, models } = options;
   const file = community?.plan.file;
   const solver = options.optimum === false ? null : await solverFor(options);
+
   const spec = file?.tariff.incentive;
   const incentive = spec && createSchemeTally(genesis, spec, (line) => line.importWh - line.exportWh);
   const bills = createBillTotals();
@@ -150,6 +153,7 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
   const suppliers = createSupplierPrices(genesis, models);
   const stores = createStoreTally(genesis, models);
   let fundChangeNanoEur = 0n;
+
   const memberOf = (account: Account): MemberSavings => ({
     id: accountName(account.member),
     name: file?.members[account.member]?.name ?? accountName(account.member),
@@ -160,6 +164,7 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
     sharedByMonthWh: account.sharedByMonthWh,
     sharedByHourWh: account.sharedByHourWh,
   });
+
   return {
     add(settled, step) {
       const prices = { ...settled.prices, ...computePoolPrices(genesis.policy.tariff, settled.prices) };
@@ -170,6 +175,7 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
       incentive?.add(settled);
       fundChangeNanoEur += step.fundDeltaNanoEur;
       stores.add(settled);
+
       const { wholesaleMicroEurPerKwh } = settled.clearing;
       solver?.add({ step: settled.step, wholesaleMicroEurPerKwh, prices, energy: exogenousOf(settled) });
     },
@@ -178,6 +184,7 @@ export async function createSavingsReporter(options: SavingsOptions): Promise<Sa
       const total = rowOf(accounts);
       const members = accounts.map(memberOf);
       const actual = BigInt(total.standAloneCostNanoEur) - BigInt(total.savingNanoEur) - fundChangeNanoEur;
+
       return {
         name,
         ...localeOf(genesis.policy),

@@ -52,6 +52,7 @@ function isSelfConsumptionBest({ genesis, battery }: Equipment, { supplier }: Ho
     !steps.every((step) => isFlat(terms?.tariffAt(step) ?? genesis.policy.tariff))
   )
     return false;
+
   const prices = steps.map(
     (step) =>
       terms?.pricesAt(step, 0) ?? stepPrices(genesis, genesis.policy, { step, wholesaleMicroEurPerKwh: 0 }),
@@ -88,8 +89,10 @@ export function createStandAloneHome(home: Equipment, planner: TraderOptions | n
   const limitsAt = createDeviceSteps(genesis, home);
   const planned =
     planner && createSimulatedHome({ ...startAlone(planner), deviceSteps: limitsAt, isAlone: true });
+
   const netWhOf = ({ importWh, exportWh }: HomeResult) => importWh - exportWh;
   let state: HomeState = home.start?.uncontrolled ?? { storedWh: battery.initialWh ?? 0, flexible: [] };
+
   return {
     stores: () => ({ standAlone: planned?.stores() ?? state, uncontrolled: state }),
     decide: (step, view) => void planned?.decide(step, view),
@@ -97,6 +100,7 @@ export function createStandAloneHome(home: Equipment, planner: TraderOptions | n
       const input = { loadWh: exogenous.loadWh, pvWh: exogenous.pvWh, limits: limitsAt(step) };
       const uncontrolled = stepHome(equipment, state, input);
       state = uncontrolled;
+
       const alone = planned?.deliver(step, exogenous) ?? uncontrolled;
       const { storedWh, loadWh, pvWh } = alone;
       return {
@@ -118,6 +122,7 @@ export function createStandAloneHome(home: Equipment, planner: TraderOptions | n
  */
 export function shareForecast(own: HomeForecast) {
   const cache = new Map<number, HomeEnergy>();
+
   const forecast = (step: number): HomeEnergy => {
     let energy = cache.get(step);
     if (energy === undefined) {
@@ -126,6 +131,7 @@ export function shareForecast(own: HomeForecast) {
     }
     return energy;
   };
+
   const learn: HomeForecast['learn'] = (step, delivered) => {
     cache.clear();
     own.learn(step, delivered);

@@ -61,6 +61,7 @@ function loserSentences({ members, currency }: SavingsReport, most: number): str
   const losers = members
     .filter(({ savingNanoEur }) => savingNanoEur.startsWith('-'))
     .sort((a, b) => Number(a.savingNanoEur) - Number(b.savingNanoEur));
+
   const amount = (nanoEur: string) =>
     `${isCent(nanoEur) ? money(nanoEur.replace('-', '')) : 'under 0.01'} ${currency}`;
   const describe = ({ name, savingNanoEur, storedDifferenceWh, storedDifferenceNanoEur }: MemberSavings) => {
@@ -70,13 +71,16 @@ function loserSentences({ members, currency }: SavingsReport, most: number): str
         : '';
     return `${name} (${amount(savingNanoEur)}${stored})`;
   };
+
   const sentence = (lead: string, named: readonly MemberSavings[]): string[] => {
     const more = named.length > most ? `, and ${named.length - most} more in savings.csv` : '';
     return named.length === 0 ? [] : [`${lead}: ${named.slice(0, most).map(describe).join(', ')}${more}.`];
   };
+
   // Results of earlier releases have no stored difference.
   const remains = (row: SavingsRow) =>
     Number(row.savingNanoEur) + Number(row.storedDifferenceNanoEur ?? 0) < 0;
+
   return [
     ...sentence('Would lose by joining', losers.filter(remains)),
     ...sentence(
@@ -129,24 +133,29 @@ function flexibilitySentences(report: SavingsReport): string[] {
   const bound = optimum?.isLowerBound ? 'at least ' : '';
   const less = total.incentiveNanoEur === null ? '' : ' less the incentive';
   const best = optimum && `${bound}${money(optimum.costNanoEur)} ${currency}`;
+
   // Earlier releases recorded no netted cost, and measured capture from the stand-alone cost.
   if (nettedCostNanoEur === undefined) return best ? [`Optimum: ${best}.`] : [];
+
   const costs = [
     `Netted cost${less}: ${money(nettedCostNanoEur)} ${currency}, with batteries following their own home and devices charging at once.`,
     `Actual cost${less}: ${money(actualCostNanoEur)} ${currency}, for members and fund together.`,
   ];
   if (best === null) return costs;
+
   if (Number(money(optimum!.costNanoEur)) > Number(money(nettedCostNanoEur))) {
     return [
       ...costs,
       `Optimum${less}: ${best}. It starts with this run's stores and the netted cost with its own, so capture needs a longer run.`,
     ];
   }
+
   const suppliers = new Set(report.members.map(({ supplierPrices }) => JSON.stringify(supplierPrices))).size;
   const meritOrder =
     suppliers > 1 && money(nettedCostNanoEur) !== money(optimum!.costNanoEur)
       ? ' The optimum is lower because it shares first where supplier prices differ most, instead of pro rata.'
       : '';
+
   return [
     ...costs,
     `Optimum${less}: ${best}, with perfect foresight and all devices coordinated.`,
@@ -159,6 +168,7 @@ function flexibilitySentences(report: SavingsReport): string[] {
 export function savingsSentences(report: SavingsReport, mostLosers = Infinity): string[] {
   const { total, members, currency, incentiveNotes } = report;
   const sentences = loserSentences(report, mostLosers);
+
   if (members.some((member) => isCent(member.ownDevicesGainNanoEur))) {
     sentences.push(
       '"Own devices" is the gain from planning them alone. It needs no community, and is not part of the saving.',
@@ -171,6 +181,7 @@ export function savingsSentences(report: SavingsReport, mostLosers = Infinity): 
       `Stores gained ${sign} energy than stand-alone; at the mean pool price that makes the saving ${amount} ${currency} ${value} than on the bills.`,
     );
   }
+
   sentences.push(...describeGainsOverNetted(report), ...flexibilitySentences(report));
   if (total.incentiveNanoEur !== null) {
     const counted = 'days' in report ? 'included in' : 'in addition to';
@@ -179,6 +190,7 @@ export function savingsSentences(report: SavingsReport, mostLosers = Infinity): 
       ...incentiveNotes,
     );
   }
+
   if (!total.isLoadKnown)
     sentences.push(
       '≥ marks a lower bound: import and export data omit the PV energy that a home uses itself.',
@@ -192,7 +204,6 @@ export const savingsTitle = ({ from, to, timeZone }: SavingsReport): string =>
 /** Maximum number of losers named in terminal output that omits the member list. */
 const UNLISTED_LOSERS = 5;
 
-/** The savings report as lines for the terminal. */
 export function savingsLines(report: SavingsReport, { listMembers }: { listMembers: boolean }): string[] {
   const { columns, rows } = savingsTable(report);
   const titles = columns.map((column, i) => (i === 0 ? column : `>${column}`));
