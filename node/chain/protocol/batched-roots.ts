@@ -1,4 +1,19 @@
-/** The SSZ library's Merkle roots, with one hasher call per tree level instead of one per pair or container. */
+/**
+ * The SSZ library's Merkle roots, with one hasher call per tree level instead of one per pair or container.
+ *
+ * All trees of a call share one buffer per depth, the `levels` of hash-levels.ts. For two values of a container with
+ * the fields a, b and c, they hold these chunks of 32 bytes, in pairs:
+ *
+ *   levels[0]   [       root 1        |        root 2       ]
+ *                         ^                      ^
+ *   levels[1]   [  h(a,b) | h(c,0)  ]   [  h(a,b) | h(c,0)  ]
+ *                   ^         ^             ^         ^
+ *   levels[2]   [ a | b ] [ c | 0 ]     [ a | b ] [ c | 0 ]
+ *
+ * A `Layout` works downwards: it reserves the pairs, notes where each one's hash belongs (^), and writes the leaves.
+ * `hashLevels` then works upwards, and fills in the rest. Padding relies on unused bytes being zero, so every call ends
+ * with `clearLevels`.
+ */
 
 import { BranchNode, type Node, zeroNode } from '@chainsafe/persistent-merkle-tree';
 import {
@@ -66,6 +81,7 @@ function createLayout(type: Type<unknown>): Layout {
       if (values.length === 0) return putHash(empty.rootHashObject, depth, at);
       if (values.length > type.limit) return plain(values, depth, at);
 
+      // A list's root is the hash of a pair: the root of its elements, and its length.
       const chunks = Math.ceil(values.length / type.itemsPerChunk);
       const first = reserveSubtree(chunks, height, depth + 1, mixIn(values.length, depth, at));
       for (let i = 0; i < values.length; i++)
@@ -96,6 +112,7 @@ export function computeRoots<V>(type: Type<V>, values: readonly V[]): Uint8Array
   const layOut = findLayout(type);
   const top = levels[0]!;
   try {
+    // The roots lie side by side in the top level, which is not hashed.
     top.add((values.length + 1) >> 1, 0);
     for (let i = 0; i < values.length; i++) layOut(values[i], 0, CHUNK_BYTES * i);
 
@@ -138,6 +155,7 @@ export function hashTree(root: Node): Uint8Array {
   const changed: { node: Node; depth: number; at: number }[] = [];
 
   function layOut(node: Node, depth: number, at: number): void {
+    // A node that has its hash is unchanged, and so is everything below it.
     if (node.h0 !== null) return putHash(node, depth, at);
 
     changed.push({ node, depth, at });

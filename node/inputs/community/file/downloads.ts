@@ -10,6 +10,9 @@ import type { CommunitySource } from './read.ts';
 
 export type KeyedMeter = FoundMeter & { readonly keys: ReadonlySet<string>; readonly isClaimed: boolean };
 
+/** Later than any meter's end, so that a member holds only its meters without an end date in it. */
+const FAR_FUTURE_MONTH = '9999-12';
+
 /** A download that states no id is known by its file or folder name, or by an id within the file name. */
 function listKeys({ id, name, flows }: FoundMeter): Set<string> {
   if (id !== '') return new Set([meterKey(id)]);
@@ -77,6 +80,7 @@ function dropPredecessors(source: CommunitySource, warn: Warn): CommunitySource 
     return !next;
   });
 
+  // An error must point at the member's place in the file, not in the shortened list.
   const fail: CommunitySource['fail'] = (keyPath, ...text) => {
     const [section, index, ...rest] = keyPath;
     const isOfMember = section === 'members' && typeof index === 'number';
@@ -102,8 +106,10 @@ export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySo
     const { name, meter, home } = entry;
     if (CHANNELS.some((channel) => entry[channel]?.file !== undefined)) return entry;
 
+    // A study has no meter changes, so it takes the meters that the member keeps. Without an id, the name is matched.
     const isNamed = meter === undefined || isFoundByName(source, meters, entry);
-    const flows = (isNamed ? [undefined] : metersIn(entry, '9999-12')).flatMap((id) => {
+    const ids = isNamed ? [undefined] : metersIn(entry, FAR_FUTURE_MONTH);
+    const flows = ids.flatMap((id) => {
       const own = matchMeters(meters, name, id);
       if (own.length === 0 && (id !== undefined || home === undefined))
         warn(`${folder} has no download of "${id ?? name}"; without any, "${name}" is a synthetic home`);

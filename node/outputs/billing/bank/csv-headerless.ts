@@ -35,6 +35,9 @@ const LAYOUTS: readonly Layout[] = [
   },
 ];
 
+/** Each of `LAYOUTS` has one. */
+export const findBookingDayColumn = ({ headings }: Layout): number => headings.indexOf('datum');
+
 const MAX_COLUMNS = 50;
 
 const hasCents = (text: string): boolean => /[.,]\d\d-?$/.test(text) && isNumeric(text);
@@ -145,7 +148,7 @@ export function recogniseLayout(rows: readonly Row[]): Layout | null {
   const known = findKnownLayout(rows);
   if (known === undefined) return inferLayout(rows);
 
-  const date = known.headings.indexOf('datum');
+  const date = findBookingDayColumn(known);
   const warning = `the table has no header and is read as one of ${known.name}, with the booking day in column ${date + 1}. If your bank has it elsewhere, give --date-column and --amount-column`;
   return findOtherDates(dated, date, known.headings) < 0 ? known : { ...known, warning };
 }

@@ -85,8 +85,10 @@ export const HEADING_SETS = [HEADINGS, FURTHER_HEADINGS, SWISS_AND_FRENCH_HEADIN
 /** Positions; -1 for a column that the table lacks. */
 export type Columns = Record<BankRole, number>;
 
-export const hasEntries = ({ date, amount, credit, debit }: Columns): boolean =>
-  date >= 0 && (amount >= 0 || (credit >= 0 && debit >= 0));
+export const hasAmounts = ({ amount, credit, debit }: Columns): boolean =>
+  amount >= 0 || (credit >= 0 && debit >= 0);
+
+export const hasEntries = (columns: Columns): boolean => columns.date >= 0 && hasAmounts(columns);
 
 export function findColumns({ cells }: Row, known = HEADINGS): Columns {
   const headings = cells.map((cell) => wordsOf(String(cell)));

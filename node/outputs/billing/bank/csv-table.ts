@@ -5,8 +5,21 @@ import { findHeadingRow, listExamples } from '../../../inputs/tables/layout-name
 import { isMissing, isNumeric } from '../../../inputs/tables/numbers.ts';
 import { type Grid, listOf, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { isBalanceRow } from './csv-balance-rows.ts';
-import { findKnownLayout, isDate, nameByPositions, recogniseLayout } from './csv-headerless.ts';
-import { type Columns, findColumns, findHeader, HEADING_SETS, hasEntries } from './csv-headings.ts';
+import {
+  findBookingDayColumn,
+  findKnownLayout,
+  isDate,
+  nameByPositions,
+  recogniseLayout,
+} from './csv-headerless.ts';
+import {
+  type Columns,
+  findColumns,
+  findHeader,
+  HEADING_SETS,
+  hasAmounts,
+  hasEntries,
+} from './csv-headings.ts';
 
 export interface BankTable {
   /** Entries with the same text here are compared word for word, so it must not change between releases. */
@@ -19,6 +32,8 @@ export interface BankTable {
   readonly below: readonly Row[];
 }
 
+/** In `Columns`: the role has no column. */
+const NO_COLUMN = -1;
 const MAX_COLUMNS = 100;
 const POSITION = /^(?:column )?(\d{1,3})$/i;
 /** Headings of numbers that are no entries, as `wordsOf` gives them. */
@@ -40,30 +55,41 @@ export function nameColumn(header: Row, column: number): string {
   return heading !== '' && locate(header, heading) === column ? heading : `column ${column + 1}`;
 }
 
-/** -1 for "none", and undefined for a heading that the row lacks. */
-function locate({ cells }: Row, name: string): number | undefined {
-  if (name === 'none') return -1;
+/** The column that an option names by its number, its heading or "none". Null if the row lacks that heading. */
+function locate({ cells }: Row, name: string): number | null {
+  if (name === 'none') return NO_COLUMN;
   const position = POSITION.exec(name)?.[1];
   if (position !== undefined) return Number(position) - 1;
 
   const plain = (text: string) => text.normalize().trim().toLowerCase();
   const column = cells.findIndex((cell) => plain(String(cell)) === plain(name));
-  return column < 0 ? undefined : column;
+  return column < 0 ? null : column;
 }
 
-/** The chosen columns, and for the other roles what is `found`. Null if the row lacks a chosen heading. */
-function applyChoices(header: Row, found: Columns, options: BankOptions): Columns | null {
+/** The headings that the options name and the row lacks. */
+function listUnknownHeadings(header: Row, options: BankOptions): string[] {
+  const names = BANK_ROLES.flatMap((role) => options[`${role}Column`] ?? []);
+  return names.filter((name) => locate(header, name) === null);
+}
+
+const choosesByHeading = (options: BankOptions): boolean =>
+  listUnknownHeadings(NO_HEADER, options).length > 0;
+
+/** The chosen columns, and for the other roles what is `found`. The row must have every chosen heading. */
+function applyChoices(header: Row, found: Columns, options: BankOptions): Columns {
   const chosen = BANK_ROLES.flatMap((role) => {
     const name = options[`${role}Column`];
-    return name === undefined ? [] : [[role, locate(header, name)] as const];
+    return name === undefined ? [] : [[role, locate(header, name)!] as const];
   });
-  if (chosen.some(([, column]) => column === undefined)) return null;
 
+  // A chosen column loses its other role, and a chosen credit or debit column replaces the amount column.
   const taken = chosen.map(([, column]) => column);
-  const isSplit = chosen.some(([role, column]) => (role === 'credit' || role === 'debit') && column! >= 0);
+  const isSplit = chosen.some(
+    ([role, column]) => (role === 'credit' || role === 'debit') && column !== NO_COLUMN,
+  );
   const rest = BANK_ROLES.map((role) => {
     const isReplaced = taken.includes(found[role]) || (role === 'amount' && isSplit);
-    return [role, isReplaced ? -1 : found[role]];
+    return [role, isReplaced ? NO_COLUMN : found[role]];
   });
   return Object.fromEntries([...rest, ...chosen]);
 }
@@ -83,11 +109,11 @@ function preferFilled(header: Row, columns: Columns, below: readonly Row[]): Col
   for (const known of HEADING_SETS) {
     const { date, amount, credit, debit } = findColumns({ ...header, cells }, known);
     if (countFilled(rows, best.date) === 0 && countFilled(rows, date) > 0) best = { ...best, date };
-    if (best.amount < 0) continue;
+    if (best.amount === NO_COLUMN) continue;
 
     const filled = countFilled(rows, best.amount);
-    if (credit >= 0 && debit >= 0 && countFilled(rows, credit, debit) > filled)
-      best = { ...best, amount: -1, credit, debit };
+    if (credit !== NO_COLUMN && debit !== NO_COLUMN && countFilled(rows, credit, debit) > filled)
+      best = { ...best, amount: NO_COLUMN, credit, debit };
     else if (filled === 0 && countFilled(rows, amount) > 0) best = { ...best, amount };
   }
   return best;
@@ -96,7 +122,7 @@ function preferFilled(header: Row, columns: Columns, below: readonly Row[]): Col
 /** Every row would be read as zero, although the amounts seem to stand elsewhere. */
 export function checkFilled({ header, columns }: BankTable, rows: readonly Row[]): void {
   const { amount, credit, debit, balance } = columns;
-  const used = amount < 0 ? [credit, debit] : [amount];
+  const used = amount === NO_COLUMN ? [credit, debit] : [amount];
   if (rows.some((row) => used.some((column) => !isMissing(textAt(row, column))))) return;
 
   const isAmount = (text: string) =>
@@ -118,13 +144,16 @@ export function checkFilled({ header, columns }: BankTable, rows: readonly Row[]
 }
 
 function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null {
+  // A heading that the user names can identify any row as the header; a column number cannot.
   const likely = findHeader(rows) ?? findHeadingRow(rows);
-  const isNamed = BANK_ROLES.some((role) => locate(NO_HEADER, options[`${role}Column`] ?? '1') === undefined);
+  const candidates = [...(likely ? [likely] : []), ...(choosesByHeading(options) ? rows : [])];
 
-  for (const header of [...(likely ? [likely] : []), ...(isNamed ? rows : [])]) {
+  for (const header of candidates) {
+    if (listUnknownHeadings(header, options).length > 0) continue;
+
     const columns = HEADING_SETS.map((known) =>
       applyChoices(header, findColumns(header, known), options),
-    ).find((found) => found !== null && hasEntries(found));
+    ).find(hasEntries);
     if (!columns) continue;
 
     const position = rows.indexOf(header);
@@ -133,7 +162,7 @@ function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null 
     return {
       layout,
       header,
-      columns: applyChoices(header, preferFilled(header, columns, below), options)!,
+      columns: applyChoices(header, preferFilled(header, columns, below), options),
       above,
       below,
     };
@@ -142,17 +171,18 @@ function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null 
 }
 
 function findWithoutHeader({ rows }: Grid, options: BankOptions): BankTable | null {
+  if (choosesByHeading(options)) return null;
   const chosen = applyChoices(NO_HEADER, findColumns(NO_HEADER), options);
-  if (chosen === null) return null;
 
+  // A known bank's layout still names the other columns if the user chose the same booking day.
   const known = findKnownLayout(rows);
-  const byChoice =
-    known?.headings[chosen.date] === 'datum' ? known : nameByPositions(chosen.date, chosen.amount);
+  const isConfirmed = known !== undefined && findBookingDayColumn(known) === chosen.date;
+  const byChoice = isConfirmed ? known : nameByPositions(chosen.date, chosen.amount);
   const layout = hasEntries(chosen) ? byChoice : recogniseLayout(rows);
   if (layout === null) return null;
 
   const header = { line: 0, cells: layout.headings };
-  const columns = applyChoices(NO_HEADER, findColumns(header), options)!;
+  const columns = applyChoices(NO_HEADER, findColumns(header), options);
   if (!hasEntries(columns)) return null;
   return { layout: layout.name, warning: layout.warning, header, columns, above: [], below: rows };
 }
@@ -170,20 +200,16 @@ function askForColumns({ rows }: Grid, options: BankOptions): TableError {
     .map((line) => line.replace(' "":', ':'))
     .join('\n  ');
 
-  const found = applyChoices(header, findColumns(header, HEADING_SETS.at(-1)), options);
-  if (found === null) {
-    const names = BANK_ROLES.flatMap((role) => options[`${role}Column`] ?? []);
-    const unknown = names.filter((name) => locate(header, name) === undefined);
+  const unknown = listUnknownHeadings(header, options);
+  if (unknown.length > 0) {
     const problem = `there is no column ${listOf(unknown)}. The columns are:\n  ${listed}`;
     return new TableError(header.line, problem, 'give one of these headings or numbers');
   }
 
+  const found = applyChoices(header, findColumns(header, HEADING_SETS.at(-1)), options);
   const missing = [
-    found.date < 0 && ['date', '--date-column'],
-    !hasEntries({ ...found, date: 0 }) && [
-      'amount',
-      '--amount-column (or --credit-column and --debit-column)',
-    ],
+    found.date === NO_COLUMN && ['date', '--date-column'],
+    !hasAmounts(found) && ['amount', '--amount-column (or --credit-column and --debit-column)'],
   ].filter((need) => need !== false);
   return new TableError(
     header.line,
