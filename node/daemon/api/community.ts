@@ -5,7 +5,6 @@ import type { NodeFigures } from '../../chain/accounting/figures.ts';
 import { totalBalanceNanoEur } from '../../chain/market/ledger.ts';
 import { deliveryStartMs } from '../../chain/market/windows.ts';
 import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../../chain/protocol/accounts.ts';
-import { ACTION_KINDS } from '../../chain/protocol/action-kinds.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../../chain/protocol/units.ts';
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
@@ -13,7 +12,8 @@ import type { NodeAccess } from '../access/node-access.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { Params, Result, RpcHandlers } from '../rpc/schema/methods.ts';
-import { blocksFrom, firstHeightAt } from './history/branch.ts';
+import { firstHeightAt } from './history/branch.ts';
+import { sumStepsBefore } from './history/late-postings.ts';
 import { combine, outcomeOf, type Sums } from './history/sums.ts';
 import type { View } from './history/view.ts';
 import { clampToStoredSteps, openView } from './history/view.ts';
@@ -24,9 +24,9 @@ type CommunityHandlers = Pick<RpcHandlers, 'community_getKpis' | 'community_getO
 type Kpis = Result<'community_getKpis'>;
 
 /** Totals of a range of steps; the residual covers those that are settled. */
-async function sumSteps(view: View, fromStep: number, toStep: number) {
-  const start = await view.boundary(fromStep);
-  const until = async (step: number) => combine((await view.boundary(step)).sums, start.sums, -1);
+async function sumSteps(queries: Queries, view: View, fromStep: number, toStep: number) {
+  const start = await sumStepsBefore(queries, view, fromStep);
+  const until = async (step: number) => combine(await sumStepsBefore(queries, view, step), start, -1);
   const sums = await until(toStep + 1);
 
   const { nextToSettle } = view.state.market();
@@ -34,32 +34,10 @@ async function sumSteps(view: View, fromStep: number, toStep: number) {
   return { sums, residualWh: residualWh(settled.market) };
 }
 
-/** A policy file answers a step once it is settled, so a finished run's last rewards and penalties are booked after it. */
-async function addLatePostings(
-  { access, walk }: Queries,
-  view: View,
-  sums: Sums,
-  steps: number,
-): Promise<Sums> {
-  const posted = { ...sums.posted };
-  const { startHeight } = await view.boundary(steps);
-
-  for (const node of blocksFrom(access.core.chain, startHeight, view.tip)) {
-    for (const { kind, untilStep, posting } of (await walk.receipts(node)).receipts.actions) {
-      const name = ACTION_KINDS[kind];
-      if (name !== 'reward' && name !== 'penalty') continue;
-      if (posting && posting.bookedStep >= steps && untilStep <= steps) posted[name] += posting.amountNanoEur;
-    }
-  }
-
-  return { ...sums, posted };
-}
-
 function computeFigures(sums: Sums, chainName: Uint8Array): NodeFigures {
   const { market, posted, netImportWh } = sums;
   const outcome = outcomeOf(sums);
   const relabelledWh = usesSeedLabels(chainName) ? market.auctionWh : 0;
-  const payment = (nanoEur: bigint) => (sums.unsplitBlocks === 0 ? moneyToJson(nanoEur) : null);
 
   return {
     meteredSavingNanoEur: outcome.savingNanoEur,
@@ -73,13 +51,13 @@ function computeFigures(sums: Sums, chainName: Uint8Array): NodeFigures {
     nettedWh: outcome.nettedWh,
     boughtGridWh: market.gridBuyWh,
     soldGridWh: market.gridSellWh,
-    feesOnTradesNanoEur: payment(market.feesOnTradesNanoEur),
-    sharingChargesNanoEur: payment(market.sharingChargesNanoEur),
-    leviesNanoEur: payment(market.leviesNanoEur),
-    penaltiesNanoEur: payment(market.penaltiesNanoEur + posted.penalty),
-    rewardsNanoEur: payment(market.rewardsNanoEur + posted.reward),
-    bonusesNanoEur: payment(market.bonusesNanoEur),
-    refundsNanoEur: payment(market.refundsNanoEur),
+    feesOnTradesNanoEur: moneyToJson(market.feesOnTradesNanoEur),
+    sharingChargesNanoEur: moneyToJson(market.sharingChargesNanoEur),
+    leviesNanoEur: moneyToJson(market.leviesNanoEur),
+    penaltiesNanoEur: moneyToJson(market.penaltiesNanoEur + posted.penalty),
+    rewardsNanoEur: moneyToJson(market.rewardsNanoEur + posted.reward),
+    bonusesNanoEur: moneyToJson(market.bonusesNanoEur),
+    refundsNanoEur: moneyToJson(market.refundsNanoEur),
   };
 }
 
@@ -147,18 +125,15 @@ export function communityHandlers(queries: Queries): CommunityHandlers {
       const { nextToSettle } = state.market();
       const { fromStep, toStep } = clampToStoredSteps(view, params);
       const blocks = await blocksPerMiner(access, view, params);
-      const { sums, residualWh } = await sumSteps(view, fromStep, toStep);
+      const { sums, residualWh } = await sumSteps(queries, view, fromStep, toStep);
       const { market: totals, netImportWh, sharedWh } = sums;
       const { p2pWh, auctionWh, gridBuyWh, gridSellWh } = totals;
-
-      const endsRun = toStep + 1 === access.ending?.run?.steps;
-      const counted = endsRun ? await addLatePostings(queries, view, sums, toStep + 1) : sums;
 
       return {
         fromStep,
         toStep,
         settledSteps: Math.max(0, Math.min(toStep + 1, nextToSettle) - fromStep),
-        figures: computeFigures(counted, genesisOf(access).name),
+        figures: computeFigures(sums, genesisOf(access).name),
         outcome: outcomeOf(sums),
         trades: totals.trades,
         energy: { p2pWh, auctionWh, gridBuyWh, gridSellWh },

@@ -15,12 +15,12 @@ type Kpis = Result<'community_getKpis'>;
 /** The figures that follow those of the outcome. */
 function listFigures(kpis: Kpis, currency: string): [string, string | null][] {
   const { figures } = kpis;
-  if (figures !== undefined && figures.leviesNanoEur !== null) {
+  if (figures !== undefined) {
     const keys = NODE_FIGURE_KEYS.slice(NODE_FIGURE_KEYS.indexOf('meteredLocalShare'));
     return figureFields(Object.fromEntries(keys.map((key) => [key, figures[key]])), currency);
   }
 
-  // Release 0.4.0 kept only these sums, so they are all that its nodes and its pruned history know.
+  // Nodes up to release 0.4.0 report only these sums.
   return [
     ...tierFields(kpis, currency),
     ['network fees and sharing charges', withCurrency(kpis.feesNanoEur, currency)],

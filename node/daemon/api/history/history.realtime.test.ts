@@ -30,6 +30,7 @@ import { createChainStore } from '../../store/chain/chain-store.ts';
 import { migrateIndex } from '../../store/chain/index/migrate.ts';
 import { TERMS } from '../../store/chain/index/terms.ts';
 import { callersOf } from '../testing/access.ts';
+import { storeOldTotals } from '../testing/old-totals.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 
 type Mined = ReturnType<typeof mineBlock>;
@@ -226,6 +227,40 @@ it.each([
   ]) {
     expect(refused.data.reason).toBe('HISTORY_NOT_KEPT');
   }
+});
+
+it.each(['pruned', 'snapshot'])('gives all figures on a %s node of 0.4.0, despite kills', async (kind) => {
+  const node = await archive();
+  if (kind === 'pruned') await node.call('community_getKpis', {});
+  await node.persist([], 64);
+  await expect.poll(() => keysOf(node.disk, 'block')).toHaveLength(MAIN.length - 64);
+
+  const { fromStep } = await node.call('community_getKpis', {});
+  const read = async ({ call }) => [
+    await call('community_getKpis', { fromStep }),
+    await call('prosumer_getStatement', { id: '1', fromStep }),
+  ];
+  const expected = await read(await archive());
+  expect(expected[0]).toMatchObject({
+    importWh: 400 * (SETTLED - fromStep),
+    figures: { leviesNanoEur: '0' },
+  });
+  await storeOldTotals(node.store.raw);
+
+  // Each start is killed at its second write, so the records at 128, 192 and 256 take three starts.
+  const restart = async () => {
+    const raw = createMemoryStore(node.disk);
+    let writes = 0;
+    const write: Store['write'] = (...args) =>
+      writes++ === 0 ? raw.write(...args) : Promise.reject(new Error('killed'));
+    const restarted = nodeOn(node.disk, MAIN, { ...raw, write });
+    restarted.chain.raiseBase(64);
+    restarted.store.index.enable();
+    return read(restarted);
+  };
+  await expect(restart()).rejects.toThrow();
+  await expect(restart()).rejects.toThrow();
+  expect(await restart()).toEqual(expected);
 });
 
 it('stores no wrong total when pruning overtakes the summing', async () => {

@@ -10,7 +10,7 @@ import type { View } from './view.ts';
 type Heights = { from: number; to: number };
 
 /** First height in the range whose stored totals satisfy `passes`, else `to`. The predicate must be monotonic. */
-async function firstRecord(
+export async function firstRecord(
   view: View,
   { from, to }: Heights,
   passes: (totals: RunningTotals) => boolean,

@@ -2,6 +2,7 @@
 
 import { parse } from 'csv-parse/sync';
 import { describe, expect, it } from 'vitest';
+import { signTransaction } from '../../../chain/consensus/testing/helpers.ts';
 import { flatTariff } from '../../../chain/market/sharing/testing/community.ts';
 import { ask, bid, contract, decree, EUR, TEST_POLICY } from '../../../chain/market/testing/helpers.ts';
 import { upgradeFileBody } from '../../../chain/market/upgrade.ts';
@@ -231,37 +232,48 @@ it('shows only the steps of a finished run, unless a caller names later ones', a
   expect(await call('community_getKpis', { toStep: 2 })).toMatchObject({ outcome: { sharedWh: 7000 } });
 });
 
-it('counts a posted penalty when it is booked, and in the finished run that it answers', async () => {
-  const period = { fromStep: 0, untilStep: 4, importWh: 0, exportWh: 0 };
-  const penalty = {
-    kind: POSTING_KINDS.indexOf('penalty'),
-    account: 0,
-    amountNanoEur: EUR / 20n,
-    reference: 0n,
-    ...period,
+it('counts a posted penalty or reward in the step that it answers, however late it is booked', async () => {
+  const post = (step: number, sequence: number, untilStep: number, penalty: number) => {
+    const common = { reference: 0n, fromStep: untilStep - 1, untilStep, importWh: 0, exportWh: 0 };
+    const entries = [
+      { kind: POSTING_KINDS.indexOf('penalty'), account: 0, amountNanoEur: BigInt(ct(penalty)), ...common },
+      { kind: POSTING_KINDS.indexOf('reward'), account: 1, amountNanoEur: BigInt(ct(1)), ...common },
+    ];
+    return decree('post', { step, sequence }, { entries });
   };
-  const bodies = [decree('post', { step: 9, sequence: 0 }, { entries: [penalty] })];
+  const bodies = [post(9, 0, 4, 5)];
   const { access, call } = plannedChain([
     { flowsWh: [1000, 0], bodies },
-    ...Array(10).fill({ flowsWh: [1000, 0] }),
+    ...Array(17).fill({ flowsWh: [1000, 0] }),
   ]);
+  await access.submit(signTransaction(access.core.chain.rules, post(24, 1, 5, 20)));
 
-  // The released field keeps its value.
-  expect(await call('community_getKpis')).toMatchObject({
-    figures: { penaltiesNanoEur: ct(5) },
-    penaltiesNanoEur: '0',
-  });
-  expect((await call('community_getKpis', { toStep: 3 })).figures!.penaltiesNanoEur).toBe('0');
+  // The two postings lie between different records of the totals, and statements keep their booked steps.
+  const { lines } = await call('prosumer_getStatement', { id: '0', toStep: 18 });
+  const [first, second] = lines.filter(({ kind }) => kind === 'penalty');
+  expect([first!.step, second!.step]).toEqual([4, 18]);
+  expect(second!.blockHeight - first!.blockHeight).toBeGreaterThan(64);
 
-  const openAfter = async (steps: number) => {
-    const ending = {
-      run: { steps, blocksMined: 9, blocksStale: 0, saving: null },
-      areReorgsKnown: true,
-      reorgs: [],
-    };
-    return (await callersOf({ ...access, ending }).call('community_getKpis')).figures!.penaltiesNanoEur;
-  };
-  expect([await openAfter(3), await openAfter(4), await openAfter(10)]).toEqual(['0', ct(5), ct(5)]);
+  const ranges = [
+    [0, 2, 0, 0],
+    [0, 3, 5, 1],
+    [3, 4, 25, 2],
+    [4, 4, 20, 1],
+    [5, 18, 0, 0],
+    [0, 18, 25, 2],
+  ];
+  for (const [fromStep, toStep, penalties, rewards] of ranges) {
+    // The released fields keep their values.
+    expect(await call('community_getKpis', { fromStep, toStep })).toMatchObject({
+      figures: { penaltiesNanoEur: ct(penalties), rewardsNanoEur: ct(rewards) },
+      penaltiesNanoEur: '0',
+      bonusesNanoEur: '0',
+    });
+  }
+
+  const run = { steps: 4, blocksMined: 9, blocksStale: 0, saving: null };
+  const opened = callersOf({ ...access, ending: { run, areReorgsKnown: true, reorgs: [] } });
+  expect((await opened.call('community_getKpis')).figures!.penaltiesNanoEur).toBe(ct(5));
 });
 
 it('a statement of protocol 7 shows each levy and reward with its energy and rate', async () => {

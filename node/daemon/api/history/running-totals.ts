@@ -207,10 +207,14 @@ async function addBlock(
   };
 }
 
-/** A pruned node cannot sum its chain again, so it keeps the records of release 0.4.0. */
+/**
+ * A full node replaces records of an old format by summing again, from genesis or from the state at its base. A light
+ * node has no such state, so it converts them as it reads, and leaves them on disk as they are.
+ */
 function readRecord({ queries, base }: Accumulator, node: HeaderNode): Promise<RunningTotals | null> {
-  const convert = (old: RunningTotals) => ({ ...old, sums: convertOldSums(old.sums, node.height) });
-  return readTotals(queries.access.store.raw, node, base.node.height > 0 ? convert : undefined);
+  const canSumAgain = base.node.height === 0 || base.state !== null;
+  const convert = (old: RunningTotals) => ({ ...old, sums: convertOldSums(old.sums) });
+  return readTotals(queries.access.store.raw, node, canSumAgain ? undefined : convert);
 }
 
 async function findNearestTotals(accumulator: Accumulator, top: HeaderNode) {

@@ -27,8 +27,6 @@ export interface Sums {
   netImportWh: number;
   /** What a regulator posted to named members, in the step of the booking, as on their statements. */
   posted: Record<'reward' | 'penalty', bigint>;
-  /** Blocks that release 0.4.0 summed. It kept only three totals of the payments, so their parts are unknown. */
-  unsplitBlocks: number;
   members: Record<number, MemberSums>;
 }
 
@@ -38,19 +36,13 @@ export const zeroSums = (): Sums => ({
   nettedWh: 0,
   netImportWh: 0,
   posted: { reward: 0n, penalty: 0n },
-  unsplitBlocks: 0,
   members: {},
 });
 
-/** Sums that release 0.4.0 stored at a height. Each of its three totals goes into one part, so that they stay right. */
-export function convertOldSums(old: Sums, height: number): Sums {
+/** Sums that a light node stored up to release 0.4.0. The payments stay mixed, which no method of a light node reads. */
+export function convertOldSums(old: Sums): Sums {
   const { feesNanoEur, ...market } = old.market as Totals & { feesNanoEur: bigint };
-  return {
-    ...zeroSums(),
-    ...old,
-    market: { ...zeroTotals(), ...market, feesOnTradesNanoEur: feesNanoEur },
-    unsplitBlocks: height,
-  };
+  return { ...zeroSums(), ...old, market: { ...zeroTotals(), ...market, feesOnTradesNanoEur: feesNanoEur } };
 }
 
 export const amountOf = (sums: Sums, member: number): bigint => sums.members[member]?.amountNanoEur ?? 0n;
@@ -84,7 +76,6 @@ export function combine(a: Sums, b: Sums, sign: 1 | -1): Sums {
     nettedWh: a.nettedWh + sign * b.nettedWh,
     netImportWh: a.netImportWh + sign * b.netImportWh,
     posted: combineFields(a.posted, b.posted, sign),
-    unsplitBlocks: a.unsplitBlocks + sign * b.unsplitBlocks,
     members,
   };
 }

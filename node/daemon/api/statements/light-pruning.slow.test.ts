@@ -1,12 +1,11 @@
 /** A pruning light node gives its member the same statements as one that keeps everything. */
 
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { describe, expect, it, vi } from 'vitest';
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
 import { accountSigner, decree } from '../../../chain/market/testing/helpers.ts';
 import { POSTING_KINDS } from '../../../chain/protocol/membership.ts';
 import { readActivity } from '../../../outputs/billing/activity.ts';
-import { familyRange, keptStepKey, tipKey, totalsKey } from '../../../platform/storage/layout.ts';
+import { familyRange, keptStepKey, tipKey } from '../../../platform/storage/layout.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { deletionsOf } from '../../store/chain/pruning.ts';
@@ -16,6 +15,7 @@ import { verifyHeaders } from '../../store/light/verify.ts';
 import { openView } from '../history/view.ts';
 import { queriesOf } from '../queries.ts';
 import { callersOf } from '../testing/access.ts';
+import { storeOldTotals } from '../testing/old-totals.ts';
 import { plannedChain } from '../testing/planned-chain.ts';
 import { createTotalsUpdater } from '../updater.ts';
 import { billingHandlers } from './billing.ts';
@@ -30,30 +30,6 @@ function payment(step: number, sequence: number) {
   const period = { fromStep: 1, untilStep: 2, importWh: 0, exportWh: 0 };
   const entry = { kind, account: MEMBER, amountNanoEur: 50_000_000n, reference: BigInt(step), ...period };
   return decree('post', { step, sequence }, { entries: [entry] });
-}
-
-/** Rewrites the stored totals in the format of release 0.4.0, and returns their number. */
-async function storeOldTotals({ raw, core: { chain } }): Promise<number> {
-  const ops = [];
-  for (let height = chain.baseHeight(); height <= chain.tip().height; height += 64) {
-    const key = totalsKey(height, chain.mainChainAt(height).id);
-    const totals = JSON.parse(inflateRawSync((await raw.get(key)).subarray(1)).toString());
-
-    const { posted: _, unsplitBlocks: __, market, ...sums } = totals.sums;
-    const kept = Object.entries(market).filter(
-      ([name]) => !/^(margin|levies|rewards|refunds|fees|sharing)/.test(name),
-    );
-    const feesNanoEur = String(BigInt(market.feesOnTradesNanoEur) + BigInt(market.sharingChargesNanoEur));
-    const old = { ...totals, sums: { ...sums, market: { ...Object.fromEntries(kept), feesNanoEur } } };
-    ops.push({
-      type: 'put',
-      key,
-      value: Buffer.concat([Uint8Array.of(2), deflateRawSync(JSON.stringify(old))]),
-    });
-  }
-
-  await raw.write(ops, { sync: true });
-  return ops.length;
 }
 
 describe.each([5, 7])('on protocol %i', (version) => {
@@ -82,7 +58,7 @@ describe.each([5, 7])('on protocol %i', (version) => {
     const isSynced = () => opened.core.chain.tip().idHex === chain.tip().idHex && hasState();
     await syncTo(opened, Number.POSITIVE_INFINITY, async (...args) => (isSynced() ? null : ask(...args)));
 
-    const config = { ...full.config, chain: { keepBlocks } };
+    const config = { ...full.config, roles: ['light'], member: MEMBER, chain: { keepBlocks } };
     const access = { ...full, ...opened, signer, config } as NodeAccess;
     const warn = vi.fn();
     await createTotalsUpdater(access, { info() {}, warn }).update();
@@ -145,15 +121,22 @@ describe.each([5, 7])('on protocol %i', (version) => {
   it('keeps the totals that release 0.4.0 stored, which it could not sum again', async () => {
     const pruned = await start(128);
     const expected = await readStatements(pruned, [[2, STEPS - 2]]);
-    expect(await storeOldTotals(pruned)).toBeGreaterThan(1);
+    const overview = await pruned.call('community_getOverview', { member: id });
+    const keys = await storeOldTotals(pruned.raw);
+    expect(keys.length).toBeGreaterThan(1);
 
     const upgraded = await start(null, pruned.raw);
-    expect(upgraded.warn.mock.calls).toEqual([]);
     expect(await readStatements(upgraded, [[2, STEPS - 2]])).toEqual(expected);
+    expect(await upgraded.call('community_getOverview', { member: id })).toEqual(overview);
+
+    // A kill can lose the newest record. Summing then continues from an old one, and so does pruning.
+    await pruned.raw.write([{ type: 'del', key: keys.at(-1) }], { sync: true });
+    const killed = await start(64, pruned.raw);
+    expect([upgraded.warn.mock.calls, killed.warn.mock.calls]).toEqual([[], []]);
+    expect(await readStatements(killed, [[2, STEPS - 2]])).toEqual(expected);
 
     // Only totals that began at genesis know every policy.
-    const { origin, sums } = await (await openView(queriesOf(upgraded.access))).totals();
-    expect([origin, sums.unsplitBlocks > 0]).toEqual([0, true]);
+    expect((await (await openView(queriesOf(killed.access))).totals()).origin).toBe(0);
   });
 
   it('refuses a statement whose blocks are pruned while it is read', async () => {

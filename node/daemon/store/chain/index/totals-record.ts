@@ -8,12 +8,14 @@ import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
 
 /** Increase it when `RunningTotals` or the way it is summed changes. */
 const FORMAT = 3;
+/** Pruned light nodes of release 0.4.0 cannot recompute their records, so every later release must read them. */
+const OLD_FORMAT = 2;
 
-/** Returns null if the totals must be recomputed. `convert` takes a record of the previous format instead. */
+/** Returns null if the totals must be recomputed. `convert` takes a record of `OLD_FORMAT` instead. */
 export async function readTotals<T>(
   store: Store,
   { height, id }: HeaderNode,
-  convert?: (previous: T) => T,
+  convert?: (old: T) => T,
 ): Promise<T | null> {
   const bytes = await nullIfDamaged(store.get(totalsKey(height, id)));
   if (bytes === null) return null;
@@ -23,7 +25,7 @@ export async function readTotals<T>(
     return JSON.parse(text, (_, value) => (typeof value === 'string' ? BigInt(value) : value));
   };
   if (bytes[0] === FORMAT) return parse();
-  return convert && bytes[0] === FORMAT - 1 ? convert(parse()) : null;
+  return convert && bytes[0] === OLD_FORMAT ? convert(parse()) : null;
 }
 
 export async function writeTotals(store: Store, { height, id }: HeaderNode, totals: object) {
