@@ -46,6 +46,6 @@ export function figuresPage(): string {
     '## Aliases',
     'These fields hold a figure under another name. A CSV column holds it as the sum of its rows.',
     table(['In', 'Field or column', 'Holds'], aliases),
-    "`outcome` means the same in every RPC method. The last two aliases leave out a policy file's rewards and penalties, and `penaltiesNanoEur` also includes the auction's margin under trade reduction. In the files of `export csv`, `saving_nano_eur` holds the metered saving, after a policy file's rewards and penalties.",
+    "`outcome` means the same in every RPC method. The last two aliases leave out a policy file's rewards and penalties, and `penaltiesNanoEur` also includes the auction's margin under trade reduction. A statement lists those rewards and penalties in the later step in which they were booked. `regulator.metered` in `summary.json` never counts expelled homes. In the files of `export csv`, `saving_nano_eur` holds the metered saving, after a policy file's rewards and penalties.",
   ]);
 }

@@ -33,7 +33,11 @@ const LEDGER_FIGURES = {
     "What members paid for trades and settlement, without mining income, deposits, and a policy file's rewards and penalties.",
   ),
   meteredWorseOff: lower('count', 'worse off as metered', 'Members whose metered saving is negative.'),
-  meteredLocalShare: higher('share', 'local share', "Shared energy divided by the members' net imports."),
+  meteredLocalShare: higher(
+    'share',
+    'local share',
+    "Shared energy divided by the members' net imports. Expelled homes count as they do in the grid import.",
+  ),
   leviesNanoEur: neutral(
     'nanoEUR',
     'levies',
@@ -42,12 +46,12 @@ const LEDGER_FIGURES = {
   penaltiesNanoEur: neutral(
     'nanoEUR',
     'penalties',
-    "Surcharges on purchases from the aggregator, and a policy file's penalties.",
+    "Surcharges on purchases from the aggregator, and a policy file's penalties, in the step that they answer.",
   ),
   rewardsNanoEur: neutral(
     'nanoEUR',
     'rewards',
-    "The announced reward and the tariff's incentive on shared energy, and a policy file's rewards.",
+    "The announced reward and the tariff's incentive on shared energy, and a policy file's rewards, in the step that they answer.",
   ),
   bonusesNanoEur: neutral('nanoEUR', 'bonuses', 'Payments from the fund for trading with members.'),
   refundsNanoEur: neutral('nanoEUR', 'refunds', "The fund's income that it returned to the members."),
@@ -61,7 +65,11 @@ const LEDGER_FIGURES = {
 
 /** Runs and `simulate compare` report them. */
 const STUDY_FIGURES = {
-  gridImportWh: lower('Wh', 'grid import', "The community's net import, over the steps in which it imports."),
+  gridImportWh: lower(
+    'Wh',
+    'grid import',
+    "The community's net import, over the steps in which it imports. Market-only studies and runs with a full baseline add the import of expelled homes, which nodes and other runs do not know.",
+  ),
   tradesGoodForBothShare: higher('share', 'trades good for both', 'Trades good for seller and buyer.'),
   tradesGoodForSellerShare: higher(
     'share',

@@ -126,13 +126,30 @@ describe('expelling the importers', () => {
     decide.mockImplementation(({ step, members }) => ({
       expulsions: step > 0 ? [] : members.slice(3).map(({ id }) => ({ member: id })),
     }));
-    const { date, regulator } = await simulate();
+    const { date, regulator, figures } = await simulate();
     const { withPolicy, withoutPolicy } = regulator!.effect!;
 
     expect(date).toBe('2025-01-15');
     expect(withPolicy.expelledImportWh).toBeGreaterThan(0.1 * withoutPolicy.gridImportWh);
     expect(withPolicy.gridImportWh / withoutPolicy.gridImportWh).toBeCloseTo(1, 1);
     expect(withPolicy.costNanoEur / withoutPolicy.costNanoEur).toBeCloseTo(1, 1);
+    expect(figures).toMatchObject({
+      gridImportWh: withPolicy.gridImportWh,
+      meteredLocalShare: withPolicy.localShare,
+    });
+  });
+
+  it('gives one grid import and local share, whether or not the effect is measured', async () => {
+    decide.mockImplementation(({ step, members }) => ({
+      expulsions: step > 0 ? [] : members.slice(6).map(({ id }) => ({ member: id })),
+    }));
+    const day = { ...study, date: '2025-08-15', startHour: 6 };
+    const { regulator } = await summariseStudy(studyCommunity(day), day, signal);
+    const { figures } = await summariseStudy(studyCommunity(day), { ...day, effect: false }, signal);
+
+    const { gridImportWh, localShare, expelledImportWh, sharedWh } = regulator!.effect!.withPolicy;
+    expect(Math.min(expelledImportWh!, sharedWh)).toBeGreaterThan(0);
+    expect(figures).toMatchObject({ gridImportWh, meteredLocalShare: localShare });
   });
 });
 

@@ -4,6 +4,7 @@ import type { RunFigures } from '../../chain/accounting/figures.ts';
 import { noPayments, type Payments } from '../../chain/accounting/payments.ts';
 import { localeOf } from '../../chain/protocol/locale.ts';
 import type { CommunityStep } from '../../home/analytics/kpi/community-step.ts';
+import { sumExpelled } from '../../home/analytics/kpi/expelled.ts';
 import { createGridUseTally } from '../../home/analytics/kpi/grid-use.ts';
 import type { KpiReferences, KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
 import { createKpiTally } from '../../home/analytics/kpi/kpi-tally.ts';
@@ -60,6 +61,7 @@ export async function createResultTally(options: ResultOptions) {
   const gridUse = createGridUseTally(genesis);
   const feeder = options.feeder && createFeederEvaluation(genesis, options.feeder);
   const reporter = await createSavingsReporter(options);
+  let simulatedExpelledWh = 0;
 
   return {
     bills: market.totals.bills,
@@ -67,6 +69,7 @@ export async function createResultTally(options: ResultOptions) {
     add(settled: SettledStep): CommunityStep {
       const step = market.add(settled);
       metered.add(settled, step);
+      simulatedExpelledWh += sumExpelled(settled).importWh;
       addPayments(payments, settled, netPaid);
       gridUse.add(settled);
       reporter.add(settled, step);
@@ -80,11 +83,16 @@ export async function createResultTally(options: ResultOptions) {
       const savings = reporter.report();
       savings.warnings.push(...policyWarnings(regulation.customPolicy));
 
+      // A chain knows nothing of an expelled home, but a full baseline run has kept it.
+      const { effect } = regulation;
+      const expelledWh =
+        effect?.baseline === 'full' ? (effect.withPolicy.expelledImportWh ?? 0) : simulatedExpelledWh;
+
       const outcome = withUnusedEnergy(outcomeOf(kpis, localeOf(genesis.policy)), savings.members);
       const figures: RunFigures = {
         ...listSavings(outcome),
-        ...metered.figures(market.totals.bills(), Number(kpis.sharedWh)),
-        gridImportWh: sumBy(market.totals.exchangeWh, (wh) => Math.max(0, wh)),
+        ...metered.figures(market.totals.bills(), Number(kpis.sharedWh), expelledWh),
+        gridImportWh: sumBy(market.totals.exchangeWh, (wh) => Math.max(0, wh)) + expelledWh,
         ...listEnergies(kpis),
         ...listPayments(payments),
       };

@@ -5,7 +5,6 @@ import { shareText } from '../../platform/util/text.ts';
 import { summariseChecks } from './chain/check.ts';
 import type { Summary } from './chain/summary.ts';
 import { describeController } from './controller.ts';
-import { computeLocalShare, type EffectSource, includeExpelled } from './effect.ts';
 import { feederLines } from './feeder.ts';
 import { kwhText } from './format.ts';
 import type { RunOutcome } from './outcome.ts';
@@ -14,7 +13,7 @@ import { regulatorLines, smallAmountText } from './regulator.ts';
 import { describeStrategy } from './strategy.ts';
 
 export interface RunResult
-  extends Pick<Summary, 'preset' | 'regulator' | 'controller' | 'feeder' | 'gridUse'> {
+  extends Pick<Summary, 'preset' | 'figures' | 'regulator' | 'controller' | 'feeder' | 'gridUse'> {
   readonly outcome?: RunOutcome | null;
 }
 
@@ -38,7 +37,8 @@ function savedText(nanoEur: string, { locale }: RunOutcome): string {
   return `${nanoEur.startsWith('-') ? 'lost' : 'saved'} ${smallAmountText(nanoEur.replace('-', ''))} ${locale.currency}`;
 }
 
-function describeOutcome(result: RunResult, flows: EffectSource['metered']): string[] {
+function describeOutcome(result: RunResult): string[] {
+  const { figures } = result;
   if (!result.outcome) return ['No settled step is available.'];
 
   const outcome = countStores(result.outcome);
@@ -51,9 +51,9 @@ function describeOutcome(result: RunResult, flows: EffectSource['metered']): str
     `Members ${savedText(savingsNanoEur, outcome)} against stand-alone${basis}${counted}; worse off: ${membersWorseOff} of ${members}.`,
     ...describeController(result.controller),
     ...explainSeedLosses(result),
-    ...(flows
+    ...(figures
       ? [
-          `Shared energy: ${kwh(flows.sharedWh)}; grid import: ${kwh(flows.gridImportWh)}; local share: ${shareText(computeLocalShare(flows))}.`,
+          `Shared energy: ${kwh(figures.sharedWh!)}; grid import: ${kwh(figures.gridImportWh!)}; local share: ${shareText(figures.meteredLocalShare)}.`,
         ]
       : []),
   ];
@@ -70,17 +70,13 @@ export function periodText({
 }
 
 /** The outcome and the regulator. `tradedWh` is the energy of P2P trades and of auction fills. */
-export function resultLines(
-  result: RunResult,
-  flows: EffectSource['metered'],
-  tradedWh: { p2p: number; auction: number },
-): string[] {
+export function resultLines(result: RunResult, tradedWh: { p2p: number; auction: number }): string[] {
   const parts = [
     ...(tradedWh.p2p > 0 ? [`${kwhText(tradedWh.p2p, { decimals: 1 })} kWh P2P`] : []),
     ...(tradedWh.auction > 0 ? [`${kwhText(tradedWh.auction, { decimals: 1 })} kWh by auction`] : []),
   ];
   const sentences = [
-    ...describeOutcome(result, includeExpelled(flows, result.regulator)),
+    ...describeOutcome(result),
     `Traded between members: ${parts.join(' and ') || 'nothing'}.`,
     ...describeGridUse(result),
   ];
@@ -95,12 +91,12 @@ export function resultLines(
 
 /** The summary of a run on nodes. `chainNotes` follow the line on its blocks. */
 export function closingLines(summary: Summary, chainNotes: readonly string[] = []): string[] {
-  const { blocks, blocksPerMiner, meanBlockMs, staleRate, checks, tiers, regulator } = summary;
+  const { blocks, blocksPerMiner, meanBlockMs, staleRate, checks, tiers } = summary;
   const miners = Object.keys(blocksPerMiner).length;
   const spacing = meanBlockMs === null ? '' : `, one every ${(meanBlockMs / 1000).toFixed(1)} s`;
 
   return [
-    ...resultLines(summary, regulator?.metered, { p2p: tiers.P2P.energyWh, auction: tiers.AUCTION.energyWh }),
+    ...resultLines(summary, { p2p: tiers.P2P.energyWh, auction: tiers.AUCTION.energyWh }),
     ...describeStrategy(summary.strategy),
     `Chain: ${blocks} final blocks by ${miners} miner${miners === 1 ? '' : 's'}${spacing}; stale rate ${shareText(staleRate)}`,
     ...chainNotes,

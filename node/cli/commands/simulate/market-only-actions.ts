@@ -80,13 +80,11 @@ function detailLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
 
 function closingLines(summary: MarketOnlySummary, isPreset: boolean): string[] {
   const { preset, members, seed, kpis, blocks, replayedBlocks } = summary;
-  const { sharedWh, energy } = summary.savings;
-  const flows = { sharedWh, gridImportWh: energy.importWh - sharedWh };
   const refused = Object.entries(summary.refused).map(([code, count]) => `${count} ${code}`);
 
   return [
     `Market-only study ${preset}: ${members} members, ${periodText(summary)}; seed ${seed}`,
-    ...resultLines(summary, flows, {
+    ...resultLines(summary, {
       p2p: Number(kpis.boughtContractWh),
       auction: Number(kpis.boughtAuctionWh),
     }),

@@ -23,7 +23,8 @@ export function createMeteredTally() {
       }
     },
 
-    figures(bills: readonly MemberBill[], sharedWh: number) {
+    figures(bills: readonly MemberBill[], sharedWh: number, expelledImportWh: number) {
+      const importWh = netImportWh + expelledImportWh;
       const cost = ({ member, costNanoEur }: MemberBill) => costNanoEur - (otherCosts[member] ?? 0n);
       const alone = ({ member, gridOnlyNanoEur }: MemberBill) =>
         gridOnlyNanoEur - (otherGridOnly[member] ?? 0n);
@@ -33,7 +34,7 @@ export function createMeteredTally() {
         meteredStandAloneNanoEur: String(sumBigints(bills, alone)),
         settledCostNanoEur: String(sumBigints(bills, cost)),
         meteredWorseOff: bills.filter((bill) => alone(bill) < cost(bill)).length,
-        meteredLocalShare: netImportWh === 0 ? null : sharedWh / netImportWh,
+        meteredLocalShare: importWh === 0 ? null : sharedWh / importWh,
       };
     },
   };

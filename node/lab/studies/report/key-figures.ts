@@ -63,19 +63,24 @@ function formatPeriod({ steps, stepMs, locale = DEFAULT_LOCALE }: FigureData, la
   return `${format.formatRange(steps[0]!.startMs, steps.at(-1)!.startMs + stepMs)} (${locale.timeZone})`;
 }
 
+/** Summaries of earlier releases have no `figures`. */
+function readGridFigures({ figures, regulator }: RunResult, data: FigureData) {
+  if (figures) return figures;
+
+  const flows = includeExpelled(regulator?.metered ?? sumFlows(data), regulator);
+  return { gridImportWh: flows.gridImportWh, meteredLocalShare: computeLocalShare(flows) };
+}
+
 /** Empty for a run without an outcome. */
-export function keyFiguresHtml(
-  { outcome, regulator }: RunResult,
-  data: FigureData,
-  language: Language,
-): string {
+export function keyFiguresHtml(result: RunResult, data: FigureData, language: Language): string {
+  const { outcome, regulator } = result;
   if (!outcome || data.steps.length === 0) return '';
 
   const say = (key: keyof typeof LABELS) => LABELS[key][language];
   const card = (value: string, label: string) =>
     `<p><b>${escapeMarkup(language === 'en' ? value : value.replace('.', ','))}</b> ${escapeMarkup(label)}</p>`;
   const { savingsNanoEur, membersWorseOff, members, locale } = countStores(outcome);
-  const flows = includeExpelled(regulator?.metered ?? sumFlows(data), regulator);
+  const { gridImportWh, meteredLocalShare } = readGridFigures(result, data);
   const own = regulator && findOwnChange(regulator);
   const estimate = regulator && isEstimate(regulator) ? ` (${say('estimate')})` : '';
 
@@ -84,8 +89,8 @@ export function keyFiguresHtml(
   const cards = [
     failure ? card(`${failure.steps} / ${failure.ofSteps}`, say('failure')) : '',
     own ? card(own.change, `${say(own.measure)} ${say('effect')}${estimate}`) : '',
-    card(`${kwhText(flows.gridImportWh, { decimals: 1 })} kWh`, say('gridImport')),
-    card(shareText(computeLocalShare(flows)), say('localShare')),
+    card(`${kwhText(gridImportWh!, { decimals: 1 })} kWh`, say('gridImport')),
+    card(shareText(meteredLocalShare), say('localShare')),
     card(`${smallAmountText(savingsNanoEur)} ${locale.currency}`, say('saving')),
     card(`${membersWorseOff} / ${members}`, say('worseOff')),
   ];
