@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { describeFailure, type EffectSource, explainEffect, findOwnChange, tabulateEffect } from './effect.ts';
+import {
+  describeFailure,
+  type EffectSource,
+  explainEffect,
+  findOwnChange,
+  tabulateEffect,
+} from './effect.ts';
 
 const flows = (importKwh: number, sharedKwh: number, more = {}) => ({
   gridImportWh: 1000 * importKwh,
