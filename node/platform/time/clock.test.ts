@@ -73,3 +73,15 @@ it('never runs backwards or fires a timer early, however late the paces arrive',
   expect(earlinessMs).toHaveLength(300);
   expect(Math.max(...earlinessMs)).toBeLessThanOrEqual(0);
 });
+
+it.each([{}, { jumps: true }])('at most doubles the delay of a message on a slow clock: %o', (mode) => {
+  const clock = createClock();
+  const send = vi.fn();
+  clock.follow({ ...pace(0, 0, 0.1, 0), ...mode });
+  clock.delayMessage(1400, send);
+
+  vi.advanceTimersByTime(2799);
+  expect(send).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  expect(send).toHaveBeenCalledOnce();
+});

@@ -133,8 +133,11 @@ export function createClock(): Clock {
       return afterRealTime(Math.max(0, Math.ceil(delayMs)), run);
     },
     delayMessage(delayMs, send) {
-      if (jumping !== null) return jumping.after(delayMs, send, true);
-      return afterRealTime(delayMs / Math.max(LEAST_MESSAGE_RATE, latest?.rate ?? 1), send);
+      // A router keeps a message for some seconds of real time, however slowly the clock runs.
+      const rate = latest?.rate ?? 1;
+      const isSlow = rate > 0 && rate < LEAST_MESSAGE_RATE;
+      if (jumping !== null && !isSlow) return jumping.after(delayMs, send, true);
+      return afterRealTime(delayMs / Math.max(LEAST_MESSAGE_RATE, rate), send);
     },
     jumps: () => jumping !== null,
     hold: (work) => jumping?.hold(work),
