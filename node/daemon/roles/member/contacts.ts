@@ -9,9 +9,8 @@ export interface Route {
 export interface Contacts {
   findRoute(member: number): Route | undefined;
   noteIntent(member: number, step: number, route: Route): void;
-  /** Notes the peer that delivered a member's frame. */
+  /** Notes the member as a partner, and the peer that delivered its frame. */
   noteFrame(member: number, step: number, peerId: string): void;
-  notePartner(member: number): void;
   /** Whether this node has enough partners, and the member is none of them. */
   isStranger(member: number): boolean;
 }
@@ -37,13 +36,14 @@ export function createContacts(): Contacts {
     findRoute: (member) => routes.get(member)?.route,
     noteIntent: (member, step, route) => setLatest(routes, member, { route, step }, MAX_ROUTES),
     noteFrame(member, step, peerId) {
+      setLatest(partners, member, true, MAX_PARTNERS);
+
       // An intent signs its route, and a frame does not. But the intent of this step may not have been relayed here.
       const known = routes.get(member);
       if (known !== undefined && (known.step >= step || known.route.peerId === peerId)) return;
 
       setLatest(routes, member, { route: { peerId, addresses: [] }, step }, MAX_ROUTES);
     },
-    notePartner: (member) => setLatest(partners, member, true, MAX_PARTNERS),
     isStranger: (member) => partners.size >= ENOUGH_PARTNERS && !partners.has(member),
   };
 }

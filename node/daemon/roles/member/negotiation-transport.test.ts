@@ -308,11 +308,17 @@ describe('the size of the community', () => {
     talks = talksOf(OWN, createTestState(createTestGenesis({ members, zones: 2 })));
   }
 
-  /** Negotiates with that many neighbours, and returns who of them all counts as a stranger in the next step. */
-  function listStrangersAfter(partners: number): number[] {
-    for (const account of NEIGHBOURS.slice(0, partners)) {
+  /** Proposes to that many neighbours, and returns who of them all counts as a stranger in the next step. */
+  function listStrangersAfter(partners: number, silent = 0): number[] {
+    const asked = NEIGHBOURS.slice(0, partners + silent);
+    const proposal = frameFrom(OTHER, PROPOSAL);
+    for (const [index, account] of asked.entries()) {
       hear(encodedIntent({ account }));
       talks.perform([{ type: 'send', to: account, message: PROPOSAL }]);
+      if (index >= partners) continue;
+
+      const answer = changedFrame(proposal, { from: account, opener: account, seller: account }, accountSigner(account));
+      expect(talks.onFrame(ROUTE.peerId, answer)).toBe('taken');
     }
 
     events = [];
@@ -334,6 +340,12 @@ describe('the size of the community', () => {
     expect(verdicts).toEqual([...Array(28).fill('accept'), 'ignore', 'ignore']);
     expect(hear(encodedIntent({ account: 3 }), intentTopic(1))).toBe('accept');
     expect(hear(encodedIntent({ step: STEP + 1 }))).toBe('accept');
+  });
+
+  it('counts no member as a partner who has not answered', () => {
+    join(129);
+
+    expect(listStrangersAfter(12, 2)).toEqual([26, 28]);
   });
 
   it('lets no forged intent use up that bound', () => {

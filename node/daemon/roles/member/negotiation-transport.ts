@@ -86,7 +86,6 @@ export function createNegotiationTransport(options: NegotiationTransportOptions)
     const failed = () => step({ type: 'failed', nowMs: ports.nowMs(), step: message.step, account: to });
     if (route === undefined) return failed();
 
-    contacts.notePartner(to);
     const dialling = (waitMs: number) =>
       step({ type: 'dialling', nowMs: ports.nowMs(), step: message.step, account: to, waitMs });
     const body = toFrame(account, to, message);
