@@ -5,7 +5,7 @@
  * Usage: node scripts/build.mjs [--force] [--package | --library] [--watch]
  *
  * --package adds what a checkout builds only on demand: the library, its type declarations and all source maps.
- * --library does the same, but keeps the declarations if nothing was built. --watch builds again after each change.
+ * --library does the same, but keeps the declarations if no source changed. --watch builds again after each change.
  * Only bundles whose sources have changed are built. `ensureBuilt` does the same for other scripts and tests.
  */
 import { randomBytes } from 'node:crypto';
@@ -38,6 +38,7 @@ import { sharedShapes } from './shared-shapes.mjs';
 export { ROOT };
 export const DIST = join(ROOT, 'dist');
 const STAMP = join(DIST, 'build.json');
+const TYPES_STAMP = join(DIST, 'checkout/types.json');
 /** For each bundle: its sources, their hash, its files and the packages in it. */
 const RECORDS = join(DIST, 'bundles.json');
 
@@ -313,11 +314,20 @@ export function programFiles() {
   return readJson(STAMP).files;
 }
 
-/** Writes dist/types/. Only the package needs it, so `ensureBuilt` does not. */
-async function buildDeclarations() {
+/** Writes dist/types/, which `ensureBuilt` does not. Files that hold only types are in no bundle, so it has its own stamp. */
+async function buildDeclarations(isPackage) {
+  const types = join(DIST, 'types');
+  const marks = fingerprint(listSources());
+  if (!isPackage && readJson(TYPES_STAMP)?.fingerprint === marks && existsSync(types)) return;
+
+  // Several imports may refresh a checkout at once, so only a package starts from an empty folder.
+  rmSync(TYPES_STAMP, { force: true });
+  if (isPackage) rmSync(types, { recursive: true, force: true });
+
   const { execFileSync } = await import('node:child_process');
   const script = join(ROOT, 'scripts/build/declarations.ts');
   execFileSync(process.execPath, ['--import', 'tsx', script], { cwd: ROOT, stdio: 'inherit' });
+  writeAtomic(TYPES_STAMP, `${JSON.stringify({ fingerprint: marks })}\n`);
 }
 
 /**
@@ -400,7 +410,7 @@ async function main() {
   const startedMs = performance.now();
   try {
     const { built } = await ensureBuilt({ force: process.argv.includes('--force'), complete });
-    if (isPackage || (complete && (built || !existsSync(join(DIST, 'types'))))) await buildDeclarations();
+    if (complete) await buildDeclarations(isPackage);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     // `npm pack` reserves stdout for the tarball's name.
     const output = process.env.npm_command === 'pack' ? process.stderr : process.stdout;

@@ -11,7 +11,6 @@ import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const DASHBOARD = 'node/outputs/dashboard';
-const BROWSER_CODE = /^node\/outputs\/(dashboard|charts)\//;
 
 function listChangedFiles(since: string): string[] {
   const git = (...words: string[]) => execFileSync('git', words, { cwd: ROOT, encoding: 'utf8' });
@@ -49,7 +48,9 @@ const typed = files.filter((path) => /\.tsx?$/.test(path) && !path.endsWith('.te
 
 const results = [checkStyle(files)];
 if (typed.some((path) => !path.startsWith(DASHBOARD))) results.push(checkTypes('.', 'main'));
-if (typed.some((path) => BROWSER_CODE.test(path))) results.push(checkTypes(DASHBOARD, 'dashboard'));
+
+// The dashboard imports the node's types, such as those of JSON-RPC.
+if (typed.some((path) => path.startsWith('node/'))) results.push(checkTypes(DASHBOARD, 'dashboard'));
 
 const hasPassed = results.every(Boolean);
 console.log(`${hasPassed ? 'ok' : 'FAILED'}; changed files: ${files.length}`);

@@ -77,8 +77,6 @@ function writeReachable(scratch: string): void {
 
 const scratch = mkdtempSync(join(tmpdir(), 'wattmesh-declarations-'));
 try {
-  // A folder that the caller names is not ours to empty.
-  if (process.argv[2] === undefined) rmSync(OUT, { recursive: true, force: true });
   writeReachable(scratch);
 } finally {
   rmSync(scratch, { recursive: true, force: true });
