@@ -8,10 +8,10 @@ import type { Joined } from '../../node/daemon/setup/join.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
-import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
-import { untilChain } from '../testing/until-chain.ts';
+import { paceDaemons } from '../testing/paced-daemons.ts';
 
 const LIMIT_MS = 600_000;
 const EVIDENCE = 'e'.repeat(64);
@@ -25,6 +25,7 @@ function outsideHost(): string | null {
 const OUTSIDE = outsideHost();
 const HOST = OUTSIDE ?? '127.0.0.1';
 
+const { startMs, startDaemon, untilChain } = paceDaemons(2);
 const root = mkdtempSync(join(tmpdir(), 'wattmesh-join-'));
 const COMMUNITY = join(root, 'community');
 const HOME = join(root, 'home');
@@ -38,6 +39,7 @@ beforeAll(async () => {
   // A random founder's surplus could cover the new home by netting, which is not a trade.
   editGenesis(COMMUNITY, (genesis) => ({
     ...withWideWindows(genesis),
+    timeMs: startMs,
     members: genesis.members.map((founder) => ({ ...founder, pvWp: 0, batteryWh: 0 })),
   }));
   community = await startDaemon(COMMUNITY);

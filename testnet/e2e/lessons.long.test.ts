@@ -4,12 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { initNode } from '../../node/daemon/setup/init.ts';
-import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis, withWideWindows } from '../testing/edit-genesis.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
-import { untilChain } from '../testing/until-chain.ts';
+import { paceDaemons } from '../testing/paced-daemons.ts';
 
 const LIMIT_MS = 600_000;
+const { startMs, startDaemon, untilChain, atRealSpeed } = paceDaemons(1);
 const home = mkdtempSync(join(tmpdir(), 'wattmesh-lessons-'));
 const dataDir = join(home, 'node');
 let node: Daemon;
@@ -18,7 +19,7 @@ beforeAll(async () => {
   await build();
   // This seed's home has no battery, which could keep the bill empty for hours on a sunny day.
   await initNode({ preset: 'demo', seed: 3, dataDir, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
-  editGenesis(dataDir, withWideWindows);
+  editGenesis(dataDir, (genesis) => ({ ...withWideWindows(genesis), timeMs: startMs }));
   node = await startDaemon(dataDir);
 }, LIMIT_MS);
 afterAll(async () => {
@@ -32,7 +33,8 @@ interface Marked {
 }
 
 async function check(lab: string, ...argv: string[]): Promise<Marked> {
-  const { code, out, err } = await wattmesh('lesson', 'check', lab, ...argv, '--data-dir', dataDir, '--json');
+  const command = ['lesson', 'check', lab, ...argv, '--data-dir', dataDir, '--json'];
+  const { code, out, err } = await atRealSpeed(() => wattmesh(...command));
   const marked = JSON.parse(out || '{}') as Marked;
   expect({ code, err: code === 0 || code === 7 ? '' : err }).toEqual({
     code: marked.passed ? 0 : 7,
@@ -71,10 +73,9 @@ it(
     const [dearest] = [...lines].sort((a, b) => Number(a.amountNanoEur) - Number(b.amountNanoEur));
     expect(await check('bill', '--file', bill)).toMatchObject({ passed: false });
     const answers = [dearest!.blockHeight, dearest!.blockHeight + 1].map(String);
-    const passed = answers.map(
-      async (answer) => (await check('bill', '--file', bill, '--answer', answer)).passed,
-    );
-    expect(await Promise.all(passed)).toEqual([true, false]);
+    const passed: boolean[] = [];
+    for (const answer of answers) passed.push((await check('bill', '--file', bill, '--answer', answer)).passed);
+    expect(passed).toEqual([true, false]);
   },
   LIMIT_MS,
 );

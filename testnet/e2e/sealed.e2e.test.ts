@@ -6,13 +6,14 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { initNode } from '../../node/daemon/setup/init.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, wattmesh } from '../testing/daemon.ts';
 import { editGenesis } from '../testing/edit-genesis.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
-import { untilChain } from '../testing/until-chain.ts';
+import { paceDaemons } from '../testing/paced-daemons.ts';
 
 const LIMIT_MS = 300_000;
 
+const { startMs, startDaemon, untilChain } = paceDaemons(1);
 const root = mkdtempSync(join(tmpdir(), 'wattmesh-sealed-'));
 const DATA = join(root, 'node');
 const folder = dataFolder(DATA);
@@ -21,11 +22,11 @@ let node: Daemon;
 /** The demo's rules with sealed orders and 40 s to commit. All orders are manual. */
 async function prepare(): Promise<void> {
   await initNode({ preset: 'demo', dataDir: DATA, rpcPort: 0, p2pPort: 0, p2pHost: '127.0.0.1' });
-  const windows = { stepMs: 20_000, orderWindowMs: 60_000, revealWindowMs: 20_000, readingWindowMs: 20_000 };
-  const sealed = { ...windows, firstStepDelayMs: 60_000, sealedOrders: true, depositNanoEur: 1_000_000n };
+  const windows = { stepMs: 20_000, orderWindowMs: 80_000, revealWindowMs: 40_000, readingWindowMs: 20_000 };
+  const sealed = { ...windows, firstStepDelayMs: 80_000, sealedOrders: true, depositNanoEur: 1_000_000n };
   editGenesis(DATA, (genesis) => ({
     ...genesis,
-    timeMs: Date.now(),
+    timeMs: startMs,
     params: { ...genesis.params, ...sealed },
   }));
   const config = JSON.parse(readFileSync(folder.config, 'utf8'));

@@ -3,9 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { connectAsync } from 'mqtt';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, wattmesh } from '../testing/daemon.ts';
+import { editGenesis } from '../testing/edit-genesis.ts';
+import { paceDaemons } from '../testing/paced-daemons.ts';
 import { ask, makeTestnetHome } from '../testing/testnet.ts';
-import { untilChain } from '../testing/until-chain.ts';
+
+const { startMs, startDaemon, untilChain } = paceDaemons(1);
 
 beforeAll(build);
 
@@ -15,9 +18,14 @@ async function activeCodes(node: Daemon): Promise<string[]> {
 }
 
 async function expectEverywhere(node: Daemon, dir: string, causes: Record<string, string>): Promise<void> {
-  await expect
-    .poll(() => activeCodes(node), { timeout: 120_000, interval: 500 })
-    .toEqual(Object.keys(causes));
+  const codes = Object.keys(causes);
+  try {
+    await untilChain(node, 'the warnings', async () => `${await activeCodes(node)}` === `${codes}`);
+  } finally {
+    // After a timeout, this shows which warnings differ.
+    expect(await activeCodes(node)).toEqual(codes);
+  }
+
   const texts = [readFileSync(dataFolder(dir).log, 'utf8')];
   for (const command of [['status'], ['meters', 'list'], ['doctor']]) {
     const { code, out } = await wattmesh(...command, '--data-dir', dir);
@@ -35,6 +43,7 @@ it('follows a home from simulation through a faulty meter to a working one', asy
   const { dir, remove } = makeTestnetHome();
   onTestFinished(remove);
   expect((await wattmesh('init', '--data-dir', dir)).out).toContain('this home is simulated');
+  editGenesis(dir, (genesis) => ({ ...genesis, timeMs: startMs }));
   let node = await startDaemon(dir);
   onTestFinished(async () => void (await node.stop()));
   const restart = async () => {

@@ -7,6 +7,8 @@ import { promisify } from 'node:util';
 import type { RpcClient } from '../../node/daemon/rpc/client.ts';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { PACED_VARIABLE } from '../../node/platform/time/launcher-link.ts';
+import type { Pacer } from '../launcher/pacer.ts';
 
 const fromRoot = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const COMMAND = fromRoot('scripts/wattmesh.mjs');
@@ -39,16 +41,23 @@ export interface DaemonOptions {
   /** The daemon bundle; default: the one of this checkout. */
   script?: string;
   env?: NodeJS.ProcessEnv;
+  /** Absent: the daemon keeps real time. */
+  pacer?: Pacer;
 }
 
 /** Spawns a daemon without waiting for its startup; it exits with the test process at the latest. */
 export function spawnDaemon(
   dataDir: string,
-  { settings = [], secret = '', script = fromRoot('dist/node.mjs'), env }: DaemonOptions = {},
+  { settings = [], secret = '', script = fromRoot('dist/node.mjs'), env, pacer }: DaemonOptions = {},
 ): { child: ChildProcess; exit: Promise<Exit> } {
   const given = settings.flatMap((setting) => ['--set', setting]);
   const argv = [script, 'start', '--data-dir', dataDir, '--die-with-parent', ...given];
-  const child = spawn(process.execPath, argv, { env, stdio: ['pipe', 'ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, argv, {
+    env: { ...(env ?? process.env), [PACED_VARIABLE]: pacer && '1' },
+    stdio: ['pipe', 'ignore', 'pipe', 'pipe', ...(pacer ? ['ipc' as const] : [])],
+  });
+  pacer?.attach(child);
+
   const descriptor = child.stdio[3] as Writable;
   // A daemon that does not read this descriptor may exit first.
   descriptor.on('error', () => {});
