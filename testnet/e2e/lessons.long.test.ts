@@ -74,7 +74,8 @@ it(
     expect(await check('bill', '--file', bill)).toMatchObject({ passed: false });
     const answers = [dearest!.blockHeight, dearest!.blockHeight + 1].map(String);
     const passed: boolean[] = [];
-    for (const answer of answers) passed.push((await check('bill', '--file', bill, '--answer', answer)).passed);
+    for (const answer of answers)
+      passed.push((await check('bill', '--file', bill, '--answer', answer)).passed);
     expect(passed).toEqual([true, false]);
   },
   LIMIT_MS,

@@ -317,7 +317,11 @@ describe('the size of the community', () => {
       talks.perform([{ type: 'send', to: account, message: PROPOSAL }]);
       if (index >= partners) continue;
 
-      const answer = changedFrame(proposal, { from: account, opener: account, seller: account }, accountSigner(account));
+      const answer = changedFrame(
+        proposal,
+        { from: account, opener: account, seller: account },
+        accountSigner(account),
+      );
       expect(talks.onFrame(ROUTE.peerId, answer)).toBe('taken');
     }
 
