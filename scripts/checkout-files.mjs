@@ -7,8 +7,8 @@
 const MANIFEST = {
   type: 'module',
   imports: {
-    '#library': './checkout/library.mjs',
-    '#testnet': './checkout/testnet.mjs',
+    '#library': { 'module-sync': './checkout/library.mjs', default: './checkout/library-async.mjs' },
+    '#testnet': { 'module-sync': './checkout/testnet.mjs', default: './checkout/testnet-async.mjs' },
   },
 };
 
@@ -18,11 +18,19 @@ const env = { ...process.env, NODE_OPTIONS: undefined };
 require('node:child_process').execFileSync(process.execPath, argv, { env });
 `;
 
-/** An `export *` would read the bundle before it is built. */
-const exportAfterRefresh = (names, bundle) => `import { createRequire } from 'node:module';
+/**
+ * An `export *` would read the bundle before it is built. The second file is for Node 21 and 22.0 to 22.11, which cannot
+ * `require` an ES module.
+ */
+const exportAfterRefresh = (entry, names) => ({
+  [`checkout/${entry}.mjs`]: `import { createRequire } from 'node:module';
 import './refresh.cjs';
-export const { ${names} } = createRequire(import.meta.url)('../${bundle}.mjs');
-`;
+export const { ${names} } = createRequire(import.meta.url)('../${entry}-main.mjs');
+`,
+  [`checkout/${entry}-async.mjs`]: `import './refresh.cjs';
+export const { ${names} } = await import('../${entry}-main.mjs');
+`,
+});
 
 /** Node 20 applies a loader to one thread only, so each program registers it, unless another in its thread has. */
 const runFromSource = (entry, call = '') => `import { register } from 'tsx/esm/api';
@@ -43,11 +51,8 @@ export function listCheckoutFiles(programs) {
   return {
     'package.json': `${JSON.stringify(MANIFEST, null, 2)}\n`,
     'checkout/refresh.cjs': REFRESH,
-    'checkout/library.mjs': exportAfterRefresh(
-      'WattmeshError, createClient, plan, simulate, verifyProof',
-      'library-main',
-    ),
-    'checkout/testnet.mjs': exportAfterRefresh('startTestnet', 'testnet-main'),
+    ...exportAfterRefresh('library', 'WattmeshError, createClient, plan, simulate, verifyProof'),
+    ...exportAfterRefresh('testnet', 'startTestnet'),
     ...Object.fromEntries(fromSource),
 
     // The daemon imports this one.

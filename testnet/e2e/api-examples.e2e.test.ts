@@ -86,6 +86,11 @@ it('runs WattmeshError', async () => {
   expect(await runNode([saveExample('WattmeshError')])).toMatch(/^USAGE: use the url/);
 });
 
+it('imports a checkout where Node cannot require an ES module, as 22.11', async () => {
+  const argv = ['--no-experimental-require-module', saveExample('WattmeshError')];
+  expect(await runNode(argv)).toMatch(/^USAGE: use the url/);
+});
+
 it('runs verifyProof', async () => {
   const fixture = join(project, 'fixture');
   mkdirSync(fixture);
