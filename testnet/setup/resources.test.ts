@@ -52,10 +52,16 @@ it('runs the demo on 2 GiB with a warning, and on less only when told to', () =>
   expect(plan({ sizeCheck: false }, { memoryMb: GIB }).warnings).toHaveLength(1);
 });
 
+it('warns about a day of 500 homes on 16 GiB, and does not refuse it', () => {
+  const { warnings } = plan({ prosumers: 500, steps: 24 }, { memoryMb: 16 * GIB });
+  expect(warnings).toEqual([expect.stringContaining('nodes may fail')]);
+});
+
 it.each([
-  [100, 24, 4.1],
-  [500, 24, 14],
-  [1000, 3, 16],
+  [100, 6, 3.5],
+  [100, 24, 4.8],
+  [500, 6, 11.3],
+  [500, 24, 19],
 ])('estimates %i homes for %i steps near the measured %f GB', (prosumers, steps, measured) => {
   const { message } = plan({ prosumers, steps }, { memoryMb: GIB });
   expect(Number(/about (\S+) GB/.exec(message)[1]) / measured).toBeCloseTo(1, 1);

@@ -13,7 +13,7 @@ const MEMORY_MB = {
   sharingFullNode: 30,
 };
 /** For each light node, its own process and every full node need memory, which grows during the first day. */
-const MB_PER_LIGHT_NODE = { own: { start: 7.6, perStep: 0.33 }, full: { start: 0.4, perStep: 0.015 } };
+const MB_PER_LIGHT_NODE = { own: { start: 8, perStep: 0.45 }, full: { start: 0.5, perStep: 0.037 } };
 const GROWING_STEPS = 24;
 /** The launcher holds three ports for each node, and connections to it. */
 const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 50 };
@@ -30,6 +30,8 @@ const NODES_PER_PROCESS = { least: 20, most: 100 };
 const FEW_LIGHT_NODES = 10;
 /** What the system and other programs should keep. */
 const RESERVE = { leastMb: 500, share: 0.1 };
+/** The estimate is a peak that includes uncollected garbage, so up to this multiple of the memory gets only a warning. */
+const REFUSAL_FACTOR = 1.4;
 const LIMITS_FILE = '/proc/self/limits';
 
 interface Size {
@@ -155,7 +157,8 @@ export function fitToMachine(
 
   const needs = estimateNeeds(size);
   const message = describeShortage(size, machine);
-  if (!sizeCheck || (needs.memoryMb <= machine.memoryMb && needs.openFiles <= machine.openFiles)) {
+  const mayFit = needs.memoryMb <= REFUSAL_FACTOR * machine.memoryMb && needs.openFiles <= machine.openFiles;
+  if (!sizeCheck || mayFit) {
     warn?.(`${message}; nodes may fail if that runs out`);
     return packed;
   }
