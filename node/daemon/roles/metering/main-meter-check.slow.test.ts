@@ -191,6 +191,18 @@ describe('a sound main meter', () => {
   });
 });
 
+// Under these seeds, small pulses or a single test took the sound meter for a late or an inverted one.
+describe.each([10n, 14n])('among very restless loads of 16 kW, seed %s', (seed) => {
+  const draws = createRng(seed);
+  const homes = Array.from({ length: 8 }, () => drawSpells(draws, 24 * TICKS_PER_HOUR, 4));
+  const loadW = (minute) => homes.reduce((sum, spells) => sum + 2000 * spells[Math.round(6 * minute)], 0);
+  const run = (meter, steps) =>
+    listCauses(runFaultyBuilding({ phases: [[meter, steps]], loadW, plannedW: -8000 }));
+
+  it('a sound meter gives no warning', () => expect(run(SOUND, 17).filter(Boolean)).toEqual([]));
+  it('a late one is found within two hours', () => expect(run(LATE, 2)[1]).toBe('delay'));
+});
+
 it('batteries make up for a late burst of PV with at most a quarter of their power', () => {
   const loadW = (minute) => (minute >= 50 && minute < 54 ? -25_000 : 0);
   const mainsW = [];

@@ -21,8 +21,8 @@ import type { MainMeterFlow } from './main-meter-flow.ts';
 import { createResponseWatch } from './main-meter-response.ts';
 import type { MainMeterFault, MainMeterStep, StepLog } from './step-log.ts';
 
-/** How much evidence starts a test during a runaway or otherwise, proves a fault, and clears the meter. */
-const EVIDENCE = { runaway: 1, suspect: 5, faulty: 10, sound: -6 };
+/** How much evidence starts a test during a runaway or otherwise, fails a test or its repeat, and clears the meter. */
+const EVIDENCE = { runaway: 1, suspect: 5, faulty: 10, confirmed: 6, sound: -6 };
 /** The response is watched over this time. */
 const WATCH_MS = 12 * MINUTE_MS;
 /** A test waits for the last moves to show, and ends early once it is decided. */
@@ -33,6 +33,8 @@ const STILL_MS = 15 * MINUTE_MS;
 const TEST_PAUSE = { leastMs: 40 * MINUTE_MS, mostMs: 6 * HOUR_MS, ageShare: 0.125 };
 /** A fault that returns must stay away for two hours, then three times as long each time, up to a day. */
 const RELAPSE = { firstMs: 2 * HOUR_MS, factor: 3, forgottenMs: 3 * DAY_MS };
+/** The size of a test pulse: a share of the battery's power, and a minimum. */
+const PULSE = { leastShare: 0.025, mostShare: 0.15, leastW: 200 };
 /** After a warning, all pulses add at most this share to the plan's peak. A battery's smaller pulse would not show. */
 const PULSE_LIMIT = { peakShare: 0.18, leastW: 60 };
 /** A late meter can show the battery's earlier moves for this long. */
@@ -69,6 +71,10 @@ interface Check extends CheckOptions, Pick<MainMeterStep, 'mismatch' | 'fault' |
   /** The start of the running test; null: none. */
   testMs: number | null;
   testMode: 'test' | 'nudge';
+  /** How much the meter's power changed from minute to minute before the running test. */
+  noiseW: number;
+  /** Whether the running test repeats a failed one. */
+  isRepeat: boolean;
   /** The end of the latest test. */
   testedMs: number;
   /** When the present fault was first observed, or else the start. */
@@ -138,7 +144,11 @@ function resumeIfCleared(check: Check): void {
 /** A resting register may only mean a perfect balance, which a nudge keeps. */
 function startTest(check: Check, mode: Check['testMode'] = 'test'): void {
   check.testMode = mode;
-  check.testMs ??= check.nowMs;
+  if (check.testMs !== null) return;
+
+  check.testMs = check.nowMs;
+  check.isRepeat = false;
+  check.noiseW = check.response.measureNoiseW(check.nowMs - WATCH_MS);
 }
 
 function noteAgreement(check: Check, { step, membersWh, toleranceWh }: Balance): void {
@@ -190,18 +200,34 @@ function noteMismatch(check: Check, balance: Balance): void {
 const findMostPulseW = ({ fault, planPeakW }: Check, share: number): number =>
   fault === null ? Number.POSITIVE_INFINITY : PULSE_LIMIT.peakShare * planPeakW * share;
 
+function choosePulseW(check: Check, batteryPowerW: number, share: number): number {
+  const leastW = Math.max(PULSE.leastW, PULSE.leastShare * batteryPowerW);
+  if (check.fault !== null) return Math.min(leastW, findMostPulseW(check, share));
+
+  // If the neighbours' loads drown the pulses, one of the many delays fits by chance, and a sound meter seems late.
+  return Math.max(leastW, Math.min(check.noiseW, PULSE.mostShare * batteryPowerW));
+}
+
 function continueTest(check: Check, testMs: number, share: number): void {
   const elapsedMs = check.nowMs - testMs;
   if (elapsedMs < TEST.leastMs) return;
 
   const response = check.response.judge('test', testMs + TEST.settleMs, share);
   const evidence = response?.faultEvidence ?? 0;
-  if (evidence < EVIDENCE.faulty && evidence > EVIDENCE.sound && elapsedMs < TEST.mostMs) return;
+  const isFailed = evidence >= (check.isRepeat ? EVIDENCE.confirmed : EVIDENCE.faulty);
+  if (!isFailed && evidence > EVIDENCE.sound && elapsedMs < TEST.mostMs) return;
 
   check.testMs = null;
   check.testedMs = check.nowMs;
   if (evidence <= EVIDENCE.sound) check.isProven = true;
-  if (!response || evidence < EVIDENCE.faulty) return;
+  if (!response || !isFailed) return;
+
+  // Among restless loads, a sound meter can fail by chance. The battery stays near its plan during the repeat.
+  if (check.fault === null && !check.isRepeat && check.noiseW > PULSE.leastW) {
+    startTest(check);
+    check.isRepeat = true;
+    return;
+  }
 
   // Among restless loads, late pulses can pass for reversed ones. A reversed meter shows in the settled steps.
   const isStillLate = check.fault?.cause === 'delay' && response.fault.cause === 'sign';
@@ -276,6 +302,8 @@ export function createMainMeterCheck(options: CheckOptions) {
       nowMs: Number.NaN,
       distrustedMs: 0,
       planPeakW: 0,
+      noiseW: 0,
+      isRepeat: false,
       testMs: null,
       testMode: 'test' as const,
       testedMs: Number.NEGATIVE_INFINITY,
@@ -285,7 +313,7 @@ export function createMainMeterCheck(options: CheckOptions) {
 
   return {
     onOwnReading: check.response.onOwnReading,
-    findMostPulseW: (share: number): number => findMostPulseW(check, share),
+    choosePulseW: (batteryPowerW: number, share: number): number => choosePulseW(check, batteryPowerW, share),
     findOffsetW: offset.findW,
     findFault: (): MainMeterFault | null => check.fault,
     update(steering: Steering): Mode {

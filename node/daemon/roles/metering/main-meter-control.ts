@@ -40,8 +40,6 @@ const UNANSWERED_W = 300;
 const OSCILLATION = { swings: 3, withinMs: 15 * MINUTE_MS, keptShare: 0.8 };
 /** The gain is halved at each such swing, and recovers with every move. */
 const DAMPING = { least: 0.125, recovery: 1.03 };
-/** The test pulses around the plan, as a share of the battery's power and at least. */
-const PULSE = { share: 0.025, leastW: 200 };
 /** The home's report on a step arrives within this many steps. */
 const KEPT_STEPS = 16;
 /** The home's own flow is its mean in the step so far, and over this time at least: its counters can be coarse. */
@@ -247,9 +245,8 @@ function measureMembers(meter: ControlOptions['meter'], fromMs: number, offsetW:
 }
 
 interface Holding {
-  /** The test pulse's sign, or 0. */
-  readonly pulse: number;
-  readonly mostPulseW: number;
+  /** The test pulse with its sign, or 0. */
+  readonly pulseW: number;
   /** Whether the meter is only being tested, so that the energy missed meanwhile can be made up. */
   readonly isTrusted: boolean;
   readonly baseW: number | undefined;
@@ -296,10 +293,9 @@ function createMover({ genesis, meter, home }: ControlOptions, findOffsetW: () =
   return {
     isRunaway: run.isRunaway,
     /** A steady power, by default the plan's mean, plus a test pulse. */
-    hold(step: number, atMs: number, leeway: Leeway, { pulse, mostPulseW, baseW, isTrusted }: Holding): Move {
+    hold(step: number, atMs: number, leeway: Leeway, { pulseW, baseW, isTrusted }: Holding): Move {
       if (!isTrusted) followedFromMs = Number.POSITIVE_INFINITY;
-      const pulseW = Math.min(mostPulseW, Math.max(PULSE.leastW, PULSE.share * home.batteryPowerW));
-      return start(step, atMs, leeway, (baseW ?? toWatts(leeway.plannedWh)) + pulse * pulseW);
+      return start(step, atMs, leeway, (baseW ?? toWatts(leeway.plannedWh)) + pulseW);
     },
     follow(step: number, atMs: number, leeway: Leeway, last: Move | undefined): Move {
       const { plannedWh, share } = leeway;
@@ -382,9 +378,9 @@ export function createMainMeterControl(options: ControlOptions): MainMeterContro
     }
 
     const leftMs = calendarMs(genesis, step + 1) - atMs;
+    const pulseSign = mode === 'test' || mode === 'nudge' ? findPulseSign(atMs) : 0;
     const holding = {
-      pulse: mode === 'test' || mode === 'nudge' ? findPulseSign(atMs) : 0,
-      mostPulseW: check.findMostPulseW(leeway.share),
+      pulseW: pulseSign * check.choosePulseW(home.batteryPowerW, leeway.share),
       isTrusted: mode !== 'plan' && check.findFault() === null,
       baseW: mode === 'nudge' ? followedW : undefined,
     };

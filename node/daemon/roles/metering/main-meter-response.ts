@@ -195,6 +195,11 @@ export function createResponseWatch(genesis: Genesis, meter: MainMeterFlow) {
       if (samples.length > KEPT_SAMPLES) samples = samples.slice(-KEPT_SAMPLES);
       return Math.floor(nextMs / MINUTE_MS) > Math.floor(firstMs / MINUTE_MS);
     },
+    /** The median change of the main meter's power from minute to minute. */
+    measureNoiseW(fromMs: number): number {
+      const changesW = samples.flatMap(({ atMs, mainW }) => (atMs >= fromMs ? Math.abs(mainW) : []));
+      return changesW.toSorted((a, b) => a - b)[Math.floor(changesW.length / 2)] ?? 0;
+    },
     judge(purpose: Conditions['purpose'], fromMs: number, share: number): Response | null {
       const first = samples.findIndex(({ atMs }) => atMs >= fromMs);
       if (first < 0) return null;
