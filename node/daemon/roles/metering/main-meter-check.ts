@@ -21,8 +21,8 @@ import type { MainMeterFlow } from './main-meter-flow.ts';
 import { createResponseWatch } from './main-meter-response.ts';
 import type { MainMeterFault, MainMeterStep, StepLog } from './step-log.ts';
 
-/** How much evidence starts a test during a runaway or otherwise, fails a test or its repeat, and clears the meter. */
-const EVIDENCE = { runaway: 1, suspect: 5, faulty: 10, confirmed: 6, sound: -6 };
+/** How much evidence starts a test during a runaway or otherwise, fails a test, confirms its finding, and clears the meter. */
+const EVIDENCE = { runaway: 1, suspect: 5, faulty: 10, confirmed: 8, sound: -6 };
 /** The response is watched over this time. */
 const WATCH_MS = 12 * MINUTE_MS;
 /** A test waits for the last moves to show, and ends early once it is decided. */
@@ -73,8 +73,8 @@ interface Check extends CheckOptions, Pick<MainMeterStep, 'mismatch' | 'fault' |
   testMode: 'test' | 'nudge';
   /** How much the meter's power changed from minute to minute before the running test. */
   noiseW: number;
-  /** Whether the running test repeats a failed one. */
-  isRepeat: boolean;
+  /** If the running test repeats a failed one, what that found. */
+  suspected: string | null;
   /** The end of the latest test. */
   testedMs: number;
   /** When the present fault was first observed, or else the start. */
@@ -147,7 +147,7 @@ function startTest(check: Check, mode: Check['testMode'] = 'test'): void {
   if (check.testMs !== null) return;
 
   check.testMs = check.nowMs;
-  check.isRepeat = false;
+  check.suspected = null;
   check.noiseW = check.response.measureNoiseW(check.nowMs - WATCH_MS);
 }
 
@@ -205,7 +205,9 @@ function choosePulseW(check: Check, batteryPowerW: number, share: number): numbe
   if (check.fault !== null) return Math.min(leastW, findMostPulseW(check, share));
 
   // If the neighbours' loads drown the pulses, one of the many delays fits by chance, and a sound meter seems late.
-  return Math.max(leastW, Math.min(check.noiseW, PULSE.mostShare * batteryPowerW));
+  // The battery has made up to half of the noise itself.
+  const loadsW = Math.max(0.5, 1 - share) * check.noiseW;
+  return Math.max(leastW, Math.min(loadsW, PULSE.mostShare * batteryPowerW));
 }
 
 function continueTest(check: Check, testMs: number, share: number): void {
@@ -214,7 +216,8 @@ function continueTest(check: Check, testMs: number, share: number): void {
 
   const response = check.response.judge('test', testMs + TEST.settleMs, share);
   const evidence = response?.faultEvidence ?? 0;
-  const isFailed = evidence >= (check.isRepeat ? EVIDENCE.confirmed : EVIDENCE.faulty);
+  const isFailed =
+    evidence >= (response?.fault.evidence === check.suspected ? EVIDENCE.confirmed : EVIDENCE.faulty);
   if (!isFailed && evidence > EVIDENCE.sound && elapsedMs < TEST.mostMs) return;
 
   check.testMs = null;
@@ -222,10 +225,11 @@ function continueTest(check: Check, testMs: number, share: number): void {
   if (evidence <= EVIDENCE.sound) check.isProven = true;
   if (!response || !isFailed) return;
 
-  // Among restless loads, a sound meter can fail by chance. The battery stays near its plan during the repeat.
-  if (check.fault === null && !check.isRepeat && check.noiseW > PULSE.leastW) {
+  // Among restless loads, a sound meter can fail by chance, but hardly twice with the same finding, such as one delay.
+  // The battery stays near its plan during the repeat.
+  if (check.fault === null && response.fault.evidence !== check.suspected) {
     startTest(check);
-    check.isRepeat = true;
+    check.suspected = response.fault.evidence;
     return;
   }
 
@@ -303,7 +307,7 @@ export function createMainMeterCheck(options: CheckOptions) {
       distrustedMs: 0,
       planPeakW: 0,
       noiseW: 0,
-      isRepeat: false,
+      suspected: null,
       testMs: null,
       testMode: 'test' as const,
       testedMs: Number.NEGATIVE_INFINITY,
