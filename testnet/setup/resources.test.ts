@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { seedsOf } from './folders.ts';
-import { fitToMachine } from './resources.ts';
+import { estimateWallMs, fitToMachine } from './resources.ts';
 
 const GIB = 2 ** 30 / 1e6;
 const demo = createManifest({ preset: 'demo', seed: '1', timeMs: 0, portBase: 1 });
 
 /** Without `prosumers`, the demo. */
-function plan({ prosumers = 0, ...options }, machine) {
+function plan({ prosumers = 0, miners = 10, ...options }, machine) {
   const homes = Array(prosumers).fill({ roles: ['light'] });
-  const nodes = prosumers === 0 ? demo.nodes : [...demo.nodes.slice(0, 10), ...homes];
+  const nodes = prosumers === 0 ? demo.nodes : [...Array(miners).fill(demo.nodes[0]), ...homes];
   const warnings: string[] = [];
 
   try {
@@ -55,6 +55,30 @@ it('runs the demo on 2 GiB with a warning, and on less only when told to', () =>
 it('warns about a day of 500 homes on 16 GiB, and does not refuse it', () => {
   const { warnings } = plan({ prosumers: 500, steps: 24 }, { memoryMb: 16 * GIB });
   expect(warnings).toEqual([expect.stringContaining('nodes may fail')]);
+});
+
+// The memory is what 0.4.0 asked for.
+it.each([
+  [1, 9300],
+  [10, 13_800],
+  [40, 29_000],
+])('does not refuse %i miners and 500 homes on %i MB', (miners, memoryMb) => {
+  expect(plan({ miners, prosumers: 500 }, { memoryMb }).warnings).toHaveLength(1);
+});
+
+it.each([
+  ['demo', undefined, 139],
+  ['turin-100', 100, 14 * 60],
+  ['turin-100', 500, 53 * 60],
+])('expects at least half the measured time of %s with %s homes', (preset, homes, measuredS) => {
+  const manifest = createManifest({ preset, seed: '1', timeMs: 0, portBase: 1 });
+  const nodes = homes
+    ? [...manifest.nodes.slice(0, 10), ...Array(homes).fill({ roles: ['light'] })]
+    : manifest.nodes;
+  const expectedS = estimateWallMs({ ...manifest, nodes }, 24, { speed: 8 }, 2) / 1000;
+
+  expect(expectedS).toBeGreaterThan(measuredS / 2);
+  expect(expectedS).toBeLessThan(measuredS);
 });
 
 it.each([

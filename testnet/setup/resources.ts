@@ -13,14 +13,20 @@ const MEMORY_MB = {
   sharingFullNode: 30,
 };
 /** For each light node, its own process and every full node need memory, which grows during the first day. */
-const MB_PER_LIGHT_NODE = { own: { start: 8, perStep: 0.45 }, full: { start: 0.5, perStep: 0.037 } };
+const MB_PER_LIGHT_NODE = {
+  own: { start: 8, perStep: 0.45 },
+  full: { start: 0.4, perStep: 0.015 },
+  serving: { start: 0.1, perStep: 0.022 },
+};
+/** Full nodes share the serving of light nodes, so that part is not extrapolated beyond the measured number. */
+const SERVING_NODES = 10;
 const GROWING_STEPS = 24;
 /** The launcher holds three ports for each node, and connections to it. */
 const OPEN_FILES = { base: 100, perNode: 4, perNodeInProcess: 50 };
-/** A node's CPU time on a recent server core: to start, for each block, and for each member in each step. */
+/** A node's CPU time on a recent server core: to start and verify, for each block, and for each member in each step. */
 const CPU_MS = {
-  full: { start: 1500, block: 30, member: 4.5 },
-  light: { start: 330, block: 6, member: 0.3 },
+  full: { start: 3000, block: 45, member: 4.5 },
+  light: { start: 330, block: 30, member: 0.1 },
 };
 /** One process does the work of node processes in about this many times less CPU time, on one core. */
 const SINGLE_PROCESS_GAIN = 3;
@@ -90,7 +96,10 @@ function estimateNeeds({
 
   const grow = ({ start, perStep }: { start: number; perStep: number }): number =>
     start + perStep * Math.min(steps, GROWING_STEPS);
-  const lightNode = grow(MB_PER_LIGHT_NODE.own) + full * grow(MB_PER_LIGHT_NODE.full);
+  const lightNode =
+    grow(MB_PER_LIGHT_NODE.own) +
+    full * grow(MB_PER_LIGHT_NODE.full) +
+    Math.min(full, SERVING_NODES) * grow(MB_PER_LIGHT_NODE.serving);
 
   if (singleProcess) {
     return {
@@ -184,12 +193,12 @@ export function estimateWallMs(
   manifest: Manifest,
   steps: number,
   { speed, singleProcess }: { speed?: number | undefined; singleProcess?: boolean | undefined },
+  cores = availableParallelism(),
 ): number {
   const preset = presetOf(manifest);
   const { full, light } = measureSize(manifest);
   const spreadMs = (part: keyof typeof CPU_MS.full): number =>
-    (full * CPU_MS.full[part] + light * CPU_MS.light[part]) /
-    (singleProcess ? SINGLE_PROCESS_GAIN : availableParallelism());
+    (full * CPU_MS.full[part] + light * CPU_MS.light[part]) / (singleProcess ? SINGLE_PROCESS_GAIN : cores);
 
   const chainMs = expectedMs(preset, steps);
   const busyMs =
