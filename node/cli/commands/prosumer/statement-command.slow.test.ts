@@ -10,14 +10,14 @@ import { run, serve } from '../../testing/served-chain.ts';
 
 let fixture: Fixture;
 let close: () => void;
-let url: string;
+let options: string[];
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-proof-'));
 const file = (name: string) => join(folder, name);
 
 beforeAll(async () => {
   fixture = await createFixture(4);
   await fixture.run(120_000);
-  ({ url, close } = await serve(fixture));
+  ({ options, close } = await serve(fixture));
 });
 
 afterAll(() => {
@@ -25,7 +25,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const ask = (...argv: string[]) => run(...argv, '--rpc', url);
+const ask = (...argv: string[]) => run(...argv, ...options);
 
 describe('wattmesh proof', () => {
   it('writes a proof of each kind that verifies with no node', async () => {
