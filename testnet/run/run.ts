@@ -58,7 +58,7 @@ function describeRun(testnet: Testnet, preset: Preset, steps: number, options: R
   const duration =
     speed === undefined
       ? `about ${least} min, in real time`
-      : `${least} to ${Math.max(least + 1, Math.round(SLOWER_MACHINE * minutes))} min on an idle computer; ${clock}`;
+      : `${least} to ${Math.max(least + 1, Math.ceil(SLOWER_MACHINE * minutes))} min on an idle computer; ${clock}`;
 
   const { nodes } = testnet.manifest;
   const miners = nodes.filter((node) => node.roles.includes('miner')).length;
