@@ -9,7 +9,9 @@ vi.mock('../../node/daemon/rpc/client-pool.ts', () => ({
     ({ url }) =>
     async () => {
       throw new WattmeshError({
-        code: url === 'knows' ? 'TX_DROPPED' : 'TX_NOT_FOUND',
+        code:
+          { knows: 'TX_DROPPED', pruned: 'HISTORY_NOT_KEPT', down: 'NODE_UNREACHABLE' }[url] ??
+          'TX_NOT_FOUND',
         message: '',
         remedy: '',
       });
@@ -19,7 +21,7 @@ vi.mock('../../node/daemon/rpc/client-pool.ts', () => ({
 const nodes = [0, 1, 2, 3].map((member) => ({ name: `n${member}`, member, roles: [], oracle: null }));
 
 /** Member 0 sends it, and member 3 has a light node. */
-function ask({ kind, buyer, informed }) {
+function ask({ kind, buyer, informed, othersUrl = 'other' }) {
   const ledger = createLedger(6);
   const genesis = { height: 0, hash: 'genesis' };
   ledger.onView('n0', { tip: genesis, finalHeight: 0, blocks: [genesis] });
@@ -28,7 +30,7 @@ function ask({ kind, buyer, informed }) {
 
   const addresses = nodes.map(({ name, member }) => ({
     name,
-    url: member === informed ? 'knows' : 'other',
+    url: member === informed ? 'knows' : othersUrl,
     isLight: member === 3,
   }));
   return outcomeOf(ledger.account('n0').outside[0], { addresses, nodes, anybody: false });
@@ -42,4 +44,11 @@ it.each([
   ['an order that its owner did not hear expire', 'order', undefined, 1, 'silent'],
 ])('%s', async (_, kind, buyer, informed, outcome) => {
   expect(await ask({ kind, buyer, informed })).toBe(outcome);
+});
+
+it.each([
+  ['pruned', 'silent'],
+  ['down', 'unread'],
+])('takes a node that is %s as %s', async (othersUrl, outcome) => {
+  expect(await ask({ kind: 'order', othersUrl })).toBe(outcome);
 });

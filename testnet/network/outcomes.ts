@@ -19,7 +19,9 @@ async function outcomeAt({ url }: NodeAddress, id: string): Promise<TransactionO
   } catch (error) {
     if (!(error instanceof WattmeshError)) throw error;
     if (error.code === 'TX_DROPPED') return 'expired';
-    return error.code === 'TX_NOT_FOUND' ? 'silent' : 'unread';
+
+    // A node that prunes or joined from a checkpoint has its own code for a transaction that it does not know.
+    return ['TX_NOT_FOUND', 'HISTORY_NOT_KEPT'].includes(error.code) ? 'silent' : 'unread';
   }
 }
 
