@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { findBrowser, launchBrowser, SCREENSHOTS, watch } from '../../testnet/testing/browser.ts';
 import { SITE } from './pages.ts';
 
@@ -44,12 +44,15 @@ async function search(page: Page, words: string, expected: string): Promise<void
   console.log(`"${words}" finds ${expected} as result ${rank + 1}`);
 }
 
-async function browse(page: Page): Promise<void> {
-  const { errors, foreign } = watch(page, new URL(toUrl('')).origin);
-
+async function searchManual(page: Page): Promise<void> {
   for (const [words, expected] of SEARCHES) await search(page, words, expected);
+
   assert.match(await page.locator('.col-content').innerText(), /Example[\s\S]*await startTestnet/);
   await capture(page, 'api');
+}
+
+async function followNavigation(page: Page): Promise<void> {
+  await page.goto(toUrl('api/functions/wattmesh_testnet.startTestnet.html'));
 
   const navigation = page.locator('.site-menu');
   await navigation.locator('summary', { hasText: 'Project' }).last().click();
@@ -57,8 +60,17 @@ async function browse(page: Page): Promise<void> {
   await page.locator('.diagram svg .node').first().waitFor();
   assert.match(await page.locator('.tsd-page-navigation').innerText(), /Where to add things/);
   await capture(page, 'page');
+}
 
+/** Each visit starts with empty storage: the site remembers open chapters, and a click would close one. */
+async function visit(browser: Browser, use: (page: Page) => Promise<void>): Promise<void> {
+  const page = await browser.newPage({ offline: true, viewport: { width: 1400, height: 900 } });
+  page.setDefaultTimeout(PATIENCE_MS);
+  const { errors, foreign } = watch(page, new URL(toUrl('')).origin);
+
+  await use(page);
   assert.deepEqual({ errors, foreign }, { errors: [], foreign: [] });
+  await page.close();
 }
 
 const executable = findBrowser();
@@ -66,9 +78,8 @@ assert(executable !== null, 'no browser found: install chromium, or set WATTMESH
 
 const browser = await launchBrowser(executable, PATIENCE_MS);
 try {
-  const page = await browser.newPage({ offline: true, viewport: { width: 1400, height: 900 } });
-  page.setDefaultTimeout(PATIENCE_MS);
-  await browse(page);
+  await visit(browser, searchManual);
+  await visit(browser, followNavigation);
 } finally {
   await browser.close();
 }
