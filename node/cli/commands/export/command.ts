@@ -7,6 +7,9 @@ import { heightOption } from '../../height-option.ts';
 import { JSON_OPTION, TESTNET_DIR_OPTION, withNodeOptions } from '../../options.ts';
 import { printNote, printResult } from '../../output.ts';
 
+/** A page of blocks takes longer than other requests, so `--timeout` can only raise this. */
+const MIN_TIMEOUT_MS = 60_000;
+
 function csvCommand(y: Argv): Argv {
   return y.command(
     'csv',
@@ -19,7 +22,9 @@ function csvCommand(y: Argv): Argv {
     async (args) => {
       const { exportCsv } = await import('../../../outputs/reports/chain/export.ts');
       const { url } = await connectToNode(args);
-      const result = await exportCsv(url, { folder: args.out, steps: args.steps ?? null });
+      const timeoutMs = Math.max(MIN_TIMEOUT_MS, Math.round(args.timeout * 1000));
+      const result = await exportCsv(url, { folder: args.out, steps: args.steps ?? null, timeoutMs });
+
       if (result.fromStep > 0)
         printNote(`note: this node does not store older blocks; the files begin at step ${result.fromStep}`);
       if (!result.complete)

@@ -120,7 +120,11 @@ async function exported(node: ReturnType<typeof nodeOf>) {
     server.close();
     rmSync(folder, { recursive: true });
   });
-  const { files, fromStep } = await exportCsv(server.url, { folder, steps: null });
+  const { files, fromStep } = await exportCsv(server.url, {
+    folder,
+    steps: null,
+    timeoutMs: server.timeoutMs,
+  });
   const [members, blocks] = files.map((file) =>
     parse<{ step: string }>(readFileSync(file), { columns: true }),
   );
@@ -281,6 +285,21 @@ it('gives chain verify time for every block', async () => {
   });
   await run('chain', 'verify', '--rpc', server.url);
   expect(Math.max(...timers.mock.calls.map(([, ms]) => ms ?? 0))).toBeGreaterThan(10 * 3_600_000);
+});
+
+it('gives the requests of export csv the time that --timeout allows', async () => {
+  const [server, folder] = [await serve(archive()), mkdtempSync(join(tmpdir(), 'wattmesh-export-'))];
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  onTestFinished(() => {
+    timers.mockRestore();
+    server.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  const { code } = await run('export', 'csv', '--out', folder, '--steps', '1', ...server.options);
+
+  expect(code).toBe(0);
+  expect(timers.mock.calls.map(([, ms]) => ms)).toContain(server.timeoutMs);
 });
 
 describe('an old chain without finality', () => {
