@@ -20,7 +20,10 @@ const REAL_TIME = withSuffix('.realtime');
 const PROCESSES = withSuffix('.{e2e,long}');
 /** Need a whole testnet: `sharedTestnet()` or their own. */
 const TESTNETS = withSuffix('.testnet');
-/** These start a testnet of their own. Two run at a time, and the first two start together, before either has a step. */
+/**
+ * These start a testnet of their own, one at a time. Linux can share the CPU by session, so nodes that a test starts
+ * itself, all in one session, starve beside a launcher's nodes, which have one each.
+ */
 const OWN_TESTNETS = ['remote-report', 'real-input', 'orphans'].map(
   (name) => `testnet/e2e/${name}.testnet.test.ts`,
 );
@@ -134,7 +137,7 @@ const PROJECTS = [
     globalSetup: ['testnet/testing/shared-setup.ts'],
     ...serial(4),
   },
-  { name: 'own-testnets', include: OWN_TESTNETS, ...serial(5), maxWorkers: 2 },
+  { name: 'own-testnets', include: OWN_TESTNETS, ...serial(5) },
   { name: 'main', include: MAIN_JOB, ...serial(6) },
   { name: 'operations', include: OPERATIONS, ...serial(7) },
   { name: 'upgrade', include: UPGRADE, ...serial(8) },
