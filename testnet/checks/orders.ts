@@ -12,6 +12,7 @@ import {
   type Excuse,
   findExcuse,
   findUnprovenSender,
+  isSentTooLate,
   type MarketEvidence,
 } from './causes.ts';
 import { type Activity, listActivities } from './records.ts';
@@ -44,7 +45,17 @@ function findRefusal(evidence: MarketEvidence, { record, member, kind, step }: D
     activity.refused.filter(({ parties }) => parties?.includes(member) ?? node.name === record.node.name),
   );
 
-  return refusals.find(matches)?.code ?? (hasExpired ? 'TX_EXPIRED' : null);
+  // If its window closes while the outbox stores it, it reaches no pool, and only the outbox knows of it.
+  const stored = evidence.outboxes.read.find(({ node }) => node === record.node.name)?.entries ?? [];
+  const wasTooLate = stored.some(
+    (each) =>
+      matches(each) &&
+      each.account === member &&
+      each.status === 'expired' &&
+      isSentTooLate(evidence, each.acceptedMs, each.closesAtMs),
+  );
+
+  return refusals.find(matches)?.code ?? (hasExpired || wasTooLate ? 'TX_EXPIRED' : null);
 }
 
 export function checkOrders(evidence: MarketEvidence): Check {

@@ -319,6 +319,14 @@ describe('an acknowledged order that is in no block', () => {
     });
   });
 
+  it("is an agent's excuse only if the outbox got it too late", () => {
+    const decide = ({ nodes }) => nodes[1].activity.decided.push({ kind: 'order', step: 2, energyWh: 7777 });
+    const late = acknowledge({ status: 'expired', seconds: 120 });
+
+    expect(judge(decide, late).get(ORDERS).status).toBe('passed');
+    expect(judge(decide, expired).get(ORDERS).status).toBe('failed');
+  });
+
   it.each([
     [[expired, disturb(1, 'links')], 'links were cut'],
     [[expired, stop(1, 25)], 'n02 was stopped'],
