@@ -32,11 +32,11 @@ const CHAOS = withSuffix('.chaos');
 
 // Process tests that have a CI stage of their own.
 const MAIN_JOB = ['testnet/e2e/demo.e2e.test.ts'];
-const OPERATIONS = ['testnet/operations/walk-through.long.test.ts'];
-const ROUTERS = ['testnet/operations/behind-routers.long.test.ts'];
+const OPERATIONS = ['testnet/operations/walk-through.e2e.test.ts'];
+const ROUTERS = ['testnet/operations/behind-routers.e2e.test.ts'];
 /** Faults injected from outside, into nodes in network namespaces. */
 const LINES = withSuffix('.lines.long');
-const UPGRADE = ['testnet/compatibility/upgrade.long.test.ts'];
+const UPGRADE = ['testnet/compatibility/upgrade.e2e.test.ts'];
 /** These sign with the release fixtures' keys, which only one process on a machine may hold. */
 const COMPATIBILITY = ['testnet/compatibility/*.{e2e,long}.test.ts'];
 

@@ -1,7 +1,7 @@
 /**
  * Bad input to the market, under every clearing rule: a clear outcome, and books that balance. A counterparty that
  * never answers is tested with the negotiator and between processes (`agent/negotiation/negotiator.test.ts`,
- * `testnet/e2e/negotiation.long.test.ts`), a strategy that throws or hangs with its thread (`node/daemon/roles/member/strategy-file.realtime.test.ts`).
+ * `testnet/e2e/negotiation.e2e.test.ts`), a strategy that throws or hangs with its thread (`node/daemon/roles/member/strategy-file.e2e.test.ts`).
  */
 import { describe, expect, it } from 'vitest';
 import type { TransactionBody } from '../protocol/types.ts';

@@ -318,7 +318,7 @@ describe('the reference model and the node', () => {
 
   it('were compared on every case that the rules cover', () => {
     const numbered = (what: string, count: number) => Array.from({ length: count }, (_, i) => `${what} ${i}`);
-    // Supply in an expensive shortage without a round trip is too rare at random: `rules.prop.slow.test.ts` compares it.
+    // Supply in an expensive shortage without a round trip is too rare at random: `rules-properties.slow.test.ts` compares it.
     const reasons = numbered('reason', 13).filter((name) => name !== 'reason 8');
     const expected = [
       ...['transaction', 'phase', 'outage', 'observed', 'stale', 'substituted', 'corrected', 'unrevealed'],

@@ -1,4 +1,4 @@
-/** Router behaviour that miniupnpd does not have. `behind-routers.long.test.ts` covers the rest, and the search. */
+/** Router behaviour that miniupnpd does not have. `behind-routers.e2e.test.ts` covers the rest, and the search. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
