@@ -6,10 +6,6 @@ import type { Fixture } from '../../daemon/api/testing/access.ts';
 import type { HandlerName } from '../../daemon/rpc/schema/methods.ts';
 import { main } from '../main.ts';
 
-/** A low-priority test can stall for longer than the command line's default timeout. */
-const TIMEOUT_MS = Number(process.env.WATTMESH_TEST_WAIT_MS);
-
-/** `options` select this node on the command line. */
 export async function serve(node: Pick<Fixture, 'call' | 'fail'>) {
   const server = createServer((request, response) => {
     let body = '';
@@ -27,8 +23,7 @@ export async function serve(node: Pick<Fixture, 'call' | 'fail'>) {
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const options = ['--rpc', url, '--timeout', String(TIMEOUT_MS / 1000)];
-  return { url, options, timeoutMs: TIMEOUT_MS, close: () => server.close().closeAllConnections() };
+  return { url, close: () => server.close().closeAllConnections() };
 }
 
 /** Runs the command line in this process. */

@@ -76,7 +76,7 @@ afterAll(() => {
   rmSync(dir, { recursive: true });
 });
 
-const ask = (...argv: string[]) => run(...argv, ...server.options);
+const ask = (...argv: string[]) => run(...argv, '--rpc', server.url);
 const close = (month: string, out: string, ...rest: string[]) =>
   ask('billing', 'close', '--month', month, '--out', at(out), ...rest);
 const billed = async (month: string) =>
@@ -172,7 +172,7 @@ it.each([1, 7])('gives the statement that is summed from block 1, in pages of %i
 it('counts postings in the balances of the CSV export', async () => {
   const { height } = chain.access.core.chain.tip();
   const data = await collectFrom(
-    { url: server.url, call: callOf({ url: server.url, timeoutMs: server.timeoutMs }) },
+    { url: server.url, call: callOf({ url: server.url }) },
     { height, steps: 11 },
   );
   const rows = parse(prosumerCsv(data, { startMs: 0, stepMs: 3_600_000 }), { columns: true });
@@ -213,7 +213,7 @@ it('records a list of payments, and refuses a repeated one', async () => {
   await fixture.run(10_000);
   const node = await serve(fixture.as({ regulator }));
   onTestFinished(node.close);
-  const pay = (...argv: string[]) => run('billing', 'pay', ...argv, ...node.options);
+  const pay = (...argv: string[]) => run('billing', 'pay', ...argv, '--rpc', node.url);
   const list = written('paid.csv', 'member;amount;reference\np-0001;12,50;tx1\np-0002;-3;tx2\nfund;5;tx3\n');
   expect(await pay('--file', list)).toMatchObject({ code: 0 });
   await fixture.run(15_000);

@@ -49,7 +49,7 @@ afterAll(() => {
   rmSync(dir, { recursive: true });
 });
 
-const atNode = (...argv) => run(...argv, '--community', community, ...server.options);
+const atNode = (...argv) => run(...argv, '--community', community, '--rpc', server.url);
 
 it('does not mistake the rounding of an opening balance for a payment', async () => {
   const { err } = await atNode('billing', 'close', '--month=2027-12', '--data-dir', dir);

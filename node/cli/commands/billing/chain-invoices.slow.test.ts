@@ -52,7 +52,7 @@ afterAll(() => {
   rmSync(dir, { recursive: true });
 });
 
-const billing = (...argv: string[]) => run('billing', ...argv, ...server.options, '--data-dir', dir);
+const billing = (...argv: string[]) => run('billing', ...argv, '--rpc', server.url, '--data-dir', dir);
 const close = (month: string, ...more: string[]) =>
   billing('close', '--month', month, '--community', community, ...more);
 const balances = () => [0, 1].map((member) => Number(balanceOf(tipState(chain.access), member)) / 1e9);

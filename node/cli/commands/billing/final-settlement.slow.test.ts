@@ -49,7 +49,7 @@ afterAll(() => {
 });
 
 const billing = (home: number, ...argv: string[]) =>
-  run('billing', ...argv, ...servers[home]!.options, '--data-dir', at(`home${home}`));
+  run('billing', ...argv, '--rpc', servers[home]!.url, '--data-dir', at(`home${home}`));
 const balances = () => [0, 1, 2].map((member) => Number(balanceOf(tipState(chain.access), member)) / 1e9);
 const flatFile = (kwh: number) => [
   written(

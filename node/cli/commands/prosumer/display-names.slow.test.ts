@@ -26,7 +26,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-const ask = async (...argv: string[]) => (await run(...argv, ...server.options)).out;
+const ask = async (...argv: string[]) => (await run(...argv, '--rpc', server.url)).out;
 const printStatement = (format: string) =>
   ask('prosumer', 'statement', '--member', 'p-0002', '--format', format);
 

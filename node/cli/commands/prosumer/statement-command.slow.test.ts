@@ -10,14 +10,14 @@ import { run, serve } from '../../testing/served-chain.ts';
 
 let fixture: Fixture;
 let close: () => void;
-let options: string[];
+let url: string;
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-proof-'));
 const file = (name: string) => join(folder, name);
 
 beforeAll(async () => {
   fixture = await createFixture(4);
   await fixture.run(120_000);
-  ({ options, close } = await serve(fixture));
+  ({ url, close } = await serve(fixture));
 });
 
 afterAll(() => {
@@ -25,7 +25,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const ask = (...argv: string[]) => run(...argv, ...options);
+const ask = (...argv: string[]) => run(...argv, '--rpc', url);
 
 describe('wattmesh proof', () => {
   it('writes a proof of each kind that verifies with no node', async () => {

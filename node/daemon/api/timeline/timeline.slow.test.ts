@@ -9,7 +9,7 @@ import { createFixture, type Fixture, VERSIONS } from '../testing/access.ts';
 describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (version) => {
   let fixture: Fixture;
   let server: Awaited<ReturnType<typeof serve>>;
-  const cli = (...words: string[]) => run(...words, ...server.options);
+  const cli = (...words: string[]) => run(...words, '--rpc', server.url);
   const follow = (id: string) => fixture.call('tx_getTimeline', { id });
 
   beforeAll(async () => {

@@ -61,9 +61,9 @@ export function startWinterChain(dir: string) {
       writeFileSync(join(dataDir, 'community.json'), JSON.stringify(COMMUNITY));
 
       const callers = callersOf({ ...chain.access, regulator: regulatorSigner(n), dataDir });
-      const { options, close } = await serve(callers);
-      const files = ['--data-dir', dataDir, '--community', join(dataDir, 'community.json')];
-      return { callers, options: [...options, ...files], close };
+      const { url, close } = await serve(callers);
+      const options = ['--rpc', url, '--data-dir', dataDir, '--community', join(dataDir, 'community.json')];
+      return { callers, options, close };
     }),
   );
 }
