@@ -3,7 +3,6 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import '../../node/platform/util/polyfill.ts';
 import { installHasher } from '../../node/platform/crypto/hasher.ts';
-import './patient-waits.ts';
 
 /**
  * Property tests use a fixed seed, so results are the same everywhere. Set `WATTMESH_TEST_SEED` (an integer) for other

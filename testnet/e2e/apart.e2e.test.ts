@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { freePort } from '../../node/platform/util/testing/port.ts';
-import { build, type Daemon, launchWattmesh, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
+import { build, type Daemon, launchWattmesh, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 
 const LIMIT_MS = 300_000;

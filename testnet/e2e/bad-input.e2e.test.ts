@@ -20,8 +20,9 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { generateIdentity } from '../../node/platform/p2p/identity.ts';
 import type { Network } from '../../node/platform/p2p/interface.ts';
 import { createNetwork } from '../../node/platform/p2p/network.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
 import { type MadeChain, makeChain, writeChainFolder } from '../testing/chain-folder.ts';
-import { build, type Daemon, spawnDaemon, startDaemon, until, wattmesh } from '../testing/daemon.ts';
+import { build, type Daemon, spawnDaemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 
 const HEIGHT = 40;

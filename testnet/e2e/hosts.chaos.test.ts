@@ -8,7 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findPreset } from '../../node/chain/protocol/presets/presets.ts';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
-import { build, until, wattmesh } from '../testing/daemon.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
+import { build, wattmesh } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
 

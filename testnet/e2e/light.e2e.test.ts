@@ -1,9 +1,10 @@
 /** A miner and two households whose light nodes share a process, as real daemons. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findMethod, METHOD_NAMES } from '../../node/daemon/rpc/schema/methods.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
 import { startTestnet, type Testnet } from '../kit/index.ts';
 import { findTestnet, runningNodes } from '../launcher/state.ts';
-import { build, until } from '../testing/daemon.ts';
+import { build } from '../testing/daemon.ts';
 import { untilChain } from '../testing/until-chain.ts';
 
 const FULL = 'n01';

@@ -22,12 +22,11 @@ const call = (name, method, params = {}) => net.node(name).call(method, params);
 const folder = (name) => join(net.dir, 'nodes', name);
 const forAway = (work) => Promise.all(AWAY.map(work));
 
-const untilSync = (name, expected) =>
-  vi.waitFor(async () => {
-    const health = await call(name, 'node_health');
-    expect(health.sync).toMatchObject(expected);
-    return health;
-  }, WAIT);
+async function untilSync(name, expected) {
+  const readHealth = vi.fn(() => call(name, 'node_health'));
+  await expect.poll(readHealth, WAIT).toMatchObject({ sync: expected });
+  return readHealth.mock.settledResults.at(-1).value;
+}
 
 /** Follows the maintenance guide: a copy of the miner's folder, with the old database in its place. */
 async function readOldStatement(params) {

@@ -11,12 +11,13 @@ import { nodeModel } from '../../node/inputs/community/home-models.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
 import { startNodes } from '../launcher/launcher.ts';
 import { stopProcesses } from '../launcher/processes.ts';
 import { runningNodes } from '../launcher/state.ts';
 import { configOf, keysOf, peerAddress } from '../setup/folders.ts';
 import { reservePorts } from '../setup/ports.ts';
-import { build, until } from '../testing/daemon.ts';
+import { build } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
 

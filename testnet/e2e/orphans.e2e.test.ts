@@ -1,7 +1,8 @@
 /** A testnet stops when its parent process dies. */
 import { afterAll, expect, it } from 'vitest';
+import { until } from '../../node/platform/util/testing/until.ts';
 import { birthOf } from '../launcher/processes.ts';
-import { launchWattmesh, until, wattmesh } from '../testing/daemon.ts';
+import { launchWattmesh, wattmesh } from '../testing/daemon.ts';
 import { makeTestnetHome, pidsOf } from '../testing/testnet.ts';
 
 const LIMIT_MS = 600_000;

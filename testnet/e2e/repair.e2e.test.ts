@@ -11,6 +11,7 @@ import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { encodeCommit } from '../../node/platform/storage/commit.ts';
 import { blockKey, headerKey, receiptsKey, snapshotKey, tipKey } from '../../node/platform/storage/layout.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
 import {
   flipByte,
   flipRecord,
@@ -18,7 +19,7 @@ import {
   makeChain,
   writeChainFolder,
 } from '../testing/chain-folder.ts';
-import { build, type Daemon, spawnDaemon, startDaemon, until } from '../testing/daemon.ts';
+import { build, type Daemon, spawnDaemon, startDaemon } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 
 type Verification = Result<'chain_verify'>;

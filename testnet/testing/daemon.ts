@@ -1,13 +1,13 @@
 /** Test helpers that run real daemons and CLI commands on data folders. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { RpcClient } from '../../node/daemon/rpc/client.ts';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { PACED_VARIABLE } from '../../node/platform/time/launcher-link.ts';
+import { until } from '../../node/platform/util/testing/until.ts';
 import type { Pacer } from '../launcher/pacer.ts';
 
 const fromRoot = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
@@ -103,15 +103,6 @@ export async function startDaemon(dataDir: string, options: DaemonOptions = {}):
       return exit;
     },
   };
-}
-
-/** Waits until the condition holds; generous, because tests share the machine. */
-export async function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
-  const endMs = performance.now() + 120_000;
-  while (!(await holds())) {
-    if (performance.now() > endMs) throw new Error(`never: ${what}`);
-    await delay(100);
-  }
 }
 
 /** Runs the `wattmesh` command and collects its output. */

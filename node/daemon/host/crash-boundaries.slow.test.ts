@@ -8,9 +8,10 @@ import type { Store } from '../../platform/storage/interface.ts';
 import { authoredKey, blockKey } from '../../platform/storage/layout.ts';
 import { fromHex, toHex } from '../../platform/util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../../platform/util/rng.ts';
+import { until } from '../../platform/util/testing/until.ts';
 import { type OpenChain, readChain } from '../store/chain/open-chain.ts';
 import { type Boundary, type RecordedRun, recordRun } from './testing/crash-world.ts';
-import { createTestPeer, startTestNode, until } from './testing/node.ts';
+import { createTestPeer, startTestNode } from './testing/node.ts';
 
 const MODES: readonly CrashMode[] = ['prefix', 'subset', 'torn'];
 /** On request, every mode at every boundary of a longer run; otherwise the modes rotate across boundaries. */

@@ -16,11 +16,12 @@ import {
 } from '../../platform/storage/retrying-store.ts';
 import { toHex } from '../../platform/util/bytes.ts';
 import { createRng } from '../../platform/util/rng.ts';
+import { until } from '../../platform/util/testing/until.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { healthOf } from '../api/node.ts';
 import { readChain } from '../store/chain/open-chain.ts';
 import { createManualMiner, type RecordedRun, recordRun, type WorldBlock } from './testing/crash-world.ts';
-import { createTestPeer, SILENT, startTestNode, until } from './testing/node.ts';
+import { createTestPeer, SILENT, startTestNode } from './testing/node.ts';
 
 let life: RecordedRun;
 let path: WorldBlock[];

@@ -168,12 +168,12 @@ describe('createRpcClient', () => {
     });
     const two = await rpc.subscribe('newBlock', (event) => second(event.seq));
     server.emit('newBlock', SAMPLE_SUMMARY);
-    await vi.waitFor(() => expect(second).toHaveBeenCalledWith(0), { timeout: 10_000 });
+    await expect.poll(() => second).toHaveBeenCalledWith(0);
     expect(first).toHaveBeenCalledWith(42);
     expect(server.stats()).toMatchObject({ clients: 1, subscriptions: 2 });
     await one.unsubscribe();
     server.emit('newBlock', SAMPLE_SUMMARY);
-    await vi.waitFor(() => expect(second).toHaveBeenCalledWith(1), { timeout: 10_000 });
+    await expect.poll(() => second).toHaveBeenCalledWith(1);
     expect(first).toHaveBeenCalledTimes(1);
     await server.stop();
     await two.closed;

@@ -165,7 +165,7 @@ describe('limits', () => {
     await expect(http(url, { body })).rejects.toThrow(/ECONNRESET|socket hang up/);
     first.destroy();
     second.destroy();
-    await vi.waitFor(async () => expect((await http(url, { body })).status).toBe(200), { timeout: 10_000 });
+    await expect.poll(async () => (await http(url, { body })).status).toBe(200);
   });
 
   it('handles concurrent requests up to the limit and refuses the next', async () => {
@@ -186,7 +186,7 @@ describe('limits', () => {
       }),
     });
     const slow = [callBody('node_health'), callBody('node_health')].map((call) => rpc(url, call));
-    await vi.waitFor(() => expect(started).toHaveBeenCalledTimes(2), { timeout: 10_000 });
+    await expect.poll(() => started).toHaveBeenCalledTimes(2);
     expect((await rpc(url, info)).error).toMatchObject({ code: -32005, data: { reason: 'RPC_BUSY' } });
     release!();
     for (const answer of await Promise.all(slow)) expect(answer.result.live).toBe(true);
@@ -282,7 +282,7 @@ describe('start and stop', () => {
           // The grace period does not run out, however busy the machine is.
           vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
           stopped = server.stop();
-          await vi.waitFor(() => expect(http(url)).rejects.toThrow('ECONNREFUSED'), { interval: 0 });
+          await expect.poll(() => http(url).catch(String), { interval: 0 }).toContain('ECONNREFUSED');
           return { accepted: true };
         },
       }),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { until } from '../../platform/util/testing/until.ts';
 import { startTestServer } from './testing/server.ts';
-import { block, client, until } from './testing/socket-client.ts';
+import { block, client } from './testing/socket-client.ts';
 
 describe('subscriptions', () => {
   it('drop and count events for a client that does not read, and resume when it does', async () => {
@@ -18,9 +19,9 @@ describe('subscriptions', () => {
     }
     expect(server.stats().droppedEvents).toBeGreaterThanOrEqual(10);
     slow.socket.resume();
-    await until(() => {
+    await until('an event reports the dropped ones', () => {
       server.emit('newBlock', block(sent++));
-      expect(slow.events().at(-1).dropped).toBeGreaterThan(0);
+      return slow.events().at(-1)?.dropped > 0;
     });
     const received = slow.events();
     expect(received).toHaveLength(received.at(-1).seq + 1 - received.at(-1).dropped);

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SAMPLE_STEP } from './schema/market.ts';
 import { callBody, exampleHandlers, startTestServer } from './testing/server.ts';
-import { block, client, type Message, until } from './testing/socket-client.ts';
+import { block, client, type Message } from './testing/socket-client.ts';
 
 /** A chain for `chain_getBlocks`, in pages of three. */
 function chainHandlers(tip: () => number) {
@@ -27,7 +27,7 @@ describe('WebSocket', () => {
     expect((await call('chain_getInfo')).result.height).toBe(42);
     socket.send(JSON.stringify([callBody('chain_getInfo', {}, 'a'), callBody('rpc_methods', {}, 'b')]));
     socket.send('nonsense');
-    await until(() => expect(messages).toHaveLength(3));
+    await expect.poll(() => messages).toHaveLength(3);
     expect(messages[1].map((answer: Message) => answer.id)).toEqual(['a', 'b']);
     expect(messages[2]).toMatchObject({ id: null, error: { code: -32700 } });
   });
@@ -58,17 +58,17 @@ describe('WebSocket', () => {
     }
     const { socket, messages } = await client(url);
     socket.send(JSON.stringify(callBody('rpc_methods')).padEnd(1024 * 1024, ' '));
-    await until(() => expect(messages).toHaveLength(1));
+    await expect.poll(() => messages).toHaveLength(1);
   });
 
   it('accepts clients up to the limit', async () => {
     const { url, server } = await startTestServer({ limits: { maxWebSocketClients: 2 } });
     const first = await client(url);
     await client(url);
-    await until(() => expect(server.stats().clients).toBe(2));
+    await expect.poll(() => server.stats().clients).toBe(2);
     await expect(client(url)).rejects.toThrow('503');
     first.socket.close();
-    await until(() => expect(server.stats().clients).toBe(1));
+    await expect.poll(() => server.stats().clients).toBe(1);
     await client(url);
   });
 
@@ -76,7 +76,7 @@ describe('WebSocket', () => {
     const { url } = await startTestServer();
     const { socket, messages } = await client(url);
     for (let i = 0; i < 500; i++) socket.send(JSON.stringify(callBody('rpc_methods', {}, i)));
-    await until(() => expect(messages).toHaveLength(500));
+    await expect.poll(() => messages).toHaveLength(500);
     expect(messages.map((message) => message.id)).toEqual(Array.from({ length: 500 }, (_, i) => i));
   });
 
@@ -96,7 +96,7 @@ describe('WebSocket', () => {
     await responsive.call('node_info');
     vi.advanceTimersByTime(heartbeatMs);
 
-    await until(() => expect(server.stats().clients).toBe(1));
+    await expect.poll(() => server.stats().clients).toBe(1);
     expect(await responsive.call('node_info')).toHaveProperty('result');
   });
 
@@ -125,7 +125,7 @@ describe('subscriptions', () => {
     server.emit('newBlock', block(1));
     server.emit('newStep', SAMPLE_STEP);
     server.emit('newBlock', block(2));
-    await until(() => expect(events()).toHaveLength(3));
+    await expect.poll(() => events()).toHaveLength(3);
     expect(events()).toEqual([
       { subscription: blocks, seq: 0, dropped: 0, data: block(1) },
       { subscription: steps, seq: 0, dropped: 0, data: SAMPLE_STEP },
@@ -135,7 +135,7 @@ describe('subscriptions', () => {
     expect((await call('sub_unsubscribe', { subscription: blocks })).result).toBe(false);
     server.emit('newBlock', block(3));
     server.emit('newStep', SAMPLE_STEP);
-    await until(() => expect(events()).toHaveLength(4));
+    await expect.poll(() => events()).toHaveLength(4);
     expect(events()[3]).toMatchObject({ subscription: steps, seq: 1 });
   });
 
@@ -146,7 +146,7 @@ describe('subscriptions', () => {
     const subscription = (await owner.call('sub_subscribe', { topic: 'newBlock' })).result;
     expect((await other.call('sub_unsubscribe', { subscription })).result).toBe(false);
     server.emit('newBlock', block(1));
-    await until(() => expect(owner.events()).toHaveLength(1));
+    await expect.poll(() => owner.events()).toHaveLength(1);
     expect(other.events()).toEqual([]);
   });
 
@@ -169,9 +169,9 @@ describe('subscriptions', () => {
     });
     const { call, events } = await client(url);
     await call('sub_subscribe', { topic: 'newBlock', fromHeight: 2 });
-    await until(() => expect(events()).toHaveLength(7));
+    await expect.poll(() => events()).toHaveLength(7);
     server.emit('newBlock', block(9));
-    await until(() => expect(events()).toHaveLength(8));
+    await expect.poll(() => events()).toHaveLength(8);
     expect(events().map((event) => event.data.height)).toEqual([2, 3, 4, 5, 6, 7, 8, 9]);
     expect(events().map((event) => event.seq)).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
   });
@@ -181,7 +181,7 @@ describe('subscriptions', () => {
     const { call, events } = await client(url);
     await call('sub_subscribe', { topic: 'newBlock', fromHeight: 4 });
     server.emit('newBlock', block(4));
-    await until(() => expect(events()).toHaveLength(1));
+    await expect.poll(() => events()).toHaveLength(1);
   });
 
   it('are bounded per client', async () => {
@@ -201,7 +201,7 @@ describe('subscriptions', () => {
     await call('sub_subscribe', { topic: 'newBlock' });
     expect(server.stats().subscriptions).toBe(1);
     socket.terminate();
-    await until(() => expect(server.stats()).toMatchObject({ clients: 0, subscriptions: 0 }));
+    await expect.poll(() => server.stats()).toMatchObject({ clients: 0, subscriptions: 0 });
     server.emit('newBlock', block(1));
   });
 });

@@ -113,16 +113,15 @@ it('warns while the broker is down', () =>
       const login = { username: 'n01', passwordFile: 'password', protocolVersion: 4 };
       const metering = await start('node', { broker: broker.url, ...login });
       const { warnings, logged } = await monitorOf({ dataDir, metering }, 'METER');
-      const eventually = () => expect.poll(warnings, { timeout: 20_000 });
-      await eventually().toEqual([]);
+      await expect.poll(warnings).toEqual([]);
       running.delete(broker);
       await broker.stop();
-      await eventually().toMatchObject([
-        { code: 'METER_DISCONNECTED', message: expect.stringContaining(broker.url) },
-      ]);
+      await expect
+        .poll(warnings)
+        .toMatchObject([{ code: 'METER_DISCONNECTED', message: expect.stringContaining(broker.url) }]);
       expect(logged()).toContain('METER_DISCONNECTED');
       await start('broker', { port: Number(new URL(broker.url).port) });
-      await eventually().toEqual([]);
+      await expect.poll(warnings).toEqual([]);
     } finally {
       for (const metering of running) await metering.stop();
     }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { until } from '../../platform/util/testing/until.ts';
 import { brokerPassword } from './credentials.ts';
 import { createMeterPublisher } from './publisher.ts';
-import { figuresOf, sequencesOf, silentLog, until } from './testing/helpers.ts';
+import { figuresOf, sequencesOf, silentLog } from './testing/helpers.ts';
 import { SECRET, withBroker } from './testing/with-broker.ts';
 
 describe('the embedded broker', () => {
@@ -17,7 +18,7 @@ describe('the embedded broker', () => {
       });
       for (let sequence = 1; sequence <= 3000; sequence++) publisher.publish(figuresOf(sequence));
       expect(await publisher.settled(60_000)).toBe(true);
-      await until(() => store.latest('m1') !== null);
+      await until('the reading is stored', () => store.latest('m1') !== null);
       await publisher.close();
       const sequences = await sequencesOf(store);
       expect(sequences).toHaveLength(3000);

@@ -1,9 +1,10 @@
 import { connect as connectTcp } from 'node:net';
 import { describe, expect, it } from 'vitest';
+import { until } from '../../platform/util/testing/until.ts';
 import { startBroker } from './broker.ts';
 import { brokerPassword, brokerSecret, isPassword } from './credentials.ts';
 import { writePayload } from './payload.ts';
-import { readingOf, sequencesOf, silentLog, sourceOf, until } from './testing/helpers.ts';
+import { readingOf, sequencesOf, silentLog, sourceOf } from './testing/helpers.ts';
 import { SECRET, withBroker } from './testing/with-broker.ts';
 
 const payloadOf = (sequence: number, meterId = 'm1') =>
@@ -108,7 +109,7 @@ describe('the embedded broker', () => {
       await (await join('m2')).publishAsync('energy/meters/m2', payloadOf(1, 'm2'), { qos: 1 });
       broker.publish('energy/meters/m11/stored', '{}');
       broker.publish('energy/meters/m1/stored', '{}');
-      await until(() => delivered.length > 0);
+      await until('a message is delivered', () => delivered.length > 0);
       expect(delivered).toEqual(['energy/meters/m1/stored']);
       const reader = await join('reader');
       const heard = new Promise((resolve) => reader.once('message', (topic) => resolve(topic)));

@@ -1,5 +1,6 @@
 import mqtt from 'mqtt';
 import { describe, expect, it } from 'vitest';
+import { until } from '../../platform/util/testing/until.ts';
 import { connectGateway, type External } from './external.ts';
 import type { Gateway } from './gateway.ts';
 import { writePayload } from './payload.ts';
@@ -13,7 +14,6 @@ import {
   sequencesOf,
   silentLog,
   sourceOf,
-  until,
   withFolder,
 } from './testing/helpers.ts';
 import { createMosquitto, MOSQUITTO, type Mosquitto } from './testing/mosquitto.ts';
@@ -121,12 +121,12 @@ describe.skipIf(MOSQUITTO === null)('with mosquitto (skipped where it is not ins
       for (const protocolVersion of [4, 5] as const) {
         await stopGateway();
         await startGateway({ protocolVersion });
-        await until(() => store().counters().retained > 0);
+        await until('a retained message is counted', () => store().counters().retained > 0);
         expect(store().head('m2')).toBeNull();
       }
       // The broker clears the flag on what it forwards live.
       await send();
-      await until(() => store().latest('m2') !== null);
+      await until('the reading is stored', () => store().latest('m2') !== null);
       await plug.endAsync();
     }));
 
@@ -134,17 +134,17 @@ describe.skipIf(MOSQUITTO === null)('with mosquitto (skipped where it is not ins
     withMosquitto(async ({ mosquitto, startGateway, stopGateway, store }) => {
       await mosquitto.start();
       const { external } = await startGateway();
-      await until(() => external.isUp());
+      await until('the connection is up', () => external.isUp());
       const plug = await mqtt.connectAsync(mosquitto.url);
       const send = (kwh: number) =>
         plug.publishAsync('tele/plug/SENSOR', JSON.stringify({ ENERGY: { Total: kwh } }), { qos: 1 });
       await send(1);
-      await until(() => store().latest('m2') !== null);
+      await until('the reading is stored', () => store().latest('m2') !== null);
       await stopGateway();
       for (const kwh of [2, 3, 4]) await send(kwh);
       await plug.endAsync();
       await startGateway();
-      await until(() => store().latest('m2')?.importWh === 4000);
+      await until('the reading is stored', () => store().latest('m2')?.importWh === 4000);
       expect(store().counters().stored).toBe(4);
     }));
 
@@ -158,7 +158,7 @@ describe.skipIf(MOSQUITTO === null)('with mosquitto (skipped where it is not ins
           const sequence = 300 * round + n;
           meter.publish({ ...figuresOf(sequence), sequence });
         }
-        await until(() => (store().latest('m1')?.sequence ?? 0) > 300 * round);
+        await until('the reading is stored', () => (store().latest('m1')?.sequence ?? 0) > 300 * round);
         await mosquitto.kill();
         await mosquitto.start();
       }
@@ -206,9 +206,9 @@ describe.skipIf(MOSQUITTO === null)('with mosquitto (skipped where it is not ins
       display.on('message', (_topic, payload) => heard.push(payload.toString()));
       await display.subscribeAsync('wattmesh/+/availability');
       await startGateway();
-      await until(() => heard.includes('online'));
+      await until('the node is online', () => heard.includes('online'));
       await stopGateway();
-      await until(() => heard.at(-1) === 'offline');
+      await until('the node is offline', () => heard.at(-1) === 'offline');
       expect(heard).toEqual(['online', 'offline']);
       await display.endAsync();
     }));

@@ -3,8 +3,9 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freePort } from '../../platform/util/testing/port.ts';
+import { until } from '../../platform/util/testing/until.ts';
 import { openSpool } from './spool.ts';
-import { figuresOf, sequencesOf, signerOf, until, withFolder } from './testing/helpers.ts';
+import { figuresOf, sequencesOf, signerOf, withFolder } from './testing/helpers.ts';
 import { publisherOf, startNode } from './testing/publishing.ts';
 
 describe('the publisher of a meter', () => {
@@ -70,7 +71,7 @@ describe('the publisher of a meter', () => {
       const spoolFile = join(dir, 'spool');
       const meter = await publisherOf(port, { spoolFile });
       meter.publish({ ...figuresOf(1), sequence: 1 });
-      await until(() => meter.stats().isUp);
+      await until('the connection is up', () => meter.stats().isUp);
 
       vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
       onTestFinished(() => void vi.useRealTimers());

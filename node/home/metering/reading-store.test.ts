@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { Level } from 'level';
 import { describe, expect, it } from 'vitest';
+import { until } from '../../platform/util/testing/until.ts';
 import { IMPLAUSIBLE_SLACK_WH } from './counter.ts';
 import { createGroupCommit, type Op } from './group-commit.ts';
 import { openReadings } from './open-readings.ts';
@@ -13,16 +14,7 @@ import { MAX_REFUSED, openReadingStore } from './reading-store.ts';
 import { readingKey } from './records.ts';
 import { openRegisters } from './registers.ts';
 import { telemetryRoot } from './telemetry-root.ts';
-import {
-  ARRIVAL,
-  openStore,
-  readingOf,
-  sequencesOf,
-  silentLog,
-  T0,
-  until,
-  withFolder,
-} from './testing/helpers.ts';
+import { ARRIVAL, openStore, readingOf, sequencesOf, silentLog, T0, withFolder } from './testing/helpers.ts';
 
 describe('group commit', () => {
   const op = (n: number): Op => ({ type: 'put', key: Uint8Array.of(n), value: Uint8Array.of(n) });
@@ -280,7 +272,7 @@ describe('a failing disk', () => {
       await expect(store.add(readingOf(4), ARRIVAL)).rejects.toMatchObject({ code: 'METER_STORE_FAILED' });
       expect(store.latest('m1')).toMatchObject({ sequence: 1 });
       isFull = false;
-      await until(() => store.head('m1')?.sequence === 1);
+      await until('the reading is stored', () => store.head('m1')?.sequence === 1);
       // Resent, because they were never acknowledged.
       expect(await Promise.all([2, 3].map((n) => store.add(readingOf(n), ARRIVAL)))).toEqual([
         'stored',

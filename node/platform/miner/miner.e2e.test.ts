@@ -10,7 +10,6 @@ import { MAX_SLICE_MS } from './token-bucket.ts';
 
 const FLOOR = 2n ** 244n - 1n;
 const CERTAIN = 2n ** 256n - 1n;
-const WAIT = { timeout: 60_000, interval: 10 };
 
 function rootAt(timestampMs: number, salt = 0): Uint8Array {
   return createHash('sha256').update(`${timestampMs}/${salt}`).digest();
@@ -68,7 +67,7 @@ describe('miner', () => {
       const { miner, found, errors } = setup(hasher === undefined ? {} : { hasher });
       await miner.start();
       miner.mine(job(7, FLOOR));
-      await vi.waitFor(() => expect(found).toHaveLength(1), WAIT);
+      await expect.poll(() => found).toHaveLength(1);
       expect(found[0]!.jobId).toBe(7);
       expect(found[0]!.nonce).toHaveLength(32);
       expect(blockId(found[0]!)).toBeLessThanOrEqual(FLOOR);
@@ -86,7 +85,7 @@ describe('miner', () => {
     await miner.start();
     const startMs = performance.now();
     miner.mine(job(1, 0n));
-    await vi.waitFor(() => expect(miner.stats().hashesTotal).toBeGreaterThan(20_000), WAIT);
+    await expect.poll(() => miner.stats().hashesTotal).toBeGreaterThan(20_000);
     const allowance = (hashesPerSecond: number) =>
       (hashesPerSecond * (performance.now() - startMs + MAX_SLICE_MS)) / 1000;
     const total = miner.stats().hashesTotal;
@@ -102,7 +101,7 @@ describe('miner', () => {
       if (id % 4 === 0) await new Promise((resolve) => setImmediate(resolve));
       if (found.at(-1)?.jobId === id) continue;
       miner.mine(job(id + 1, CERTAIN, id + 1));
-      await vi.waitFor(() => expect(found.at(-1)?.jobId).toBe(id + 1), WAIT);
+      await expect.poll(() => found.at(-1)?.jobId).toBe(id + 1);
     }
     const ids = found.map(({ jobId }) => jobId);
     expect(ids).toEqual([...new Set(ids)].sort((a, b) => a - b));
@@ -111,7 +110,7 @@ describe('miner', () => {
     miner.mine(job(1000, CERTAIN));
     miner.cancel();
     miner.mine(job(1001, CERTAIN));
-    await vi.waitFor(() => expect(found.at(-1)?.jobId).toBe(1001), WAIT);
+    await expect.poll(() => found.at(-1)?.jobId).toBe(1001);
     expect(found.some(({ jobId }) => jobId === 1000)).toBe(false);
     expect(errors).toEqual([]);
   });
@@ -125,7 +124,7 @@ describe('miner', () => {
     const { miner, found, errors } = setup({ workerUrl: stale });
     await miner.start();
     for (let i = 0; i < 3; i++) miner.mine(job(5, CERTAIN));
-    await vi.waitFor(() => expect(found).toHaveLength(1), WAIT);
+    await expect.poll(() => found).toHaveLength(1);
     expect(found[0]!.nonce).toEqual(new Uint8Array(32).fill(3));
     expect(errors).toEqual([]);
   });
@@ -138,7 +137,7 @@ describe('miner', () => {
     miner.mine({ id: 1, target: CERTAIN, earliestMs: 23_000, waitsForClock: true, rootAt: asked });
     expect(asked).not.toHaveBeenCalled();
     clockMs = 23_007;
-    await vi.waitFor(() => expect(found).toMatchObject([{ timestampMs: 23_007 }]), WAIT);
+    await expect.poll(() => found).toMatchObject([{ timestampMs: 23_007 }]);
   });
 
   it('refreshes only the timestamp, never below the earliest', async () => {
@@ -157,11 +156,10 @@ describe('miner', () => {
     });
     expect(asked).toEqual([1500]);
     clockMs = 1500;
-    const refreshed = () => expect(asked.at(-1)).toBe(clockMs);
     clockMs = 1501.9;
-    await vi.waitFor(() => expect(asked.at(-1)).toBe(1501), WAIT);
+    await expect.poll(() => asked.at(-1)).toBe(1501);
     clockMs = 2000;
-    await vi.waitFor(refreshed, WAIT);
+    await expect.poll(() => asked.at(-1)).toBe(2000);
     expect(asked).toEqual([1500, 1501, 2000]);
     expect(found).toEqual([]);
   });
@@ -178,7 +176,7 @@ describe('miner', () => {
     await miner.start();
     miner.mine(job(1, CERTAIN));
     clockMs = 2000;
-    await vi.waitFor(() => expect(found).toHaveLength(1), WAIT);
+    await expect.poll(() => found).toHaveLength(1);
     expect(found[0]!.timestampMs).toBe(1000);
   });
 
@@ -191,7 +189,7 @@ describe('miner', () => {
     const { miner, found, errors } = setup({ workerUrl: wrong });
     await miner.start();
     miner.mine(job(1, 0n));
-    await vi.waitFor(() => expect(errors.length).toBeGreaterThanOrEqual(2), WAIT);
+    await expect.poll(() => errors.length).toBeGreaterThanOrEqual(2);
     expect(new Set(errors.map(({ code }) => code))).toEqual(new Set(['MINER_INVALID_NONCE']));
     expect(found).toEqual([]);
   });
@@ -208,7 +206,7 @@ describe('miner', () => {
     const { miner, found, errors } = setup({ workerUrl: crashing });
     await miner.start();
     miner.mine(job(4, CERTAIN));
-    await vi.waitFor(() => expect(found).toHaveLength(1), WAIT);
+    await expect.poll(() => found).toHaveLength(1);
     expect(found[0]!.jobId).toBe(4);
     expect(errors.map(({ code }) => code)).toEqual(['MINER_WORKER_CRASHED', 'MINER_WORKER_CRASHED']);
     expect(errors[0]!.message).toContain('out of luck');
@@ -238,7 +236,7 @@ describe('miner', () => {
     expect(miner.stats()).toMatchObject({ running: false, hashesPerSecond: 0 });
     miner.mine(job(3, FLOOR));
     await Promise.all([miner.start(), miner.start()]);
-    await vi.waitFor(() => expect(found.map(({ jobId }) => jobId)).toEqual([3]), WAIT);
+    await expect.poll(() => found.map(({ jobId }) => jobId)).toEqual([3]);
   });
 
   it('leaves no worker behind: a process that stops its miner exits', async () => {

@@ -1,7 +1,8 @@
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import type { KeyStatus } from './interface.ts';
 import { testMembership } from './testing/membership.ts';
-import { bytesOf, createTestCluster, type TestNode, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster, type TestNode } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -1,10 +1,11 @@
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import { proveKeys, provenKeys } from './credentials.ts';
 import { fetchGenesis } from './fetch-genesis.ts';
 import { frameStream } from './frames.ts';
 import type { KeyStatus } from './interface.ts';
 import { testMembership } from './testing/membership.ts';
-import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -1,7 +1,8 @@
 /** The request channel, with a peer that writes the specification's bytes itself. */
 import { Socket } from 'node:net';
 import { afterEach, expect, it, vi } from 'vitest';
-import { bytesOf, createTestCluster, type TestOptions, until } from './testing/nodes.ts';
+import { until } from '../util/testing/until.ts';
+import { bytesOf, createTestCluster, type TestOptions } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => {

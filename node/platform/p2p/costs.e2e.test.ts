@@ -2,9 +2,10 @@
 import { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { toHex } from '../util/bytes.ts';
+import { until } from '../util/testing/until.ts';
 import { hashMessage } from './gossip.ts';
 import { flushWrites } from './muxer.ts';
-import { bytesOf, createTestCluster, type TestNode, type TestOptions, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster, type TestNode, type TestOptions } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(async () => {
@@ -100,9 +101,9 @@ describe('a batched gossip message', () => {
     const countPruned = () => homes.filter(({ network }) => network.meshPeers('tx').length === 0).length;
     await until('linked', () => hub.ups.length === homes.length);
     for (const [i, { network }] of homes.entries()) {
-      await vi.waitFor(async () => {
+      await until('the hub receives gossip', async () => {
         const { recipients } = await network.publish('tx', bytesOf(`hello ${i} ${performance.now()}`));
-        expect(recipients).toBe(1);
+        return recipients === 1;
       });
     }
     await until('pruned', () => countPruned() === homes.length - hub.network.meshPeers('tx').length);

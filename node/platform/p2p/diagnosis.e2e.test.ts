@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import { classifyDialError } from './dial-results.ts';
 import { withDeadline } from './frames.ts';
 import { isPrivateAddress } from './private-address.ts';
 import { testMembership } from './testing/membership.ts';
-import { createTestCluster, until } from './testing/nodes.ts';
+import { createTestCluster } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(async () => {

@@ -1,11 +1,12 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import { createAddressBook } from './address-book.ts';
 import { encodeAddresses } from './address-frame.ts';
 import { parseAdvertisedAddress } from './addresses.ts';
 import { createDialer } from './dialer.ts';
 import { identityFromSeed } from './identity.ts';
 import { testMembership } from './testing/membership.ts';
-import { createTestCluster, until } from './testing/nodes.ts';
+import { createTestCluster } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(async () => {

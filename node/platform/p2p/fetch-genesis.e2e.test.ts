@@ -1,9 +1,10 @@
 import { createServer, type Server } from 'node:net';
 import type { Libp2p } from '@libp2p/interface';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import { fetchGenesis } from './fetch-genesis.ts';
 import { GENESIS_PROTOCOL_ID, MAX_GENESIS_BYTES } from './genesis-protocol.ts';
-import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 const servers: Server[] = [];

@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import { testMembership } from './testing/membership.ts';
-import { bytesOf, createTestCluster, type TestNode, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster, type TestNode } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -1,7 +1,8 @@
 /** Faults on real connections over loopback. */
 import { afterEach, describe, expect, it } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import { type LinkRule, policyOf } from './link-rules.ts';
-import { bytesOf, createTestCluster, type TestNode, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster, type TestNode } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

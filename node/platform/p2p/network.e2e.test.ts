@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import { generateIdentity, identityFromBytes } from './identity.ts';
 import type { LinkPolicy } from './interface.ts';
-import { bytesOf, createTestCluster, MAX_TEST_BYTES, type TestNode, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster, MAX_TEST_BYTES, type TestNode } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

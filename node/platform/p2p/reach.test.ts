@@ -1,11 +1,12 @@
 import type { Connection } from '@libp2p/interface';
 import { afterEach, describe, expect, it } from 'vitest';
+import { until } from '../util/testing/until.ts';
 import type { Gate } from './gate.ts';
 import { generateIdentity } from './identity.ts';
 import type { Links } from './links.ts';
 import type { Node } from './node.ts';
 import { reach } from './reach.ts';
-import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster } from './testing/nodes.ts';
 
 const { peerId: PEER } = await generateIdentity();
 const { peerId: STRANGER } = await generateIdentity();

@@ -1,8 +1,9 @@
 import type { Connection } from '@libp2p/interface';
 import { afterEach, describe, expect, it } from 'vitest';
 import { concatBytes } from '../util/bytes.ts';
+import { until } from '../util/testing/until.ts';
 import { encodeLength } from './frames.ts';
-import { bytesOf, createTestCluster, type TestNode, type TestOptions, until } from './testing/nodes.ts';
+import { bytesOf, createTestCluster, type TestNode, type TestOptions } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
-import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
+import { until } from '../util/testing/until.ts';
+import { bytesOf, createTestCluster } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { bytesOf, createTestCluster, until } from './testing/nodes.ts';
+import { until } from '../util/testing/until.ts';
+import { bytesOf, createTestCluster } from './testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -11,7 +11,8 @@ import { parse } from 'yaml';
 import { readRunningFile } from '../../../node/inputs/config/running-file.ts';
 import { scratchFile } from '../../../node/platform/files/testing/scratch.ts';
 import { freePort } from '../../../node/platform/util/testing/port.ts';
-import { BUILT_COMMAND, build, until } from '../../testing/daemon.ts';
+import { until } from '../../../node/platform/util/testing/until.ts';
+import { BUILT_COMMAND, build } from '../../testing/daemon.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 

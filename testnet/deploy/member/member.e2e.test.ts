@@ -12,8 +12,9 @@ import { createFounders } from '../../../node/daemon/setup/founding/testing/foun
 import { SETTINGS, variableOf } from '../../../node/inputs/config/layers.ts';
 import { readRunningFile, readToken } from '../../../node/inputs/config/running-file.ts';
 import { freePort } from '../../../node/platform/util/testing/port.ts';
+import { until } from '../../../node/platform/util/testing/until.ts';
 import { pathWithWattmesh } from '../../operations/testing/guide-shell.ts';
-import { build, until, wattmesh } from '../../testing/daemon.ts';
+import { build, wattmesh } from '../../testing/daemon.ts';
 import { removeNetworkFolder } from '../../testing/network-folder.ts';
 import { untilChain } from '../../testing/until-chain.ts';
 

@@ -6,7 +6,8 @@ import type { RpcClient } from '../../../node/daemon/rpc/client.ts';
 import { clientOf } from '../../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../../node/daemon/rpc/schema/methods.ts';
 import { readRunningFile, readToken } from '../../../node/inputs/config/running-file.ts';
-import { until, wattmesh } from '../../testing/daemon.ts';
+import { until } from '../../../node/platform/util/testing/until.ts';
+import { wattmesh } from '../../testing/daemon.ts';
 import { type Energy, stepStartMs } from './expected-bills.ts';
 
 export type Block = Result<'chain_getBlock'>;

@@ -3,7 +3,6 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { TestContext } from 'vitest';
 import type { MethodName, Result } from '../../../node/daemon/rpc/schema/methods.ts';
@@ -13,6 +12,7 @@ import { createRequest } from '../../../node/daemon/setup/founding/request.ts';
 import type { ScheduleOptions } from '../../../node/daemon/setup/founding/schedule.ts';
 import { writeCommunity } from '../../../node/daemon/setup/founding/testing/founders.ts';
 import { readRunningFile, readToken } from '../../../node/inputs/config/running-file.ts';
+import { until } from '../../../node/platform/util/testing/until.ts';
 import { build } from '../../testing/daemon.ts';
 import { removeNetworkFolder } from '../../testing/network-folder.ts';
 import { createInternet, type Machine, stopProgram } from './namespaces.ts';
@@ -39,16 +39,13 @@ export interface Home extends MachineNode {
   readonly member: string;
 }
 
-export async function waitUntil(
+/** `until` for nodes in network namespaces, where recovery takes minutes. */
+export function waitUntil(
   what: string,
   holds: () => Promise<boolean> | boolean,
   pauseMs = 2_000,
 ): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS;
-  while (!(await holds())) {
-    if (performance.now() > endMs) throw new Error(`never: ${what}`);
-    await delay(pauseMs);
-  }
+  return until(what, holds, { timeoutMs: PATIENCE_MS, pauseMs });
 }
 
 /** An internet and a folder that end with the test. A failure prints the end of each log. */

@@ -98,6 +98,6 @@ describe('completion', () => {
     expect(log.mock.calls.join()).toContain('--get-yargs-completions');
     log.mockClear();
     await main(['--get-yargs-completions', 'wattmesh', 'config', '']);
-    await vi.waitFor(() => expect(log.mock.calls.join()).toMatch(/show.*check/s));
+    await expect.poll(() => log.mock.calls.join()).toMatch(/show.*check/s);
   });
 });

@@ -14,11 +14,12 @@ import { openLevelStore } from '../../../platform/storage/level-store.ts';
 import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { assert, WattmeshError } from '../../../platform/util/errors.ts';
 import { createRng, type Rng } from '../../../platform/util/rng.ts';
+import { until } from '../../../platform/util/testing/until.ts';
 import type { ChainStore } from '../../store/chain/chain-store.ts';
 import { loadChain } from '../../store/chain/load-chain.ts';
 import { readChain } from '../../store/chain/open-chain.ts';
 import type { RecordedRun } from './crash-world.ts';
-import { createTestPeer, SILENT, startTestNode, type TestNode, until } from './node.ts';
+import { createTestPeer, SILENT, startTestNode, type TestNode } from './node.ts';
 
 /**
  * harmless: nothing is missing and no damage was detected. healed: damage was detected or blocks were missing, and

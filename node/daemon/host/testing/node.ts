@@ -131,13 +131,3 @@ export function startTestNode(
 export async function settle(): Promise<void> {
   for (let i = 0; i < 3; i++) await new Promise(setImmediate);
 }
-
-/** Waits for a condition; `what` names it in the timeout error. */
-export async function until(what: string, isTrue: () => boolean): Promise<void> {
-  const limitMs = Number(process.env.WATTMESH_TEST_WAIT_MS ?? 60_000);
-  const end = performance.now() + limitMs;
-  while (!isTrue()) {
-    if (performance.now() > end) throw new Error(`${what}: not within ${limitMs} ms`);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
-}

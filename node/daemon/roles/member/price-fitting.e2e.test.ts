@@ -60,7 +60,7 @@ describe('price weights of a node', () => {
     const shipped = forecaster.forecast();
     expect(shipped).toHaveLength(24);
     expect(shipped).not.toEqual(daily.forecast());
-    await vi.waitFor(() => expect(forecaster.forecast()).toEqual(daily.forecast()), 30_000);
+    await expect.poll(() => forecaster.forecast()).toEqual(daily.forecast());
     expect(onError).not.toHaveBeenCalled();
   });
 
@@ -73,7 +73,7 @@ describe('price weights of a node', () => {
       const { onError, forecaster } = open(given);
       for (const price of hours(from, to)) forecaster.observe(price);
       expect(forecaster.forecast()).toHaveLength(24);
-      await vi.waitFor(() => expect(onError).toHaveBeenCalledOnce(), 30_000);
+      await expect.poll(() => onError).toHaveBeenCalledOnce();
       expect(onError.mock.calls[0]![0]).toMatchObject({ code });
       expect(forecaster.forecast()).toHaveLength(24);
     }

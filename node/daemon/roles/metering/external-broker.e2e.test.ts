@@ -19,8 +19,6 @@ beforeEach(async () => {
   dir = await temporaryFolder();
 });
 
-const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 60_000 });
-
 async function startMosquitto(options: Parameters<typeof createMosquitto>[1]): Promise<string> {
   const mosquitto = await createMosquitto(dir, options);
   onTestFinished(() => mosquitto.kill());
@@ -60,7 +58,7 @@ it('releases the battery through the embedded broker when the node stops', async
   const command = { floorWh: 5000, capWh: 9000, gridW: 0, untilMs: Date.now() + 900_000 };
   metering.guideBattery(command);
   await stop();
-  await eventually(() => commands).toEqual([command, null]);
+  await expect.poll(() => commands).toEqual([command, null]);
 });
 
 describe('Home Assistant', () => {
@@ -81,7 +79,7 @@ describe('Home Assistant', () => {
         username: 'gateway',
         homeAssistant: 'homeassistant',
       });
-      await eventually(metering.isConnected).toBe(true);
+      await expect.poll(metering.isConnected).toBe(true);
       metering.show({
         importWh: 4_210_500,
         exportWh: 0,
@@ -94,18 +92,18 @@ describe('Home Assistant', () => {
       client.on('message', (topic, payload) => received.set(topic, String(payload)));
       await client.publishAsync('homeassistant/status', 'online', { qos: 1 });
       await client.subscribeAsync('homeassistant/+/+/+/config');
-      await eventually(() => received.size).toBe(5);
+      await expect.poll(() => received.size).toBe(5);
 
       const sensor = JSON.parse(received.get('homeassistant/sensor/wattmesh_p-0003/import/config')!);
       expect(sensor.default_entity_id).toBe('sensor.wattmesh_p_0003_import');
       await client.subscribeAsync([sensor.state_topic, sensor.availability_topic]);
-      await eventually(() => received.get(sensor.state_topic)).toContain('"import":"4210.500"');
-      await eventually(() => received.get(sensor.availability_topic)).toBe('online');
+      await expect.poll(() => received.get(sensor.state_topic)).toContain('"import":"4210.500"');
+      await expect.poll(() => received.get(sensor.availability_topic)).toBe('online');
       await expect(client.publishAsync('energy/meters/p-0003', '{}', { qos: 1 })).rejects.toThrow(
         /not authorized/i,
       );
       await stop();
-      await eventually(() => received.get(sensor.availability_topic)).toBe('offline');
+      await expect.poll(() => received.get(sensor.availability_topic)).toBe('offline');
     },
   );
 });
@@ -140,12 +138,12 @@ describe.skipIf(MOSQUITTO === null)('a TLS broker that requires client certifica
   ])('accepts a node whose CA file is %s', async (_format, convert) => {
     writeFileSync(join(dir, 'ca'), convert(readFileSync(join(dir, 'broker.crt'), 'utf8')));
     const { metering } = await startNode({ broker, ...files, caFile: 'ca' });
-    await eventually(metering.isConnected).toBe(true);
+    await expect.poll(metering.isConnected).toBe(true);
   });
 
   it.each([null, 'node.crt'])('is not trusted with caFile %s', async (caFile) => {
     const { metering, warnings } = await startNode({ broker, ...files, caFile });
-    await eventually(warnings).toMatch(/self.signed certificate.*metering\.caFile/);
+    await expect.poll(warnings).toMatch(/self.signed certificate.*metering\.caFile/);
     expect(metering.isConnected()).toBe(false);
   });
 
@@ -195,9 +193,11 @@ it('says that an external broker refuses its login', async () => {
   const { metering: broker } = await startNode({ port: 0 }, { dataDir: await temporaryFolder() });
   const { metering } = await startNode({ broker: broker.url, username: 'gateway', protocolVersion: 4 });
 
-  await eventually(() => meteringWarnings(metering)).toMatchObject([
-    { code: 'METER_DISCONNECTED', message: expect.stringContaining('Bad username or password') },
-  ]);
+  await expect
+    .poll(() => meteringWarnings(metering))
+    .toMatchObject([
+      { code: 'METER_DISCONNECTED', message: expect.stringContaining('Bad username or password') },
+    ]);
 });
 
 describe.skipIf(MOSQUITTO === null)('the client id', () => {
@@ -223,7 +223,7 @@ describe.skipIf(MOSQUITTO === null)('the client id', () => {
       await startNode({ broker }, { dataDir: folders[0] }),
       await startNode({ broker }, { dataDir: folders[1], peer: 'bb' }),
     ];
-    await eventually(() => folders.some((folder) => existsSync(join(folder, 'mqtt-client-id')))).toBe(true);
+    await expect.poll(() => folders.some((folder) => existsSync(join(folder, 'mqtt-client-id')))).toBe(true);
 
     // A shared id would give each message to one node only.
     const meter = await mqtt.connectAsync(broker);
@@ -233,11 +233,11 @@ describe.skipIf(MOSQUITTO === null)('the client id', () => {
       retain: true,
     });
     const countStored = () => nodes.map(({ metering }) => metering.store.latest('p-0003')?.sequence);
-    await eventually(countStored).toEqual([1, 1]);
+    await expect.poll(countStored).toEqual([1, 1]);
 
     for (let sequence = 2; sequence <= 40; sequence++)
       await meter.publishAsync(TOPIC, reading(sequence), { qos: 1 });
-    await eventually(countStored).toEqual([40, 40]);
+    await expect.poll(countStored).toEqual([40, 40]);
   });
 
   it('keeps the session of an earlier release, with the readings queued during the upgrade', async () => {
@@ -251,6 +251,6 @@ describe.skipIf(MOSQUITTO === null)('the client id', () => {
     await meter.endAsync();
 
     const { metering } = await startNode({ broker }, { dataDir: await createUsedFolder() });
-    await eventually(() => metering.store.latest('p-0003').sequence).toBe(1);
+    await expect.poll(() => metering.store.latest('p-0003').sequence).toBe(1);
   });
 });

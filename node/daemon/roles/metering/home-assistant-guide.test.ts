@@ -28,7 +28,6 @@ import {
 } from './testing/guide.ts';
 
 const genesis = createTestGenesis({ params: { stepNominalMs: 900_000 } });
-const eventually = (read) => expect.poll(read, { timeout: 60_000, interval: 5 });
 
 /** A founded home's node with the guide's settings added. */
 async function startNode(dir, broker, nowMs) {
@@ -85,7 +84,7 @@ async function startNode(dir, broker, nowMs) {
     return stopped;
   };
   onTestFinished(stop);
-  await eventually(metering.isConnected).toBe(true);
+  await expect.poll(metering.isConnected).toBe(true);
   return { metering, agent, meter, stop };
 }
 
@@ -122,7 +121,7 @@ it.skipIf(MOSQUITTO === null)(
         await plug.client.publishAsync('tele/plug/SENSOR', '{"ENERGY":{"Total":4210,"ExportActive":7}}', {
           qos: 1,
         });
-        await eventually(() => metering.store.latest('p-0003')?.atMs).toBe(nowMs);
+        await expect.poll(() => metering.store.latest('p-0003')?.atMs).toBe(nowMs);
         if (!isReporting) continue;
         const states = {
           'sensor.home_energy': 900 + n / 40,
@@ -130,7 +129,7 @@ it.skipIf(MOSQUITTO === null)(
           'sensor.battery_level': 80,
         };
         await assistant.client.publishAsync(topic, renderReport(nowMs, states), { qos: 1 });
-        await eventually(() => reports).toBe(n + 1 - from);
+        await expect.poll(() => reports).toBe(n + 1 - from);
       }
     };
     const reasonIn = (step) => {
@@ -144,7 +143,7 @@ it.skipIf(MOSQUITTO === null)(
     const codes = () => deviceWarnings(metering).map(({ code }) => code);
     expect(codes()).toEqual(['BATTERY_NOT_REPORTING']);
     await assistant.client.publishAsync(topic, '{"storedWh": unavailable}', { qos: 1 });
-    await eventually(codes).toEqual(['BATTERY_NOT_REPORTING', 'HOME_REPORT_REFUSED']);
+    await expect.poll(codes).toEqual(['BATTERY_NOT_REPORTING', 'HOME_REPORT_REFUSED']);
     await live(7, 13, true);
     expect(deviceWarnings(metering)).toEqual([]);
     expect(reasonIn(4)).not.toContain('does not trade');
@@ -153,7 +152,7 @@ it.skipIf(MOSQUITTO === null)(
     agent.step({ type: 'cleared', cleared: [{ step: 4, agreedWh: -200, zonePrices: [] }] });
     meter.onTip();
     const sensor = assistant.json('homeassistant/sensor/wattmesh_p-0003/grid_setpoint/config');
-    await eventually(() => assistant.json(sensor.state_topic).grid_setpoint).toBe(-900);
+    await expect.poll(() => assistant.json(sensor.state_topic).grid_setpoint).toBe(-900);
     const discovered = [...assistant.packets.keys()]
       .filter((name) => name.endsWith('/config'))
       .map(assistant.json)
@@ -162,17 +161,21 @@ it.skipIf(MOSQUITTO === null)(
 
     const BATTERY = 'energy/meters/p-0003/battery';
     const inverter = await connectAs(mosquitto.url, 'p-0003', [BATTERY]);
-    await eventually(() => inverter.json(BATTERY)).toMatchObject({
-      gridW: -900,
-      untilMs: calendarMs(genesis, 5),
-    });
+    await expect
+      .poll(() => inverter.json(BATTERY))
+      .toMatchObject({
+        gridW: -900,
+        untilMs: calendarMs(genesis, 5),
+      });
     expect(inverter.packets.get(BATTERY).properties.messageExpiryInterval).toBeLessThanOrEqual(800);
     await stop();
-    await eventually(() => inverter.json(BATTERY)).toBeNull();
-    await eventually(() => assistant.json(sensor.state_topic)).toEqual({
-      grid_setpoint: 0,
-      battery_floor: null,
-      battery_cap: null,
-    });
+    await expect.poll(() => inverter.json(BATTERY)).toBeNull();
+    await expect
+      .poll(() => assistant.json(sensor.state_topic))
+      .toEqual({
+        grid_setpoint: 0,
+        battery_floor: null,
+        battery_cap: null,
+      });
   },
 );

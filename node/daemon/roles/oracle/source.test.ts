@@ -114,7 +114,7 @@ describe('openObservations', () => {
     const { port } = server.address() as AddressInfo;
     const { source, warn } = await open({ weather: `http://127.0.0.1:${port}` });
     expect(source!.temperatureCentiCAt(NOW_MS)).toBe(usual.temperatureCentiCAt(NOW_MS));
-    await vi.waitFor(() => expect(source!.temperatureCentiCAt(NOW_MS)).toBe(1250), { timeout: 20_000 });
+    await expect.poll(() => source!.temperatureCentiCAt(NOW_MS)).toBe(1250);
     expect(asked[0]).toMatch(/^\/v1\/forecast\?latitude=45.07/);
     expect(warn).not.toHaveBeenCalled();
   });

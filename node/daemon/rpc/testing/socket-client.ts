@@ -1,5 +1,6 @@
-import { expect, onTestFinished, vi } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
+import { until } from '../../../platform/util/testing/until.ts';
 import { SAMPLE_SUMMARY } from '../schema/samples.ts';
 import { callBody } from './server.ts';
 
@@ -29,9 +30,7 @@ export async function client(url: string, headers: Record<string, string> = {}):
     async call(method, params) {
       const id = nextId++;
       socket.send(JSON.stringify(callBody(method, params, id)));
-      await vi.waitFor(() => expect(messages.some((message) => message.id === id)).toBe(true), {
-        timeout: 10_000,
-      });
+      await until(`answer ${id}`, () => messages.some((message) => message.id === id));
       return messages.find((message) => message.id === id);
     },
     events: () => messages.filter((message) => message.method === 'sub_event').map((event) => event.params),
@@ -43,4 +42,3 @@ export const block = (height: number) => ({
   height,
   hash: height.toString(16).padStart(64, '0'),
 });
-export const until = (check: () => void) => vi.waitFor(check, { timeout: 20_000 });

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { familyRange, parseKey } from '../../../platform/storage/layout.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import { createChainStore } from './chain-store.ts';
@@ -28,5 +28,5 @@ it('keeps every 4,096th state after its snapshot is dropped, until its block is 
   expect(await kept()).toMatchObject([{ height: 4096 }, { height: 8192 }]);
 
   await store.persist({ ...batch, commit: { ...commit, baseHeight: 4160 } });
-  await vi.waitFor(async () => expect(await kept()).toMatchObject([{ height: 8192 }]));
+  await expect.poll(async () => await kept()).toMatchObject([{ height: 8192 }]);
 });

@@ -193,7 +193,7 @@ describe('a light node', () => {
       vi.useRealTimers();
     }
 
-    await vi.waitFor(() => expect(onAnswer).toHaveBeenCalled());
+    await expect.poll(() => onAnswer).toHaveBeenCalled();
     expect(decode(FollowAnswer, onAnswer.mock.calls[0]![0])).toMatchObject({ headers: [], state: [] });
   });
 

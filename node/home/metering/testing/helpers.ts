@@ -81,11 +81,6 @@ export function gatewayOf(store: ReadingStore, given: Partial<GatewayOptions> = 
   });
 }
 
-/** Polls until the condition holds; only the test's own timeout limits it. */
-export async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
-}
-
 /** Sequences in the store, ascending. */
 export async function sequencesOf(store: ReadingStore, meterId = 'm1'): Promise<number[]> {
   const found: number[] = [];

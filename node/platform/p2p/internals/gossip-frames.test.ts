@@ -1,6 +1,7 @@
 import type { Stream } from '@libp2p/interface';
 import { afterEach, describe, expect, it } from 'vitest';
-import { createTestCluster, type TestNode, until } from '../testing/nodes.ts';
+import { until } from '../../util/testing/until.ts';
+import { createTestCluster, type TestNode } from '../testing/nodes.ts';
 
 const cluster = createTestCluster();
 afterEach(() => cluster.stopAll());

@@ -6,7 +6,6 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { expect } from 'vitest';
 import { generateIdentity } from '../identity.ts';
 import type { GossipVerdict, Network, NetworkHandlers, NetworkOptions } from '../interface.ts';
 import { createNames } from '../names.ts';
@@ -117,11 +116,6 @@ async function createTestNode(options: TestOptions): Promise<TestNode> {
   node.address = () => node.network.addresses()[0]!;
   node.upPeers = () => node.network.peers().map(({ peerId }) => peerId);
   return node;
-}
-
-/** Waits until the condition holds. The timeout is generous because tests share the machine. */
-export async function until(what: string, condition: () => boolean): Promise<void> {
-  await expect.poll(condition, { message: what, timeout: 60_000, interval: 20 }).toBe(true);
 }
 
 export function bytesOf(text: string, length = text.length): Uint8Array {

@@ -19,7 +19,8 @@ import { createRetryingStore } from '../../../../platform/storage/retrying-store
 import { createMemoryStore } from '../../../../platform/storage/testing/memory-store.ts';
 import { fromHex, toHex } from '../../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../../platform/util/errors.ts';
-import { createTestPeer, SILENT, startTestNode, until } from '../../../host/testing/node.ts';
+import { until } from '../../../../platform/util/testing/until.ts';
+import { createTestPeer, SILENT, startTestNode } from '../../../host/testing/node.ts';
 import { claimedWork } from '../../../setup/admission/roster.ts';
 import { verifyHeaders } from '../../light/verify.ts';
 import { proveAuthors } from '../author-proofs.ts';
