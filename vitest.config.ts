@@ -4,76 +4,30 @@ import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { createCpuReporter } from './scripts/testing/cpu-reporter.ts';
+import { assignFiles } from './scripts/testing/groups.ts';
+import { createRunningReporter } from './scripts/testing/running-reporter.ts';
 import { createSkipReporter } from './scripts/testing/skip-reporter.ts';
 
 const fromRoot = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const withSuffix = (suffix: string) => [`{node,testnet,scripts}/**/*${suffix}.test.ts`];
+const without = (suffix: string) => [...configDefaults.exclude, ...withSuffix(suffix)];
 
-/** Run in a process of their own: they replace modules or globals, count the heap, or inspect ports. */
-const ISOLATED = withSuffix('.isolated');
-/** Take several CPU seconds each. CI runs them at low priority, so they must have no deadlines. */
-const SLOW = withSuffix('.slow');
-const SLOW_ISOLATED = withSuffix('.isolated.slow');
-/** Slow, and wait for timers, sockets or child processes. */
-const REAL_TIME = withSuffix('.realtime');
-/** Start a few nodes or other programs. */
-const PROCESSES = withSuffix('.{e2e,long}');
-/** Need a whole testnet: `sharedTestnet()` or their own. */
-const TESTNETS = withSuffix('.testnet');
-/**
- * These start a testnet of their own, one at a time. Linux can share the CPU by session, so nodes that a test starts
- * itself, all in one session, starve beside a launcher's nodes, which have one each.
- */
-const OWN_TESTNETS = ['remote-report', 'real-input', 'orphans'].map(
-  (name) => `testnet/e2e/${name}.testnet.test.ts`,
-);
-/** An hour of fault injection, for `npm run test:chaos`. */
-const CHAOS = withSuffix('.chaos');
-
-// Process tests that have a CI stage of their own.
-const MAIN_JOB = ['testnet/e2e/demo.e2e.test.ts'];
-const OPERATIONS = ['testnet/operations/walk-through.e2e.test.ts'];
-const ROUTERS = ['testnet/operations/behind-routers.e2e.test.ts'];
-/** Faults injected from outside, into nodes in network namespaces. */
-const LINES = withSuffix('.lines.long');
-const UPGRADE = ['testnet/compatibility/upgrade.e2e.test.ts'];
-/** These sign with the release fixtures' keys, which only one process on a machine may hold. */
-const COMPATIBILITY = ['testnet/compatibility/*.{e2e,long}.test.ts'];
-
-/** Files that start first, in this order: the longest ones, then the users of `sharedTestnet()`, the last of which stops it. */
-const ORDER = [
-  '/e2e/catch-up.test.ts',
-  ...['reference/model', 'swarm/swarm'].map((name) => `/${name}.slow.test.ts`),
-  ...['repair', 'join', 'members-only', 'warnings', 'negotiation', 'lessons'].map(
-    (name) => `/${name}.long.test.ts`,
-  ),
-  ...['mistakes', 'simulate', 'sealed'].map((name) => `/${name}.e2e.test.ts`),
-  ...['kills', 'dashboard', 'prometheus', 'chaos', 'timeline', 'shutdown'].map(
-    (name) => `/${name}.testnet.test.ts`,
-  ),
-  ...OWN_TESTNETS,
-];
-
+/** Starts files in the order of their groups. Of the fast files, the longest goes first. */
 class InOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const placeOf = ({ moduleId }: TestSpecification) => {
-      const place = ORDER.findIndex((name) => moduleId.endsWith(name));
-      return place < 0 ? ORDER.length : place;
-    };
-    return (await super.sort(files)).sort((a, b) => placeOf(a) - placeOf(b));
+    const order = ['testnet/e2e/catch-up.test.ts', ...assignFiles().keys()];
+    const places = new Map(order.map((file, place) => [fromRoot(file), place]));
+    const findPlace = ({ moduleId }: TestSpecification) => places.get(moduleId) ?? order.length;
+
+    // A worker is reused only while the project stays the same.
+    return (await super.sort(files)).sort(
+      (a, b) => a.project.name.localeCompare(b.project.name) || findPlace(a) - findPlace(b),
+    );
   }
 }
 
-/** Sets one limit for `expect.poll`, `vi.waitFor` and our own waits. Vitest's second is too short on a busy machine. */
-const waitAtMost = (timeout: number) => ({
-  expect: { poll: { timeout } },
-  env: { WATTMESH_TEST_WAIT_MS: String(timeout) },
-});
-
 /** These timeouts only end a test that hangs. */
 const PATIENT = { testTimeout: 600_000, hookTimeout: 600_000 };
-/** Beside a testnet, a low-priority test may get only a fiftieth of a core, so it must set no timeout of its own. */
-const LOW_PRIORITY = { testTimeout: 4_800_000, hookTimeout: 4_800_000, ...waitAtMost(1_800_000) };
 
 /**
  * Files share their modules, because loading them anew took a fifth of the time. The V8 flags save CPU time in garbage
@@ -100,50 +54,34 @@ const SHORT_RUN_FLAGS = [
 
 /** The projects of `npm test`. The console writes straight to the standard streams, where stray output is noticed. */
 const FAST = {
-  setupFiles: ['scripts/testing/no-output.ts', 'scripts/testing/cpu-time.ts'],
+  setupFiles: ['scripts/testing/no-output.ts'],
   disableConsoleIntercept: true,
 };
 
-/** Projects of different groups never run at the same time. */
-const serial = (groupOrder: number) => ({ ...PATIENT, maxWorkers: 1, sequence: { groupOrder } });
+/** Networks run after the other tests, and one at a time unless their group allows more. */
+const NETWORKS = { ...PATIENT, maxWorkers: 1, sequence: { groupOrder: 1 } };
 
+/** docs/CONTRIBUTING.md says which suffix a test needs. */
 const PROJECTS = [
   {
     name: 'unit',
     include: withSuffix(''),
-    exclude: [configDefaults.exclude, ISOLATED, SLOW, REAL_TIME, PROCESSES, TESTNETS, CHAOS].flat(),
+    exclude: without('.{isolated,slow,e2e,chaos}'),
     ...SHARED_MODULES,
     ...FAST,
     execArgv: [...SHARED_MODULES.execArgv, ...SHORT_RUN_FLAGS],
   },
-  { name: 'unit-isolated', include: ISOLATED, ...FAST },
-  { name: 'slow', include: SLOW, exclude: SLOW_ISOLATED, ...SHARED_MODULES, ...LOW_PRIORITY },
-  { name: 'slow-isolated', include: SLOW_ISOLATED, ...LOW_PRIORITY },
+  { name: 'unit-isolated', include: withSuffix('.isolated'), ...FAST },
   {
-    name: 'processes',
-    include: PROCESSES,
-    exclude: [configDefaults.exclude, COMPATIBILITY, MAIN_JOB, OPERATIONS, ROUTERS, LINES].flat(),
+    name: 'slow',
+    include: withSuffix('.slow'),
+    exclude: without('.isolated.slow'),
+    ...SHARED_MODULES,
     ...PATIENT,
-    // They mostly wait for market steps.
-    maxWorkers: 4,
-    sequence: { groupOrder: 2 },
   },
-  { name: 'real-time', include: REAL_TIME, ...PATIENT, maxWorkers: 4, sequence: { groupOrder: 2 } },
-  { name: 'compatibility', include: COMPATIBILITY, exclude: UPGRADE, ...serial(3) },
-  {
-    name: 'testnets',
-    include: TESTNETS,
-    exclude: [configDefaults.exclude, OWN_TESTNETS].flat(),
-    globalSetup: ['testnet/testing/shared-setup.ts'],
-    ...serial(4),
-  },
-  { name: 'own-testnets', include: OWN_TESTNETS, ...serial(5) },
-  { name: 'main', include: MAIN_JOB, ...serial(6) },
-  { name: 'operations', include: OPERATIONS, ...serial(7) },
-  { name: 'upgrade', include: UPGRADE, ...serial(8) },
-  { name: 'routers', include: ROUTERS, ...serial(9), testTimeout: 1_500_000 },
-  { name: 'lines', include: LINES, ...serial(10), maxWorkers: 2 },
-  { name: 'chaos', include: CHAOS },
+  { name: 'slow-isolated', include: withSuffix('.isolated.slow'), ...PATIENT },
+  { name: 'e2e', include: withSuffix('.e2e'), globalSetup: ['testnet/testing/shared-setup.ts'], ...NETWORKS },
+  { name: 'chaos', include: withSuffix('.chaos'), ...NETWORKS },
 ];
 
 /** Our imports name their files in full. Vite's resolver would pass each of them to another thread. */
@@ -165,9 +103,14 @@ const summaries: Plugin = {
     // Every project inherits this plugin.
     if (project !== vitest.projects[0]) return;
 
-    const { WATTMESH_SKIPPED: ciSkipList, WATTMESH_TEST_CPU: wantsCpu } = process.env;
+    const {
+      WATTMESH_SKIPPED: ciSkipList,
+      CI_RUNNING_TESTS: runningList,
+      WATTMESH_TEST_CPU: wantsCpu,
+    } = process.env;
     vitest.config.reporters.push(createSkipReporter(vitest, ciSkipList));
     if (wantsCpu || ciSkipList) vitest.config.reporters.push(createCpuReporter(vitest));
+    if (runningList) vitest.config.reporters.push(createRunningReporter(runningList));
   },
 };
 
@@ -183,8 +126,8 @@ export default defineConfig({
     sequence: { sequencer: InOrder },
     projects: PROJECTS.map((test) => ({ extends: true, test })),
     coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },
-    setupFiles: ['scripts/testing/setup.ts'],
-    ...waitAtMost(60_000),
+    setupFiles: ['scripts/testing/setup.ts', 'scripts/testing/cpu-time.ts'],
+    expect: { poll: { timeout: 60_000 } },
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

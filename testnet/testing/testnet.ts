@@ -27,7 +27,7 @@ export interface SharedTestnet {
   up(): Promise<UpNode[]>;
 }
 
-/** The demo testnet that the files of the project `testnets` in vitest.config.ts use, one after another. */
+/** The demo testnet that the files of one group in scripts/testing/groups.ts use, one after another. */
 export function sharedTestnet(): SharedTestnet {
   const dir = enterHome(inject('sharedTestnetHome'));
   return {

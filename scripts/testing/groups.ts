@@ -1,0 +1,96 @@
+/** The groups of test files that the stages of .ci/run execute. */
+import { fileURLToPath } from 'node:url';
+import { globSync } from 'tinyglobby';
+
+export interface TestGroup {
+  /** Globs without `.test.ts`. Files start in this order, so put the longest first. */
+  files: string[];
+  /** How many files run at once; default: 2. A file that starts ten nodes in real time needs the machine to itself. */
+  workers?: number;
+}
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+
+const e2e = (...names: string[]): string[] => names.map((name) => `testnet/e2e/${name}.e2e`);
+
+/** A file belongs to the first group that matches it. */
+export const GROUPS: Record<string, TestGroup> = {
+  swarm: {
+    files: ['swarm/swarm', 'reference/model', 'engine/outages'].map(
+      (name) => `node/lab/simulation/${name}.slow`,
+    ),
+  },
+  studies: { files: ['node/lab/studies/**/*.slow', 'node/cli/commands/simulate/*.slow'] },
+  homes: {
+    files: [
+      'node/cli/long-commands.slow',
+      'node/daemon/host/corruption.slow',
+      'node/home/**/*.slow',
+      'node/daemon/roles/metering/*.slow',
+      'scripts/{bench,fuzz,mining,mutants}/*.slow',
+    ],
+  },
+  devices: {
+    files: ['node/{home,daemon/roles}/**/*.e2e', 'scripts/fuzz/*.e2e', 'node/platform/**/*.e2e'],
+    workers: 4,
+  },
+  members: {
+    files: e2e('join', 'members-only', 'negotiation', 'warnings', 'lessons', 'long-absence', 'sealed'),
+    workers: 4,
+  },
+  nodes: {
+    files: e2e('repair', 'many-homes', 'apart', 'light', 'keys', 'private-data', 'policy', 'main-meter'),
+    workers: 3,
+  },
+  kit: {
+    files: ['testnet/kit/*.e2e', ...e2e('scenarios', 'api-examples', 'from-source', 'orphans')],
+    workers: 3,
+  },
+  outputs: { files: e2e('course', 'simulate*', 'figures', 'home', 'report', 'client*'), workers: 3 },
+  deploy: { files: ['testnet/deploy/{helm,member}/*.e2e'] },
+
+  // These use `sharedTestnet()`, which `shutdown` stops.
+  dashboard: {
+    files: [...e2e('dashboard'), 'testnet/deploy/compose/prometheus.e2e', ...e2e('timeline')],
+    workers: 1,
+  },
+  faults: { files: e2e('kills', 'chaos', 'shutdown'), workers: 1 },
+
+  'real-time': { files: e2e('remote-report', 'real-input'), workers: 1 },
+  operations: { files: ['testnet/operations/walk-through.e2e'] },
+  routers: { files: ['testnet/operations/behind-routers.e2e'] },
+  lines: { files: ['testnet/operations/{silent-faults,twins}.e2e'] },
+
+  // These sign with the keys of the release fixtures, which only one process on a machine may hold.
+  upgrade: { files: ['testnet/compatibility/upgrade.e2e'] },
+  package: { files: ['testnet/compatibility/package.e2e'] },
+  releases: { files: ['testnet/compatibility/*.e2e'], workers: 1 },
+
+  main: { files: e2e('demo') },
+  edges: {
+    files: [
+      ...e2e('lifecycle', 'outbox', 'bad-input', 'mistakes'),
+      'testnet/{launcher,network,checks}/*.e2e',
+      'node/{cli,daemon,library}/**/*.e2e',
+    ],
+    workers: 3,
+  },
+  slow: { files: ['{node,testnet,scripts}/**/*.slow'] },
+  chaos: { files: ['testnet/**/*.chaos'], workers: 1 },
+};
+
+export function findTestFiles(glob: string): string[] {
+  return globSync(`${glob}.test.ts`, { cwd: ROOT, ignore: ['**/node_modules/**'] }).sort();
+}
+
+/** Maps each file to its group, in the order in which the files start. */
+export function assignFiles(): Map<string, string> {
+  const groups = new Map<string, string>();
+
+  for (const [name, { files }] of Object.entries(GROUPS)) {
+    for (const file of files.flatMap(findTestFiles)) {
+      if (!groups.has(file)) groups.set(file, name);
+    }
+  }
+  return groups;
+}
