@@ -72,6 +72,7 @@ export const GROUPS: Record<string, TestGroup> = {
       ...e2e('lifecycle', 'outbox', 'bad-input', 'mistakes'),
       'testnet/{launcher,network,checks}/*.e2e',
       'node/{cli,daemon,library}/**/*.e2e',
+      'scripts/testing/*.e2e',
     ],
     workers: 3,
   },

@@ -1,0 +1,63 @@
+/** The runner of .ci/run, in a copy whose stages are replaced. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { birthOf } from '../../testnet/launcher/processes.ts';
+
+const STAGES = `
+GATE=(first) SHARDS=(even odd)
+stage_first() { true; }
+stage_even() { true; }
+stage_odd() { true; }
+stage_fail() { false; true; }
+stage_hang() {
+  echo loop.test.ts >"$CI_RUNNING_TESTS"
+  setsid sleep 60 >/dev/null 2>&1 &
+  echo "detached $!"
+  sleep 60
+}
+`;
+
+function runGate(argv, { turn = 0, limitS = 60 } = {}) {
+  const root = mkdtempSync(join(tmpdir(), 'wattmesh-gate-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+
+  const [head, tail] = readFileSync(new URL('../../.ci/run', import.meta.url), 'utf8').split(/^(?=case )/m);
+  mkdirSync(join(root, '.ci'));
+  writeFileSync(join(root, '.ci/run'), head + STAGES + tail);
+  writeFileSync(join(root, '.ci/turn'), `${turn}\n`);
+
+  const env = { ...process.env, CI_STAGE_LIMIT_S: String(limitS) };
+  const { status, stdout } = spawnSync('bash', ['.ci/run', ...argv], { cwd: root, env, encoding: 'utf8' });
+  const table = stdout.split('== skipped')[1] ?? '';
+  const rows = [...table.matchAll(/^(\w+) +\d+ s {2}(.+)$/gm)].map(([, name, result]) => `${name} ${result}`);
+  return { status, stdout, rows };
+}
+
+it.each([
+  [[], 0, ['first ok', 'even ok']],
+  [[], 1, ['first ok', 'odd ok']],
+  [[], 2, ['first ok', 'even ok']],
+  [['--all'], 0, ['first ok', 'even ok', 'odd ok']],
+  [['odd'], 0, ['odd ok']],
+])('with %j at turn %i, gives %j', (argv, turn, rows) => {
+  expect(runGate(argv, { turn })).toMatchObject({ status: 0, rows });
+});
+
+it('stops at the first command that fails', () => {
+  expect(runGate(['first', 'fail', 'odd'])).toMatchObject({ status: 1, rows: ['first ok', 'fail FAILED'] });
+});
+
+it('runs nothing if a name is unknown', () => {
+  expect(runGate(['first', 'frist'])).toMatchObject({ status: 2, stdout: '' });
+});
+
+it('names the running file of a stage that times out, and kills its detached processes', async () => {
+  const { status, stdout, rows } = runGate(['hang', 'odd'], { limitS: 5 });
+  expect({ status, rows }).toEqual({ status: 1, rows: ['hang TIMED OUT in loop.test.ts'] });
+
+  const pid = Number(/detached (\d+)/.exec(stdout)[1]);
+  await expect.poll(() => birthOf(pid), { timeout: 20_000 }).toBeNull();
+});
