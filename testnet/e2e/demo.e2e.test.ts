@@ -32,8 +32,9 @@ const exec = promisify(execFile);
 /** Rejects, with the command's stderr, unless it exits with 0. */
 function wattmesh(...argv: string[]) {
   const env = { ...process.env, NO_COLOR: '1', NODE_OPTIONS: LATE };
-  const options = { cwd: process.env.WATTMESH_INSTALLED ?? ROOT, env };
-  return exec('npx', ['--no-install', 'wattmesh', ...argv], options);
+  const installed = process.env.WATTMESH_INSTALLED;
+  if (installed) return exec('npx', ['--no-install', 'wattmesh', ...argv], { cwd: installed, env });
+  return exec(process.execPath, ['scripts/wattmesh.mjs', ...argv], { cwd: ROOT, env });
 }
 
 const { dir, remove } = makeTestnetHome();

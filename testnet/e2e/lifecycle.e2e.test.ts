@@ -1,9 +1,9 @@
 /** Small testnets under a user's mistakes: copies, closed pipes, half-done starts and forgotten processes. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, renameSync, statSync, watch } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, statSync, symlinkSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
@@ -151,11 +151,22 @@ it('serves a stopped testnet without warnings, and leaves it unchanged', async (
 });
 
 it.each(['SIGTERM', 'SIGKILL'] as const)('leaves no node when npm gets %s', async (signal) => {
+  // In the checkout itself, npx would first build the whole package.
+  const project = join(dir, '..', `project-${signal}`);
+  const commands = join(project, 'node_modules/.bin');
+  mkdirSync(commands, { recursive: true });
+  symlinkSync(join(import.meta.dirname, '../../scripts/wattmesh.mjs'), join(commands, 'wattmesh'));
+
   const root = nodeFolder(dir, 'n01');
   const npm = spawn('npx', ['--offline', 'wattmesh', 'start', '--data-dir', root], {
-    cwd: join(import.meta.dirname, '../..'),
+    cwd: project,
     stdio: 'ignore',
   });
+  onTestFinished(async () => {
+    npm.kill('SIGKILL');
+    await wattmesh('testnet', 'down', '--dir', dir);
+  });
+
   await expect.poll(() => readRunningFile(root)).not.toBeNull();
   const { pid } = readRunningFile(root)!;
 
