@@ -12,11 +12,18 @@ const LIMIT_MS = 600_000;
 const { dir, up } = sharedTestnet();
 beforeAll(up, LIMIT_MS);
 
-/** Timing targets are checked only by `npm run test:chaos`, which runs alone. */
+/** Every check must hold. Only a timing target may be missed, because this suite asserts no speed. */
 async function chaos(...argv: string[]): Promise<ChaosReport> {
   const { code, out, err } = await wattmesh('testnet', 'chaos', ...argv, '--dir', dir, '--quick', '--json');
-  expect([0, EXIT.checkFailed], err).toContain(code);
-  return JSON.parse(out) as ChaosReport;
+  expect(out, err).not.toBe('');
+
+  const report = JSON.parse(out) as ChaosReport;
+  expect(report.checks.filter(({ status }) => status !== 'passed' && status !== 'skipped')).toEqual([]);
+  expect(report.checks).toContainEqual(expect.objectContaining({ status: 'passed' }));
+
+  const isTooSlow = report.bars.some(({ verdict }) => verdict === 'failed');
+  expect(code, err).toBe(isTooSlow ? EXIT.checkFailed : 0);
+  return report;
 }
 
 describe('chaos with real processes', () => {

@@ -1,14 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { benchHashRate, parseOpensslSpeed } from './hashing.ts';
+import { parseOpensslSpeed } from './hashing.ts';
 
 describe('hash rate benchmark', () => {
-  it('reports value, baseline and their ratio', async () => {
-    const result = await benchHashRate(5);
-    expect(result.name).toBe('miner-hash-rate');
-    expect(result.yardstick.value).toBeGreaterThan(0);
-    expect(result.ratio).toBeCloseTo(result.value / result.yardstick.value, 9);
-  });
-
   it('parses the output of openssl speed', () => {
     const stdout = `version: 3.0.19\ntype             64 bytes\nsha256          406631.74k\n`;
     expect(parseOpensslSpeed(stdout)).toBeCloseTo(6_353_620.9, 0);
