@@ -12,5 +12,5 @@ jobs:
   nightly:
     uses: ./.github/workflows/stages.yml
     with:
-      stages: '["advisories", "all-figures", "chaos", "mutants", "fuzz", "hundred"]'
+      kind: nightly
       timeout-minutes: 180

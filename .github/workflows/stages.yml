@@ -4,10 +4,10 @@ name: Stages
 on:
   workflow_call:
     inputs:
-      stages:
-        description: The stages, as a JSON array
+      kind:
+        description: The argument of `.ci/run --list`; without it, the gate and every shard
         type: string
-        required: true
+        default: ''
       timeout-minutes:
         type: number
         required: true
@@ -16,44 +16,62 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      stages: ${{ steps.list.outputs.stages }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      # Every job runs `tools` and `install` itself, and `main` includes `tarball`.
+      - id: list
+        shell: bash
+        run: |
+          stages=$(.ci/run --list ${KIND:+"$KIND"} | jq -Rnc '[inputs] - ["tools", "install", "tarball"]')
+          echo "stages=$stages" >>"$GITHUB_OUTPUT"
+        env:
+          KIND: ${{ inputs.kind }}
+
   stage:
+    needs: list
     name: ${{ matrix.stage }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.timeout-minutes }}
     strategy:
       fail-fast: false
       matrix:
-        stage: ${{ fromJSON(inputs.stages) }}
+        stage: ${{ fromJSON(needs.list.outputs.stages) }}
     # As root on Debian, .ci/run installs the programs that its tests use. --init reaps the nodes that tests orphan.
     # These stages create network namespaces.
     container:
       image: node:20-bookworm
       options: --init ${{ contains(fromJSON('["routers", "lines", "chaos"]'), matrix.stage) && '--privileged' || '' }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # The checkout belongs to the runner's user, and git runs as root.
       - run: git config --global --add safe.directory '*'
       # With micromamba, `tools` installs Node 24, Helm, Prometheus, Ruff and mypy.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           post-cleanup: none
-      # `tarball` completes dist/ and installs the package, as in a full run.
-      - run: .ci/run tools install tarball "$STAGE"
+      - run: .ci/run tools install "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}
           WATTMESH_CI_STRICT: '1'
-      - if: ${{ matrix.stage == 'site' }}
-        uses: actions/upload-artifact@v4
+      - if: ${{ matrix.stage == 'manual' }}
+        uses: actions/upload-artifact@v7
         with:
           name: site
           path: dist/site
           retention-days: 14
           overwrite: true
       - if: ${{ failure() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: failed-${{ matrix.stage }}
           path: ${{ matrix.stage == 'fuzz' && 'scripts/fuzz/corpus/*/found-*' || 'test-logs' }}
