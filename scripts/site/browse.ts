@@ -10,8 +10,8 @@ import type { Browser, Page } from 'playwright-core';
 import { findBrowser, launchBrowser, SCREENSHOTS, watch } from '../../testnet/testing/browser.ts';
 import { SITE } from './pages.ts';
 
-/** Only ends a run that hangs: CI gives this stage the CPU time that the testnets leave. */
-const PATIENCE_MS = 1_800_000;
+/** Only ends a run that hangs. */
+const PATIENCE_MS = 60_000;
 
 /** What a reader types, and a result that it must find: in a guide's text, in a reference page and in the API. */
 const SEARCHES = [

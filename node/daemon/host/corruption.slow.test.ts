@@ -47,17 +47,13 @@ it.each(['block', 'receipts'] as const)('a wrong record (%s) is classified as si
   }
 });
 
-it(`${TRIALS} random corruptions: none silent, nearly all healed from peers`, {
-  timeout: 7_200_000,
-}, async () => {
+it(`${TRIALS} random corruptions: none silent, nearly all healed from peers`, async () => {
   const odd: Trial[] = [];
   const figures = await corruptAtRandom(life, {
     trials: TRIALS,
     seed: 1,
     atOnce: 8,
     onTrial: (trial) => {
-      if (ASKED !== undefined && process.env.WATTMESH_TRIALS)
-        process.stdout.write(`${JSON.stringify(trial)}\n`);
       if (trial.outcome === 'silent' || trial.outcome === 'stuck') odd.push(trial);
     },
   });
