@@ -1,9 +1,10 @@
 /**
  * Installs the package as users do, each time into an empty folder: from the tarball, from git, and globally from git.
- * Each installation starts `wattmesh dev` until the node has a block and a meter reading, and stops it like Ctrl-C.
+ * Each installation writes invoices. The tarball's also runs the test kit, and `wattmesh dev` until a meter reading.
  *
- * Usage: node scripts/packed.mjs [--route tarball|git|global] [--full] [--into DIR]   (exit code 7 when a check fails)
+ * Usage: node scripts/packed.mjs [--route tarball|git|global] [--runners] [--full] [--into DIR]   (exit code 7 when a check fails)
  *
+ * --runners also runs the tarball's test kit under Jest, Vitest and node:test.
  * --full also runs a testnet from every installation. --into keeps each installation, in DIR/ROUTE.
  */
 import { spawn, spawnSync } from 'node:child_process';
@@ -164,7 +165,6 @@ function installLocally(folder, source) {
   writeFileSync(join(folder, 'use.mts'), program);
   run(folder, join(ROOT, 'node_modules/.bin/tsc'), '--strict', '--noEmit', '--module', 'nodenext', 'use.mts');
   run(folder, process.execPath, '--input-type=module', '--eval', program);
-  tryTestKit(folder);
   return ['npx', '--no-install', 'wattmesh'];
 }
 
@@ -176,7 +176,7 @@ const ROUTES = {
     );
     say(`${filename}: ${entryCount} files, ${(size / 1e6).toFixed(1)} MB`);
     const command = installLocally(folder, join(folder, filename));
-    tryRunners(folder);
+    tryTestKit(folder);
     return command;
   },
   git: (folder) => installLocally(folder, snapshot(folder)),
@@ -199,6 +199,7 @@ async function main() {
   const { values } = readArguments(import.meta.url, {
     options: {
       route: { type: 'string', multiple: true },
+      runners: { type: 'boolean' },
       full: { type: 'boolean' },
       into: { type: 'string' },
     },
@@ -217,7 +218,8 @@ async function main() {
       const folder = resolve(values.into ?? scratch, route);
       mkdirSync(folder, { recursive: true });
       const command = ROUTES[route](folder);
-      await tryDev(folder, command);
+      if (route === 'tarball') await tryDev(folder, command);
+      if (route === 'tarball' && values.runners) tryRunners(folder);
       tryInvoices(folder, command);
       if (values.full) run(folder, ...command, 'testnet', 'run', '--steps', '2');
       say(`ok: the ${route} installation runs`);

@@ -23,19 +23,19 @@ export interface HashRateBenchmark {
 }
 
 const ROUNDS = 5;
-const DEFAULT_ROUND_MS = 200;
+const ROUND_MS = 200;
 
 /**
  * Hashes per CPU second of the nonce search with the fastest hasher, compared with one `createHash` per call. Both run
  * in alternating rounds, and the median of each is reported.
  */
-export async function benchHashRate(roundMs: number = DEFAULT_ROUND_MS): Promise<HashRateBenchmark> {
+export async function benchHashRate(): Promise<HashRateBenchmark> {
   const hasher = await loadBatchHasher();
   const searched = searchWork(hasher.hashInto);
   const rounds = { searched: [] as number[], single: [] as number[] };
   for (let round = 0; round < ROUNDS; round++) {
-    rounds.searched.push(hashesPerCpuSecond(searched, roundMs));
-    rounds.single.push(hashesPerCpuSecond(hashOneByOne, roundMs));
+    rounds.searched.push(hashesPerCpuSecond(searched));
+    rounds.single.push(hashesPerCpuSecond(hashOneByOne));
   }
   const value = upperRankQuantile(rounds.searched, 0.5);
   const single = upperRankQuantile(rounds.single, 0.5);
@@ -79,10 +79,10 @@ function hashOneByOne(): number {
   return 1024;
 }
 
-function hashesPerCpuSecond(work: () => number, roundMs: number): number {
+function hashesPerCpuSecond(work: () => number): number {
   work();
   const from = process.cpuUsage();
-  const until = performance.now() + roundMs;
+  const until = performance.now() + ROUND_MS;
   let hashes = 0;
   while (performance.now() < until) hashes += work();
   const used = process.cpuUsage(from);

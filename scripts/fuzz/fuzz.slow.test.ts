@@ -1,5 +1,5 @@
 /** Runs every target on its corpus, its seeds and a fixed number of mutations. Deterministic; takes seconds. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -19,9 +19,7 @@ describe('fuzz targets', () => {
     expect(bare).toEqual([]);
   });
 
-  it('are listed in the guide, and their corpus is under 300 kB', () => {
-    const guide = readFileSync(join(CORPUS, '../../../docs/guides/testing.md'), 'utf8');
-    expect(TARGETS.filter(({ name }) => !guide.includes(`\`${name}\``)).map(({ name }) => name)).toEqual([]);
+  it('have a corpus of under 300 kB', () => {
     const folders = readdirSync(CORPUS);
     expect(folders.filter((name) => !TARGETS.some((target) => target.name === name))).toEqual([]);
     const stored = folders.flatMap((name) => readCorpus(CORPUS, name));

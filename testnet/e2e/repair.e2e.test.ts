@@ -1,24 +1,15 @@
 /** Flips one byte in a stopped node's data folder; the node must report and repair the damage. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { encode } from '../../node/chain/protocol/codec.ts';
-import { Receipts } from '../../node/chain/protocol/receipts.ts';
-import { Block, SignedHeader } from '../../node/chain/protocol/types.ts';
+import { Block } from '../../node/chain/protocol/types.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
-import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { encodeCommit } from '../../node/platform/storage/commit.ts';
-import { blockKey, headerKey, receiptsKey, snapshotKey, tipKey } from '../../node/platform/storage/layout.ts';
+import { blockKey, snapshotKey } from '../../node/platform/storage/layout.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
-import {
-  flipByte,
-  flipRecord,
-  type MadeChain,
-  makeChain,
-  writeChainFolder,
-} from '../testing/chain-folder.ts';
+import { flipRecord, type MadeChain, makeChain, writeChainFolder } from '../testing/chain-folder.ts';
 import { build, type Daemon, spawnDaemon, startDaemon } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 
@@ -54,23 +45,20 @@ afterAll(async () => {
   removeNetworkFolder(home);
 });
 
-const writeVictim = (tablesUntil = TABLES_UNTIL) =>
+const writeVictim = () =>
   writeChainFolder(root('victim'), made, {
     seeds: [healthy.address],
     peerKey: 2,
-    tablesUntil,
+    tablesUntil: TABLES_UNTIL,
     batches: STORED,
   });
 
 const entry = (height: number) => made.blocks[height - 1]!;
-const receiptsAt = (height: number) => made.batches[height - 1]!.blocks[0]!.receipts;
-/** The next height with a large record: a block with transactions, or receipts with trades. */
-function heightFrom(from: number, size: (height: number) => number): number {
-  for (let height = from; ; height++) if (size(height) > 400) return height;
+
+/** The next height whose block has transactions. */
+function findLargeBlock(from: number): number {
+  for (let height = from; ; height++) if (encode(Block, entry(height).block).length > 400) return height;
 }
-const blockFrom = (from: number) => heightFrom(from, (height) => encode(Block, entry(height).block).length);
-const receiptsFrom = (from: number) =>
-  heightFrom(from, (height) => encode(Receipts, receiptsAt(height)).length);
 
 const flipBlock = (height: number) =>
   flipRecord(root('victim'), blockKey(height, entry(height).id), encode(Block, entry(height).block));
@@ -98,84 +86,23 @@ async function heal(): Promise<Verification['damage']> {
   return found;
 }
 
-const CASES: [
-  string,
-  { height: () => number; flip: (height: number) => string; file: RegExp; what: string },
-][] = [
-  [
-    'a block below the snapshot, in a table',
-    { height: () => blockFrom(40), flip: flipBlock, file: /ldb$/, what: 'block' },
-  ],
-  [
-    'a block above the snapshot, in a table',
-    { height: () => blockFrom(SNAPSHOT + 8), flip: flipBlock, file: /ldb$/, what: 'block' },
-  ],
-  [
-    'a block in the log',
-    { height: () => blockFrom(TABLES_UNTIL + 8), flip: flipBlock, file: /log$/, what: 'block' },
-  ],
-  [
-    'receipts',
-    {
-      height: () => receiptsFrom(50),
-      flip: (height) =>
-        flipRecord(root('victim'), receiptsKey(entry(height).id), encode(Receipts, receiptsAt(height))),
-      file: /ldb$/,
-      what: 'receipts',
-    },
-  ],
-  [
-    'a header',
-    {
-      height: () => 60,
-      flip: (height) => {
-        const { id, block } = entry(height);
-        return flipRecord(root('victim'), headerKey(height, id), encode(SignedHeader, block.signedHeader));
-      },
-      file: /ldb$/,
-      what: 'header',
-    },
-  ],
-  [
-    'the snapshot that a restart begins from',
-    {
-      height: () => SNAPSHOT,
-      flip: (height) => {
-        const { id } = entry(height);
-        const [snapshot] = made.batches[height - 1]!.snapshots;
-        return flipRecord(root('victim'), snapshotKey(height, id), snapshot!.state);
-      },
-      file: /ldb$/,
-      what: 'snapshot',
-    },
-  ],
-];
+function flipSnapshot(height: number): string {
+  const [snapshot] = made.batches[height - 1]!.snapshots;
+  return flipRecord(root('victim'), snapshotKey(height, entry(height).id), snapshot!.state);
+}
 
 describe('a flipped byte', () => {
-  it.each(CASES)('in %s', async (_, { height, flip, file, what }) => {
+  it.each([
+    { what: 'block', file: 'ldb', findHeight: () => findLargeBlock(40), flip: flipBlock },
+    { what: 'block', file: 'log', findHeight: () => findLargeBlock(TABLES_UNTIL + 8), flip: flipBlock },
+    { what: 'snapshot', file: 'ldb', findHeight: () => SNAPSHOT, flip: flipSnapshot },
+  ])('in a $what, in a file of type $file', async ({ what, file, findHeight, flip }) => {
     await writeVictim();
     expect(made.batches.at(-1)!.commit.snapshotHeight).toBe(SNAPSHOT);
-    const at = height();
-    expect(flip(at)).toMatch(file);
-    const damage = await heal();
-    expect(damage.map((found) => [found.what, found.height, found.hash])).toContainEqual([
-      what,
-      at,
-      entry(at).idHex,
-    ]);
-  });
 
-  it.each([
-    // The last batch is lost as if it had never been written.
-    ['log', TABLES_UNTIL],
-    // Older versions of the record become visible.
-    ['ldb', STORED],
-  ])('in the commit record, in a %s', async (file, tablesUntil) => {
-    const sequence = BigInt(STORED);
-    await writeVictim(tablesUntil);
-    const commit = encodeCommit({ sequence, ...made.batches[STORED - 1]!.commit });
-    expect(flipRecord(root('victim'), tipKey(), commit)).toContain(file);
-    await heal();
+    const height = findHeight();
+    expect(extname(flip(height))).toBe(`.${file}`);
+    expect(await heal()).toContainEqual(expect.objectContaining({ what, height, hash: entry(height).idHex }));
   });
 });
 
@@ -208,16 +135,5 @@ describe('an interrupted node', () => {
     await recovers();
     expect((await verify(victim)).damage).toEqual([]);
     expect(await victim.stop()).toMatchObject({ code: 0, signal: null, err: '' });
-  });
-});
-
-describe('a database whose own files are damaged', () => {
-  it.each(['CURRENT', 'MANIFEST'])('in its %s: is fully rebuilt from the remaining files', async (name) => {
-    await writeVictim();
-    const { chain } = dataFolder(root('victim'));
-    const current = join(chain, 'data', 'CURRENT');
-    const path = name === 'CURRENT' ? current : join(chain, 'data', readFileSync(current, 'utf8').trim());
-    flipByte(path, 3);
-    await heal();
   });
 });

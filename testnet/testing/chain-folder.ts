@@ -148,7 +148,7 @@ export function flipRecord(root: string, key: Uint8Array, payload: Uint8Array): 
   return place.name;
 }
 
-export function flipByte(path: string, at: number): void {
+function flipByte(path: string, at: number): void {
   const bytes = readFileSync(path);
   bytes[at]! ^= 0x10;
   writeFileSync(path, bytes);
